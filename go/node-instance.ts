@@ -242,8 +242,9 @@ export class Instance {
 
   /** Its memory; growing makes another object of it. */
   memory(): RawBuffer {
-    const { buffer } = this.exports.mem;
-    if (this.seen.buffer !== buffer) {
+    // The old one is emptied then, which is quicker to see than to ask for the present one.
+    if (this.seen.length === 0) {
+      const { buffer } = this.exports.mem;
       if (buffer.byteLength > MOST_BYTES) {
         throw failure(`the program takes more than ${MOST_BYTES >> 20} MB of memory`);
       }

@@ -29,7 +29,7 @@ export class DamagedState extends Error {
 /** One line of ASCII, so that its length is its size in bytes; with its end. */
 export function writeRecord(record: StateRecord): string {
   const text = JSON.stringify(record);
-  return `${seal(isAscii(text) ? text : text.replace(NOT_ASCII, escape))}\n`;
+  return `${seal(ALL_ASCII.test(text) ? text : text.replace(NOT_ASCII, escape))}\n`;
 }
 
 /**
@@ -63,14 +63,9 @@ export function unseal(sealed: string, place: string = ''): string | undefined {
   return sealed === seal(text, place) ? text : undefined;
 }
 
+/** The usual case: one match of the whole text is faster than a search that finds nothing. */
+const ALL_ASCII = /^[\0-\x7f]*$/;
 const NOT_ASCII = /[^\0-\x7f]/g;
-
-/** The usual case, for which a loop is faster than a search that finds nothing. */
-function isAscii(text: string): boolean {
-  let bits = 0;
-  for (let at = 0; at < text.length; at++) bits |= text.charCodeAt(at);
-  return bits < 0x80;
-}
 
 function escape(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;

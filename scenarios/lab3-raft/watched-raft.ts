@@ -58,13 +58,13 @@ const STARTED = { index: 'number', ...STATE };
 /** @throws TypeError if a user's Raft answers something else, such as a promise */
 function answered<T>(method: string, answer: T, types: Readonly<Record<string, string>>): T {
   const given: unknown = answer;
-  const wrong = Object.entries(types).find(([key, type]) => {
-    return !isRecord(given) || typeof given[key] !== type;
-  });
-  if (wrong === undefined) return answer;
-  const found = isRecord(given) ? `${wrong[0]}: ${typeof given[wrong[0]]}` : String(given);
-  const what = isPromise(given) ? 'a promise' : found;
-  throw new TypeError(`${method}() must return {${Object.keys(types).join(', ')}}, not ${what}`);
+  for (const key in types) {
+    if (isRecord(given) && typeof given[key] === types[key]) continue;
+    const found = isRecord(given) ? `${key}: ${typeof given[key]}` : String(given);
+    const what = isPromise(given) ? 'a promise' : found;
+    throw new TypeError(`${method}() must return {${Object.keys(types).join(', ')}}, not ${what}`);
+  }
+  return answer;
 }
 
 /** @throws TypeError naming what a user's Raft lacks */

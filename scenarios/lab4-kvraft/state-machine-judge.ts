@@ -101,6 +101,7 @@ export class StateMachineJudge {
     this.present.set(node, present);
     this.t.reveal('keys', node, () => []);
     const { read } = machine;
+    const checked = travelling(machine);
     return {
       doOp: (request, index) => {
         if (index === undefined) return machine.doOp(request);
@@ -110,7 +111,7 @@ export class StateMachineJudge {
         last = index;
         this.catchUp(node, present, index);
         present.last = index;
-        const answer = carryOut(travelling(machine), node, index, request);
+        const answer = carryOut(checked, node, index, request);
         // A client takes no answer for a lost reply, and asks again for ever.
         this.t.expectInTime(
           'a request that is carried out is answered',

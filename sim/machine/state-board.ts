@@ -49,13 +49,14 @@ export class StateBoard {
   show(node: string, incarnation: number, fields: object): void {
     let shown = this.shown.get(node);
     if (shown === undefined) this.shown.set(node, (shown = new Map()));
+    const isHeard = this.kernel.isTraced || this.watching.size > 0;
     let changed: Record<string, unknown> | undefined;
     for (const field in fields) {
       const value: unknown = fields[field as never];
       if (isSame(shown.get(field), value)) continue;
       const kept = typeof value === 'object' ? pack(value).value : value;
       shown.set(field, kept);
-      (changed ??= {})[field] = kept;
+      if (isHeard) (changed ??= {})[field] = kept;
     }
     if (changed === undefined) return;
     this.kernel.tell({ kind: 'state', node, incarnation, label: 'state', payload: changed });

@@ -91,7 +91,9 @@ export class FateSource {
     return ppm > 0 && scale(this.draw(i), 1_000_000) < ppm;
   }
 
-  private range(i: number, [lo, hi]: Range): number {
+  private range(i: number, range: Range): number {
+    // By index: `[lo, hi]` would run an iterator for every message.
+    const { 0: lo, 1: hi } = range;
     return lo === hi ? lo : lo + scale(this.draw(i), hi - lo + 1);
   }
 

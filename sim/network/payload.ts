@@ -65,33 +65,18 @@ export function weighted(payload: Payload, extraBytes: number): Payload {
 
 function copy(value: unknown, depth: number): unknown {
   bytes++;
-  switch (typeof value) {
-    case 'string':
-      copyString(value);
-      return value;
-    case 'number':
-      copyNumber(value);
-      return value;
-    case 'boolean':
-      fold(value ? 3 : 4);
-      return value;
-    case 'undefined':
-      fold(5);
-      return value;
-    case 'object':
-      if (value === null) {
-        fold(6);
-        return null;
-      }
-      if (depth >= MAX_DEPTH) throw TOO_DEEP;
-      return copyObject(value, depth);
-    case 'bigint':
-      fold(7);
-      copyString(value.toString());
-      return value;
-    default:
-      throw new TypeError(`a message cannot carry a ${typeof value}`);
-  }
+  // No switch: that would make the name of the type for each value.
+  if (typeof value === 'number') copyNumber(value);
+  else if (typeof value === 'string') copyString(value);
+  else if (value === null) fold(6);
+  else if (typeof value === 'object') return copyObject(value, depth);
+  else if (typeof value === 'boolean') fold(value ? 3 : 4);
+  else if (value === undefined) fold(5);
+  else if (typeof value === 'bigint') {
+    fold(7);
+    copyString(value.toString());
+  } else throw new TypeError(`a message cannot carry a ${typeof value}`);
+  return value;
 }
 
 function fold(word: number): void {
@@ -171,9 +156,7 @@ function utf8Length(text: string): number {
 }
 
 function copyObject(value: object, depth: number): unknown {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  // Asked first: most objects in messages are plain.
-  if (prototype === Object.prototype) return copyRecord(value, depth);
+  if (depth >= MAX_DEPTH) throw TOO_DEEP;
   if (Array.isArray(value)) {
     fold(8);
     fold(value.length);
@@ -181,6 +164,8 @@ function copyObject(value: object, depth: number): unknown {
     for (let i = 0; i < value.length; i++) result.push(copy(value[i], depth + 1));
     return result;
   }
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return copyRecord(value, depth);
   if (value instanceof Uint8Array) {
     fold(9);
     fold(value.length);

@@ -44,10 +44,11 @@ export class AleaRandom implements Random {
       throw new RangeError(`below: expected an integer from 1 to 2^32, got ${n}`);
     }
     // The largest multiple of n: draws at or above it would favour small results.
-    const fair = 0x100000000 - (0x100000000 % n);
+    // Without `%`, which is slow beyond 31 bits.
+    const fair = Math.floor(0x100000000 / n) * n;
     for (;;) {
       const draw = this.uint32();
-      if (draw < fair) return draw % n;
+      if (draw < fair) return draw - Math.floor(draw / n) * n;
     }
   }
 

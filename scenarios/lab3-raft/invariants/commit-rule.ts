@@ -12,7 +12,7 @@ export function commitRule(size: number): RaftInvariant {
   return {
     name: 'Commit Rule',
     look({ server, view, before }) {
-      all.set(server.id, server);
+      if (before === undefined) all.set(server.id, server);
       const { role, commitIndex, currentTerm, log } = view;
       const isAdvanced = before !== undefined && commitIndex > before.commitIndex;
       // As a follower it learns what others have committed.

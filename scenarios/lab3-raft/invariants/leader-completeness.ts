@@ -35,9 +35,9 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
     name: 'Leader Completeness',
     look({ server }, servers) {
       // A commit may become known after the next leader was elected.
-      const isMore = committed.index > lastCommitted;
+      if (committed.index === lastCommitted) return lacking(server);
       lastCommitted = committed.index;
-      for (const leader of isMore ? servers.values() : [server]) {
+      for (const leader of servers.values()) {
         const problem = lacking(leader);
         if (problem !== undefined) return problem;
       }

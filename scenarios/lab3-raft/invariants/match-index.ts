@@ -11,29 +11,28 @@ import type { Spoken } from './spoken.ts';
 export class MatchIndex implements RaftInvariant, MessageInvariant {
   readonly name = 'Match Index';
   private readonly ids: readonly string[];
-  /** Every server since its last start. */
-  private readonly all = new Map<string, ObservedServer>();
+  /** Every server since its last start, by its place. */
+  private readonly all: (ObservedServer | undefined)[] = [];
 
   constructor(ids: readonly string[]) {
     this.ids = ids;
   }
 
-  look({ server }: Parameters<RaftInvariant['look']>[0]): undefined {
-    this.all.set(server.id, server);
+  look({ server, before }: Parameters<RaftInvariant['look']>[0]): undefined {
+    if (before === undefined) this.all[this.ids.indexOf(server.id)] = server;
   }
 
   spoke(leader: ObservedServer, { reply, isOwn }: Spoken): string | undefined {
+    if (isOwn || reply === undefined) return undefined;
     const { matchIndex, role, currentTerm } = leader.view;
-    if (isOwn || reply === undefined || role !== 'leader' || matchIndex === undefined) {
-      return undefined;
-    }
-    for (const [i, id] of this.ids.entries()) {
+    if (role !== 'leader' || matchIndex === undefined) return undefined;
+    for (let i = 0; i < this.all.length; i++) {
       const index = matchIndex[i] ?? 0;
-      const server = this.all.get(id);
+      const server = this.all[i];
       // What happened in the event of a crash is not seen.
       if (server?.isUp() !== true || holds(server, leader, index)) continue;
       const who = `${leader.id}, leader of term ${currentTerm},`;
-      return `${who} takes ${id} to have its log up to index ${index}, which it has not`;
+      return `${who} takes ${server.id} to have its log up to index ${index}, which it has not`;
     }
     return undefined;
   }

@@ -149,6 +149,14 @@ export function isUnchanged(before: Seen, view: RaftView): boolean {
 export function takeDown(view: RaftView): Seen {
   const { role, currentTerm, votedFor, commitIndex, lastApplied, log } = view;
   const { snapshotIndex, lastIndex, truncations } = log;
-  const ofLog = { snapshotIndex, lastIndex, truncations };
-  return { role, currentTerm, votedFor, commitIndex, lastApplied, ...ofLog };
+  return {
+    role,
+    currentTerm,
+    votedFor,
+    commitIndex,
+    lastApplied,
+    snapshotIndex,
+    lastIndex,
+    truncations,
+  };
 }

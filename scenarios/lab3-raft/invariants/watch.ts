@@ -104,9 +104,11 @@ export class Watch {
 
   /** A server sends or receives a message in the present event. */
   spoke(id: string, message: Spoken): void {
+    const server = this.servers.get(id);
+    if (server === undefined) return;
     // At once: a vote counts even if its sender crashes in this event, and is not looked at again.
-    if (this.servers.has(id)) this.elected.spoke(id, message);
-    this.servers.get(id)?.spoken.push(message);
+    this.elected.spoke(id, message);
+    server.spoken.push(message);
   }
 
   private look(server: ObservedServer): void {
@@ -123,8 +125,8 @@ export class Watch {
       }
     }
     if (look !== undefined) this.judge(look);
-    // Not a new array: this runs after every event.
-    spoken.length = 0;
+    // This runs after every event, and to set the length would give up the array's room each time.
+    while (spoken.length > 0) spoken.pop();
   }
 
   /** Were entries removed from the end of a log? Counts it. */
