@@ -19,6 +19,7 @@ interface Planted {
   readonly shows: readonly [scenario: string, seed: number, check: string];
   /** Settings of that scenario. */
   readonly params?: JsonObject;
+  readonly schedule?: string;
 }
 
 const raft = 'examples/raft-async.ts';
@@ -27,6 +28,8 @@ const mapreduce = 'examples/mapreduce-async.ts';
 const kvraft = 'examples/kvraft-async.ts';
 const shardkv = 'examples/shardkv-async.ts';
 const AGREE = 'all servers agree once the world has healed';
+
+const GET = "get: ({ key }: GetArgs) => this.answer(['get', key]),";
 
 const planted: readonly Planted[] = [
   {
@@ -91,6 +94,47 @@ const planted: readonly Planted[] = [
     find: "for (const i of this.others) this.env.spawn('sender', () => this.send(i, term));",
     replace: 'await Promise.all(this.others.map((i) => this.send(i, term)));',
     shows: ['raft/steady', 1, 'a leader stays without failures'],
+  },
+  {
+    bug: 'a candidate of an earlier term gets a vote',
+    file: raft,
+    find: 'term === currentTerm && isFree',
+    replace: 'isFree',
+    shows: ['raft/old-requests', 1, 'requests of earlier terms are refused'],
+    params: { view: false },
+  },
+  {
+    bug: 'the heartbeats of a term go on in all later ones',
+    file: raft,
+    find: 'while (this.isLeading(term)) {\n      await this.env.sleep',
+    replace: 'for (;;) {\n      await this.env.sleep',
+    shows: ['raft/many-terms', 1, 'what a leader begins ends with its term'],
+    params: { view: false },
+  },
+  {
+    bug: 'a candidate stays one when it hears of the winner',
+    file: raft,
+    find: "return false;\n    this.role = 'follower';",
+    replace: 'return false;',
+    shows: ['raft/failovers', 1, 'a candidate follows the winner'],
+  },
+  {
+    bug: 'a snapshot does not wake who applies',
+    file: raft,
+    find: 'snapshot: data };\n      this.applicable.signal();',
+    replace: 'snapshot: data };',
+    shows: ['raft/only-snapshot', 1, 'a follower catches up without a new command'],
+    params: { view: false },
+  },
+  {
+    bug: 'requests have 256 entries at most, and followers commit beyond them',
+    file: raft,
+    find: '    // "Set commitIndex = min(leaderCommit, index of last new entry)".\n',
+    replace: `    this.commit(Math.min(leaderCommit, log.lastIndex));
+    log.from = (index) => Log.prototype.from.call(log, index).slice(0, 256);
+    this.nextAfter = ({ xIndex }) => xIndex;\n`,
+    shows: ['raft/long-logs', 1, 'agreement'],
+    params: { view: false },
   },
   {
     bug: 'half of the servers are a majority',
@@ -197,11 +241,49 @@ const planted: readonly Planted[] = [
     shows: ['kv/crash-points', 10, 'linearizable'],
   },
   {
+    bug: 'a clerk that has asked twice doubts an OK, too',
+    file: kv,
+    find: "isRetry && err !== 'OK'",
+    replace: 'isRetry',
+    shows: ['kv/long-outage', 1, 'a clerk says what the server said'],
+  },
+  {
+    bug: 'a clerk doubts a refusal of its first request',
+    file: kv,
+    find: "isRetry && err !== 'OK'",
+    replace: "err !== 'OK'",
+    shows: ['kv/any-version', 1, 'a clerk says what the server said'],
+  },
+  {
+    bug: 'a clerk takes a refusal of its second request for a success of the first',
+    file: kv,
+    find: "? 'ErrMaybe' : err",
+    replace: "? 'OK' : err",
+    shows: ['kv/chaos', 2, 'linearizable'],
+  },
+  {
+    bug: 'a release frees the lock of whoever has it by then',
+    file: kv,
+    find: 'if (value !== this.ticket) return;',
+    replace: "if (value === '') return;",
+    shows: ['lock/lost-puts', 1, 'mutual exclusion'],
+  },
+  {
+    bug: 'a release in doubt waits until it sees the lock free',
+    file: kv,
+    find: "await this.clerk.put(this.key, '', version);",
+    replace: `if ((await this.clerk.put(this.key, '', version)) === 'OK') return;
+      while (!['', this.ticket].includes((await this.clerk.get(this.key)).value)) {
+        await this.env.sleep(10);
+      }`,
+    shows: ['lock/lost-puts', 1, 'clients finish once the world has healed'],
+  },
+  {
     bug: 'a release is tried once',
     file: kv,
     find: `await this.clerk.put(this.key, '', version);`,
     replace: `await this.clerk.put(this.key, '', version);\n      return;`,
-    shows: ['lock/chaos', 79, 'clients finish once the world has healed'],
+    shows: ['lock/lost-puts', 1, 'clients finish once the world has healed'],
   },
   {
     bug: 'two attempts write to one temporary file',
@@ -255,6 +337,78 @@ const planted: readonly Planted[] = [
       if (refused === 100) return { value: '', version: 0, err: 'ErrNoKey' };
       const attempt = await this.attempt<ReplicatedGetReply>('get', { key });`,
     shows: ['kvraft/long-outage', 2, 'clerks do not give up'],
+  },
+  {
+    bug: 'a clerk of lab 4 says ErrMaybe of every refusal',
+    file: kvraft,
+    find: "isMaybe && err !== 'OK'",
+    replace: "err !== 'OK'",
+    shows: ['kvraft/any-version', 1, 'a clerk says what the server said'],
+  },
+  {
+    bug: 'who takes itself for the leader answers gets out of its table',
+    file: kvraft,
+    find: GET,
+    replace: `get: ({ key }) => rsm.getState().isLeader
+        ? new Promise((done) => rsm.readAt(0, key, done))
+        : this.answer(['get', key]),`,
+    shows: ['kvraft/old-leader', 1, 'linearizable'],
+  },
+  {
+    bug: 'a leader trusts its table for the rest of a term in which a get went through the log',
+    file: kvraft,
+    find: GET,
+    replace: `get: async ({ key }) => {
+        const { term } = rsm.getState();
+        if (term === this.trusted) return new Promise((done) => rsm.readAt(0, key, done));
+        const reply = await this.answer(['get', key]);
+        if (reply.err === 'OK') this.trusted = term;
+        return reply;
+      },`,
+    shows: ['kvraft/old-leader', 1, 'linearizable'],
+  },
+  {
+    bug: 'the mutex is let go of for a moment between start and registration',
+    file: kvraft,
+    find: '    // No await between start and this: the reader must not come in between.\n',
+    replace: '    this.mu.unlock();\n    await this.env.sleep(0);\n    await this.mu.lock();\n',
+    shows: ['kvraft/chaos-3', 1, 'clients finish once the world has healed'],
+    schedule: 'late-wakes',
+  },
+  {
+    bug: 'who is woken takes the result of what was applied last',
+    file: kvraft,
+    find: 'if (own === ticket) return { result };',
+    replace: 'if (own === ticket) return Object.assign((this.last ??= {}), { result });',
+    shows: ['kvraft/chaos-3', 1, 'linearizable'],
+    schedule: 'late-wakes',
+  },
+  {
+    bug: 'who is woken and no longer leads says that nothing has happened',
+    file: kvraft,
+    find: "if (typeof end === 'string') {",
+    replace: "if (typeof end === 'string' || !this.raft.getState().isLeader) {",
+    shows: ['kvraft/chaos-3', 7, 'linearizable'],
+    schedule: 'late-wakes',
+  },
+  {
+    bug: 'the leader of a group answers gets out of its table',
+    file: shardkv,
+    find: "get: (args) => this.submit({ op: 'get', ...args }),",
+    replace: `get: ({ key }) =>
+        this.getState().isLeader ? this.machine.get(key) : this.submit({ op: 'get', key }),`,
+    shows: ['shardkv/old-owner', 1, 'linearizable'],
+  },
+  {
+    bug: 'a frozen shard is deleted for an earlier configuration, too',
+    file: shardkv,
+    find: `if (num < own.num) return { err: 'ErrOldConfig', num: own.num };
+    if (num > own.num ||`,
+    replace: `if (num < own.num && own.status !== 'frozen') return { err: 'OK' };
+    num = Math.max(num, own.num);
+    if (num > own.num ||`,
+    shows: ['shardkv/late-while-frozen', 1, 'late requests stop nobody'],
+    params: { view: false },
   },
   {
     bug: 'a frozen shard goes on answering gets',
@@ -380,7 +534,7 @@ const planted: readonly Planted[] = [
 const registry = new Registry(packs);
 const own = new Map<string, Promise<UserCode>>();
 
-test.each(planted)('$bug', async ({ file, find, replace, shows, params = {} }) => {
+test.each(planted)('$bug', async ({ file, find, replace, shows, params = {}, schedule }) => {
   const [name, seed, check] = shows;
   const path = packageFile(file);
   const wrong = await loadUserCode(path, userModules, { file, find, replace });
@@ -390,11 +544,13 @@ test.each(planted)('$bug', async ({ file, find, replace, shows, params = {} }) =
   const caught = await runScenario(registry.scenario(name), seed, {
     implementation: wrong,
     params,
+    schedule,
   });
   expect(caught.result.check).toBe(check);
   const clean = await runScenario(registry.scenario(name), seed, {
     implementation: await right,
     params,
+    schedule,
   });
   expect(clean.result.verdict).toBe('pass');
 

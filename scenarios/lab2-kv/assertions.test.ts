@@ -378,7 +378,7 @@ const lockCases: readonly Guard<Partial<KvLayers>>[] = [
     seeds: 10,
     says: /entered while "c\d" was inside/,
   })),
-  ...['lock/chaos', 'lock/in-memory'].map((scenario) => ({
+  ...['lock/chaos', 'lock/in-memory', 'lock/lost-puts'].map((scenario) => ({
     broken: 'a lock that locks nothing',
     scenario,
     layers: noLock,

@@ -8,18 +8,23 @@ type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world'>
 const STORM_REQUESTS = 20;
 const STORM_WINDOW_MS = 100;
 
+const HONEST = 'a clerk says what the server said';
+
 /**
  * Watches what one clerk sends and is told: an operation may send only so many requests in a short
- * time, and who was told that a put is done must say so.
+ * time, and who knows what has become of a put must say so.
  */
 export class ClerkGuard {
   private readonly t: Judge;
   private readonly env: Env;
+  private sent = 0;
   // Of the present operation, and dropped afterwards.
   /** When its requests were sent. */
   private sentAt: number[] | undefined = undefined;
   /** The last of them to which a server has answered OK. */
   private done: Partial<PutArgs> | undefined = undefined;
+  /** The last of them that a server has refused for its version. */
+  private refused: Partial<PutArgs> | undefined = undefined;
 
   constructor(t: Judge, env: Env) {
     this.t = t;
@@ -37,6 +42,7 @@ export class ClerkGuard {
         void reply.then((said) => {
           const { err } = (said ?? {}) as { readonly err?: unknown };
           if (err === 'OK') this.done = args as Partial<PutArgs>;
+          if (err === 'ErrVersion' || err === 'ErrNoKey') this.refused = args as Partial<PutArgs>;
         });
         return reply;
       },
@@ -47,11 +53,13 @@ export class ClerkGuard {
   clerk(clerk: KvClerk): KvClerk {
     return {
       get: (key) => this.operation(() => clerk.get(key)),
-      put: (key, value, version) =>
-        this.operation(
+      put: (key, value, version) => {
+        const before = this.sent;
+        return this.operation(
           () => clerk.put(key, value, version),
-          (outcome) => this.hasPut({ key, value, version }, outcome),
-        ),
+          (outcome) => this.hasPut({ key, value, version }, outcome, this.sent - before),
+        );
+      },
     };
   }
 
@@ -61,6 +69,7 @@ export class ClerkGuard {
     // In world time, since the client's clock may be set back.
     const now = t.world.now();
     sentAt.push(now);
+    this.sent++;
     const first = sentAt.at(-STORM_REQUESTS - 1) ?? -Infinity;
     t.expectWithin('no request storm', now - first > STORM_WINDOW_MS, () => {
       const bound = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
@@ -73,14 +82,20 @@ export class ClerkGuard {
     judge?.(result);
     this.sentAt = undefined;
     this.done = undefined;
+    this.refused = undefined;
     return result;
   }
 
-  private hasPut({ key, value, version }: PutArgs, outcome: PutOutcome): void {
-    const { done } = this;
-    const isDone = done?.key === key && done.value === value && done.version === version;
-    this.t.expect('a clerk says what the server said', !isDone || outcome === 'OK', () => {
-      return `${this.env.id} was told that its put of ${key} is done, and says ${outcome}`;
+  /** @param sent requests while it lasted, those of other tasks included */
+  private hasPut({ key, value, version }: PutArgs, outcome: PutOutcome, sent: number): void {
+    const { t, env, done, refused } = this;
+    const isThis = (args: Partial<PutArgs> | undefined): boolean =>
+      args?.key === key && args.value === value && args.version === version;
+    t.expect(HONEST, outcome === 'OK' || !isThis(done), () => {
+      return `${env.id} was told that its put of ${key} is done, and says ${outcome}`;
+    });
+    t.expect(HONEST, outcome !== 'ErrMaybe' || sent > 1 || !isThis(refused), () => {
+      return `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`;
     });
   }
 }

@@ -10,6 +10,7 @@ import { memory, memory2025 } from './kv-memory.ts';
 import { putConcurrentReliable, reliablePut, unreliableNet } from './kv-official.ts';
 import { lockChaos, lockInMemory } from './lock-chaos.ts';
 import { lockOfficial } from './lock-official.ts';
+import { lockLostPuts } from './lost-puts.ts';
 import { hints } from './hints.ts';
 import { errMaybe } from './lesson.ts';
 import { keysView } from './views.ts';
@@ -24,6 +25,7 @@ const scenarios: readonly Scenario[] = [
   ...lockOfficial,
   kvAnyVersion,
   kvLongOutage,
+  lockLostPuts,
   kvChaos,
   kvCrashPoints,
   kvInMemory,
@@ -44,6 +46,7 @@ export const lab2: Pack = definePack({
   beyond: [
     { scenario: 'kv/any-version', part: '2' },
     { scenario: 'kv/long-outage', part: '2' },
+    { scenario: 'lock/lost-puts', part: '2' },
     { scenario: 'kv/chaos', part: '2', weight: 5 },
     { scenario: 'kv/crash-points', part: '2', weight: 5 },
     { scenario: 'lock/chaos', part: '2', weight: 12 },

@@ -33,6 +33,27 @@ export const hints: readonly Hint[] = [
     questions: ['In which messages can a newer term arrive? Is each of them looked at?'],
   },
   {
+    checks: ['requests of earlier terms are refused'],
+    guarantee: 'a request of an earlier term is refused, and changes nothing',
+    source: 'Raft §5.1, Figure 2 "Receiver implementation"',
+    tests: [],
+    questions: ['What does a server that has not voted in its term answer to an old request?'],
+  },
+  {
+    checks: ['what a leader begins ends with its term'],
+    guarantee: 'an idle leader sends heartbeats at one pace, however often it has led before',
+    source: 'lab 3A: at most ten heartbeats a second',
+    tests: ['TestCount3B'],
+    questions: ['Which tasks and timers does an election begin? What ends each of them?'],
+  },
+  {
+    checks: ['a candidate follows the winner'],
+    guarantee: 'an election is over for everybody who hears of its winner',
+    source: 'Raft §5.2, Figure 2 "Rules for Servers, Candidates"',
+    tests: [],
+    questions: ["What happens to a server's role if the term of a heartbeat is its own?"],
+  },
+  {
     checks: ['who has voted waits', 'elections are few'],
     guarantee:
       'a server asks for votes only when it has heard of no leader and no candidate for long',
@@ -56,6 +77,13 @@ export const hints: readonly Hint[] = [
       'Who waits for the answer of a call, and what cannot go on meanwhile?',
       'How many calls to one server can be under way at a time? What ends each of them?',
     ],
+  },
+  {
+    checks: ['a follower catches up without a new command'],
+    guarantee: 'what is committed reaches every service, also if nothing follows it',
+    source: 'Raft §5.3, §7, Figure 13',
+    tests: [],
+    questions: ['Who hands a snapshot to the service, and what wakes it?'],
   },
   {
     checks: ['terms begin at 1'],

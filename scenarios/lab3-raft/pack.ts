@@ -15,6 +15,9 @@ import { firstVotes, forgetfulVoter } from './scripted/forgetful-voter.ts';
 import { forgottenTerm } from './scripted/forgotten-term.ts';
 import { forgottenEntry } from './scripted/forgotten-entry.ts';
 import { halves } from './scripted/halves.ts';
+import { manyTerms, oldRequests } from './scripted/many-terms.ts';
+import { longLogs } from './scripted/long-logs.ts';
+import { onlySnapshot } from './scripted/only-snapshot.ts';
 import { oldMatches } from './scripted/old-matches.ts';
 import { slowSnapshots } from './scripted/slow-snapshots.ts';
 import { hour } from './hour/hour.ts';
@@ -51,6 +54,8 @@ const scripted = [
   forgottenEntry,
   oldMatches,
   failovers,
+  manyTerms,
+  oldRequests,
   steady,
   staleCandidates,
   lateVotes,
@@ -62,6 +67,8 @@ const scripted = [
   figure8ByHand,
   lateReplies,
   backupUnreliable,
+  longLogs,
+  onlySnapshot,
   snapshotOvertaken,
   slowSnapshots,
   slowService,
@@ -97,8 +104,11 @@ export const lab3: Pack = {
   beyond: [
     { scenario: 'raft/election-chaos', part: '3A', weight: 3 },
     { scenario: 'raft/failovers', part: '3A' },
+    { scenario: 'raft/many-terms', part: '3A' },
+    { scenario: 'raft/old-requests', part: '3A' },
     { scenario: 'raft/steady', part: '3B' },
     { scenario: 'raft/busy-service', part: '3B' },
+    { scenario: 'raft/long-logs', part: '3B' },
     { scenario: 'raft/halves', part: '3B' },
     { scenario: 'raft/old-matches', part: '3B' },
     { scenario: 'raft/forgotten-entry', part: '3C' },
@@ -118,6 +128,7 @@ export const lab3: Pack = {
     { scenario: 'raft/hunt-5', part: '3C', set: ['snapshotEvery=0'] },
     { scenario: 'raft/wrong-clocks', part: '3C' },
     { scenario: 'raft/snapshot-overtaken', part: '3D' },
+    { scenario: 'raft/only-snapshot', part: '3D' },
     { scenario: 'raft/slow-snapshots', part: '3D' },
     { scenario: 'raft/slow-service', part: '3D' },
     { scenario: 'raft/crash-at-save', part: '3D' },

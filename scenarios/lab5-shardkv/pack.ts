@@ -37,6 +37,7 @@ export const lab5: Pack = definePack({
     { scenario: 'shardkv/lost-reply', part: '5A' },
     { scenario: 'shardkv/old-owner', part: '5A' },
     { scenario: 'shardkv/late-requests', part: '5C' },
+    { scenario: 'shardkv/late-while-frozen', part: '5C' },
     { scenario: 'shardkv/repeated-requests', part: '5C' },
     { scenario: 'shardkv/slow-ctrler', part: '5C' },
     { scenario: 'shardkv/skipped-number', part: '5C' },

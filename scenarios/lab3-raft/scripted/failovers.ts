@@ -1,3 +1,4 @@
+import type { AppendEntriesArgs } from '../../../raft/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { isPositive, termOf, type Spoken } from '../invariants/spoken.ts';
 import type { ScriptedTest } from '../scripted.ts';
@@ -26,6 +27,10 @@ export const failovers: ScriptedTest = {
   plan: () => ({ profile: 'lab-unreliable' }),
   async script(official, cluster, t) {
     const voters = new Voters(cluster);
+    cluster.whenSpoken = (id, message) => {
+      voters.spoke(id, message);
+      expectFollower(cluster, id, message);
+    };
     let leader = await official.checkOneLeader();
     const { term: first } = (await cluster.state(leader))!;
     for (let i = 0; i < CRASHES; i++) {
@@ -43,6 +48,17 @@ export const failovers: ScriptedTest = {
   },
 };
 
+/** "If AppendEntries RPC received from new leader: convert to follower" (Figure 2, candidates). */
+function expectFollower(cluster: Cluster, id: string, { args, reply, isOwn }: Spoken): void {
+  if (!isOwn || !isPositive(reply, 'success')) return;
+  const view = cluster.viewOf(id);
+  const { term, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
+  if (view === undefined || view.currentTerm !== term || entries === undefined) return;
+  cluster.t.expect('a candidate follows the winner', view.role === 'follower', () => {
+    return `${id} takes entries from the leader of term ${term}, and stays ${view.role}`;
+  });
+}
+
 /** Looks for servers that ask for votes right after they have given theirs to another one. */
 class Voters {
   /** What they did, each time. */
@@ -53,10 +69,9 @@ class Voters {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    cluster.whenSpoken = (id, message) => this.spoke(id, message);
   }
 
-  private spoke(id: string, message: Spoken): void {
+  spoke(id: string, message: Spoken): void {
     if (message.method !== 'RequestVote' || !message.isOwn) return;
     const { cluster, votes } = this;
     const now = cluster.t.world.now();

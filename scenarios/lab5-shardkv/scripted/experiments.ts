@@ -8,6 +8,7 @@ import { anyVersion } from './any-version.ts';
 import { joinLeaveMove } from './join-leave-move.ts';
 import { lateCtrler } from './late-ctrler.ts';
 import { lateRequests } from './late-requests.ts';
+import { lateWhileFrozen } from './late-while-frozen.ts';
 import { longOutage } from './long-outage.ts';
 import { longShard } from './long-shard.ts';
 import { lostReply } from './lost-reply.ts';
@@ -30,6 +31,7 @@ export const experiments: readonly ScriptedTest[] = [
   oldOwner,
   longShard,
   lateRequests,
+  lateWhileFrozen,
   repeatedRequests,
   slowCtrler,
   skippedNumber,

@@ -1,0 +1,80 @@
+import type { KvLayers, Lock } from '../../kvsrv/index.ts';
+import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
+import { lockIsExclusive } from './checks.ts';
+import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
+import { addLock } from './recorded-lock.ts';
+
+type Run = Tester<unknown, KvLayers>;
+
+/** How long puts are lost, and then how long a holder stays inside, in ms. */
+const SPAN_MS = 1500;
+/** Time for an operation that nothing holds up, in ms. */
+const DONE_MS = 20_000;
+
+const UNLUCKY = 'unlucky';
+const LOSSES = [
+  { from: UNLUCKY, to: SERVER, types: ['put'] },
+  { from: SERVER, to: UNLUCKY, types: ['put.reply'] },
+];
+
+/**
+ * ErrMaybe in each of its four places: the put of an acquire or of a release was carried out, or
+ * was not, and another client comes in between.
+ */
+export const lockLostPuts: Scenario = defineScenario({
+  name: 'lock/lost-puts',
+  description:
+    'puts of acquire and release, or their answers, are lost while a rival wants the lock',
+  layers: kvLayers,
+  checks: [lockIsExclusive],
+  atLeast: { acquired: 10, lost: 4 },
+  plan: () => ({ profile: 'lab-reliable' }),
+  setup: (t) => addServer(t),
+  async run(t) {
+    const unlucky = new Client(t, UNLUCKY);
+    const rival = new Client(t, 'rival');
+    for (const loss of LOSSES) {
+      const lose = async (during: string): Promise<void> => {
+        const id = `loss from ${loss.from} during ${during}`;
+        t.world.begin({ id, kind: 'loss', ppm: 1_000_000, ...loss });
+        await t.sleep(SPAN_MS);
+        t.world.lift(id);
+      };
+      const first = Promise.all([lose('acquire'), unlucky.visit()]);
+      await t.sleep(SPAN_MS / 2);
+      await Promise.all([first, rival.visit()]);
+
+      await unlucky.do('acquire');
+      // A release has to end while its successor is still inside, and to leave it there.
+      await Promise.all([lose('release'), unlucky.do('release'), rival.do('acquire')]);
+      const again = unlucky.visit();
+      await t.sleep(2 * SPAN_MS);
+      await Promise.all([again, rival.do('release')]);
+    }
+  },
+});
+
+class Client extends ScriptedNode<Lock> {
+  private readonly run: Run;
+
+  constructor(t: Run, id: string) {
+    // Its clerk may give up, as those of lock/chaos do.
+    super(t, id, (env) => addLock(t, env, addClerk(t, env, { patienceMs: SPAN_MS / 2 }), 'l'));
+    this.run = t;
+  }
+
+  async do(what: keyof Lock): Promise<void> {
+    const work = this.ask((lock) => lock[what]());
+    await this.run.expectDone('clients finish once the world has healed', DONE_MS, work, () => {
+      return `the ${what} of ${this.id} is pending after ${DONE_MS} ms`;
+    });
+  }
+
+  async visit(): Promise<void> {
+    await this.do('acquire');
+    await this.run.sleep(SPAN_MS);
+    await this.do('release');
+  }
+}

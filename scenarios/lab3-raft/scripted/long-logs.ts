@@ -1,0 +1,40 @@
+import type { ScriptedTest } from '../scripted.ts';
+
+/** More entries than a request takes where that has a bound: usual ones are 64, 100 and 256. */
+const SHARED = 300;
+const LOST = 20;
+const AT_ONCE = 10;
+
+/**
+ * A leader that backs up to the beginning of a long term first sends entries that the follower has,
+ * with a commit index far beyond them. What the follower has there is not committed: "set
+ * commitIndex = min(leaderCommit, index of last new entry)" (Figure 2).
+ */
+export const longLogs: ScriptedTest = {
+  name: 'raft/long-logs',
+  description: 'logs differ at the end of a term of hundreds of entries, and more is committed',
+  servers: 3,
+  atLeast: { leaders: 3, truncations: 1 },
+  async script(official, cluster, t) {
+    const start = async (leader: number, commands: number): Promise<void> => {
+      for (let i = 1; i <= commands; i++) {
+        await cluster.start(leader, official.command());
+        if (i % AT_ONCE === 0) await t.sleep(AT_ONCE);
+      }
+    };
+    const first = await official.checkOneLeader();
+    await start(first, SHARED);
+    await official.agree();
+    cluster.disconnect(first);
+    await start(first, LOST);
+    const second = await official.checkOneLeader();
+    await start(second, LOST / 2);
+    await official.agree(2);
+    // The third leader does not know where the logs part.
+    cluster.disconnect(second);
+    cluster.connect(first);
+    await official.agree(2);
+    cluster.connect(second);
+    await official.agree();
+  },
+};

@@ -1,0 +1,33 @@
+import type { ScriptedTest } from '../scripted.ts';
+
+const SNAPSHOT_EVERY = 5;
+/** Longer than a call to a server that was down takes to fail, in ms. */
+const PATIENCE_MS = 10_000;
+const POLL_MS = 50;
+
+/**
+ * Other tests go on with a command, which wakes whoever applies. Here none follows, and in one of
+ * the rounds the leader's snapshot is all that the follower lacks.
+ */
+export const onlySnapshot: ScriptedTest = {
+  name: 'raft/only-snapshot',
+  description: 'a follower hands a snapshot to its service though no command comes after it',
+  servers: 3,
+  snapshotEvery: SNAPSHOT_EVERY,
+  atLeast: { 'snapshots installed': SNAPSHOT_EVERY },
+  async script(official, cluster, t) {
+    for (let round = 0; round < SNAPSHOT_EVERY; round++) {
+      const follower = ((await official.checkOneLeader()) + 1) % cluster.size;
+      cluster.crash(follower);
+      let index = 0;
+      for (let i = 0; i <= SNAPSHOT_EVERY; i++) index = await official.agree(2);
+      cluster.restart(follower);
+      const applied = (): number => cluster.server(follower)?.service.lastApplied ?? 0;
+      const deadline = t.world.now() + PATIENCE_MS;
+      while (applied() < index && t.world.now() < deadline) await t.sleep(POLL_MS);
+      t.expectInTime('a follower catches up without a new command', applied() >= index, () => {
+        return `s${follower} has applied ${applied()} of ${index}, ${PATIENCE_MS} ms later`;
+      });
+    }
+  },
+};
