@@ -302,6 +302,14 @@ describe('a backup', () => {
     expect(tasks.counts).toMatchObject({ backups: 1, reexecutions: 0 });
   });
 
+  test('is not made of a task that has only begun late', () => {
+    const tasks = new JobTable(jobOf(2, 1, true), coordinatorRules);
+    tasks.complete(by('a', tasks.assign('a', 0)!), 10);
+    tasks.assign('a', 100);
+
+    expect(tasks.assign('b', 110)).toBeUndefined();
+  });
+
   test('is not made of a task that another backup has completed', () => {
     const tasks = withStraggler(true);
     tasks.complete(by('a', tasks.assign('a', 16)!), 20);

@@ -161,7 +161,8 @@ describe('a shard that moves', () => {
 
   test('what was never here cannot be frozen, and what is served cannot be deleted', () => {
     expect(run(machine([]), freeze(2))).toEqual([{ err: 'ErrWrongGroup' }]);
-    expect(run(machine([0]), remove(2), get)).toEqual([
+    expect(run(machine([0]), remove(1), remove(2), get)).toEqual([
+      { err: 'ErrWrongGroup' },
       { err: 'ErrWrongGroup' },
       { err: 'ErrNoKey', value: '', version: 0 },
     ]);

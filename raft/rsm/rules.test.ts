@@ -13,3 +13,20 @@ describe('a snapshot is taken', () => {
     expect(rsmRules.needsSnapshot(left + 1000, 1000, left)).toBe(true);
   });
 });
+
+const waiting = { id: 'a', index: 5, term: 2 };
+
+test('a leadership is lost by who steps down, also if it leads again before anybody looks', () => {
+  expect(rsmRules.hasLostLeadership(waiting, { isLeader: true, term: 2 })).toBe(false);
+  expect(rsmRules.hasLostLeadership(waiting, { isLeader: false, term: 2 })).toBe(true);
+  expect(rsmRules.hasLostLeadership(waiting, { isLeader: true, term: 4 })).toBe(true);
+});
+
+test('only a request whose place was taken is known not to happen', () => {
+  expect(rsmRules.mayHappen(waiting, 'another took its place')).toBe(false);
+  expect(rsmRules.mayHappen(waiting, 'leadership lost')).toBe(true);
+});
+
+test('a snapshot replaces the state only if it is ahead of it', () => {
+  expect([4, 5, 6].filter((index) => rsmRules.acceptsSnapshot(5, index))).toEqual([6]);
+});

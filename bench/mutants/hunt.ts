@@ -1,0 +1,80 @@
+import type { Trial } from './trials.ts';
+
+/** What came of a mutant. */
+export type Fate =
+  | { readonly is: 'caught'; readonly by: Trial; readonly check: string }
+  /** It does many times the work of the right code: its run was cut off. */
+  | { readonly is: 'endless' }
+  /** In no run does it come to another value than the right code. */
+  | { readonly is: 'idle' }
+  /** It comes to other values, and all checks pass. */
+  | { readonly is: 'unnoticed' };
+
+/** What the right code did in a trial. */
+interface RightRun {
+  readonly trial: Trial;
+  readonly events: number;
+  readonly steps: number;
+  /** The mutants that would have come to another value. All others would repeat this very run. */
+  readonly differing: ReadonlySet<number>;
+}
+
+const NONE = -1;
+
+/** Tries mutants one by one, each in those trials in which it makes a difference. */
+export class Hunt {
+  private readonly runs: RightRun[] = [];
+  private readonly catches = new Map<string, number>();
+  private mutant = NONE;
+  private differing = new Set<number>();
+  private steps = 0;
+  private mostSteps = Infinity;
+
+  /** What instrumented code calls. */
+  readonly hooks = {
+    $choose: (id: number, right: unknown, ...wrong: unknown[]): unknown => {
+      this.step();
+      const at = this.mutant - id;
+      if (at >= 0 && at < wrong.length) return wrong[at];
+      if (this.mutant !== NONE) return right;
+      for (const [i, value] of wrong.entries()) if (value !== right) this.differing.add(id + i);
+      return right;
+    },
+    $turn: (): void => this.step(),
+  };
+
+  /** Run the right code, before any mutant. @throws Error if it does not pass */
+  async learn(trial: Trial): Promise<void> {
+    this.differing = new Set();
+    this.steps = 0;
+    const { verdict, reason, events } = await trial.run();
+    if (verdict !== 'pass') {
+      throw new Error(`the right code fails ${trial.test}, seed ${trial.seed}: ${reason}`);
+    }
+    this.runs.push({ trial, events, steps: this.steps, differing: this.differing });
+  }
+
+  async fateOf(mutant: number): Promise<Fate> {
+    this.mutant = mutant;
+    const runs = this.runs.filter(({ differing }) => differing.has(mutant));
+    for (const { trial, steps } of runs.toSorted((a, b) => this.price(a) - this.price(b))) {
+      this.steps = 0;
+      this.mostSteps = 30 * steps + 1_000_000;
+      const { verdict, check = verdict } = await trial.run();
+      if (this.steps > this.mostSteps) return { is: 'endless' };
+      if (verdict === 'pass') continue;
+      this.catches.set(trial.test, (this.catches.get(trial.test) ?? 0) + 1);
+      return { is: 'caught', by: trial, check };
+    }
+    return { is: runs.length === 0 ? 'idle' : 'unnoticed' };
+  }
+
+  /** Short runs first, early seeds, and tests that have caught others. */
+  private price({ trial, events }: RightRun): number {
+    return ((events + 500) * trial.seed) / (1 + (this.catches.get(trial.test) ?? 0));
+  }
+
+  private step(): void {
+    if (++this.steps > this.mostSteps) throw new Error('the mutant does not come to an end');
+  }
+}
