@@ -51,7 +51,7 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly layers: L;
   /** Why a user's file can replace none of them after all; absent = it can. */
   readonly onlyOurs?: string | undefined;
-  /** Virtual time after which the run counts as not ending, in ms. */
+  /** Virtual time after which the run counts as not ending, in ms; longer phases add to it. */
   readonly maxSimMs: number;
   /** Needs to run for one seed of a sweep only (it measures memory, say). */
   readonly once?: boolean | undefined;

@@ -10,14 +10,14 @@ import type { ScenarioTester } from './scenario-tester.ts';
  * than late ones, and the late ones are often their doing.
  */
 export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding | undefined {
-  const finding = findingOf(tester, scenario);
+  const finding = findingOf(tester);
   if (finding !== undefined && finding.class !== 'liveness') return finding;
   const judged = judge(scenario, tester);
   return finding === undefined || judged?.class === 'safety' ? judged : finding;
 }
 
 /** What went wrong while the run went on. */
-function findingOf(tester: ScenarioTester, scenario: Scenario): Finding | undefined {
+function findingOf(tester: ScenarioTester): Finding | undefined {
   const { world } = tester;
   const { failure } = world;
   if (failure !== undefined) return fromFailure(failure, tester);
@@ -26,9 +26,9 @@ function findingOf(tester: ScenarioTester, scenario: Scenario): Finding | undefi
   const why =
     world.events >= tester.maxEvents
       ? `not finished after ${tester.maxEvents} events`
-      : world.now() < scenario.maxSimMs
+      : world.now() < tester.maxSimMs
         ? 'nothing is left to happen, and the scenario still waits'
-        : `not finished after ${scenario.maxSimMs} ms of virtual time`;
+        : `not finished after ${tester.maxSimMs} ms of virtual time`;
   return {
     verdict: 'violation',
     class: 'liveness',

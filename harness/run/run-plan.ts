@@ -179,7 +179,7 @@ async function execute(
     world.kernel.fail('crash', 'the scenario throws', error);
     return tester;
   }
-  await world.run({ untilMs: scenario.maxSimMs, maxEvents: tester.maxEvents, yieldEvery });
+  await world.run({ untilMs: tester.maxSimMs, maxEvents: tester.maxEvents, yieldEvery });
   return tester;
 }
 

@@ -12,6 +12,7 @@ import {
 import { History } from '../define/history.ts';
 import { hasCourseRules } from '../define/rules-field.ts';
 import { mostEvents, type Implementation } from '../define/implementation.ts';
+import { timeLimit } from '../define/phases.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Layers, Scenario } from '../define/scenario.ts';
@@ -62,6 +63,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly outputs: Map<string, string> = new Map();
   /** Why the run cannot be carried out, if the user has to mend something first. */
   refusal: UserCodeError | undefined = undefined;
+  /** After so much virtual time the run is given up, in ms. */
+  readonly maxSimMs: number;
   /** After so many events the run is given up. */
   readonly maxEvents: number;
   private readonly scenario: Scenario;
@@ -86,7 +89,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.world = world;
     this.history = new History(world.kernel);
     this.implementation = implementation;
-    this.maxEvents = mostEvents(implementation, scenario.maxSimMs);
+    this.maxSimMs = timeLimit(scenario.maxSimMs, plan.params);
+    this.maxEvents = mostEvents(implementation, this.maxSimMs);
     this.heapBytes = heapBytes;
     this.readInput = readInput;
     this.isPictured = isPictured;

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Env, Program } from '../../sim/index.ts';
 import type { Check } from '../judge/check.ts';
 import { mostEvents, ours } from '../define/implementation.ts';
+import { finishAfterHealing, phaseFields } from '../define/phases.ts';
 import { defineScenario, type Scenario, type ScenarioDefinition } from '../define/scenario.ts';
 import { isSameFailure, type RunResult } from '../judge/result.ts';
 import { exitCodeOf } from '../../report/exit-code.ts';
@@ -169,6 +170,21 @@ describe('a run that does not come to its end is a liveness violation', () => {
       reason: 'not finished after 10000 ms of virtual time; 0 operations are pending',
       simMs: 10_000,
     });
+  });
+
+  test('not while the phases last that somebody has asked for', async () => {
+    const scenario = defineScenario({
+      name: 'adhoc',
+      description: 'made for a test',
+      params: z.object(phaseFields),
+      layers: {},
+      setup: (t) => t.addClient('c0', (env) => env.sleep(50)),
+      run: finishAfterHealing,
+    });
+    const plan = makePlan(scenario, '1', { params: { chaosMs: 3_000_000 } });
+    const { result } = await runPlan(scenario, plan, { host: nodeHost() });
+
+    expect(result).toMatchObject({ verdict: 'pass', simMs: 3_000_050 });
   });
 
   test('it is given up sooner if its events are slow, and later if it may be long', () => {
