@@ -65,10 +65,11 @@ const leaveOut = {
       return 'export const courseFigures = {};';
     return undefined;
   },
-  // Nothing asks a page for the JSON schema of its parameters.
+  // Nothing asks a page for the JSON schema of its parameters, and none is a mail address or a URL.
   transform(code, id) {
     if (!/zod[\\/]v4[\\/]classic[\\/]schemas\.js$/.test(id)) return undefined;
     return code
+      .replace(/^ {4}email\(params\) \{$.*?^(?=\}\);$)/ms, '')
       .replace(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
       .replace(/create(Standard|To)JSONSchemaMethod\(this, [^)]*\)/g, 'undefined');
   },
