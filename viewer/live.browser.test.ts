@@ -48,7 +48,7 @@ describePages('a page that runs worlds', (pages) => {
     const page = await opened('Try');
     await page.getByRole('button', { name: 'Next seed' }).click();
     await says(page, 'header', 'seed 2');
-    expect(page.url()).toContain('#run=');
+    await page.waitForURL(/#run=/);
     await page.getByRole('button', { name: 'Undo' }).click();
     await says(page, 'header', 'seed 1');
   });
@@ -111,7 +111,9 @@ describePages('a page that runs worlds', (pages) => {
 
   test('a run that lasts too long is stopped, and the page goes on', async () => {
     const page = await opened('Try');
-    const long = { ...wish, params: { chaosMs: 3_000_000 } };
+    // Millions of events: it must not end before the click.
+    const params = { chaosMs: 3_000_000, servers: 9, clients: 5, operations: 10_000, pumpMs: 5 };
+    const long = { ...wish, params };
     await page.goto(`${page.url().split('#')[0]}${await linkTo(long, '0')}`);
     await page.getByRole('button', { name: 'Stop' }).click();
     await says(page, '.notices', 'The run was stopped.');
