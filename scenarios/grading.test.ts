@@ -48,6 +48,8 @@ describe('what is graded', () => {
       'TestManyElections3A',
       'raft/election-chaos',
       'raft/failovers',
+      'raft/many-terms',
+      'raft/old-requests',
     ]);
   });
 

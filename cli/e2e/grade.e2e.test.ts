@@ -92,8 +92,10 @@ test('each file has its lines and its row, whatever is wrong with the others', a
     expect(row(csv, name)).toBeDefined();
   }
   // What outlives a node is odd, and breaks nothing here.
-  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,5,5,5 of 5,,keeps state/);
-  expect(row(csv, 'date.ts')).toMatch(/^date\.ts,[0-9a-f]{12},0,0,5,0 of 5,"?leak: /);
+  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,7,7,7 of 7,,keeps state/);
+  const report = join(folder, '.faultlab/grade/module.ts/report.txt');
+  expect(readFileSync(report, 'utf8')).toContain('9 clean runs: too few');
+  expect(row(csv, 'date.ts')).toMatch(/^date\.ts,[0-9a-f]{12},0,0,7,0 of 7,"?leak: /);
   expect(row(csv, 'text.ts')).toMatch(/^text\.ts,,,,,,,,"text\.ts: makeRaft: expected a function/);
 });
 
@@ -142,7 +144,10 @@ test('one file: a table, a score, what broke, and the smallest plan that shows i
 
   expect(code).toBe(1);
   expect(out).toMatch(/^ raft\/election-chaos {2}.*FAIL \d+\/\d+ seeds: /m);
-  expect(out).toMatch(/^ score \d\d?: \d of 5 tests count \(\d of 3 official, 0 of 2 beyond\)$/m);
+  expect(out).toMatch(
+    /^ score \d\d?: \d of 7 tests count \(\d of 3 official, [0-2] of 4 beyond\)$/m,
+  );
+  expect(out).not.toContain('clean runs');
   expect(out).toMatch(/broken +a server votes once in a term/);
   expect(out).toMatch(/said in +Raft §5\.2/);
   const replay = /replay +npx faultlab replay (\S+)/.exec(out)![1]!;

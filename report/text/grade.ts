@@ -1,6 +1,8 @@
 import pc from 'picocolors';
 import type { SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../harness/grade/grading.ts';
+import { ExitCode } from '../exit-code.ts';
+import { cleanRunsText } from '../grade/clean-runs.ts';
 import { isOpen, type FailureKind, type Grade, type GradeRow } from '../grade/grade-rows.ts';
 import { quoted } from '../shell-word.ts';
 import { clean, padded } from './fold.ts';
@@ -129,6 +131,7 @@ function gradeLines(grade: Grade, width: number): string[] {
     ),
     ...wrap(FORMULA, ' ', width).map((line) => pc.dim(line)),
     ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
+    ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
     ...(grade.isInterrupted ? [pc.yellow(' interrupted: this is what was done')] : []),
     ...kinds.slice(0, MOST_KINDS).flatMap((kind, i) => ['', ...kindLines(kind, i + 1, width)]),
     ...(kinds.length > MOST_KINDS ? ['', ` ${kinds.length - MOST_KINDS} other kinds:`] : []),

@@ -8,8 +8,6 @@ type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world'>
 const STORM_REQUESTS = 20;
 const STORM_WINDOW_MS = 100;
 
-const HONEST = 'a clerk says what the server said';
-
 /**
  * Watches what one clerk sends and is told: an operation may send only so many requests in a short
  * time, and who knows what has become of a put must say so.
@@ -91,11 +89,12 @@ export class ClerkGuard {
     const { t, env, done, refused } = this;
     const isThis = (args: Partial<PutArgs> | undefined): boolean =>
       args?.key === key && args.value === value && args.version === version;
-    t.expect(HONEST, outcome === 'OK' || !isThis(done), () => {
-      return `${env.id} was told that its put of ${key} is done, and says ${outcome}`;
-    });
-    t.expect(HONEST, outcome !== 'ErrMaybe' || sent > 1 || !isThis(refused), () => {
-      return `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`;
-    });
+    const deniesDone = outcome !== 'OK' && isThis(done);
+    const doubtsRefusal = outcome === 'ErrMaybe' && sent <= 1 && isThis(refused);
+    t.expect('a clerk says what the server said', !deniesDone && !doubtsRefusal, () =>
+      deniesDone
+        ? `${env.id} was told that its put of ${key} is done, and says ${outcome}`
+        : `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
+    );
   }
 }
