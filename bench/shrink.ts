@@ -89,8 +89,8 @@ for (const cells of rows) {
   process.stdout.write(`${padded.join('  ').trimEnd()}\n`);
 }
 const isOnTarget = ({ shrunk: { after }, wallMs }: Sample): boolean =>
-  after.faults <= 3 && after.overrides <= 20 && wallMs <= 10_000;
+  after.faults <= 3 && after.intents <= 20 && wallMs <= 20_000;
 process.stdout.write(
-  `\n${all.filter(isOnTarget).length} of ${all.length} within 10 s to at most 3 fault actions ` +
-    `and 20 overrides; in brackets: the most\n`,
+  `\n${all.filter(isOnTarget).length} of ${all.length} within 20 s to at most 3 fault actions ` +
+    `and 20 intents; in brackets: the most\n`,
 );

@@ -1,10 +1,10 @@
 /** The runs of a grade. This file is bundled with the code that has the mutants in it. */
-import type { JsonObject } from '../../harness/define/plan.ts';
+import type { Json } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Layers } from '../../harness/define/scenario.ts';
-import { gradedTests, layersOf } from '../../harness/grade/grading.ts';
+import { gradedTests, layersOf, type GradedTest } from '../../harness/grade/grading.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { makePlan, type PlanOverrides } from '../../harness/run/make-plan.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';
 import { packs } from '../../scenarios/catalogue.ts';
@@ -25,11 +25,12 @@ export function trialsOf(labs: readonly string[], layers: Layers, count: number)
   const names = Object.keys(layers);
   const implementation = { name: 'mutant', isSlow: true, evaluate: (): Layers => layers };
   const tests = gradedTests(packs, labs, names.length === 0 ? layersOf(packs, labs) : names);
-  return tests.flatMap(({ name: test, set, schedule, weight, ...graded }) => {
+  return tests.flatMap((graded) => {
+    const { name: test, weight } = graded;
     const scenario = registry.scenario(graded.scenario);
     if (scenario.once === true) return [];
     return Array.from({ length: weight * count }, (_, i): Trial => {
-      const plan = makePlan(scenario, String(i + 1), { params: paramsOf(set), schedule });
+      const plan = makePlan(scenario, String(i + 1), overridesOf(graded));
       const run = async (): Promise<RunResult> =>
         (await runPlan(scenario, plan, { host: nodeHost(), implementation })).result;
       return { test, seed: i + 1, run };
@@ -37,7 +38,9 @@ export function trialsOf(labs: readonly string[], layers: Layers, count: number)
   });
 }
 
-function paramsOf(set: readonly string[]): JsonObject {
+/** What a grade fixes of the plans of a test. */
+export function overridesOf({ set, schedule }: GradedTest): PlanOverrides {
   const pairs = set.map((pair) => pair.split('=') as [string, string]);
-  return Object.fromEntries(pairs.map(([key, text]) => [key, JSON.parse(text)]));
+  const params = Object.fromEntries(pairs.map(([key, text]) => [key, JSON.parse(text) as Json]));
+  return { params, schedule };
 }
