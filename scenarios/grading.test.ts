@@ -46,10 +46,10 @@ describe('what is graded', () => {
       'TestInitialElection3A',
       'TestReElection3A',
       'TestManyElections3A',
-      'raft/election-chaos',
-      'raft/failovers',
       'raft/many-terms',
       'raft/old-requests',
+      'raft/election-chaos',
+      'raft/failovers',
     ]);
   });
 

@@ -86,7 +86,10 @@ export interface Pack {
   readonly lessons?: readonly Lesson[];
   /** By name of the official test; those of which the course says nothing are left out. */
   readonly courseFigures?: Readonly<Record<string, CourseFigure>>;
-  /** What an implementation that is graded has to pass beside the official tests. */
+  /**
+   * What an implementation that is graded has to pass beside the official tests. First is what
+   * finds most known bugs for its time: `npm run bench:finds` gives the order.
+   */
   readonly beyond?: readonly Beyond[];
   /**
    * What each layer must give that is made by a user's file, as paths: `submit`, `handlers.get`.

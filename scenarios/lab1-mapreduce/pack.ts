@@ -31,11 +31,11 @@ export const lab1: Pack = definePack({
   ],
   bugs,
   beyond: [
+    { scenario: 'mapreduce/chaos-shared', part: '1', weight: 3 },
     { scenario: 'mapreduce/long-job', part: '1' },
     { scenario: 'mapreduce/any-pairs', part: '1' },
-    { scenario: 'mapreduce/dead-worker', part: '1' },
-    { scenario: 'mapreduce/chaos-shared', part: '1', weight: 3 },
     { scenario: 'mapreduce/chaos-local', part: '1', weight: 3 },
+    { scenario: 'mapreduce/dead-worker', part: '1' },
     { scenario: 'mapreduce/power-cuts', part: '1', weight: 3 },
     { scenario: 'mapreduce/moved-outputs', part: '1', weight: 3 },
   ],

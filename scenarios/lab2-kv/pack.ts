@@ -44,12 +44,12 @@ export const lab2: Pack = definePack({
   views: [keysView, kvWords],
   courseFigures,
   beyond: [
+    { scenario: 'lock/lost-puts', part: '2' },
+    { scenario: 'lock/chaos', part: '2', weight: 12 },
     { scenario: 'kv/any-version', part: '2' },
     { scenario: 'kv/long-outage', part: '2' },
-    { scenario: 'lock/lost-puts', part: '2' },
     { scenario: 'kv/chaos', part: '2', weight: 5 },
     { scenario: 'kv/crash-points', part: '2', weight: 5 },
-    { scenario: 'lock/chaos', part: '2', weight: 12 },
   ],
   contracts: {
     makeKvServer: ['handlers.get', 'handlers.put'],
