@@ -17,8 +17,10 @@ import {
  */
 export function diskPersister({ disk }: Env): Persister {
   const files = readStateFiles(disk);
-  let { base, oldest } = files;
+  let { base } = files;
   let next = base.first + files.additions.length;
+  /** The files that the next `save` replaces. */
+  let names = Array.from({ length: next - files.oldest }, (_, i) => fileOf(files.oldest + i));
   let state = [base.state, ...files.additions];
   let size = state.reduce((sum, part) => sum + part.length, 0);
 
@@ -30,12 +32,13 @@ export function diskPersister({ disk }: Env): Persister {
       readBack(disk, BASE, content);
       state = [text];
       size = text.length;
-      for (; oldest < next; oldest++) {
-        if (disk.exists(fileOf(oldest))) disk.remove(fileOf(oldest));
-      }
+      for (const name of names) if (disk.exists(name)) disk.remove(name);
+      names = [];
     },
     append(text) {
-      disk.save(fileOf(next), additionContent(next, text));
+      const name = fileOf(next);
+      disk.save(name, additionContent(name, text));
+      names.push(name);
       next++;
       state.push(text);
       size += text.length;

@@ -89,7 +89,7 @@ class DiskStorage implements Storage {
     const isAddition = snapshot === undefined;
     const file = isAddition ? fileOf(next) : BASE;
     const content = isAddition
-      ? additionContent(next, text)
+      ? additionContent(file, text)
       : baseContent({ state: text, snapshot, first: next });
     disk.write(UNFINISHED, content);
     this.sync(UNFINISHED, () => {

@@ -99,8 +99,8 @@ export function baseContent(base: Base): string {
 }
 
 /** Content of the file of an addition. */
-export function additionContent(addition: number, text: string): string {
-  return seal(text, fileOf(addition));
+export function additionContent(file: string, text: string): string {
+  return seal(text, file);
 }
 
 function readBase(content: unknown): Base {

@@ -1,4 +1,5 @@
 import { LeakError } from '../kernel/failure.ts';
+import { StandIn, type Callable } from './stand-in.ts';
 
 /**
  * Catches node code that reaches for the clock, the randomness or the timers of the host. While
@@ -6,9 +7,6 @@ import { LeakError } from '../kernel/failure.ts';
  * the error carries the file and line of the culprit. Between yields of the step loop they are
  * back.
  */
-
-type Globals = Record<string, unknown>;
-type Callable = (...args: unknown[]) => unknown;
 
 interface Guarded {
   /** Path from globalThis to the object, e.g. `['performance']`; [] = globalThis itself. */
@@ -81,92 +79,77 @@ const GUARDED: readonly Guarded[] = [
 /** Node code may print. What these do with clocks and timers inside is the business of the host. */
 const PRINTING = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'table'];
 
+/** Makes the error for what was touched. */
+type Blame = (touched: string, instead: string) => Error;
+
+/** The guards that are on; the innermost is last. */
+const entered: Guard[] = [];
+
+function refuse(touched: string, instead: string): never {
+  // Without a guard somebody has kept what stood in for a global.
+  throw (entered.at(-1)?.blame ?? blaming('code under test'))(touched, instead);
+}
+
+/** `new Date(0)` computes; `new Date()` and `Date.now()` look at the clock. */
+const date: ProxyHandler<Callable> = {
+  construct(target, args, newTarget) {
+    if (args.length === 0) refuse('new Date()', CLOCK);
+    // By the parts of a local time.
+    if (args.length > 1) refuse('new Date(year, month)', UTC);
+    return Reflect.construct(target, args, newTarget) as object;
+  },
+  apply: () => refuse('Date()', CLOCK),
+  get: (target, name, receiver): unknown =>
+    name === 'now' ? () => refuse('Date.now()', CLOCK) : Reflect.get(target, name, receiver),
+};
+
+/** Printing happens outside of the guards. */
+const printing: ProxyHandler<Callable> = {
+  apply(real, self, args): unknown {
+    const guards = [...entered];
+    for (const guard of guards.toReversed()) guard.leave();
+    try {
+      return Reflect.apply(real, self, args);
+    } finally {
+      for (const guard of guards) guard.enter();
+    }
+  },
+};
+
+const STAND_INS: readonly StandIn[] = [
+  ...GUARDED.map(({ holder, name, instead }) => {
+    const touch = (): never => refuse(`${[...holder, name].join('.')}()`, instead);
+    // `new MessageChannel()` is refused in the same words as a call.
+    return new StandIn(holder, name, { apply: touch, construct: touch });
+  }),
+  new StandIn([], 'Date', date),
+  ...PRINTING.map((name) => new StandIn(['console'], name, printing)),
+];
+
 /** Replaces the guarded globals and puts them back. `blame` is called with what was touched. */
 export class Guard {
-  private readonly blame: (touched: string, instead: string) => Error;
-  private restore: (() => void)[] = [];
+  readonly blame: Blame;
+  private undo: ((() => void) | undefined)[] = [];
 
-  constructor(blame: (touched: string, instead: string) => Error) {
+  constructor(blame: Blame) {
     this.blame = blame;
   }
 
   enter(): void {
-    for (const { holder, name, instead } of GUARDED) {
-      const object = resolve(holder);
-      const real = object?.[name];
-      if (object === undefined || typeof real !== 'function') continue;
-      const touched = `${[...holder, name].join('.')}()`;
-      const refuse = (): never => {
-        throw this.blame(touched, instead);
-      };
-      // A proxy, so that `new MessageChannel()` is refused in the same words as a call.
-      this.replace(object, name, new Proxy(real, { apply: refuse, construct: refuse }));
-    }
-    this.guardDate();
-    this.allowPrinting();
+    entered.push(this);
+    this.undo = STAND_INS.map((standIn) => standIn.put());
   }
 
   leave(): void {
-    for (const undo of this.restore.reverse()) undo();
-    this.restore = [];
-  }
-
-  /** `new Date(0)` computes; `new Date()` and `Date.now()` look at the clock. */
-  private guardDate(): void {
-    const blame = (touched: string, instead: string = CLOCK): never => {
-      throw this.blame(touched, instead);
-    };
-    const real = (globalThis as unknown as Globals)['Date'] as object;
-    const guarded = new Proxy(real, {
-      construct(target, args, newTarget) {
-        if (args.length === 0) blame('new Date()');
-        // By the parts of a local time.
-        if (args.length > 1) blame('new Date(year, month)', UTC);
-        return Reflect.construct(target as never, args, newTarget) as object;
-      },
-      apply: () => blame('Date()'),
-      get: (target, name, receiver): unknown =>
-        name === 'now' ? () => blame('Date.now()') : Reflect.get(target, name, receiver),
-    });
-    this.replace(globalThis, 'Date', guarded);
-  }
-
-  /** Printing happens outside of the guards. */
-  private allowPrinting(): void {
-    const printer = resolve(['console']);
-    if (printer === undefined) return;
-    const apply = (real: Callable, self: unknown, args: unknown[]): unknown => {
-      const isOn = this.restore.length > 0;
-      this.leave();
-      try {
-        return Reflect.apply(real, self, args);
-      } finally {
-        if (isOn) this.enter();
-      }
-    };
-    for (const name of PRINTING) {
-      const real = printer[name];
-      if (typeof real === 'function')
-        this.replace(printer, name, new Proxy(real as Callable, { apply }));
-    }
-  }
-
-  private replace(object: object, name: string, value: unknown): void {
-    const descriptor = Object.getOwnPropertyDescriptor(object, name);
-    if (descriptor?.configurable === false) return;
-    Object.defineProperty(object, name, { value, configurable: true, writable: true });
-    this.restore.push(() => {
-      if (descriptor === undefined) Reflect.deleteProperty(object, name);
-      // Not if somebody has frozen the object: whoever runs others' code has to look for that.
-      else Reflect.defineProperty(object, name, descriptor);
-    });
+    if (entered.at(-1) !== this) return;
+    entered.pop();
+    for (const undo of this.undo.reverse()) undo?.();
   }
 }
 
-function resolve(holder: readonly string[]): Globals | undefined {
-  let object: unknown = globalThis;
-  for (const name of holder) object = (object as Globals | undefined)?.[name];
-  return object as Globals | undefined;
+function blaming(who: string): Blame {
+  return (touched, instead) =>
+    new LeakError(`${who} used ${touched}, which differs from run to run; use ${instead}`);
 }
 
 /**
@@ -175,9 +158,7 @@ function resolve(holder: readonly string[]): Globals | undefined {
  * @throws LeakError if it looks at the clock, the randomness or the timers of the host
  */
 export function guarded<T>(who: string, work: () => T): T {
-  const guard = new Guard((touched, instead) => {
-    return new LeakError(`${who} used ${touched}, which differs from run to run; use ${instead}`);
-  });
+  const guard = new Guard(blaming(who));
   guard.enter();
   try {
     return work();
