@@ -6,7 +6,7 @@ import type { JobReport } from '../../harness/run/job.ts';
 import { inOrder } from '../../harness/run/in-order.ts';
 import { exitCodeOf, ExitCode } from '../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../report/store/node-output-folder.ts';
-import { failureBlock, verdictText } from '../../report/text/run.ts';
+import { counted, failureBlock, seconds, verdictText } from '../../report/text/run.ts';
 import { faultLine, overrideLine } from '../../report/text/shrink.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
 import { parseCount, parseDuration } from '../options/seeds.ts';
@@ -69,9 +69,11 @@ async function explore(
       runs.run({ from: { plan: changed }, isTraced: false, recordFates: true, recordCalls: true }),
     );
   let ways = 0;
+  let unchanged: JobReport | undefined;
   let failed: JobReport | undefined;
   for await (const report of everyWay(plan, scope, runAll)) {
     if (report === undefined) return ExitCode.interrupted;
+    unchanged ??= report;
     status.show(`${first.info.name}  ${++ways} ways`);
     if (isAsExpected(report.result)) continue;
     failed = report;
@@ -84,10 +86,24 @@ async function explore(
   }
   // Where every way is tried, more mistakes show than by chance: only a pass needs the remark.
   await first.warnOfIdleSpecimen();
-  const { name } = first.info;
-  if (json) printJson({ format: 1, scenario: name, seed: plan.seed, verdict: 'pass', ways });
-  else print(`${verdictText('pass')}  ${name}  seed ${plan.seed}  in each of ${ways} ways`);
-  return ExitCode.asExpected;
+  return tellPass(unchanged!, scope, ways, json);
+}
+
+/** No way fails. That proves nothing if there is only one. */
+function tellPass(unchanged: JobReport, scope: Scope, ways: number, json: boolean): number {
+  const { result, fates, calls = [] } = unchanged;
+  const { scenario, seed } = result;
+  const verdict = ways > 1 ? 'pass' : 'vacuous';
+  const last = Math.min(scope.after + scope.messages, fates.length);
+  const untilMs = calls.findLast(({ sent }) => sent < last)?.atMs ?? 0;
+  const what =
+    ways > 1
+      ? `in each of ${ways} ways\n  messages ${scope.after + 1} to ${last} of ${fates.length}, ` +
+        `sent until ${seconds(untilMs)}; --after takes later ones`
+      : `nothing to change after ${scope.after} of its ${counted(fates.length, 'message')}`;
+  if (json) printJson({ format: 1, scenario, seed, verdict, ways, messages: fates.length });
+  else print(`${verdictText(verdict)}  ${scenario}  seed ${seed}  ${what}`);
+  return ways > 1 ? ExitCode.asExpected : ExitCode.undecided;
 }
 
 interface Failure {

@@ -14,7 +14,15 @@ test('explore says in how many ways a seed passes', async () => {
   const { code, out } = await faultlab('explore raft/quiet --messages 1');
 
   expect(code).toBe(0);
-  expect(out).toBe('pass  raft/quiet  seed 1  in each of 3 ways\n');
+  expect(out).toMatch(/^pass {2}raft\/quiet {2}seed 1 {2}in each of 3 ways\n/);
+  expect(out).toMatch(/\n {2}messages 1 to 1 of \d+, sent until 0\.469 s; /);
+});
+
+test('explore proves nothing beyond the last message of a run', async () => {
+  const { code, out } = await faultlab('explore raft/quiet --after 100000');
+
+  expect(code).toBe(2);
+  expect(out).toMatch(/^vacuous .* nothing to change after 100000 of its \d+ messages\n$/);
 });
 
 test('explore says after a pass that a specimen is not known to show there', async () => {
