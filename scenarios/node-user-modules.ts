@@ -12,5 +12,6 @@ export const userModules: UserModules = {
   'faultlab/kvsrv': () => import('../kvsrv/index.ts'),
   'faultlab/shardkv': () => import('../shardkv/index.ts'),
   'faultlab/porcupine-ts': () => import('../porcupine-ts/index.ts'),
+  'faultlab/systems': () => import('../systems/index.ts'),
   'faultlab/scenarios': () => import('./index.ts'),
 };

@@ -86,5 +86,14 @@ export default definePack({
   name: '{{NAME}}',
   scenarios: [chaos],
   // Known mistakes: each replaces a layer, and says in which scenario it shows.
-  bugs: [],
+  bugs: [
+    // {
+    //   id: 'OWN1',
+    //   title: 'The server carries out a request that comes again',
+    //   guarantee: 'each append happens once',
+    //   lesson: 'A client without an answer cannot know whether its request has arrived.',
+    //   scenarios: ['{{NAME}}/chaos'],
+    //   layers: { textServer: forgetfulServer },
+    // },
+  ],
 });

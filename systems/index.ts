@@ -1,0 +1,26 @@
+/**
+ * @module What the systems of the reading list are built from, for systems of your own.
+ */
+export { busy, processor } from './parts/busy.ts';
+export { Connection, Connections, type Receiver } from './parts/connection.ts';
+export {
+  anyMember,
+  type Choose,
+  firstMember,
+  GroupClient,
+  lastMember,
+  type Reply,
+  type Request,
+  type Texts,
+} from './parts/group-client.ts';
+export { IdealHash } from './parts/ideal-hash.ts';
+export { GroupAsker, insist, type Insistence } from './parts/insist.ts';
+export { isOver, Lease } from './parts/lease.ts';
+export { type LockMode, LockTable } from './parts/locks.ts';
+export { type InEpoch, Member, type Participant, participate } from './parts/member.ts';
+export { type Group, nodeOf, serveMembership, type View } from './parts/membership.ts';
+export { GroupWatch } from './parts/roles.ts';
+export { serveMachine, ServiceClient, type ServiceReplica } from './parts/service.ts';
+export { type Sign, Signatures, type Signed } from './parts/signatures.ts';
+export { type Numbered, Stream } from './parts/stream.ts';
+export { WriteAheadLog } from './parts/write-ahead-log.ts';
