@@ -8,3 +8,8 @@ export const packs: Pack[] = [...ours];
 export function ownPacks(): readonly Pack[] {
   return packs.slice(ours.length);
 }
+
+/** What lists show: whoever names systems of their own asks about those. */
+export function listedPacks(): readonly Pack[] {
+  return packs.length > ours.length ? ownPacks() : packs;
+}

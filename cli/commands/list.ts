@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { packs } from '../packs.ts';
+import { listedPacks, packs } from '../packs.ts';
 import { describeParams } from '../../harness/define/params.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
 import { ExitCode } from '../../report/exit-code.ts';
@@ -18,7 +18,7 @@ export interface ListOptions {
 /** `list`: what can be run. */
 export function listCommand(options: ListOptions): number {
   if (options.profiles === true) return listProfiles(options);
-  const chosen = packs
+  const chosen = (options.lab === undefined ? listedPacks() : packs)
     .flatMap((pack) => pack.scenarios)
     .filter((scenario) => options.lab === undefined || String(scenario.lab) === options.lab);
   if (chosen.length === 0) {

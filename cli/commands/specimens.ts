@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { packs } from '../packs.ts';
+import { listedPacks, packs } from '../packs.ts';
 import { courseCatchOf } from '../../harness/define/pack.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { ExitCode } from '../../report/exit-code.ts';
@@ -20,9 +20,9 @@ export interface ListSpecimensOptions extends SpecimensOptions {
 
 /** `specimens list`: the deliberately wrong variants. */
 export function listSpecimens(options: ListSpecimensOptions): number {
-  const all = new Registry(packs).specimens;
+  const all = new Registry(options.lab === undefined ? listedPacks() : packs).specimens;
   const chosen = all.filter(({ lab }) => options.lab === undefined || String(lab) === options.lab);
-  if (chosen.length === 0) {
+  if (chosen.length === 0 && options.lab !== undefined) {
     const labs = [...new Set(all.flatMap(({ lab }) => lab ?? []))].join(', ');
     throw new UsageError(`--lab: no specimens of lab ${options.lab}; there are labs ${labs}`);
   }

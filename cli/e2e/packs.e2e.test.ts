@@ -1,5 +1,5 @@
 /** Systems of the user's, which the command takes by their names like its own. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -7,15 +7,18 @@ import { SHORT_HANG, run, type Outcome } from '../testing/built-command.ts';
 
 const PACK = `
 import { definePack, defineScenario, z } from 'faultlab/scenarios';
+import { nodeOf } from 'faultlab/systems';
 
 const quiet = defineScenario({
   name: 'own/quiet',
   description: 'counts its clients',
   params: z.object({ clients: z.int().default(1).describe('how many') }),
-  layers: { isRight: (): boolean => true },
+  layers: { isRight: (): boolean => true, rules: { name: nodeOf, isLate: () => false } },
   setup(t) {
     t.addNode('n', (env) => {
-      if (!t.layers(env).isRight()) env.setTimer(1, () => t.expect('right', false, () => 'no'));
+      const { isRight, rules } = t.layers(env);
+      env.log(rules.name(env.id));
+      if (!isRight() || rules.isLate()) env.setTimer(1, () => t.expect('right', false, () => 'no'));
     });
     t.count('clients', t.params.clients);
   },
@@ -60,6 +63,9 @@ beforeAll(() => {
   writeFileSync(join(cwd, 'mine.ts'), 'export const isRight = (): boolean => false;\n');
   writeFileSync(join(cwd, 'throws.ts'), `\nthrow new Error('not yet');\n`);
   writeFileSync(join(cwd, 'hangs.ts'), 'const n: number = 1;\nfor (;;) if (n === 2) break;\n');
+  writeFileSync(join(cwd, 'one-rule.ts'), 'export const rules = { isLate: () => true };\n');
+  writeFileSync(join(cwd, 'taken.ts'), PACK.replace('OWN1', 'R13'));
+  writeFileSync(join(cwd, 'empty.ts'), PACK.replace('[quiet]', '[]'));
   writeFileSync(join(cwd, 'other.ts'), 'export default 1;\n');
 });
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -67,7 +73,8 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 const faultlab = (line: string, env = {}): Promise<Outcome> => run(line, { cwd, env });
 
 test.each([
-  ['list', 0, /^ +own\/quiet +counts its clients$/m],
+  ['list --pack own.ts', 0, /^own\n +own\/quiet +counts its clients\n$/],
+  ['run own/quiet --impl one-rule.ts', 1, /^VIOLATION +own\/quiet +seed 1 +right$/m],
   ['run own/quiet', 0, /^pass +own\/quiet +seed 1$/m],
   ['sweep own/* --count 3', 0, /^pass +own\/quiet +3 seeds/m],
   ['run own/quiet --specimen OWN1', 1, /own\/quiet --seed 1 --pack own\.ts --specimen OWN1/],
@@ -104,10 +111,23 @@ test.each([
   ['throws.ts', /^faultlab: cannot load throws\.ts: it throws\nError: not yet\n.*throws\.ts:2:7/],
   ['hangs.ts', /^faultlab: hangs\.ts: .*did not come back.*\n +at .*hangs\.ts:2/],
   ['other.ts', /^faultlab: other\.ts: expected a default export made by definePack/],
+  ['empty.ts', /^faultlab: empty\.ts: the pack: "scenarios" is empty\n$/],
+  ['taken.ts', /^faultlab: taken\.ts: two specimens are called "R13"; the other is in \S+\n$/],
   ['none.ts', /^faultlab: none\.ts: cannot be read: no such file/],
 ])('%s is refused as the user’s', async (file, message) => {
   const { code, err } = await faultlab(`list --pack ${file}`, SHORT_HANG);
 
   expect(code).toBe(64);
   expect(err).toMatch(message);
+});
+
+test.each([
+  ['paxos', /^faultlab: init: "paxos" is taken by .*; try my-paxos\n$/],
+  ["it's", /^faultlab: init: "it's" cannot name a system/],
+])('no system is begun under the name %s', async (name, message) => {
+  const { code, err } = await faultlab(`init system ${name}`);
+
+  expect(code).toBe(64);
+  expect(err).toMatch(message);
+  expect(existsSync(join(cwd, name))).toBe(false);
 });

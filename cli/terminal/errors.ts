@@ -16,6 +16,7 @@ const USAGE: ReadonlySet<string> = new Set([
   'UsageError',
   'FileError',
   'HistoryError',
+  'PackError',
   'ParamsError',
   'PlanError',
   'UnknownNameError',

@@ -80,6 +80,18 @@ test.each([
     { figures: [{ ...figure, curves: [{ name: 'a', set: {}, tolerance: 1, points: [] }] }] },
     'figure 1: curve a: "points" is empty: give the values of the paper',
   ],
+  [
+    { figures: [{ ...figure, vary: 'clients' }] },
+    'figure 1: "vary": own/one has no "clients"; it has none',
+  ],
+  [
+    { figures: [{ ...figure, curves: [{ name: 'a', set: { n: 1 }, points: [[1, 9]] }] }] },
+    'figure 1: curve a: "set": own/one has no "n"; it has none',
+  ],
+  [
+    { figures: [{ ...figure, curves: [{ name: 'a', set: {}, points: [[1, 9]], judged: [7] }] }] },
+    'figure 1: curve a: "judged": "points" has no "7"; it has 1',
+  ],
   [{ views: [without(view, 'columns')] }, 'view Keys: "columns" is missing'],
   [{ views: [{ kind: 'pie', title: 'Pie' }] }, 'view Pie: no kind "pie"'],
   [{ scenarios: [scenario, scenario] }, 'two scenarios are called "own/one"'],

@@ -1,6 +1,7 @@
 import type { Figure } from './figure.ts';
-import { fieldProblem, partProblem, type Needed } from './needed.ts';
+import { fieldProblem, partProblem, strangerIn, type Needed } from './needed.ts';
 import type { Pack } from './pack.ts';
+import { PackError } from './pack-error.ts';
 import type { Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
@@ -57,14 +58,14 @@ const VIEW_BY_KIND: Readonly<Record<string, Needed>> = {
 /**
  * Refuse packs with an entry that lacks a field, or with two entries of one name: nobody could say
  * later why a run fails, or which of the two was run.
- * @throws Error that names the file, the entry and the field
+ * @throws PackError that names the file, the entry and the field
  */
 export function checkPacks(packs: readonly Pack[]): void {
   const names = new Names();
   for (const [i, pack] of packs.entries()) {
     const file = pack.file ?? `pack ${pack.name ?? i + 1}`;
     need(file, 'the pack', pack, PACK);
-    if (pack.scenarios.length === 0) throw new Error(`${file}: the pack: "scenarios" is empty`);
+    if (pack.scenarios.length === 0) throw new PackError(file, 'the pack: "scenarios" is empty');
     for (const [n, scenario] of pack.scenarios.entries()) {
       const what = `scenario ${scenario.name ?? n + 1}`;
       need(file, what, scenario, SCENARIO);
@@ -81,7 +82,7 @@ export function checkPacks(packs: readonly Pack[]): void {
       const what = `view ${'title' in view ? view.title : n + 1}`;
       need(file, what, view, VIEW);
       const ofKind = VIEW_BY_KIND[view.kind];
-      if (ofKind === undefined) throw new Error(`${file}: ${what}: no kind "${view.kind}"`);
+      if (ofKind === undefined) throw new PackError(file, `${what}: no kind "${view.kind}"`);
       need(file, what, view, ofKind);
       if ('name' in view) names.add(file, `views of ${pack.name}`, view.name);
     }
@@ -102,14 +103,19 @@ export function checkPacks(packs: readonly Pack[]): void {
 }
 
 /** A figure has runs, and something beside which they are put. */
-function checkFigure(file: string, { name, scenario, curves }: Figure, pack: Pack): void {
-  scenarioOf(file, `figure ${name}: "scenario"`, scenario, pack);
-  if (curves.length === 0) throw new Error(`${file}: figure ${name}: "curves" is empty`);
+function checkFigure(file: string, { name, scenario, vary, curves }: Figure, pack: Pack): void {
+  const { params } = scenarioOf(file, `figure ${name}: "scenario"`, scenario, pack);
+  const known = Object.keys(params.shape);
+  refuse(file, `figure ${name}: "vary"`, strangerIn(vary ? [vary] : [], known, scenario));
+  if (curves.length === 0) throw new PackError(file, `figure ${name}: "curves" is empty`);
   for (const [n, curve] of curves.entries()) {
     const what = `figure ${name}: curve ${curve.name ?? n + 1}`;
     need(file, what, curve, CURVE);
-    if (curve.points.length > 0) continue;
-    throw new Error(`${file}: ${what}: "points" is empty: give the values of the paper`);
+    const { set, points, judged = [] } = curve;
+    if (points.length === 0) refuse(file, what, '"points" is empty: give the values of the paper');
+    refuse(file, `${what}: "set"`, strangerIn(Object.keys(set), known, scenario));
+    const xs = points.map(([x]) => String(x));
+    refuse(file, `${what}: "judged"`, strangerIn(judged.map(String), xs, '"points"'));
   }
 }
 
@@ -117,18 +123,15 @@ function scenarioOf(file: string, what: string, name: string, { scenarios }: Pac
   const found = scenarios.find((one) => one.name === name);
   if (found !== undefined) return found;
   const there = scenarios.map((one) => one.name).join(', ');
-  throw new Error(`${file}: ${what}: no "${name}"; there are ${there}`);
+  throw new PackError(file, `${what}: no "${name}"; there are ${there}`);
 }
 
 /** A known bug shows in scenarios of its pack, and replaces layers that they have. */
 function checkPlace(file: string, { id, scenarios, layers = {} }: Specimen, pack: Pack): void {
   for (const name of scenarios) {
     const scenario = scenarioOf(file, `specimen ${id}: "scenarios"`, name, pack);
-    const known = Object.keys(scenario.layers);
-    const odd = Object.keys(layers).find((layer) => !known.includes(layer));
-    if (odd === undefined) continue;
-    const there = known.length === 0 ? 'none' : known.join(', ');
-    throw new Error(`${file}: specimen ${id}: "layers": ${name} has no "${odd}"; it has ${there}`);
+    const odd = strangerIn(Object.keys(layers), Object.keys(scenario.layers), name);
+    refuse(file, `specimen ${id}: "layers"`, odd);
   }
 }
 
@@ -137,7 +140,7 @@ function need(file: string, what: string, entry: object, needed: Needed): void {
 }
 
 function refuse(file: string, what: string, problem: string | undefined): void {
-  if (problem !== undefined) throw new Error(`${file}: ${what}: ${problem}`);
+  if (problem !== undefined) throw new PackError(file, `${what}: ${problem}`);
 }
 
 /** Names that are taken, with the files that took them. */
@@ -149,7 +152,7 @@ class Names {
     const other = this.taken.get(key);
     if (other !== undefined) {
       const where = other === file ? '' : `; the other is in ${other}`;
-      throw new Error(`${file}: two ${of} are called "${name}"${where}`);
+      throw new PackError(file, `two ${of} are called "${name}"${where}`);
     }
     this.taken.set(key, file);
   }

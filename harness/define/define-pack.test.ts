@@ -2,30 +2,36 @@ import { expect, test } from 'vitest';
 import { definePack } from './define-pack.ts';
 import { defineScenario } from './scenario.ts';
 
+const rules = { answers: () => 'all', asks: () => 'one' };
+const scenario = defineScenario({
+  name: 'own/one',
+  description: 'of a test',
+  layers: { rules, makeServer: (): string => 'ours' },
+  setup() {},
+});
+const own = { name: 'own', scenarios: [scenario] };
+const bug = {
+  id: 'OWN1',
+  title: 'of a test',
+  guarantee: 'none',
+  lesson: 'none',
+  scenarios: ['own/one'],
+};
+
 test('a mistake names only the rules that it replaces', () => {
-  const rules = { answers: () => 'all', asks: () => 'one' };
-  const makeServer = (): string => 'ours';
-  const scenario = defineScenario({
-    name: 'own/one',
-    description: 'of a test',
-    layers: { rules, makeServer },
-    setup() {},
-  });
   const wrong = { asks: () => 'none' };
-  const { specimens } = definePack({
-    name: 'own',
-    scenarios: [scenario],
-    bugs: [
-      {
-        id: 'OWN1',
-        title: 'of a test',
-        guarantee: 'none',
-        lesson: 'none',
-        scenarios: ['own/one'],
-        layers: { rules: wrong },
-      },
-    ],
-  });
+  const { specimens } = definePack({ ...own, bugs: [{ ...bug, layers: { rules: wrong } }] });
 
   expect(specimens[0]!.layers).toEqual({ rules: { answers: rules.answers, asks: wrong.asks } });
+});
+
+test.each([
+  [
+    { bugs: [{ ...bug, layers: { rules: { aks: rules.asks } } }] },
+    'specimen OWN1: "layers": rules has no "aks"; it has answers, asks',
+  ],
+  [{ bugs: [{ ...bug, layers: {} }] }, 'specimen OWN1: "layers": it replaces nothing'],
+  [{ bug: [] }, 'a pack has no "bug"; it has name, title, file, scenarios, bugs, '],
+])('what would have no effect is refused: %j', (change, message) => {
+  expect(() => definePack({ ...own, ...change })).toThrow(`pack own: ${message}`);
 });

@@ -1,5 +1,7 @@
 import { checkPacks } from './check-packs.ts';
+import { strangerIn } from './needed.ts';
 import type { Pack } from './pack.ts';
+import { PackError } from './pack-error.ts';
 import type { Layers, Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
@@ -25,20 +27,47 @@ export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
   readonly bugs?: readonly Bug[];
 }
 
+const FIELDS: readonly (keyof PackDefinition)[] = [
+  ...(['name', 'title', 'file', 'scenarios', 'bugs', 'views', 'figures', 'lessons'] as const),
+  ...(['lab', 'courseFigures', 'beyond', 'contracts', 'hints', 'courseCatches'] as const),
+];
+
 /**
  * Define a system for the command: scenarios, known mistakes, views and figures.
- * @throws Error that names the entry and the field if something does not fit
+ * @throws PackError that names the entry and the field if something does not fit
  */
 export function definePack({ bugs = [], ...definition }: PackDefinition): Pack {
+  const refuse = (problem: string | undefined): void => {
+    if (problem === undefined) return;
+    throw new PackError(definition.file ?? `pack ${definition.name}`, problem);
+  };
+  refuse(strangerIn(Object.keys(definition), FIELDS, 'a pack'));
   const ofLab = definition.lab === undefined ? {} : { lab: definition.lab };
   const scenarios = definition.scenarios?.map((scenario) => ({ ...scenario, ...ofLab }));
   const specimens = bugs.map((bug): Specimen => {
     const scenario = scenarios?.find(({ name }) => name === bug.scenarios?.[0]);
+    const idle = scenario && idleLayer(bug, scenario);
+    refuse(idle && `specimen ${bug.id}: "layers": ${idle}`);
     return { ...ofLab, seam: 'rule', class: 'safety', ...bug, ...completed(bug, scenario) };
   });
   const pack: Pack = { title: definition.name, specimens, ...definition, scenarios };
   checkPacks([pack]);
   return Object.freeze(pack);
+}
+
+/** A mistake that replaces nothing, or a rule by a wrong name, would pass for right code. */
+function idleLayer({ layers }: Bug, scenario: Scenario): string | undefined {
+  if (layers === undefined) return undefined;
+  const replaced = Object.entries(layers) as [string, unknown][];
+  if (replaced.length === 0) return 'it replaces nothing';
+  const own = new Map<string, unknown>(Object.entries(scenario.layers ?? {}));
+  for (const [name, layer] of replaced) {
+    const whole = own.get(name);
+    if (typeof layer !== 'object' || typeof whole !== 'object') continue;
+    const odd = strangerIn(Object.keys(layer ?? {}), Object.keys(whole ?? {}), name);
+    if (odd !== undefined) return odd;
+  }
+  return undefined;
 }
 
 function completed({ layers }: Bug, scenario: Scenario | undefined): Pick<Specimen, 'layers'> {

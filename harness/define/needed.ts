@@ -13,6 +13,17 @@ export function fieldProblem(entry: object, needed: Needed): string | undefined 
   return undefined;
 }
 
+/** Says which of some names is not among those that their owner has; undefined = all are. */
+export function strangerIn(
+  names: readonly string[],
+  known: readonly string[],
+  owner: string,
+): string | undefined {
+  const odd = names.find((name) => !known.includes(name));
+  if (odd === undefined) return undefined;
+  return `${owner} has no "${odd}"; it has ${known.length === 0 ? 'none' : known.join(', ')}`;
+}
+
 const PARTS = {
   checks: { name: 'string', judge: 'function' },
   probes: { name: 'string' },

@@ -33,6 +33,15 @@ export function completing(
   return Object.assign(complete, make);
 }
 
+/** Of a layer that is a table of rules somebody may give some: the others are ours. */
+export function withOurRules(given: unknown, ours: unknown): unknown {
+  if (!isRecord(given) || !isRecord(ours) || given.constructor !== Object) return given;
+  const missing = Object.entries(ours).filter(
+    ([name, rule]) => typeof rule === 'function' && !(name in given),
+  );
+  return missing.length === 0 ? given : { ...Object.fromEntries(missing), ...given };
+}
+
 function has(made: unknown, path: string): boolean {
   let value = made;
   for (const key of path.split('.')) {

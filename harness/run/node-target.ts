@@ -14,7 +14,7 @@ import type { RunResult } from '../judge/result.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { VERSION } from '../define/version.ts';
 import { builtins } from './builtins.ts';
-import { completing } from './complete-layers.ts';
+import { completing, withOurRules } from './complete-layers.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
@@ -90,7 +90,7 @@ export class Target {
     loaders: readonly CodeLoader[] = [],
   ): Promise<Target> {
     const packs: UserPack[] = [];
-    for (const name of spec.packs ?? []) packs.push(await loadUserPack(name, modules));
+    for (const name of new Set(spec.packs)) packs.push(await loadUserPack(name, modules));
     const registry =
       packs.length === 0 ? ours : new Registry([...ours.packs, ...packs.map(({ pack }) => pack)]);
     const own = isPath(spec.scenario) ? await loadUserCode(spec.scenario, modules) : undefined;
@@ -117,7 +117,7 @@ export class Target {
       ].filter((remark) => remark !== undefined),
     );
     // Refuse wrong params before the first run.
-    target.draw('check');
+    target.draw('1');
     return target;
   }
 
@@ -267,7 +267,8 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
     const fresh = code.evaluate();
     const layers = given.map((name) => {
       const contract = registry.contract(name) ?? [];
-      return [name, completing(name, fresh[name], contract, code.frameOf(name))];
+      const layer = withOurRules(fresh[name], ownLayers[name]);
+      return [name, completing(name, layer, contract, code.frameOf(name))];
     });
     return Object.fromEntries(layers) as Record<string, unknown>;
   };

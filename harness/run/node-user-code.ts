@@ -7,6 +7,7 @@ import { Script } from 'node:vm';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import type { Message, Plugin } from 'esbuild';
 import { describeThrown, guarded, isA } from '../../sim/index.ts';
+import { PackError } from '../define/pack-error.ts';
 import type { Edit } from '../define/specimen.ts';
 import { isUtf16 } from '../files/node-read-text.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
@@ -134,6 +135,7 @@ export async function loadUserCode(
     } catch (error) {
       if (isA(error, UserCodeError)) throw error;
       refuseChanges();
+      if (isA(error, PackError)) throw new PackError(path, error.problem);
       const { stack, message } = describeThrown(error);
       // The frames below belong to the loader.
       const own = mapStack(stack ?? message).split(

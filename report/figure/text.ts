@@ -11,7 +11,9 @@ export function percent(fraction: number): string {
   return `${(100 * fraction).toFixed(1)} %`;
 }
 
+/** Beside a value of 0 in the paper any other is off without measure. */
 export function signed(fraction: number): string {
+  if (Math.abs(fraction) === Infinity) return 'not 0';
   return `${fraction < 0 ? '-' : '+'}${percent(Math.abs(fraction))}`;
 }
 

@@ -115,7 +115,11 @@ export function sweepBlock(
     );
   for (const group of summary.groups) {
     lines.push('', failureBlock(group.smallest, folders.get(group.smallest.seed), width));
-    lines.push(pc.dim(`   ${group.count} of ${seeds} seeds fail like this; this is the smallest`));
+    const how =
+      group.smallest.verdict === 'pass'
+        ? 'pass, and each of them is expected to fail'
+        : 'fail like this; this is the smallest';
+    lines.push(pc.dim(`   ${group.count} of ${seeds} seeds ${how}`));
   }
   return lines.join('\n');
 }

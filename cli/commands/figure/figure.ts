@@ -1,4 +1,5 @@
 import type { Figure } from '../../../harness/define/figure.ts';
+import type { Pack } from '../../../harness/define/pack.ts';
 import { inOrder } from '../../../harness/run/in-order.ts';
 import { WorkersClosed } from '../../../harness/run/node-workers.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
@@ -8,7 +9,7 @@ import { figurePage } from '../../../report/figure/page.ts';
 import { figureSvg } from '../../../report/figure/svg.ts';
 import { figureCsv, figureText } from '../../../report/figure/text.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { packs } from '../../packs.ts';
+import { listedPacks, packs } from '../../packs.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
@@ -46,14 +47,14 @@ export async function figureCommand(
   return curves.every(({ isWithin }) => isWithin) ? ExitCode.asExpected : ExitCode.violation;
 }
 
-function allFigures(): { name: string; figure: Figure }[] {
-  return packs.flatMap(({ name, figures = [] }) =>
+function allFigures(of: readonly Pack[] = packs): { name: string; figure: Figure }[] {
+  return of.flatMap(({ name, figures = [] }) =>
     figures.map((figure) => ({ name: `${name}/${figure.name}`, figure })),
   );
 }
 
 function listFigures({ json = false }: FigureOptions): number {
-  const all = allFigures();
+  const all = allFigures(listedPacks());
   const width = Math.max(...all.map(({ name }) => name.length));
   for (const { name, figure } of all) {
     const { title, source } = figure;
@@ -135,7 +136,8 @@ async function valuesOf(figure: Figure, runs: Runs, { seeds }: Batch): Promise<n
     const value = result.activity[figure.measure];
     if (value === undefined) {
       const there = Object.keys(result.activity).join(', ');
-      throw new UsageError(`${figure.scenario} counts no "${figure.measure}", but ${there}`);
+      const why = `${figure.scenario} counts no "${figure.measure}", but ${there}`;
+      throw new UsageError(`figure ${figure.name}: "measure": ${why}`);
     }
     values.push(value);
   }

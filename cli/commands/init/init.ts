@@ -1,6 +1,8 @@
 import { basename, join, resolve } from 'node:path';
 import { quoted } from '../../../report/shell-word.ts';
 import { ExitCode } from '../../../report/exit-code.ts';
+import { packs } from '../../packs.ts';
+import { UsageError } from '../../terminal/errors.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { skeletons, writeSkeleton } from './skeletons.ts';
 
@@ -14,10 +16,11 @@ export interface InitOptions {
  */
 export function initCommand(kind: string, folder: string, { json }: InitOptions): number {
   const lab = skeletons[kind]!;
-  const files = writeSkeleton(kind, folder);
-  const file = join(folder, `${kind}.ts`);
   const name = basename(resolve(folder));
   const isOfLab = lab !== '';
+  if (!isOfLab) checkName(name);
+  const files = writeSkeleton(kind, folder);
+  const file = join(folder, `${kind}.ts`);
   const next = isOfLab
     ? `npx faultlab grade --impl ${quoted(file)} --lab ${lab}`
     : `npx faultlab sweep ${quoted(`${name}/chaos`)} --pack ${quoted(file)}`;
@@ -29,4 +32,16 @@ export function initCommand(kind: string, folder: string, { json }: InitOptions)
     print(`and read   ${join(folder, 'README.md')}`);
   }
   return ExitCode.asExpected;
+}
+
+/** A system is called after its folder, in its code and in commands. */
+function checkName(name: string): void {
+  if (!/^[\p{L}\p{N}_.-]+$/u.test(name)) {
+    throw new UsageError(`init: "${name}" cannot name a system: take letters, digits, - and _`);
+  }
+  const other = packs.find(
+    (pack) => pack.name === name || pack.scenarios.some((one) => one.name.startsWith(`${name}/`)),
+  );
+  if (other === undefined) return;
+  throw new UsageError(`init: "${name}" is taken by ${other.title}; try my-${name}`);
 }
