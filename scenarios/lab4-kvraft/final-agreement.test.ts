@@ -6,7 +6,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { userModules } from '../node-catalogue.ts';
 import { loadUserCode, packageFile } from '../../harness/run/node-user-code.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
-import { addServers, chaosFields, finishAndAgree, type RunParams } from './chaos-run.ts';
+import { addServers, chaosFields, finishAndAgree, type RunParams } from './chaos/chaos-run.ts';
 import { addRecordedClerk, replicatedKvLayers } from './cluster.ts';
 
 const DOWN_MS = 500;

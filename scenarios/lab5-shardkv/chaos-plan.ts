@@ -7,7 +7,7 @@ import { drawClients, drawPatience } from '../../harness/workload/clients.ts';
 import { drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import { DISKS } from '../lab3-raft/chaos/chaos-plan.ts';
-import { PROFILES } from '../lab4-kvraft/chaos-plan.ts';
+import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';
 
 export interface ChaosParams extends Phases {

@@ -6,8 +6,8 @@ import { defineScenario, type Scenario, type Selector } from '../../harness/defi
 import type { Tester } from '../../harness/define/tester.ts';
 import { keysOf } from '../../harness/workload/keyed.ts';
 import { addKvClient } from '../../harness/workload/versioned-kv.ts';
-import { chaosIsLinearizable } from '../lab4-kvraft/chaos.ts';
-import { chaosFields, maxRaftStateOf } from '../lab4-kvraft/chaos-run.ts';
+import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos.ts';
+import { chaosFields, maxRaftStateOf } from '../lab4-kvraft/chaos/chaos-run.ts';
 import { comeToRest } from './convergence.ts';
 import {
   type ChaosParams,

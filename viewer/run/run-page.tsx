@@ -5,7 +5,7 @@ import { momentText } from '../time/ticks.ts';
 import { DIAGRAM } from './diagram.ts';
 import { EventPanel } from './event-panel.tsx';
 import { Filter } from './filter.tsx';
-import { Graphs } from './graphs.tsx';
+import { Graphs } from './graphs-panel.tsx';
 import type { Hit } from './hit.ts';
 import { RUN_KEYS } from './keys.ts';
 import { OperationsPanel } from './operations-panel.tsx';

@@ -4,7 +4,7 @@ import type { FaultAction } from '../../../sim/index.ts';
 import type { JsonObject } from '../../../harness/define/plan.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import type { Scenario } from '../../../harness/define/scenario.ts';
-import { kvEverything } from '../../lab4-kvraft/all-faults.ts';
+import { kvEverything } from '../../lab4-kvraft/chaos/all-faults.ts';
 import { makePlan } from '../../../harness/run/make-plan.ts';
 import { runScenario } from '../../../testing/run-scenario.ts';
 import { everything } from './all-faults.ts';

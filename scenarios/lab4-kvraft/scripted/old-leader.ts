@@ -1,5 +1,5 @@
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { scriptedScenario } from './kv-scripted.ts';
+import type { Scenario } from '../../../harness/define/scenario.ts';
+import { scriptedScenario } from '../kv-scripted.ts';
 
 const ROUNDS = 4;
 /** For so long the reader goes on after the put is answered, in ms. */

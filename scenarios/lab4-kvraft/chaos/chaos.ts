@@ -3,14 +3,14 @@ import {
   openMaybe,
   versionedKvModel,
   type VersionedKvOperation,
-} from '../../porcupine-ts/index.ts';
-import { profileByName } from '../../sim/index.ts';
-import { linearizable } from '../../harness/judge/linearizable.ts';
-import type { Check } from '../../harness/judge/check.ts';
-import { settableMs } from '../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { canGiveUp } from '../../harness/workload/clients.ts';
-import { drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
+} from '../../../porcupine-ts/index.ts';
+import { profileByName } from '../../../sim/index.ts';
+import { linearizable } from '../../../harness/judge/linearizable.ts';
+import type { Check } from '../../../harness/judge/check.ts';
+import { settableMs } from '../../../harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { canGiveUp } from '../../../harness/workload/clients.ts';
+import { drawGetsAndPuts } from '../../../harness/workload/versioned-kv.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
 import {
   addKvClients,
@@ -20,7 +20,7 @@ import {
   finishAndAgree,
   leader,
 } from './chaos-run.ts';
-import { replicatedKvLayers } from './cluster.ts';
+import { replicatedKvLayers } from '../cluster.ts';
 
 /**
  * ErrMaybe is read strictly: the put was carried out or refused before its clerk returned, however

@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import type { KvClerk, ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import type { Env } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { readBack } from '../../harness/workload/keyed.ts';
-import { kvIsLinearizable } from '../lab2-kv/checks.ts';
-import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts';
-import { throughTroubles } from './fault-round.ts';
+import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
+import type { Env } from '../../../sim/index.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { readBack } from '../../../harness/workload/keyed.ts';
+import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
+import { addKvServers, addRecordedClerk, replicatedKvLayers } from '../cluster.ts';
+import { throughTroubles } from '../fault-round.ts';
 
 /** The key to which all clients append. */
 const KEY = 'k';

@@ -1,10 +1,10 @@
-import type { Env } from '../../sim/index.ts';
-import type { KvClerk, ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { hasCourseRules } from '../../harness/define/rules-field.ts';
-import { keysOf, readBack } from '../../harness/workload/keyed.ts';
-import { addRecordedClerk, type KvReplicas } from './cluster.ts';
+import type { Env } from '../../../sim/index.ts';
+import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
+import type { HistoryLine } from '../../../harness/define/history.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { hasCourseRules } from '../../../harness/define/rules-field.ts';
+import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
+import { addRecordedClerk, type KvReplicas } from '../cluster.ts';
 
 /** How many puts of a key were answered OK, and ErrMaybe. */
 interface Puts {

@@ -1,18 +1,18 @@
 import { z } from 'zod';
-import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import type { Probe } from '../../harness/judge/check.ts';
-import { seen, withFault } from '../../harness/judge/probes.ts';
+import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
+import type { Probe } from '../../../harness/judge/check.ts';
+import { seen, withFault } from '../../../harness/judge/probes.ts';
 import {
   expectClientsDone,
   phaseFields,
   settableMs,
   throughPhases,
-} from '../../harness/define/phases.ts';
-import type { Selector } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { keysOf, readBack } from '../../harness/workload/keyed.ts';
-import { addKvClient } from '../../harness/workload/versioned-kv.ts';
-import { addKvServers, addRecordedClerk, type KvReplicas } from './cluster.ts';
+} from '../../../harness/define/phases.ts';
+import type { Selector } from '../../../harness/define/scenario.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
+import { addKvClient } from '../../../harness/workload/versioned-kv.ts';
+import { addKvServers, addRecordedClerk, type KvReplicas } from '../cluster.ts';
 import type { ChaosParams } from './chaos-plan.ts';
 
 /** Settings that the chaos scenarios share. */

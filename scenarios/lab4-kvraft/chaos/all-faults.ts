@@ -1,20 +1,20 @@
 import { z } from 'zod';
-import { settableMs } from '../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { drawClients, drawPatience } from '../../harness/workload/clients.ts';
-import { drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
+import { settableMs } from '../../../harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { drawClients, drawPatience } from '../../../harness/workload/clients.ts';
+import { drawGetsAndPuts } from '../../../harness/workload/versioned-kv.ts';
 import {
   budgetOf,
   drawEverything,
   everythingFields,
   storageOf,
   zoneOf,
-} from '../lab3-raft/chaos/all-faults-plan.ts';
-import { everythingProbes, healNetwork } from '../lab3-raft/chaos/all-faults.ts';
-import { Supervisor } from '../lab3-raft/supervisor.ts';
+} from '../../lab3-raft/chaos/all-faults-plan.ts';
+import { everythingProbes, healNetwork } from '../../lab3-raft/chaos/all-faults.ts';
+import { Supervisor } from '../../lab3-raft/supervisor.ts';
 import { addKvClients, addServers, chaosFields, finishAndAgree } from './chaos-run.ts';
 import { chaosIsLinearizable } from './chaos.ts';
-import { replicatedKvLayers } from './cluster.ts';
+import { replicatedKvLayers } from '../cluster.ts';
 
 /** A replicated service under everything that the world has, within what a right one can bear. */
 export const kvEverything: Scenario = defineScenario({

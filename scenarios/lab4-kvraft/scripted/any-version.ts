@@ -1,7 +1,7 @@
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { putAtAnyVersion } from '../../harness/workload/versioned-kv.ts';
-import { addRecordedClerk } from './cluster.ts';
-import { scriptedScenario } from './kv-scripted.ts';
+import type { Scenario } from '../../../harness/define/scenario.ts';
+import { putAtAnyVersion } from '../../../harness/workload/versioned-kv.ts';
+import { addRecordedClerk } from '../cluster.ts';
+import { scriptedScenario } from '../kv-scripted.ts';
 
 export const kvRaftAnyVersion: Scenario = scriptedScenario({
   name: 'kvraft/any-version',

@@ -1,5 +1,5 @@
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { scriptedScenario } from './kv-scripted.ts';
+import type { Scenario } from '../../../harness/define/scenario.ts';
+import { scriptedScenario } from '../kv-scripted.ts';
 
 const ROUNDS = 3;
 /** Long enough for all to be applied everywhere, in ms. */

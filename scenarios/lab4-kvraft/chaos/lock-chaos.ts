@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { lockRules, type ClerkOptions, type KvClerk } from '../../kvsrv/index.ts';
-import type { Env } from '../../sim/index.ts';
-import { settableMs } from '../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { countedClerk } from '../../harness/workload/versioned-kv.ts';
-import { lockIsExclusive } from '../lab2-kv/checks.ts';
-import { addHolders, drawHolderPauses, drawHolds } from '../lab2-kv/hold-in-turn.ts';
-import { holder } from '../lab2-kv/recorded-lock.ts';
+import { lockRules, type ClerkOptions, type KvClerk } from '../../../kvsrv/index.ts';
+import type { Env } from '../../../sim/index.ts';
+import { settableMs } from '../../../harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { countedClerk } from '../../../harness/workload/versioned-kv.ts';
+import { lockIsExclusive } from '../../lab2-kv/checks.ts';
+import { addHolders, drawHolderPauses, drawHolds } from '../../lab2-kv/hold-in-turn.ts';
+import { holder } from '../../lab2-kv/recorded-lock.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
 import {
   addServers,
@@ -16,7 +16,7 @@ import {
   isOver,
   leader,
 } from './chaos-run.ts';
-import { addClerk, replicatedKvLayers } from './cluster.ts';
+import { addClerk, replicatedKvLayers } from '../cluster.ts';
 
 /** The locks of lab 2, kept by a replicated service: leaders change while they are held. */
 export const replicatedLockChaos: Scenario = defineScenario({

@@ -1,7 +1,7 @@
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { outlastOutage } from '../../harness/workload/outage.ts';
-import { addRecordedClerk } from './cluster.ts';
-import { scriptedScenario } from './kv-scripted.ts';
+import type { Scenario } from '../../../harness/define/scenario.ts';
+import { outlastOutage } from '../../../harness/workload/outage.ts';
+import { addRecordedClerk } from '../cluster.ts';
+import { scriptedScenario } from '../kv-scripted.ts';
 
 export const kvRaftLongOutage: Scenario = scriptedScenario({
   name: 'kvraft/long-outage',

@@ -1,6 +1,6 @@
-import { hasCourseRules } from '../../harness/define/rules-field.ts';
+import { hasCourseRules } from '../../../harness/define/rules-field.ts';
 import { SMALL_STATE } from './kv-matrix.ts';
-import type { ScriptedTest, ScriptRun } from './kv-scripted.ts';
+import type { ScriptedTest, ScriptRun } from '../kv-scripted.ts';
 import { checkSizes } from './size-check.ts';
 
 /** Puts of the speed tests, and what each may take on average: a third of a heartbeat, in ms. */

@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import type { Env } from '../../sim/index.ts';
-import type { ClientPlan } from '../../harness/define/plan.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { viewField } from '../../harness/define/view-field.ts';
-import { hasCourseRules, rulesField } from '../../harness/define/rules-field.ts';
-import { kvIsLinearizable } from '../lab2-kv/checks.ts';
-import { addKvServers, addRecordedClerk, type KvReplicas, replicatedKvLayers } from './cluster.ts';
+import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
+import type { Env } from '../../../sim/index.ts';
+import type { ClientPlan } from '../../../harness/define/plan.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { viewField } from '../../../harness/define/view-field.ts';
+import { hasCourseRules, rulesField } from '../../../harness/define/rules-field.ts';
+import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
+import { addKvServers, addRecordedClerk, type KvReplicas, replicatedKvLayers } from '../cluster.ts';
 import { checkSizes } from './size-check.ts';
-import { type Stage, throughTroubles, troublesAtTheEnd } from './fault-round.ts';
+import { type Stage, throughTroubles, troublesAtTheEnd } from '../fault-round.ts';
 import { checkVersions } from './version-check.ts';
-import { stricter } from '../stricter.ts';
+import { stricter } from '../../stricter.ts';
 
 /** A row of the matrix of official tests of 4B and 4C. */
 export interface GenericTest {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { collectedHeapBytes } from '../../harness/run/node-target.ts';
-import { loadUserCode, packageFile } from '../../harness/run/node-user-code.ts';
-import { runPlan } from '../../harness/run/run-plan.ts';
-import { userModules } from '../node-catalogue.ts';
+import { makePlan } from '../../../harness/run/make-plan.ts';
+import { nodeHost } from '../../../harness/run/node-host.ts';
+import { collectedHeapBytes } from '../../../harness/run/node-target.ts';
+import { loadUserCode, packageFile } from '../../../harness/run/node-user-code.ts';
+import { runPlan } from '../../../harness/run/run-plan.ts';
+import { userModules } from '../../node-catalogue.ts';
 import { kvMemory } from './memory.ts';
 
 test('a server that keeps requests that were answered is found out by the heap', async () => {

@@ -1,7 +1,7 @@
-import type { Scenario } from '../../harness/define/scenario.ts';
+import type { Scenario } from '../../../harness/define/scenario.ts';
 import { genericScenario } from './kv-generic.ts';
 import { basic4B, matrix4B, matrix4C, troubled4B } from './kv-matrix.ts';
-import { scriptedScenario } from './kv-scripted.ts';
+import { scriptedScenario } from '../kv-scripted.ts';
 import { onePartition4B, snapshotRpc4C, snapshotSize4C, speed4B, speed4C } from './kv-scripts.ts';
 
 /** Part 4B, in the official order: the key/value service without snapshots. */

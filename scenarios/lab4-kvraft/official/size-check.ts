@@ -1,6 +1,6 @@
-import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import type { KvReplicas } from './cluster.ts';
+import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import type { KvReplicas } from '../cluster.ts';
 
 /** Raft's state may grow to so many times the size at which snapshots are taken. */
 const STATE_FACTOR = 8;

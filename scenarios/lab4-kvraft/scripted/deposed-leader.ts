@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { RsmCluster, rsmLayers } from './rsm-cluster.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 
 const ROUNDS = 4;
 /** Long enough for all that was sent to be answered, in ms. */

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { SubmitResult } from '../../raft/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { viewField } from '../../harness/define/view-field.ts';
-import { hasCourseRules, rulesField } from '../../harness/define/rules-field.ts';
-import { RsmCluster, rsmLayers } from './rsm-cluster.ts';
-import { stricter } from '../stricter.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import type { SubmitResult } from '../../../raft/index.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { viewField } from '../../../harness/define/view-field.ts';
+import { hasCourseRules, rulesField } from '../../../harness/define/rules-field.ts';
+import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
+import { stricter } from '../../stricter.ts';
 
 type Script = (cluster: RsmCluster, t: Tester<unknown, unknown>) => Promise<void>;
 

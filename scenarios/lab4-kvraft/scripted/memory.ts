@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { KvClerk, ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { addClerk, addKvServers, replicatedKvLayers } from './cluster.ts';
+import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
 
 /** Puts between two measurements, and so many before the first. */
 const PUTS = 2000;

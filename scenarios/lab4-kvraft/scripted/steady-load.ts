@@ -1,6 +1,6 @@
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { addClerk } from './cluster.ts';
-import { scriptedScenario } from './kv-scripted.ts';
+import type { Scenario } from '../../../harness/define/scenario.ts';
+import { addClerk } from '../cluster.ts';
+import { scriptedScenario } from '../kv-scripted.ts';
 
 /**
  * So many, with such pauses, that some request is under way nearly always; no more, since the log
