@@ -6,7 +6,7 @@
 import { Registry } from '../harness/define/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../harness/grade/grading.ts';
 import { Target } from '../harness/run/node-target.ts';
-import { UserCodeError } from '../harness/run/user-code-error.ts';
+import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { packs, userModules } from '../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';
 import { median } from './measure.ts';

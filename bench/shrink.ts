@@ -4,7 +4,7 @@
  */
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
-import { Workers } from '../harness/run/node-workers.ts';
+import { Workers } from '../harness/workers/node-workers.ts';
 import type { Job, JobReport } from '../harness/run/job.ts';
 import type { PlanSize } from '../harness/shrink/plan-size.ts';
 import { shrinkPlan, type Shrunk } from '../harness/shrink/shrink-plan.ts';

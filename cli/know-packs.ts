@@ -1,5 +1,5 @@
 import { checkPacks } from '../harness/define/check-packs.ts';
-import { loadUserPack } from '../harness/run/node-user-packs.ts';
+import { loadUserPack } from '../harness/user-code/node-user-packs.ts';
 import { userModules } from '../scenarios/node-catalogue.ts';
 import { ownPacks, packs } from './packs.ts';
 import { Runs } from './runs.ts';

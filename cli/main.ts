@@ -450,7 +450,7 @@ async function fail(error: unknown): Promise<number> {
   if (isUsage(error)) process.stderr.write(`faultlab: ${visible(error.message)}\n`);
   else {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    const { inOwnSources } = await import('../harness/run/node-own-sources.ts');
+    const { inOwnSources } = await import('../harness/workers/node-own-sources.ts');
     process.stderr.write(`faultlab: ${visible(inOwnSources(text))}\n`);
     process.stderr.write('This is a bug in Faultlab: please report it.\n');
   }

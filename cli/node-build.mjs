@@ -20,8 +20,8 @@ const parts = {
   // For tests that carry out many commands in one process.
   program: 'cli/main.ts',
   'node-on-demand': 'scenarios/node-on-demand.ts',
-  'node-worker': 'harness/run/node-worker.ts',
-  'node-alone': 'harness/run/node-alone.ts',
+  'node-worker': 'harness/workers/node-worker.ts',
+  'node-alone': 'harness/workers/node-alone.ts',
 };
 
 const getters = Object.entries(parts).map(

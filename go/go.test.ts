@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { packageFile } from '../harness/run/node-user-code.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { Trace, type FaultAction } from '../sim/index.ts';
 import { aboutOf, findModule } from './node-module.ts';
 import {

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import type { CodeLoader } from '../harness/run/node-user-code.ts';
+import type { CodeLoader } from '../harness/user-code/node-user-code.ts';
 
 /** Takes a folder, or a file in Go, as code under test. */
 export const goLoader: CodeLoader = {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { UserCodeError } from '../harness/run/user-code-error.ts';
+import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 
 /** A lab that programs can be built of; named as its folder in shims/. */
 export type Lab =

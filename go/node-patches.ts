@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { UserCodeError } from '../harness/run/user-code-error.ts';
+import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import type { Toolchain } from './node-toolchain.ts';
 
 /** An edit of a file of Go's own library; the overlay of the build puts it in place. */

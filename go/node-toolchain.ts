@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { UserCodeError } from '../harness/run/user-code-error.ts';
+import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 
 const execute = promisify(execFile);
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { packageFile } from '../harness/run/node-user-code.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { CAUGHT, expectCaught, open, registry, rows, specimens } from './testing/caught.ts';
 
 /** The invariants of Raft, each in a file of its own, by the names under which they complain. */

@@ -1,5 +1,5 @@
 import type { Pack } from '../harness/define/pack.ts';
-import type { CatalogueFor } from '../harness/run/node-worker.ts';
+import type { CatalogueFor } from '../harness/workers/node-worker.ts';
 import { loaders, userModules } from './node-user-modules.ts';
 
 /** The folders of the labs, by what the names of their scenarios begin with. */

@@ -1,5 +1,5 @@
 import { goLoader } from '../go/node-loader.ts';
-import type { CodeLoader, UserModules } from '../harness/run/node-user-code.ts';
+import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
 
 /** Code under test in other languages. */
 export const loaders: readonly CodeLoader[] = [goLoader];

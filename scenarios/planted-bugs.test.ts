@@ -7,7 +7,7 @@ import type { JsonObject } from '../harness/define/plan.ts';
 import { packs } from './catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
 import { userModules } from './node-catalogue.ts';
-import { loadUserCode, packageFile, type UserCode } from '../harness/run/node-user-code.ts';
+import { loadUserCode, packageFile, type UserCode } from '../harness/user-code/node-user-code.ts';
 import { runScenario } from '../testing/index.ts';
 
 interface Planted {

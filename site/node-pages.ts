@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../harness/run/node-user-code.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
 import type { Figure } from '../harness/define/figure.ts';
 import type { Pack } from '../harness/define/pack.ts';
 import type { MeasuredCurve } from '../report/figure/measured.ts';

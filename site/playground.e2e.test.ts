@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { packageFile } from '../harness/run/node-user-code.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { PLAY } from './layout.ts';
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
 import { runWish } from '../harness/live/run-wish.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
-import { packageFile } from '../harness/run/node-user-code.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import type { Answer, Order } from './live/protocol.ts';
 import { describePages } from './testing/node-pages.ts';

@@ -3,7 +3,7 @@ import type { Plan } from '../../harness/define/plan.ts';
 import { everyWay, type RunAll, type Scope } from '../../harness/explore/every-way.ts';
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
-import { inOrder } from '../../harness/run/in-order.ts';
+import { inOrder } from '../../harness/workers/in-order.ts';
 import { exitCodeOf, ExitCode } from '../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../report/store/node-output-folder.ts';
 import { counted, failureBlock, seconds, verdictText } from '../../report/text/run.ts';

@@ -2,7 +2,7 @@ import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { seedCount, type SeedRange } from '../../harness/define/seed-range.ts';
-import { inOrder } from '../../harness/run/in-order.ts';
+import { inOrder } from '../../harness/workers/in-order.ts';
 import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../harness/grade/suite.ts';
 import {
   besideStricter,

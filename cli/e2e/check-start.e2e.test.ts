@@ -58,7 +58,7 @@ test('check loads the checker and what prints its verdict, and no simulator', ()
     'harness/judge/model-of-format.ts',
     'harness/judge/result.ts',
     'harness/judge/verdict.ts',
-    'harness/run/node-idle-threads.ts',
+    'harness/workers/node-idle-threads.ts',
     'report/exit-code.ts',
     'report/export/json.ts',
     'report/export/shiviz-regexp.ts',

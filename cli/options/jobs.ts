@@ -1,4 +1,4 @@
-import { availableCores } from '../../harness/run/node-cores.ts';
+import { availableCores } from '../../harness/workers/node-cores.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 /** More workers than this are a slip of the finger. */

@@ -6,7 +6,7 @@ import { readText } from '../../harness/files/node-read-text.ts';
 import { worldChoicesOf } from '../../harness/define/world-choices.ts';
 import { parseFaults } from '../../harness/files/plan-file.ts';
 import type { TargetSpec } from '../../harness/run/job.ts';
-import { userFile } from '../../harness/run/node-user-code.ts';
+import { userFile } from '../../harness/user-code/node-user-code.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { inputFiles } from './input-files.ts';
 import type { TargetOptions } from './target-options.ts';

@@ -12,7 +12,7 @@ import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
-import type { ModuleVariable } from './module-state.ts';
+import type { ModuleVariable } from '../user-code/module-state.ts';
 import type { Picture } from './run-plan.ts';
 
 /** What to run, as the user said it: plain data, so that it can be handed to a worker. */

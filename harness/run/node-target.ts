@@ -13,8 +13,8 @@ import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { VERSION } from '../define/version.ts';
-import { builtins } from './builtins.ts';
-import { completing, withOurRules } from './complete-layers.ts';
+import { builtins } from '../user-code/builtins.ts';
+import { completing, withOurRules } from '../user-code/complete-layers.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
@@ -24,10 +24,10 @@ import {
   type CodeLoader,
   type UserModules,
   type UserCode,
-} from './node-user-code.ts';
-import { loadUserPack, type UserPack } from './node-user-packs.ts';
+} from '../user-code/node-user-code.ts';
+import { loadUserPack, type UserPack } from '../user-code/node-user-packs.ts';
 import { runJob, type JobRun, type Platform } from './run-job.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
 
 /** @throws UserCodeError if it cannot be loaded */
 export async function inspectCode(

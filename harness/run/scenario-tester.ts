@@ -20,7 +20,7 @@ import type { Tester } from '../define/tester.ts';
 import type { Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
 
 /** Name of the node that the scenario itself runs on. It is never harmed. */
 export const TESTER = 'tester';

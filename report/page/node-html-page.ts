@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Repeatable } from '../../harness/live/wish-of-plan.ts';
-import { packageFile } from '../../harness/run/node-user-code.ts';
+import { packageFile } from '../../harness/user-code/node-user-code.ts';
 import { escaped } from '../export/xml.ts';
 
 /** The page without data, as the build makes it. */

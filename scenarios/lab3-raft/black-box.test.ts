@@ -4,7 +4,7 @@ import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import type { FaultAction, Peer } from '../../sim/index.ts';
 import type { Implementation } from '../../harness/define/implementation.ts';
 import { userModules } from '../node-catalogue.ts';
-import { loadUserCode, packageFile } from '../../harness/run/node-user-code.ts';
+import { loadUserCode, packageFile } from '../../harness/user-code/node-user-code.ts';
 import { overSeeds } from '../../testing/over-seeds.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';

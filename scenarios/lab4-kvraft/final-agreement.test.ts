@@ -4,7 +4,7 @@ import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
 import { defineScenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { userModules } from '../node-catalogue.ts';
-import { loadUserCode, packageFile } from '../../harness/run/node-user-code.ts';
+import { loadUserCode, packageFile } from '../../harness/user-code/node-user-code.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { addServers, chaosFields, finishAndAgree, type RunParams } from './chaos/chaos-run.ts';
 import { addRecordedClerk, replicatedKvLayers } from './cluster.ts';

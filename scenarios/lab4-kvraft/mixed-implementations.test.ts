@@ -12,7 +12,7 @@ import { linearizable } from '../../harness/judge/linearizable.ts';
 import { phaseFields, throughPhases } from '../../harness/define/phases.ts';
 import { defineScenario } from '../../harness/define/scenario.ts';
 import { userModules } from '../node-catalogue.ts';
-import { loadUserCode, packageFile } from '../../harness/run/node-user-code.ts';
+import { loadUserCode, packageFile } from '../../harness/user-code/node-user-code.ts';
 import { kvIntent } from '../../harness/workload/versioned-kv.ts';
 import { edits } from './bugs/edits.ts';
 import { runScenario } from '../../testing/index.ts';

@@ -3,7 +3,7 @@ import type { HistoryLine } from '../../harness/define/history.ts';
 import type { View } from '../../harness/define/view.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { runPage } from '../../report/page/run-page.ts';
-import { killedRun } from '../../harness/run/killed-run.ts';
+import { killedRun } from '../../harness/workers/killed-run.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { RunData } from '../model/run-data.ts';
 

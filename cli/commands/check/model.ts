@@ -32,7 +32,7 @@ function ours(name: string): AnyModel {
 }
 
 async function ownModel(path: string): Promise<AnyModel> {
-  const { loadUserCode } = await import('../../../harness/run/node-user-code.ts');
+  const { loadUserCode } = await import('../../../harness/user-code/node-user-code.ts');
   const { userModules } = await import('../../../scenarios/node-catalogue.ts');
   const exported = Object.values((await loadUserCode(path, userModules)).load());
   const found = [...new Set(exported)].filter(isModel);

@@ -1,7 +1,7 @@
 import type { Figure } from '../../../harness/define/figure.ts';
 import type { Pack } from '../../../harness/define/pack.ts';
-import { inOrder } from '../../../harness/run/in-order.ts';
-import { WorkersClosed } from '../../../harness/run/node-workers.ts';
+import { inOrder } from '../../../harness/workers/in-order.ts';
+import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
 import { ExitCode } from '../../../report/exit-code.ts';
 import { type FigureRuns, measuredCurves, runsOf } from '../../../report/figure/measured.ts';

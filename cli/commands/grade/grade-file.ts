@@ -8,7 +8,7 @@ import { FailureKinds } from '../../../report/grade/failure-kinds.ts';
 import { gradeOf, gradeRow, unloadable } from '../../../report/grade/grade-rows.ts';
 import type { Grade, GradeRow } from '../../../report/grade/grade-rows.ts';
 import { summarise } from '../../../report/sweep/tally.ts';
-import { WorkersClosed } from '../../../harness/run/node-workers.ts';
+import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
 import { isUsage, UsageError } from '../../terminal/errors.ts';
 import type { GradeJob, GradeListener, LastRun } from './job.ts';

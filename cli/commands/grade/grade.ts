@@ -9,7 +9,7 @@ import { gradesCsv } from '../../../report/grade/grade-csv.ts';
 import { exitCodeOfGrades, unjudged, type Grade } from '../../../report/grade/grade-rows.ts';
 import { ExitCode, worstExitCode } from '../../../report/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { limitPrinting } from '../../../harness/run/node-thread.ts';
+import { limitPrinting } from '../../../harness/workers/node-thread.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { gradeClass } from './class/grade-class.ts';
 import { codeIn, handedIn } from './class/handed-in.ts';

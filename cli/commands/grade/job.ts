@@ -2,7 +2,7 @@ import type { GradedTest } from '../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import type { SeedRange } from '../../../harness/define/seed-range.ts';
 import type { GradeRow } from '../../../report/grade/grade-rows.ts';
-import { WorkersClosed } from '../../../harness/run/node-workers.ts';
+import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
 
 /** What to grade, and how. */

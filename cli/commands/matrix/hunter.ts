@@ -1,8 +1,8 @@
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import type { Specimen } from '../../../harness/define/specimen.ts';
 import type { Hunt, OfficialPass } from '../../../report/matrix/kill-matrix.ts';
-import { packageFile } from '../../../harness/run/node-user-code.ts';
-import { WorkersClosed } from '../../../harness/run/node-workers.ts';
+import { packageFile } from '../../../harness/user-code/node-user-code.ts';
+import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { Runs } from '../../runs.ts';
 import type { CodeOptions, PackOptions, TargetOptions } from '../../options/target-options.ts';
 import type { KillCell, OfficialCell } from './cells.ts';

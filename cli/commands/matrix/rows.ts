@@ -8,7 +8,7 @@ import {
   type MatrixRow,
   type OfficialPass,
 } from '../../../report/matrix/kill-matrix.ts';
-import { inOrder } from '../../../harness/run/in-order.ts';
+import { inOrder } from '../../../harness/workers/in-order.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import type { Cell } from './cells.ts';
 import type { HuntLimits } from './hunt.ts';

@@ -11,7 +11,7 @@ import {
   type StoredSweep,
 } from '../../../report/store/node-sweep-file.ts';
 import { drifted, type SweepSummary } from '../../../report/sweep/summary.ts';
-import { WorkersClosed } from '../../../harness/run/node-workers.ts';
+import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { failedSeeds } from './failed.ts';
 import { earlierSweep } from './resume.ts';

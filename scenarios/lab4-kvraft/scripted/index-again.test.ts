@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadUserCode, packageFile } from '../../../harness/run/node-user-code.ts';
+import { loadUserCode, packageFile } from '../../../harness/user-code/node-user-code.ts';
 import { runScenario } from '../../../testing/index.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { rsmIndexAgain } from './deposed-leader.ts';

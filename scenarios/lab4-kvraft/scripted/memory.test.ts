@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makePlan } from '../../../harness/run/make-plan.ts';
 import { nodeHost } from '../../../harness/run/node-host.ts';
 import { collectedHeapBytes } from '../../../harness/run/node-target.ts';
-import { loadUserCode, packageFile } from '../../../harness/run/node-user-code.ts';
+import { loadUserCode, packageFile } from '../../../harness/user-code/node-user-code.ts';
 import { runPlan } from '../../../harness/run/run-plan.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { kvMemory } from './memory.ts';

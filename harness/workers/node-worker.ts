@@ -1,4 +1,4 @@
-import type { Job, TargetSpec } from './job.ts';
+import type { Job, TargetSpec } from '../run/job.ts';
 import { parentPort, workerData } from 'node:worker_threads';
 import { describeThrown } from '../../sim/index.ts';
 import type { Pack } from '../define/pack.ts';
@@ -6,9 +6,9 @@ import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import { Registry } from '../define/registry.ts';
 import type { Answer, Order } from './node-protocol.ts';
-import { inspectCode, Target } from './node-target.ts';
-import type { CodeLoader, UserModules } from './node-user-code.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { inspectCode, Target } from '../run/node-target.ts';
+import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
 import { WatchdogWriter } from './node-watchdog.ts';
 import { isJson } from './is-json.ts';
 

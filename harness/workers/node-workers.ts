@@ -2,14 +2,14 @@ import { resolve } from 'node:path';
 import type { RunResult } from '../judge/result.ts';
 import { Chunks } from './chunks.ts';
 import { inOrder } from './in-order.ts';
-import type { CodeInfo, Job, JobReport, Killed, TargetInfo, TargetSpec } from './job.ts';
+import type { CodeInfo, Job, JobReport, Killed, TargetInfo, TargetSpec } from '../run/job.ts';
 import { killedRun } from './killed-run.ts';
 import { keepIdle, takeIdle } from './node-idle-threads.ts';
 import type { Limits } from './node-limits.ts';
 import { inOwnSources } from './node-own-sources.ts';
 import type { Order } from './node-protocol.ts';
 import { Thread, WorkerError, WorkersClosed, type Reply } from './node-thread.ts';
-import { isPath, loadImplementation } from './node-target.ts';
+import { isPath, loadImplementation } from '../run/node-target.ts';
 import type { CatalogueModule } from './node-worker.ts';
 
 export { WorkersClosed } from './node-thread.ts';

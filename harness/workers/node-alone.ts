@@ -1,7 +1,7 @@
-import type { Job, JobReport, TargetSpec } from './job.ts';
+import type { Job, JobReport, TargetSpec } from '../run/job.ts';
 import type { CatalogueModule } from './node-worker.ts';
 import { Registry } from '../define/registry.ts';
-import { Target } from './node-target.ts';
+import { Target } from '../run/node-target.ts';
 
 /**
  * A process of its own that runs one job in its main thread, for those who want to know whether

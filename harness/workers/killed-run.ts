@@ -1,6 +1,6 @@
 import { Trace } from '../../sim/index.ts';
 import { signatureOf } from '../judge/verdict.ts';
-import type { JobReport, Killed, TargetInfo } from './job.ts';
+import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
 
 /**
  * The report of a run whose code took its worker down: the finding is all there is to tell.

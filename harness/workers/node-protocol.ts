@@ -1,6 +1,6 @@
 import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from './job.ts';
+import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../run/job.ts';
 
 /** What a worker is told. */
 export type Order =

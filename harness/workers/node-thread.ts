@@ -4,11 +4,11 @@ import { formatUs } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Finding } from '../judge/verdict.ts';
 import type { Answer, Order, PortableError } from './node-protocol.ts';
-import type { JobReport, Killed } from './job.ts';
+import type { JobReport, Killed } from '../run/job.ts';
 import { HEAP_LIMIT_MB, watchLimits, type Limits } from './node-limits.ts';
 import { stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
-import { isInBundle } from './node-user-code.ts';
+import { isInBundle } from '../user-code/node-user-code.ts';
 import type { WorkerData } from './node-worker.ts';
 
 /** A worker could not do what it was told; `name` is that of the error it met. */

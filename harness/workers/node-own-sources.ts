@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import { packageFile } from './node-user-code.ts';
+import { packageFile } from '../user-code/node-user-code.ts';
 
 /** Where the script of the command says that it is, whatever the folder: cli/node-load.cjs. */
 const SCRIPT = 'file:///faultlab/dist/';

@@ -6,7 +6,7 @@ import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../define/registry.ts';
 import { userModules } from '../../scenarios/node-catalogue.ts';
 import { loadUserCode, packageFile, type UserCode } from './node-user-code.ts';
-import { Target } from './node-target.ts';
+import { Target } from '../run/node-target.ts';
 
 const registry = new Registry(packs);
 
