@@ -7,7 +7,7 @@ import { seen, withFault } from '../../../harness/judge/probes.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { viewField } from '../../../harness/define/view-field.ts';
 import { drawAppends } from './chaos-plan.ts';
-import { logIsLinearizable, throughChaos } from './chaos.ts';
+import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
 import { Cluster, raftLayers } from '../cluster.ts';
 import {
   budgetOf,
@@ -45,7 +45,7 @@ export const everythingProbes: readonly Probe[] = [
     when: ({ faults }) => faults.some(isOutage),
     seen: ({ world }) => world.faultsStarted.some(isOutage),
   },
-  { name: 'a snapshot was installed', within: 20 },
+  snapshotInstalled,
   { name: 'an entry was overwritten', within: 20 },
 ];
 

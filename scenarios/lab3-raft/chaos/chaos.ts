@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { logModel } from '../../../porcupine-ts/index.ts';
 import type { RaftLayers } from '../../../raft/index.ts';
 import { linearizable } from '../../../harness/judge/linearizable.ts';
-import type { Check } from '../../../harness/judge/check.ts';
+import type { Check, Probe } from '../../../harness/judge/check.ts';
 import { seen } from '../../../harness/judge/probes.ts';
 import { NO_ANSWER, NO_EFFECT } from '../../../harness/define/history.ts';
 import { phaseFields, settableMs, throughPhases } from '../../../harness/define/phases.ts';
@@ -23,6 +23,13 @@ export interface RunParams extends Omit<ChaosParams, 'storage'> {
 }
 
 type Run = Tester<RunParams, RaftLayers>;
+
+/** Awaited of servers whose service takes snapshots. */
+export const snapshotInstalled: Probe = {
+  name: 'a snapshot was installed',
+  within: 20,
+  when: ({ params }) => params['snapshotEvery'] !== 0,
+};
 
 /** How often a client looks whether its command was applied, and how long at most, in ms. */
 const POLL_MS = 10;
@@ -62,11 +69,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     checks: [logIsLinearizable],
     atLeast: { operations: 40, 'under faults': 15, crashes: 2, leaders: 2, truncations: 1 },
     probes: [
-      {
-        name: 'a snapshot was installed',
-        within: 20,
-        when: ({ params }) => params['snapshotEvery'] !== 0,
-      },
+      snapshotInstalled,
       { name: 'a server crashed', within: 5, seen: seen.crash },
       { name: 'an entry was overwritten', within: 10 },
     ],

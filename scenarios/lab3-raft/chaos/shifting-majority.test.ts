@@ -5,6 +5,7 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { makePlan } from '../../../harness/run/make-plan.ts';
 import { Target } from '../../../harness/run/node-target.ts';
+import { runScenario } from '../../../testing/index.ts';
 import { ADVERSARY, round, type Round } from './shifting-majority-plan.ts';
 
 const registry = new Registry(packs);
@@ -22,6 +23,13 @@ const HIDDEN = [
 ] as const;
 
 describe('raft/hunt-5', () => {
+  test('awaits no snapshot where none is taken, as in a grade of part 3C', async () => {
+    const params = { snapshotEvery: 0, chaosMs: 1000 };
+    const { result } = await runScenario(scenario, 1, { params });
+
+    expect(result.awaited).toEqual(['a server crashed', 'an entry was overwritten']);
+  });
+
   test.each(HIDDEN)('kills %s from outside within %d seeds', async (specimen, within) => {
     const overrides = { params: { view: false } };
     const target = await Target.open(

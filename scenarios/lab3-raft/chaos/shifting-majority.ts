@@ -7,7 +7,7 @@ import { seen } from '../../../harness/judge/probes.ts';
 import { viewField } from '../../../harness/define/view-field.ts';
 import { MajorityShifter } from './majority-shifter.ts';
 import { DISKS, drawAppends } from './chaos-plan.ts';
-import { logIsLinearizable, throughChaos } from './chaos.ts';
+import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 
@@ -37,7 +37,7 @@ export function raftHunt(servers: number): Scenario {
     checks: [logIsLinearizable],
     atLeast: { rounds: 10, leaders: 5, truncations: 1, operations: 10 },
     probes: [
-      { name: 'a snapshot was installed', within: 20 },
+      snapshotInstalled,
       { name: 'a server crashed', within: 5, seen: seen.crash },
       { name: 'an entry was overwritten', within: 10 },
     ],
