@@ -8,11 +8,14 @@ export type Lab =
 
 /** A module of the course, as somebody has it on disk. */
 export interface LabModule {
-  /** Folder of its go.mod. */
+  /** The folder that holds the labs. */
   readonly root: string;
-  /** Until 2020 there was no go.mod, and packages were imported by where they are. */
-  readonly hasModFile: boolean;
-  /** `6.5840`: what its packages begin with. */
+  /**
+   * The folder of its go.mod: the same, or one above. Until 2020 there was none, and packages were
+   * imported by where they are.
+   */
+  readonly modFolder: string | undefined;
+  /** `6.5840`, or `6.5840/src`: what its packages begin with. */
   readonly name: string;
   /** The folder of its Raft: `raft1` since 2025, `raft` before. */
   readonly raft: string;
@@ -81,6 +84,9 @@ const SIGNS: Readonly<Record<Lab, readonly Sign[]>> = {
   ],
 };
 
+/** A folder of labs holds at least one of these. */
+const FIRST_FILES = ['raft1/raft.go', 'raft/raft.go', 'kvsrv1/server.go', 'mr/coordinator.go'];
+
 /**
  * The module that a folder or a file belongs to, or that a folder holds in `src/`, as the course's
  * repository does.
@@ -91,23 +97,22 @@ export function findModule(given: string): LabModule {
   // The compiler finds our files by their real paths.
   const start = realpathSync(given);
   const places = [path.join(start, 'src'), ...ancestors(start)];
-  const modRoot = places.find((folder) => existsSync(path.join(folder, 'go.mod')));
-  const root = modRoot ?? places.find((folder) => existsSync(path.join(folder, 'raft', 'raft.go')));
-  if (root === undefined) {
+  const root = places.find((folder) => FIRST_FILES.some((file) => holds(folder, file)));
+  const modFolder = (root === undefined ? places : ancestors(root)).find((folder) =>
+    holds(folder, 'go.mod'),
+  );
+  if (modFolder === undefined && (root === undefined || !holds(root, 'raft/raft.go'))) {
     throw new UserCodeError(`${given}: there is no go.mod here, nor in src/ or a folder above`);
   }
-  const hasModFile = modRoot !== undefined;
-  const name = hasModFile
-    ? /^module\s+"?([^\s"]+)/m.exec(readFileSync(path.join(root, 'go.mod'), 'utf8'))?.[1]
-    : '6.824';
-  const isThere = (file: string): boolean => existsSync(path.join(root, file));
-  const raft = !isThere('raft1') && isThere('raft/raft.go') ? 'raft' : 'raft1';
-  if (name === undefined || !(isThere(`${raft}/raft.go`) || isThere('kvsrv1/server.go'))) {
+  if (root === undefined) {
     throw new UserCodeError(
-      `${given}: this module is not one of the labs: it has no raft1/raft.go, raft/raft.go or ` +
-        'kvsrv1/server.go',
+      `${given}: this module is not one of the labs: it has none of ${FIRST_FILES.join(', ')}`,
     );
   }
+  const name = modFolder === undefined ? '6.824' : nameOf(root, modFolder);
+  // Some have the folders of two editions, and have written into one of them.
+  const rafts = ['raft1', 'raft'].filter((folder) => holds(root, `${folder}/raft.go`));
+  const raft = rafts.find((folder) => isBegun(root, folder, SIGNS.lab3[0]!)) ?? rafts[0] ?? 'raft1';
   const signs = Object.entries(SIGNS).flatMap(([lab, own]) =>
     own.map((sign) => ({ ...sign, lab: lab as Lab, isBegun: isBegun(root, raft, sign) })),
   );
@@ -115,7 +120,18 @@ export function findModule(given: string): LabModule {
   const labs = [...new Set(begun.map(({ lab }) => lab))];
   const present = begun.flatMap(({ layers }) => layers);
   const missing = signs.flatMap(({ layers }) => layers).filter((layer) => !present.includes(layer));
-  return { root, hasModFile, name, raft, labs, missing };
+  return { root, modFolder, name, raft, labs, missing };
+}
+
+function holds(folder: string, file: string): boolean {
+  return existsSync(path.join(folder, file));
+}
+
+function nameOf(root: string, modFolder: string): string {
+  const file = path.join(modFolder, 'go.mod');
+  const name = /^module\s+"?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1];
+  if (name === undefined) throw new UserCodeError(`${file} names no module`);
+  return path.posix.join(name, ...path.relative(modFolder, root).split(path.sep));
 }
 
 /** Has somebody written something into a function? If it is not there, they have changed it. */
@@ -144,15 +160,16 @@ export function aboutOf(module: LabModule): string {
 
 /** The year of the course, as far as its files tell. */
 function editionOf({ root, name, raft }: LabModule): string {
-  const has = (file: string): boolean => existsSync(path.join(root, file));
+  const has = (file: string): boolean => holds(root, file);
   if (raft === 'raft1') {
     const server = path.join(root, 'kvsrv1', 'server.go');
     return has('kvsrv1/server.go') && readFileSync(server, 'utf8').includes('TesterClnt')
       ? '2026'
       : '2025';
   }
-  if (name !== '6.824') return has('kvsrv') ? '2024' : '2023';
-  return has('shardmaster') ? '2020' : '2021 or 2022';
+  if (has('shardmaster')) return '2020';
+  if (has('kvsrv')) return '2024';
+  return name.includes('824') ? '2021 or 2022' : '2023';
 }
 
 function ancestors(folder: string): string[] {
@@ -161,10 +178,15 @@ function ancestors(folder: string): string[] {
 }
 
 /** All sources of a module in Go, relative to its root, sorted; tests are not among them. */
-export function sourcesOf({ root }: LabModule): string[] {
+export function sourcesOf(module: LabModule): string[] {
+  return filesOf(module).filter((file) => !file.endsWith('_test.go'));
+}
+
+/** The same with tests. */
+export function filesOf({ root }: LabModule): string[] {
   return readdirSync(root, { recursive: true, encoding: 'utf8' })
     .map((file) => file.replaceAll(path.sep, '/'))
-    .filter((file) => file.endsWith('.go') && !file.endsWith('_test.go'))
+    .filter((file) => file.endsWith('.go'))
     .filter((file) => !/(^|\/)[._]/.test(file))
     .toSorted();
 }

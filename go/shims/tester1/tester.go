@@ -16,9 +16,12 @@ func MakePersister() *Persister { return &Persister{} }
 type Tgid int
 
 const (
-	GRP0 = Tgid(0)
-	GRP1 = Tgid(1)
+	GRP0 = 0
+	GRP1 = 1
 )
+
+// UseRaftStateMachine would put a Raft of the course under the solution's RSM.
+var UseRaftStateMachine = false
 
 // MaxRaftState is how large Raft's state may become before a snapshot is due; -1 = there are none.
 var MaxRaftState = -1
@@ -61,3 +64,12 @@ func AnnotateContinuousEnd(tag string)                               {}
 func AnnotateInfo(text, details string)                              { println(text) }
 func AnnotateInfoInterval(start int64, text, details string)         { println(text) }
 func GetAnnotateTimestamp() int64                                    { return time.Now().UnixNano() }
+
+func AnnotatePoint(tag, text, details string)                  { Annotate(tag, text, details) }
+func AnnotatePointColor(tag, text, details, color string)      { Annotate(tag, text, details) }
+func AnnotateContinuousColor(tag, text, details, color string) { Annotate(tag, text, details) }
+func AnnotateIntervalColor(tag string, start int64, text, details, color string) {
+	Annotate(tag, text, details)
+}
+func PostAnnotatorInfoInterval(start int64, text, details string) { println(text) }
+func GetAnnotatorTimestamp() int64                                { return GetAnnotateTimestamp() }

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { packageOf, withOnly } from './declarations.ts';
+
+const FILE = `// Tests of package other.
+package raft
+
+import "testing"
+import (
+	crand "crypto/rand"
+	"encoding/base64"
+	// "log"
+	"6.5840/tester1"
+)
+
+const (
+	Gid, Other = tester.GRP0, 1
+)
+
+var usage = \`
+func word() {\`
+
+func word(n int) string {
+	crand.Read(nil) // no log.Print, no testing.T: }
+	return base64.URLEncoding.EncodeToString([]byte("{"))
+}
+
+type pair struct {
+	Gid int
+}
+
+func (p *pair) check(t *testing.T) {}
+`;
+
+const linesOf = (name: string): string[] | undefined =>
+  withOnly(new Set([name]), FILE)?.match(/^\w+ [^\n(]*/gm) ?? undefined;
+
+test('a declaration comes with the imports that it needs, and a type with its methods', () => {
+  expect(packageOf(FILE)).toBe('raft');
+  expect(linesOf('Gid')).toEqual(['package raft', 'import "6.5840/tester1"', 'const ']);
+  expect(linesOf('word')).toEqual([
+    'package raft',
+    'import crand "crypto/rand"',
+    'import "encoding/base64"',
+    'func word',
+  ]);
+  expect(linesOf('pair')).toEqual([
+    'package raft',
+    'import "testing"',
+    'type pair struct {',
+    'func ',
+  ]);
+  expect(linesOf('check')).toBeUndefined();
+});
