@@ -102,17 +102,28 @@ const NAMES = {
   votedFor: /^vote(d)?_?(for)?$/,
   commitIndex: /commit/,
   lastApplied: /appl/,
-  role: /state|role|status|leader|identity|type/,
+  // Not `leaderId` or `hasLeader`: a server that knows of no leader has there what a leader has.
+  role: /state|role|status|^(is|am)?_?leader$|identity|type/,
   base: /./,
 };
 
+function mayBe(what: keyof typeof NAMES, { name, kind }: Field): boolean {
+  const own = name.slice(name.lastIndexOf('.') + 1).toLowerCase();
+  if (!NAMES[what].test(own) || (name.includes('[0]') && what !== 'base')) return false;
+  // A number of that name says who leads.
+  if (own === 'leader') return kind === 'bool';
+  return kind === 'int' || (what === 'role' && (kind === 'bool' || kind === 'string'));
+}
+
+function depthOf({ name }: Field): number {
+  return name.split('.').length;
+}
+
 function meaningOf(leader: number, shape: Shape, before: Values, after: Values): Findings {
-  const fields = withFirstEntries(shape.fields);
+  // Those of the Raft itself come before those of its parts.
+  const fields = withFirstEntries(shape.fields).toSorted((a, b) => depthOf(a) - depthOf(b));
   const named = (what: keyof typeof NAMES, holds: (name: string) => boolean): string | undefined =>
-    fields.find(
-      ({ name, kind }) =>
-        kind !== 'list' && kind !== 'lock' && NAMES[what].test(name.toLowerCase()) && holds(name),
-    )?.name;
+    fields.find((field) => mayBe(what, field) && holds(field.name))?.name;
   const all = (values: Values, name: string, value: number): boolean =>
     values.every((server) => server.get(name) === value);
   const follower = (leader + 1) % SERVERS.length;

@@ -55,13 +55,17 @@ func fieldsOf(t reflect.Type, at uintptr, depth int) []Field {
 		f := t.Field(i)
 		field := Field{Name: f.Name, At: at + f.Offset, Size: f.Type.Size(), Kind: kindOf(f.Type)}
 		switch {
+		case field.Kind == "struct" && f.Type.PkgPath() == "sync/atomic":
+			if v, ok := f.Type.FieldByName("v"); ok && kindOf(v.Type) == "int" {
+				fields = append(fields, Field{Name: f.Name, Kind: "int", At: field.At + v.Offset, Size: v.Type.Size()})
+			}
 		case field.Kind == "struct" && depth < 2:
-			fields = append(fields, fieldsOf(f.Type, field.At, depth+1)...)
+			fields = append(fields, within(f, fieldsOf(f.Type, field.At, depth+1))...)
 		case f.Type.Kind() == reflect.Ptr && kindOf(f.Type.Elem()) == "lock":
 			field.Kind, field.At, field.Via = "lock", 0, []uintptr{field.At}
 			fields = append(fields, field)
 		case depth == 0 && isOwn(f.Type, t):
-			for _, field := range fieldsOf(f.Type.Elem(), 0, 1) {
+			for _, field := range within(f, fieldsOf(f.Type.Elem(), 0, 1)) {
 				field.Via = append([]uintptr{at + f.Offset}, field.Via...)
 				fields = append(fields, field)
 			}
@@ -78,6 +82,14 @@ func fieldsOf(t reflect.Type, at uintptr, depth int) []Field {
 		case field.Kind != "":
 			fields = append(fields, field)
 		}
+	}
+	return fields
+}
+
+// within names fields by the one that holds them: a snapshot has a term, too.
+func within(holder reflect.StructField, fields []Field) []Field {
+	for i := range fields {
+		fields[i].Name = holder.Name + "." + fields[i].Name
 	}
 	return fields
 }
