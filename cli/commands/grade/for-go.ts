@@ -2,8 +2,9 @@ import type { GradedTest } from '../../../harness/grade/grading.ts';
 
 /**
  * Tests that say nothing about a program in Go: they measure the heap of TypeScript, crash servers
- * that keep their data in memory, as the course lets them, give each worker files of its own, or
- * start commands of types that a program in Go has to register.
+ * that keep their data in memory, as the course lets them, give each worker files of its own, start
+ * commands of types that a program in Go has to register, or want shards to move side by side, where
+ * the course lets a controller move one after the other.
  */
 const NOT_FOR_GO = [
   'mapreduce/chaos-local',
@@ -17,6 +18,7 @@ const NOT_FOR_GO = [
   'kvraft/memory',
   'shardkv/half-moved',
   'shardkv/ctrler-crash',
+  'shardkv/dead-destination',
 ];
 
 /** Chaos of lab 2, and the same without crashes: its server keeps its data in memory. */
@@ -35,7 +37,6 @@ const NOT_UNTIL_2024 = [
   // Groups fetched their shards, so that no controller was in the middle of a move.
   'shardkv/recover-ctrler',
   'shardkv/missed-changes',
-  'shardkv/dead-destination',
 ];
 
 /**
