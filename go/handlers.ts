@@ -7,9 +7,6 @@ import { wireName, type Life } from './life.ts';
  * @param service those of this one alone
  */
 export function handlersOf(life: Life, service: string = ''): Raft['handlers'] {
-  if (life.methods.length === 0) {
-    throw new Error('the function that makes the server waits for something before it returns');
-  }
   const methods = life.methods.filter((method) => method.startsWith(service));
   const handlers = methods.map((method) => [
     wireName(method),

@@ -10,9 +10,6 @@ import { textIn, utf8 } from './text.ts';
 const TO = { make: 1, request: 2, answer: 3, ask: 4, collect: 5, seed: 6, trace: 7, stacks: 8 };
 const FROM = { made: 1, call: 2, reply: 3, result: 4, save: 5, apply: 6 };
 
-/** When virtual time begins, on the clocks of programs: the first day of 2026. */
-const EPOCH_S = 1_767_225_600;
-
 /** A program that has not answered for so long, in virtual time, never will. */
 const STUCK_MS = 10_000;
 
@@ -78,7 +75,9 @@ export class Life implements Sentry {
   private readonly peers = new Map<string, Peer>();
   private readonly targets = new Map<string, Target>();
   /** Clocks of two machines never agree to the nanosecond, and programs seed by them. */
-  private readonly offsetNs: number;
+  private offsetNs: number;
+  /** Nor does a clock show the same in two entries: programs name requests by it. */
+  private entries = 0;
   /** What the program reads is that of the event, however often it looks. */
   private readonly around: Writable<Surroundings>;
   private moments: number;
@@ -127,6 +126,21 @@ export class Life implements Sentry {
     this.enter(TO.make, 0, n, [layer, ...parts]);
   }
 
+  /**
+   * The same of a server, which has to be there at once: if it sleeps before, it was started so much
+   * earlier.
+   */
+  makeServer(layer: string, n: number, ...parts: Bytes[]): void {
+    this.make(layer, n, ...parts);
+    const untilNs = this.around.elapsedNs + STUCK_MS * 1e6;
+    while (this.methods.length === 0 && this.timerNs <= untilNs) {
+      this.timer!.cancel();
+      this.offsetNs += this.timerNs - this.around.elapsedNs;
+      this.wake();
+    }
+    if (this.methods.length === 0) throw this.standstill('make', STUCK_MS);
+  }
+
   /** To be read between events alone. */
   readonly memory = (): Memory => this.program.memory();
 
@@ -164,17 +178,13 @@ export class Life implements Sentry {
       done(frame);
     });
     if (isAnswered) return;
-    const standstill = (ms: number): Standstill => {
-      this.program.enter(TO.stacks, 0, 0, []);
-      return new Standstill(question, ms, this.printed.splice(0), this.program.module);
-    };
     this.env.setTimer(SLOW_MS, () => {
       if (isAnswered || this.isSlow) return;
       this.isSlow = true;
-      this.env.log(() => standstill(SLOW_MS).line);
+      this.env.log(() => this.standstill(question, SLOW_MS).line);
     });
     this.env.setTimer(STUCK_MS, () => {
-      if (!isAnswered) throw standstill(STUCK_MS);
+      if (!isAnswered) throw this.standstill(question, STUCK_MS);
     });
   }
 
@@ -193,11 +203,16 @@ export class Life implements Sentry {
     this.timer?.cancel();
   }
 
+  private standstill(question: string, ms: number): Standstill {
+    this.program.enter(TO.stacks, 0, 0, []);
+    return new Standstill(question, ms, this.printed.splice(0), this.program.module);
+  }
+
   private readClocks(): void {
     const { env, around, offsetNs } = this;
     const elapsedNs = Math.round(env.monotonic() * 1e6) + offsetNs;
     around.elapsedNs = Math.max(around.elapsedNs, elapsedNs);
-    around.clockNs = EPOCH_S * 1e9 + Math.round(env.now() * 1e6) + offsetNs;
+    around.clockNs = Math.round(env.now() * 1e6) + offsetNs + this.entries++;
   }
 
   private enter(op: number, id: number, n: number, parts: readonly Bytes[]): void {
@@ -215,7 +230,8 @@ export class Life implements Sentry {
 
   private wake(): void {
     this.timer = undefined;
-    this.around.elapsedNs = Math.max(this.around.elapsedNs, this.timerNs);
+    // No sleep is exact: programs ask afterwards whether more than so much time has passed.
+    this.around.elapsedNs = Math.max(this.around.elapsedNs, this.timerNs + 1);
     this.timerNs = Infinity;
     this.during(() => this.program.wake());
   }

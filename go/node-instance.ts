@@ -29,7 +29,7 @@ export interface FileCall {
 export interface Surroundings {
   /** Time that has passed, in ns. */
   readonly elapsedNs: number;
-  /** What the clock shows, in ns since 1970. */
+  /** What the clock shows, in ns since {@link EPOCH_S}: since 1970 they would not be exact. */
   readonly clockNs: number;
   uint32(): number;
   /** It has printed a line. */
@@ -87,6 +87,12 @@ const BOX = {
 };
 /** What all files are to a program that only writes them; node-patches.ts has the same number. */
 const LOG_FILE = 1000;
+
+/** What programs do with their logs, besides writing them. */
+const WITHOUT_EFFECT = ['close', 'mkdir', 'fsync', 'unlink', 'rename', 'truncate', 'ftruncate'];
+
+/** When virtual time begins, on the clocks of programs: the first day of 2026. */
+const EPOCH_S = 1_767_225_600;
 
 /** What a server may take: those of the labs take a hundredth. */
 const MOST_BYTES = 1 << 30;
@@ -162,6 +168,7 @@ export class Instance {
 
   /** Hand it a frame, and let it run until all its goroutines wait. */
   enter(op: number, id: number, n: number, parts: readonly Bytes[]): void {
+    if (this.exitCode !== undefined) return;
     let size = 16;
     for (const part of parts) size += 4 + part.length;
     if (size > this.memory().readUInt32LE(this.box + BOX.inCap)) {
@@ -264,8 +271,9 @@ export class Instance {
     return {
       'runtime.nanotime1': (sp) => setInt64((sp >>> 0) + 8, around.elapsedNs),
       'runtime.walltime': (sp) => {
-        setInt64((sp >>> 0) + 8, Math.floor(around.clockNs / 1e9));
-        go.mem.setInt32((sp >>> 0) + 16, around.clockNs % 1e9, true);
+        const seconds = Math.floor(around.clockNs / 1e9);
+        setInt64((sp >>> 0) + 8, EPOCH_S + seconds);
+        go.mem.setInt32((sp >>> 0) + 16, around.clockNs - seconds * 1e9, true);
       },
       'runtime.scheduleTimeoutEvent': (sp) => {
         const delayMs = go.mem.getUint32((sp >>> 0) + 8, true);
@@ -338,11 +346,13 @@ export class Instance {
           const { files } = this.around;
           if (files !== undefined) return files({ name: String(name), args, done });
           if (name === 'open' && isForWriting(args[1])) return done(null, LOG_FILE);
-          if (['close', 'mkdir', 'fsync'].includes(String(name))) return done(null);
+          if (WITHOUT_EFFECT.includes(String(name))) return done(null);
           if (name === 'open') {
             this.around.print(`opens ${String(args[0])}: there are no files here`);
           }
-          done(Object.assign(new Error('there are no files here'), { code: 'ENOSYS' }));
+          // Who makes room for a log asks first whether there is one.
+          const code = name === 'stat' || name === 'lstat' ? 'ENOENT' : 'ENOSYS';
+          done(Object.assign(new Error('there are no files here'), { code }));
         };
       },
     });

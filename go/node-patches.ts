@@ -88,6 +88,20 @@ func Heap() (used, marked uint64)
     edits: [['func Seed(seed int64) {\n', 'func Seed(seed int64) {\n\treturn\n']],
   },
   {
+    // In the course it is all the same whether a type is registered with gob or with labgob.
+    file: 'encoding/gob/type.go',
+    edits: [
+      [
+        'func RegisterName(name string, value any) {\n',
+        'func RegisterName(name string, value any) {\n\tOnRegister(name, value)\n',
+      ],
+    ],
+    appended: `
+// OnRegister is told of each type that is registered.
+var OnRegister = func(name string, value any) {}
+`,
+  },
+  {
     // Each channel counts in how many of them it was: the order of a select follows from that.
     file: 'runtime/chan.go',
     edits: [['\telemsize uint16\n', '\telemsize uint16\n\tselects  uint16\n']],

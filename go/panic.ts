@@ -4,7 +4,17 @@ interface Goroutine {
   readonly title: string;
   /** Functions of the solution that it is in, with their places; innermost first. */
   readonly frames: readonly string[];
+  /** It is in the function that makes a layer. */
+  readonly isMaking: boolean;
 }
+
+/** What solutions call the questions that should not take long. */
+const ASKED: Readonly<Record<string, string>> = {
+  start: 'Start',
+  state: 'GetState',
+  done: 'Done',
+  make: 'the function that makes the server',
+};
 
 /** What a goroutine is at that looks again and again; see shims/host/loop.go. */
 const BUSY = '[a loop that does not wait]';
@@ -59,13 +69,19 @@ export class Standstill extends Error {
   readonly line: string;
 
   constructor(question: string, ms: number, printed: readonly string[], module: string) {
-    const name = question === 'start' ? 'Start' : 'GetState';
+    const name = ASKED[question] ?? question;
     const all = goroutinesIn(printed, module).filter(({ frames }) => frames.length > 0);
     const isBusy = all.some(({ title }) => title.includes(BUSY));
-    const why = isBusy ? 'a loop does not end' : 'a goroutine waits while it holds the lock';
+    const waits =
+      question === 'make'
+        ? 'it has to return at once, and leave what waits to goroutines'
+        : 'a goroutine waits while it holds the lock';
+    const why = isBusy ? 'a loop does not end' : waits;
     super(`${name} has not returned for ${ms / 1000} s: ${why}`);
     this.name = 'Error';
-    const blocked = all.filter(({ title }) => BLOCKED.test(title));
+    const blocked = all.filter(({ title, isMaking }) =>
+      question === 'make' ? isMaking : BLOCKED.test(title),
+    );
     // Who waits for a channel may hold the lock that the others wait for, or who took it before.
     const told = blocked.toSorted(
       (a, b) => Number(isForLock(a)) - Number(isForLock(b)) || b.frames.length - a.frames.length,
@@ -94,14 +110,16 @@ function goroutinesIn(lines: readonly string[], module: string): Goroutine[] {
   return starts.map((start) => {
     const frames: string[] = [];
     let title = lines[start]!.replace(/:$/, '');
+    let isMaking = false;
     for (let i = start + 1; i + 1 < lines.length && lines[i] !== ''; i += 2) {
       if (lines[i]!.includes('/faultlab/host.pauseLoop')) title = title.replace(/\[.*\]/, BUSY);
+      isMaking ||= lines[i]!.includes('/faultlab/program.Fill(');
       const place = /^\t(.*?:\d+)/.exec(lines[i + 1]!)?.[1] ?? '';
       // Those of Go's own library and of ours say nothing to the author.
       const isOwn = place.startsWith(`${module}/`) && !/\/(faultlab|labrpc|labgob)\//.test(place);
       if (!isOwn || lines[i]!.startsWith('created by ')) continue;
       frames.push(`    at ${lines[i]!.replace(/\([^()]*\)$/, '')} (${place})`);
     }
-    return { title, frames };
+    return { title, frames, isMaking };
   });
 }

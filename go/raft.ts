@@ -31,7 +31,7 @@ export function raftOf(start: Start, { meaning, seen }: InsideOptions = {}): Mak
     });
     life.reach(peers);
     const ids = peers.map(({ id }) => id).join(' ');
-    life.make('raft', me, ids, persister.readState(), utf8(persister.readSnapshot() ?? ''));
+    life.makeServer('raft', me, ids, persister.readState(), utf8(persister.readSnapshot() ?? ''));
     const { shape, memory } = life;
     if (shape !== undefined) seen?.({ memory, shape });
     const inside = insideOf(life, meaning);

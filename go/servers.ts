@@ -20,7 +20,7 @@ export interface Program {
 export function kvServerOf(start: Start): MakeKvServer {
   return (env) => {
     const life = new Life(env, start);
-    life.make('server', 0, env.id, '', '', '0 -1');
+    life.makeServer('server', 0, env.id, '', '', '0 -1');
     return { handlers: handlersOf(life) as never };
   };
 }
@@ -132,7 +132,7 @@ function replicated(
   prepare?.(life);
   const ids = peers.map(({ id }) => id).join(' ');
   const numbers = `${gid} ${maxRaftState}`;
-  life.make(
+  life.makeServer(
     layer,
     me,
     ids,

@@ -57,6 +57,9 @@ func RegisterName(name string, value interface{}) {
 	add(name, reflect.TypeOf(value))
 }
 
+// Learn is for a type that gob has been told of.
+func Learn(name string, value interface{}) { add(name, reflect.TypeOf(value)) }
+
 func base(t reflect.Type) reflect.Type {
 	for t.Kind() == reflect.Ptr {
 		t = t.Elem()

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"encoding/gob"
 	"fmt"
 	"strconv"
 
@@ -10,7 +11,10 @@ import (
 // Json is a command of a service in TypeScript that is neither a whole number nor a string.
 type Json string
 
-func init() { codec.Register(Json("")) }
+func init() {
+	gob.OnRegister = codec.Learn
+	codec.Register(Json(""))
+}
 
 // Command is what a service wants agreed on: a letter says what it is.
 func Command(b []byte) interface{} {

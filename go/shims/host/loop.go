@@ -10,10 +10,14 @@ const (
 	mostRounds  = 100_000
 	leastRounds = 1_000
 	rest        = time.Millisecond
+	// A round that takes a lock costs as much as so many others.
+	lockRounds = 50
 )
 
 // rounds are those of all loops since the simulator entered.
 var rounds, limit = 0, mostRounds
+
+var toldAt time.Time
 
 // Loop is called at the beginning of each round of each loop of a solution.
 func Loop() {
@@ -22,8 +26,19 @@ func Loop() {
 	}
 }
 
+// Unlocked is called when a solution has let go of a lock: it may be in a loop that goes on until
+// somebody else has changed something. Once a program is known for that, such loops rest early.
+func Unlocked() {
+	if limit <= 8*leastRounds {
+		rounds += lockRounds
+	}
+	Loop()
+}
+
 func pauseLoop() {
-	if Traced {
+	// Once a second is enough: otherwise a trace would say little else.
+	if Traced && time.Since(toldAt) >= time.Second {
+		toldAt = time.Now()
 		Tell("at " + Place() + ": a loop that does not wait; others go on")
 	}
 	// It will probably do so again: the next time this takes less.

@@ -73,4 +73,5 @@ func (p *Persister) saveAll(isSame bool) {
 func (p *Persister) SaveRaftState(state []byte)                  { p.Save(state, p.snapshot) }
 func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.Save(state, snapshot) }
 
-func clone(b []byte) []byte { return append([]byte(nil), b...) }
+// As in the course, a copy of nothing is empty, and not nil.
+func clone(b []byte) []byte { return append([]byte{}, b...) }

@@ -99,7 +99,11 @@ func Look() {
 // Place is the line of the solution that runs.
 func Place() string {
 	pcs := make([]uintptr, 16)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)])
+	return placeIn(pcs[:runtime.Callers(2, pcs)])
+}
+
+func placeIn(callers []uintptr) string {
+	frames := runtime.CallersFrames(callers)
 	for {
 		frame, more := frames.Next()
 		isOurs := strings.Contains(frame.File, "/faultlab/") || !strings.Contains(frame.File, "6.5840/")

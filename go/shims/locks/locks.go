@@ -64,7 +64,7 @@ func look(lock interface{}) {
 // pause lets others go on at the moments that the simulator has drawn: those that are ready, or also
 // those who get a message in the meantime.
 func pause() {
-	host.Loop() // It may be in one that goes on until somebody else has changed something.
+	host.Unlocked()
 	switch ms := host.Pause(); {
 	case ms == 0:
 		runtime.Gosched()
