@@ -1,10 +1,12 @@
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import {
   cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -14,7 +16,9 @@ import { promisify } from 'node:util';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { Trace, type FaultAction } from '../sim/index.ts';
+import { recipeOf } from './node-build.ts';
 import { aboutOf, findModule } from './node-module.ts';
+import { runGo } from './node-toolchain.ts';
 import {
   edited,
   fixedLeader,
@@ -25,6 +29,7 @@ import {
   run,
   solutions,
   unlockedServer,
+  withFiles,
 } from './testing/node-solutions.ts';
 
 const raft = 'raft1/raft.go';
@@ -75,6 +80,18 @@ func note(n int) int {
 	return n
 }
 `;
+
+/** The fixed leader with one of the habits in testing/habits: all of them are one program. */
+function withHabit(habit: string): string {
+  vi.stubEnv('HABIT', habit);
+  const started = edited(fixedLeader, raft, 's.last++', 's.last++; s.started()');
+  const habits = readFileSync(path.join(import.meta.dirname, 'testing/habits/habits.go'), 'utf8');
+  return withFiles(edited(started, raft, 'return &Server{', 'begin(); return &Server{'), {
+    'raft1/habits.go': habits,
+  });
+}
+
+afterEach(() => void vi.unstubAllEnvs());
 
 /** The first build for this target compiles Go's own library. */
 const SLOWLY = 300_000;
@@ -139,29 +156,73 @@ describe.skipIf(!hasGo)(
       });
     });
 
+    test.each([
+      'sleeps in Make',
+      'keeps a log',
+      'registers with gob',
+      'measures a sleep',
+      'polls under a lock',
+    ])('passes if it %s', async (habit) => {
+      const { verdict, reason } = await run(withHabit(habit), 'raft/initial-election');
+      expect({ verdict, reason }).toEqual({ verdict: 'pass' });
+    });
+
+    test('sees another time in each of the calls that come at one moment', async () => {
+      const naming = withHabit('names commands by the time');
+      // It does not panic, and goes on to apply them out of order, as this leader does.
+      expect(await run(naming, 'raft/concurrent-starts')).toMatchObject({ verdict: 'violation' });
+    });
+
     test('that never lets go of its lock is told so, with the line', async () => {
-      const stuck = edited(
-        fixedLeader,
-        raft,
-        'go s.replicate(Args{s.last, command})',
-        's.replicate(Args{s.last, command}); if s.last == 1 { <-make(chan int) }',
-      );
-      const target = await open(stuck, 'raft/basic-agree');
+      const target = await open(withHabit('keeps its lock'), basic);
       const { result, trace } = await target.run({ from: { seed: '1' }, isTraced: true });
       expect(result.verdict).toBe('crash');
       expect(result.reason).toMatch('Start has not returned for 10 s');
-      expect(result.stack).toMatch(/raft1\/raft\.go:41/);
+      expect(result.stack).toMatch(/raft1\/raft\.go:40/);
       const texts = [...Trace.from(trace)].map(({ text }) => text);
       expect(texts).toContain(
         'at raft1/raft.go:38: Start has not returned for 1 s: the lock taken there is still held',
       );
     });
 
-    test('that looks again and again, and never waits, is told so, with the line', async () => {
-      const busy = edited(fixedLeader, raft, 's.last++', 's.last++\nfor s.last > 1 {\n}');
-      const { reason, stack } = await run(busy, 'raft/basic-agree');
-      expect(reason).toMatch('Start has not returned for 10 s');
-      expect(stack).toMatch(/raft1\/raft\.go:41\)\n +in .*a loop that does not wait/);
+    test.each([
+      ['panics', 'panic: runtime error: index out of range [1]', /habits\.go:77\).*goroutine/s],
+      ['panics at first', 'panic: too early', /habits\.go:21/],
+      ['waits in Make', 'the function that makes the server has not returned', /habits\.go:30/],
+      ['loops', 'Start has not returned for 10 s', /habits\.go:67\).*a loop that does not wait/s],
+      ['jumps back', 'a loop does not end', /habits\.go:72/],
+      ['calls itself', 'stack overflow: a function calls itself without end', /^/],
+      ['reads a file', 'open /etc/hosts: there are no files here', /habits\.go:80/],
+      ['dials', 'there are no sockets here', /habits\.go:83/],
+    ])('that %s is told so, with the line', async (habit, told, place) => {
+      const { verdict, reason, stack = '' } = await run(withHabit(habit), basic);
+      expect(verdict).toBe('crash');
+      expect(reason).toMatch(told);
+      expect(stack).toMatch(place);
+    });
+
+    test('may use what the tests declare, have a config.go, and its go.mod above src/', async () => {
+      const uses = 's.last += Step * len(tester.Word()) * util.One; _ = tester.UseRaftStateMachine';
+      const module = withFiles(edited(fixedLeader, raft, 's.last++', uses), {
+        'raft1/raft_test.go': 'package raft\nimport "testing"\nconst Step = one\nvar t *testing.T',
+        'raft1/test.go': 'package raft\nimport "nowhere"\nconst one = 1\nvar _ = nowhere.X',
+        'tester1/config.go':
+          'package tester\nimport "fmt"\nfunc Word() string { return fmt.Sprint(1) }',
+        'util/config.go': 'package util\nconst One = 1',
+      });
+      const text = readFileSync(path.join(module, raft), 'utf8')
+        .replace('"sync"', '"sync"; "6.5840/util"')
+        .replaceAll('"6.5840/', '"6.5840/src/');
+      writeFileSync(path.join(module, raft), text);
+      const above = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+      renameSync(module, path.join(above, 'src'));
+      renameSync(path.join(above, 'src/go.mod'), path.join(above, 'go.mod'));
+      expect(await run(above, basic)).toMatchObject({ verdict: 'pass' });
+    });
+
+    test('is built once, wherever it lies', async () => {
+      const [one, copy] = [fixedLeader, withFiles(fixedLeader, {})].map(findModule);
+      expect((await recipeOf(copy!, 'lab3')).folder).toBe((await recipeOf(one!, 'lab3')).folder);
     });
 
     test('sends and saves what gob would, also if who reads it knows other fields', async () => {
@@ -185,33 +246,6 @@ describe.skipIf(!hasGo)(
       expect(verdict).toBe('crash');
       expect(reason).toMatch(/^the program ends itself with exit code 1; .*no more$/);
       expect(stack).toMatch(/Start \(.*raft1\/raft\.go:40\)\n +in goroutine/);
-    });
-
-    test.each([
-      ['os.Open("/etc/hosts")', '"os"', 'open /etc/hosts: there are no files here'],
-      ['net.Dial("tcp", "localhost:80")', '"net"', 'there are no sockets here'],
-    ])('that wants what is not there is told so: %s', async (call, name, told) => {
-      const asks = `s.last++; if _, err := ${call}; err != nil { panic(err) }`;
-      const asking = edited(fixedLeader, raft, 's.last++', asks);
-      const { reason } = await run(edited(asking, raft, '"sync"', `${name}; "sync"`), basic);
-      expect(reason).toMatch(told);
-    });
-
-    test('that calls itself without end, or jumps back, is told so', async () => {
-      const calling = edited(fixedLeader, raft, 's.last++', 's.last++; s.Start(nothing)');
-      const functions = 'var nothing interface{}\n\nfunc (s *Server) GetState()';
-      const unlocked = edited(calling, raft, 'func (s *Server) GetState()', functions);
-      const deep = edited(unlocked, raft, '\ts.mu.Lock()\n\tdefer s.mu.Unlock()\n', '');
-      expect((await run(deep, basic)).reason).toBe(
-        'stack overflow: a function calls itself without end',
-      );
-      const back = edited(
-        fixedLeader,
-        raft,
-        's.last++',
-        'again:\ns.last++\nif s.last > 1 {\ngoto again\n}',
-      );
-      expect((await run(back, basic)).reason).toMatch('a loop does not end');
     });
 
     test('is told which methods there are if it calls another, and may note loops', async () => {
@@ -274,18 +308,17 @@ describe.skipIf(!hasGo)(
       );
     });
 
-    test('that panics is told so, with its goroutine, file and line', async () => {
-      const panics = edited(fixedLeader, raft, 'args.Command == "panic"', 'args.Command != nil');
-      const { verdict, reason, stack } = await run(panics, 'raft/basic-agree');
-      expect(verdict).toBe('crash');
-      expect(reason).toMatch('panic: runtime error: index out of range [1] with length 0');
-      expect(stack).toMatch(/raft1\/raft\.go:\d+/);
+    test('may hold lab 1 alone, or an empty Raft of another edition', () => {
+      const lab1 = withFiles(fixedLeader, { 'mr/coordinator.go': 'package mr' });
+      rmSync(path.join(lab1, 'raft1'), { recursive: true });
+      expect(findModule(lab1).labs).toEqual(['lab1']);
+      const both = withFiles(labsOf2024, { [raft]: 'func (rf *Raft) RequestVote() {\n}' });
+      expect(findModule(both).raft).toBe('raft');
     });
   },
 );
 
 describe('what cannot be loaded', { timeout: SLOWLY }, () => {
-  afterEach(() => void vi.unstubAllEnvs());
   const empty = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
 
   test('a folder without a module, and a module that is no lab', async () => {
@@ -299,8 +332,11 @@ describe('what cannot be loaded', { timeout: SLOWLY }, () => {
   });
   test.skipIf(!hasGo)('what does not compile, in the words of the compiler', async () => {
     const wrong = edited(fixedLeader, raft, 's.last++', 's.lost++');
+    // The compiler says it otherwise if the cache is near, as both are in a home folder.
+    vi.stubEnv('GOCACHE', (await runGo(['env', 'GOCACHE'], '.')).stdout.trim());
+    vi.stubEnv('XDG_CACHE_HOME', path.join(wrong, '.cache'));
     await expect(open(wrong, 'raft/basic-agree')).rejects.toThrow(
-      /raft\.go:\d+:\d+: s\.lost undef/,
+      /\nraft1\/raft\.go:\d+:\d+: s\.lost undef/,
     );
     const short = edited(fixedLeader, raft, 'return s.last, 1, true', 'return s.last, 1');
     await expect(open(short, 'raft/basic-agree')).rejects.toThrow(
@@ -316,14 +352,32 @@ describe.skipIf(solutions === undefined || !hasGo)(
     const right = path.join(solutions ?? '', 'right');
 
     // solutions.deep.test.ts has all mistakes.
-    test('a right one passes', async () => {
-      expect(await run(right, 'shardkv/join-leave')).toMatchObject({ verdict: 'pass' });
+    test('a right one passes, among the files of the tests of 2026', async () => {
+      const module = withFiles(right, {
+        'kvraft1/rsm/proxy.go': 'package rsm\nvar _ *tester.DaemonClnt',
+      });
+      expect(await run(module, 'shardkv/join-leave')).toMatchObject({ verdict: 'pass' });
     });
 
     test('is understood alike by all who open it at once, as threads do', async () => {
-      const copy = edited(right, 'go.mod', 'module 6.5840', 'module 6.5840 // Not seen before.');
+      const copy = edited(right, 'go.mod', 'module 6.5840', `module 6.5840 // ${randomUUID()}`);
       const opened = await Promise.all([open(copy, basic), open(copy, basic)]);
       expect(opened.map(({ info }) => info.remarks)).toEqual([[], []]);
+    });
+
+    test('is understood if its role is atomic, and other fields have such names', async () => {
+      const fields = 'leaderId int; role atomic.Int32; pending struct{ term int }';
+      const text = readFileSync(path.join(right, raft), 'utf8')
+        .replace('"sync"', '"sync"; "sync/atomic"')
+        .replace('type role int', 'type role = int32')
+        .replace(/role +role/, fields)
+        .replace(/rf\.role = (\w+)/g, 'rf.role.Store($1)')
+        .replace(/rf\.role ([!=]=)/g, 'rf.role.Load() $1')
+        .replace('reply.Success = true', '$&; rf.leaderId = 7');
+      const target = await open(withFiles(right, { [raft]: text }), basic);
+      expect(target.info.remarks).toEqual([]);
+      const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
+      expect(result).toMatchObject({ verdict: 'pass' });
     });
 
     test('keeps configurations on one server, unless somebody says otherwise', async () => {

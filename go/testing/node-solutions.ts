@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { RunResult } from '../../harness/judge/result.ts';
@@ -31,12 +31,19 @@ export const labsOf2024: string = path.join(import.meta.dirname, 'labs-of-2024')
 
 /** A copy of a module, with a text in one of its files replaced. */
 export function edited(module: string, file: string, from: string, to: string): string {
+  const parts = readFileSync(path.join(module, file), 'utf8').split(from);
+  if (parts.length !== 2) throw new Error(`${file}: "${from}" occurs ${parts.length - 1} times`);
+  return withFiles(module, { [file]: parts.join(to) });
+}
+
+/** A copy of a module, with more files or other ones. */
+export function withFiles(module: string, files: Readonly<Record<string, string>>): string {
   const copy = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
   cpSync(module, copy, { recursive: true });
-  const place = path.join(copy, file);
-  const parts = readFileSync(place, 'utf8').split(from);
-  if (parts.length !== 2) throw new Error(`${file}: "${from}" occurs ${parts.length - 1} times`);
-  writeFileSync(place, parts.join(to));
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(copy, file)), { recursive: true });
+    writeFileSync(path.join(copy, file), text);
+  }
   return copy;
 }
 
