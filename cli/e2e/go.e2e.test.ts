@@ -3,7 +3,13 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { fixedLeader, hasGo, labsOf2024 } from '../../go/testing/node-solutions.ts';
+import {
+  fixedLeader,
+  hasGo,
+  labsOf2024,
+  solutions,
+  withFiles,
+} from '../../go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
 
 test.skipIf(!hasGo)('grade says what fails first, and writes nothing there', async () => {
@@ -30,6 +36,20 @@ test.skipIf(!hasGo)('grade says after Ctrl-C how far it has come', async () => {
   expect(code).toBe(130);
   rmSync(here, { recursive: true });
 });
+
+test.skipIf(!hasGo || solutions === undefined)(
+  'grade says what has passed before a lab that does not compile',
+  async () => {
+    const here = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+    const files = { 'kvraft1/more.go': 'package kvraft\nvar _ = lost' };
+    const module = withFiles(path.join(solutions!, 'right'), files);
+    const { code, out, err } = await run(['grade', module, '--lab', '3A,4A'], { cwd: here });
+    expect(out).toMatch(/\n3A 3\/3\n$/);
+    expect(err).toMatch('kvraft1/more.go:2:9: undefined: lost');
+    expect(code).toBe(64);
+    rmSync(here, { recursive: true });
+  },
+);
 
 test('grade says how the labs until 2023 are called here', async () => {
   const { code, err } = await run(['grade', labsOf2024, '--lab', '2B'], { cwd: tmpdir() });

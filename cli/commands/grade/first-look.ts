@@ -114,7 +114,12 @@ export class FirstLook {
     const done: string[] = [];
     for (const [at, part] of parts.entries()) {
       const own = official.filter((test) => test.part === part);
-      const { passed, first } = await this.part(own, done);
+      const { passed, first } = await this.part(own, done).catch((error: unknown) => {
+        // A later lab may not compile: what was found until then stands.
+        this.status.clear();
+        if (done.length > 0) print(done.join('  '));
+        throw error;
+      });
       done.push(`${part} ${passed}/${own.length}`);
       if (this.interrupted.aborted) {
         this.status.clear();
