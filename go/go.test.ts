@@ -201,7 +201,7 @@ describe.skipIf(!hasGo)(
       expect(stack).toMatch(place);
     });
 
-    test('may use what the tests declare, have a config.go, and its go.mod above src/', async () => {
+    test('may use what the tests declare, have a config.go, and go.mod above src/', async () => {
       const uses = 's.last += Step * len(tester.Word()) * util.One; _ = tester.UseRaftStateMachine';
       const module = withFiles(edited(fixedLeader, raft, 's.last++', uses), {
         'raft1/raft_test.go': 'package raft\nimport "testing"\nconst Step = one\nvar t *testing.T',

@@ -127,8 +127,8 @@ export class Life implements Sentry {
   }
 
   /**
-   * The same of a server, which has to be there at once: if it sleeps before, it was started so much
-   * earlier.
+   * The same of a server, which has to be there at once: if it sleeps before, it was started so
+   * much earlier.
    */
   makeServer(layer: string, n: number, ...parts: Bytes[]): void {
     this.make(layer, n, ...parts);

@@ -268,8 +268,8 @@ function wantMore(
 }
 
 /**
- * Solutions use constants and helpers that stand in the files of the tests, and the skeleton of 2026
- * does so itself. These are taken from there, and nothing else is.
+ * Solutions use constants and helpers that stand in the files of the tests, and the skeleton of
+ * 2026 does so itself. These are taken from there, and nothing else is.
  */
 function borrowed(
   module: LabModule,

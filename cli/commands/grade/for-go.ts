@@ -3,8 +3,8 @@ import type { GradedTest } from '../../../harness/grade/grading.ts';
 /**
  * Tests that say nothing about a program in Go: they measure the heap of TypeScript, crash servers
  * that keep their data in memory, as the course lets them, give each worker files of its own, start
- * commands of types that a program in Go has to register, or want shards to move side by side, where
- * the course lets a controller move one after the other.
+ * commands of types that a program in Go has to register, or want shards to move side by side,
+ * where the course lets a controller move one after the other.
  */
 const NOT_FOR_GO = [
   'mapreduce/chaos-local',
