@@ -36,7 +36,9 @@ export const clock: FaultKind<ClockFault> = {
   describe({ node, offsetMs = 0, driftPpm = 0 }) {
     const parts = [
       ...(offsetMs === 0 ? [] : [`${offsetMs} ms off`]),
-      ...(driftPpm === 0 ? [] : [`${driftPpm} ppm too fast`]),
+      ...(driftPpm === 0
+        ? []
+        : [`${Math.abs(driftPpm)} ppm too ${driftPpm < 0 ? 'slow' : 'fast'}`]),
     ];
     return `clock of ${describeTarget(node)} ${parts.join(', ')}`;
   },
