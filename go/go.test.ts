@@ -380,6 +380,17 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect(result).toMatchObject({ verdict: 'pass' });
     });
 
+    test('may have a coordinator that reads the input before it listens', async () => {
+      const reads = `for _, file := range files {
+        info, err := os.Stat(file)
+        text, _ := os.ReadFile(file)
+        if err != nil || len(text) == 0 || info.Size() != int64(len(text)) { log.Fatal(file, err) }
+      }
+      rpc.Register(c)`;
+      const module = edited(right, 'mr/coordinator.go', 'rpc.Register(c)', reads);
+      expect(await run(module, 'mapreduce/early-exit')).toMatchObject({ verdict: 'pass' });
+    });
+
     test('keeps configurations on one server, unless somebody says otherwise', async () => {
       const { info } = await open(right, 'shardkv/chaos-3');
       expect(info.remarks).toEqual([

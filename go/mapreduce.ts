@@ -29,9 +29,9 @@ const SOCKET = '/var/tmp/mr-socket';
 
 /** The coordinator of lab 1. */
 export function coordinatorOf(start: Start): MakeCoordinator {
-  return (env, { splits, reduces }, files) => {
+  return (env, { splits, reduces }, files, input) => {
     const process: Process = {
-      files: filesOf(env, files),
+      files: filesOf(env, { files, splits, input }),
       failed: (error) => {
         throw error;
       },
@@ -75,7 +75,7 @@ export function workerOf(start: Start): MakeWorker {
         throw new Error('workers in Go share their files: --set intermediate=shared');
       }
       const process: Process = {
-        files: filesOf(env, host.files, host),
+        files: filesOf(env, host),
         ended: resolve,
         failed: reject,
       };
@@ -123,13 +123,16 @@ function applicationOf(
   };
 }
 
+/** What a program of lab 1 finds besides its disk. */
+type Shared = { readonly [Name in 'files' | 'splits' | 'input']?: WorkerHost[Name] | undefined };
+
 /** Outputs are recorded, whoever gives them their names. */
-function filesOf(env: Env, shared?: WorkerHost['files'], worker?: WorkerHost): Files {
+function filesOf(env: Env, { files: shared, splits, input }: Shared): Files {
   let published = 0;
   return new Files(env.disk, {
     input(name) {
-      const split = worker?.splits?.find((candidate) => nameOf(candidate) === name);
-      return split && worker!.input(split);
+      const split = splits?.find((candidate) => nameOf(candidate) === name);
+      return split && input?.(split);
     },
     async publish(content, to) {
       if (shared !== undefined && typeof content === 'string' && to.startsWith('mr-out-')) {

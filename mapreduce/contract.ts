@@ -188,8 +188,16 @@ export interface Coordinator {
   leave?(): void;
 }
 
-/** @param files the file system of all, for those who name outputs themselves */
-export type MakeCoordinator = (env: Env, job: Job, files?: Files) => Coordinator;
+/**
+ * @param files the file system of all, for those who name outputs themselves
+ * @param input for those who look at the input themselves
+ */
+export type MakeCoordinator = (
+  env: Env,
+  job: Job,
+  files?: Files,
+  input?: WorkerHost['input'],
+) => Coordinator;
 
 /** What a worker is given. */
 export interface WorkerHost {

@@ -171,10 +171,11 @@ export class Cluster {
   }
 
   private async coordinate(env: Env): Promise<void> {
-    const { pollMs, lingerMs } = this.setting;
+    const { pollMs, lingerMs, read } = this.setting;
     const { splits, reduces, intermediate, expiryMs, backups, skipBadRecords } = this.setting;
     const job = { splits, reduces, intermediate, expiryMs, backups, skipBadRecords };
-    const coordinator = this.t.layers(env).makeCoordinator(env, job, this.recorded(env));
+    const input = (split: Split): Promise<string> => Promise.resolve(read(split));
+    const coordinator = this.t.layers(env).makeCoordinator(env, job, this.recorded(env), input);
     this.coordinator = coordinator;
     env.serve(coordinator.handlers);
     while (!coordinator.done()) await env.sleep(pollMs);

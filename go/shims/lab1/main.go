@@ -23,10 +23,12 @@ func main() {
 func makeCoordinator(f host.Frame) {
 	var files []string
 	decode(f.Parts[program.State], &files)
-	made := program.Fill(mr.MakeCoordinator, f, files)[0].(interface{ Done() bool })
+	// It may be asked while it still reads its input.
+	var made interface{ Done() bool }
 	program.Questions["done"] = func(f host.Frame) {
-		host.Send(host.Result, f.Id, program.Yes(made.Done()))
+		host.Send(host.Result, f.Id, program.Yes(made != nil && made.Done()))
 	}
+	made = program.Fill(mr.MakeCoordinator, f, files)[0].(interface{ Done() bool })
 }
 
 func mapf(file, content string) []mr.KeyValue {
