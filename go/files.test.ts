@@ -43,6 +43,18 @@ test('what is written in parts is on the disk after the event, under its last na
   expect(disk).toEqual(new Map([['mr-out-0', 'a 1\nb 2\nc 3\n']]));
 });
 
+test('files that are written together are all there, and get their names one by one', async () => {
+  const disk = await onNode(async (files) => {
+    for (const name of ['a', 'b']) write(files, files.call('open', [name, WRITE | CREATE]), name);
+    expect(files.call('readdir', ['.'])).toEqual(['a', 'b']);
+    await files.call('rename', ['a', 'mr-0-0']);
+    await files.call('rename', ['b', 'mr-0-1']);
+    await files.call('rename', ['mr-0-1', './mr-0-1']);
+    files.flush();
+  });
+  expect(Object.fromEntries(disk)).toEqual({ 'mr-0-0': 'a', 'mr-0-1': 'b' });
+});
+
 test('a file is read on from where the last read ended, and appended to at its end', async () => {
   await onNode((files) => {
     const fd = files.call('open', ['log', WRITE | CREATE, 0o644]);
@@ -61,8 +73,10 @@ test('input is there without being on the disk; what is nowhere is missing', asy
     async (files) => {
       expect(read(files, await files.call('open', ['pg.txt', 0, 0]))).toBe('words');
       for (const call of ['open', 'stat', 'unlink', 'rename']) {
-        const outcome = Promise.resolve().then(() => files.call(call, ['none', 'other']));
-        await expect(outcome).rejects.toMatchObject({ code: 'ENOENT' });
+        // At once: a promise that fails is taken for a failure of the node.
+        expect(() => files.call(call, ['none', 'other'])).toThrow(
+          expect.objectContaining({ code: 'ENOENT' }),
+        );
       }
     },
     { input },

@@ -181,13 +181,15 @@ export class Files {
     this.disk.remove(name);
   }
 
-  private async rename(from: string, to: string): Promise<void> {
+  private rename(from: string, to: string): Promise<void> | undefined {
     const file = this.look(from);
     if (file === undefined) throw failure('ENOENT', from);
+    if (from === to) return undefined;
     for (const handle of this.handles.values()) if (handle.name === from) handle.name = to;
-    this.present.clear();
-    await this.special.publish(contentOf(file.bytes.subarray(0, file.size)), to);
-    this.disk.remove(from);
+    this.present.delete(from);
+    this.present.delete(to);
+    const published = this.special.publish(contentOf(file.bytes.subarray(0, file.size)), to);
+    return published.then(() => this.disk.remove(from));
   }
 
   private status(handle: Handle): object {
@@ -212,7 +214,8 @@ export class Files {
 
   private namesIn(directory: string): string[] {
     const start = directory === '' ? '' : `${directory}/`;
-    const below = this.disk.list().filter((name) => name.startsWith(start) && name !== start);
+    const all = [...this.disk.list(), ...this.present.keys()];
+    const below = all.filter((name) => name.startsWith(start) && name !== start);
     return [...new Set(below.map((name) => name.slice(start.length).split('/')[0]!))];
   }
 }
