@@ -391,6 +391,20 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect(await run(module, 'mapreduce/early-exit')).toMatchObject({ verdict: 'pass' });
     });
 
+    test('may have a coordinator whose Done waits for the end, but not for a lock', async () => {
+      const done = 'func (c *Coordinator) Done() bool {';
+      const waits = `${done}
+        if os.Getenv("HABIT") == "keeps its lock" { c.mu.Lock() }
+        for !c.isDone() { time.Sleep(time.Second) }
+        return true
+      }
+      func (c *Coordinator) isDone() bool {`;
+      const module = edited(right, 'mr/coordinator.go', done, waits);
+      expect(await run(module, 'mapreduce/long-job')).toMatchObject({ verdict: 'pass' });
+      vi.stubEnv('HABIT', 'keeps its lock');
+      expect((await run(module, 'mapreduce/long-job')).reason).toMatch('Done has not returned');
+    });
+
     test('keeps configurations on one server, unless somebody says otherwise', async () => {
       const { info } = await open(right, 'shardkv/chaos-3');
       expect(info.remarks).toEqual([

@@ -181,10 +181,15 @@ export class Life implements Sentry {
     this.env.setTimer(SLOW_MS, () => {
       if (isAnswered || this.isSlow) return;
       this.isSlow = true;
-      this.env.log(() => this.standstill(question, SLOW_MS).line);
+      this.env.log(() => {
+        const standstill = this.standstill(question, SLOW_MS);
+        return standstill.isAllowed ? [] : standstill.line;
+      });
     });
     this.env.setTimer(STUCK_MS, () => {
-      if (!isAnswered) throw this.standstill(question, STUCK_MS);
+      if (isAnswered) return;
+      const standstill = this.standstill(question, STUCK_MS);
+      if (!standstill.isAllowed) throw standstill;
     });
   }
 

@@ -41,6 +41,7 @@ export function coordinatorOf(start: Start): MakeCoordinator {
     life.make('coordinator', reduces, SOCKET, utf8(JSON.stringify(names)));
     const answers = new Map<string, LaterReply>();
     let isDone = false;
+    let isAsked = false;
     let hasLeft = false;
     return {
       handlers: {
@@ -56,7 +57,13 @@ export function coordinatorOf(start: Start): MakeCoordinator {
         },
       },
       done() {
-        life.askSoon('done', [], ({ n }) => void (isDone = n === 1));
+        // One call at a time, as in the course: some answer only when the job is done.
+        if (isDone || isAsked) return isDone;
+        isAsked = true;
+        life.askSoon('done', [], ({ n }) => {
+          isAsked = false;
+          isDone = n === 1;
+        });
         return isDone;
       },
       leave() {

@@ -67,6 +67,8 @@ export class GoPanic extends Error {
 export class Standstill extends Error {
   /** The same in a line, with where the lock was taken, if the program has noted that. */
   readonly line: string;
+  /** It is none: a coordinator's Done may wait for the end of the job, though not for a lock. */
+  readonly isAllowed: boolean;
 
   constructor(question: string, ms: number, printed: readonly string[], module: string) {
     const name = ASKED[question] ?? question;
@@ -79,6 +81,7 @@ export class Standstill extends Error {
     const why = isBusy ? 'a loop does not end' : waits;
     super(`${name} has not returned for ${ms / 1000} s: ${why}`);
     this.name = 'Error';
+    this.isAllowed = question === 'done' && !all.some((one) => isInDone(one) && isForLock(one));
     const blocked = all.filter(({ title, isMaking }) =>
       question === 'make' ? isMaking : BLOCKED.test(title),
     );
@@ -102,6 +105,10 @@ export class Standstill extends Error {
 
 function isForLock({ title }: Goroutine): boolean {
   return title.includes('Lock');
+}
+
+function isInDone({ frames }: Goroutine): boolean {
+  return frames.at(-1)!.includes('.Done (');
 }
 
 /** Go says function and place in two lines. */
