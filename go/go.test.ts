@@ -274,6 +274,24 @@ describe.skipIf(!hasGo)(
       expect(readdirSync(folder)).toEqual(['labrpc', 'raft']);
     });
 
+    test('may use the fields of the persister, as until 2024', async () => {
+      const uses = `
+        persister.mu.Lock()
+        persister.raftstate = []byte("state")
+        persister.mu.Unlock()
+        saved := persister.saved
+        if saved.RaftStateSize() == 0 { panic("not saved") }
+        persister.snapshot = []byte("snapshot")
+        persister.SaveRaftState(persister.raftstate)
+        persister.Copy().Save(nil, nil)
+        if !saved.Holds([]byte("state"), []byte("snapshot")) { panic("not saved") }
+        persister.Save(nil, nil)
+        return &Raft{me}`;
+      const module = edited(labsOf2024, 'raft/raft.go', 'return &Raft{me}', uses);
+      const { verdict, reason } = await run(module, 'raft/initial-election');
+      expect({ verdict, reason }).toEqual({ verdict: 'pass' });
+    });
+
     test.each([
       ['kv/reliable-put', 'kv/unreliable-net'],
       ['kvraft/basic', 'kvraft/unreliable'],

@@ -25,8 +25,8 @@ func (p *Persister) Restore(records, snapshot []byte) {
 	p.snapshot = snapshot
 }
 
-func (p *Persister) ReadRaftState() []byte { return clone(p.state) }
-func (p *Persister) ReadSnapshot() []byte  { return clone(p.snapshot) }
+func (p *Persister) ReadRaftState() []byte { return Clone(p.state) }
+func (p *Persister) ReadSnapshot() []byte  { return Clone(p.snapshot) }
 func (p *Persister) RaftStateSize() int    { return len(p.state) }
 func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 
@@ -43,7 +43,7 @@ func (p *Persister) Save(state, snapshot []byte) {
 	}
 	p.state = append(p.state[:0], state...)
 	if !isSame {
-		p.snapshot = clone(snapshot)
+		p.snapshot = Clone(snapshot)
 	}
 	p.start, p.hadNoSnapshot = box.outLen, isSame
 	record := patch(p.stateBefore, p.state)
@@ -73,5 +73,10 @@ func (p *Persister) saveAll(isSame bool) {
 func (p *Persister) SaveRaftState(state []byte)                  { p.Save(state, p.snapshot) }
 func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.Save(state, snapshot) }
 
-// As in the course, a copy of nothing is empty, and not nil.
-func clone(b []byte) []byte { return append([]byte{}, b...) }
+// Holds says whether these are what was saved last.
+func (p *Persister) Holds(state, snapshot []byte) bool {
+	return bytes.Equal(state, p.state) && bytes.Equal(snapshot, p.snapshot)
+}
+
+// Clone is a copy. As in the course, one of nothing is empty, and not nil.
+func Clone(b []byte) []byte { return append([]byte{}, b...) }
