@@ -220,6 +220,22 @@ describe.skipIf(!hasGo)(
       expect(await run(above, basic)).toMatchObject({ verdict: 'pass' });
     });
 
+    test('may have a byte order mark, annotate as the tests do, and be unformatted', async () => {
+      const waits = `tester.AnnotateCheckerFailureBeforeExit("a", "b")
+        for since := time.Now(); time.Since(since) == 0;{
+        }
+        for range []int {
+        }{
+        }
+        s.last++`;
+      const text = readFileSync(path.join(fixedLeader, raft), 'utf8')
+        .replace(/^.*\n/, '\uFEFF')
+        .replace('"sync"', '"sync"; "time"')
+        .replace('s.last++', waits);
+      const module = withFiles(fixedLeader, { [raft]: text });
+      expect(await run(module, basic)).toMatchObject({ verdict: 'pass' });
+    });
+
     test('is built once, wherever it lies', async () => {
       const [one, copy] = [fixedLeader, withFiles(fixedLeader, {})].map(findModule);
       expect((await recipeOf(copy!, 'lab3')).folder).toBe((await recipeOf(one!, 'lab3')).folder);

@@ -172,9 +172,15 @@ const STAND_INS: Readonly<Record<string, { readonly ours: string; readonly suits
   'net/http': { ours: 'http', suits: /^(?!.*\bhttp\.(?!Serve\b))/s },
 };
 
-/** The beginning of a loop, up to its brace; one that may belong to a value is left alone. */
-const LOOP =
-  /^(\s*(?:\w+:\s*)?for(?: (?:(?!\bfunc\b|["'`]).)*?)??(?<!\][\w.*]*|struct|interface) \{)/gm;
+/**
+ * The beginning of a loop, up to its brace; one that may belong to a value is left alone. Without
+ * a space before it, it has to end a line in which no bracket is open.
+ */
+const LOOP = new RegExp(
+  String.raw`^(\s*(?:\w+:\s*)?for(?: (?:(?!\bfunc\b|["'\x60]).)*?)??` +
+    String.raw`(?<!\][\w.*]*|struct|interface)(?: \{|(?<!\s|[({][^)}\n]*)\{(?=[\t ]*$)))`,
+  'gm',
+);
 
 /** A jump, which may lead back; one in a line with texts or a comment is left alone. */
 const JUMP = /^([^"'`/\n]*)\b(goto \w+)/gm;
@@ -194,7 +200,7 @@ function withOurs(text: string, module: string): string {
   const imported =
     counted === text && zones === ''
       ? text
-      : `${counted.replace(/^package \w+/m, `$&${host}`)}\nvar _ = faultlab.Loop\n`;
+      : `${counted.replace(/^\uFEFF?package \w+/m, `$&${host}`)}\nvar _ = faultlab.Loop\n`;
   return imported.replace(
     /^(import |\t| +)(\w+ )?"([\w/]+)"/gm,
     (all, before: string, alias: string | undefined, name: string) => {

@@ -71,5 +71,13 @@ func AnnotateContinuousColor(tag, text, details, color string) { Annotate(tag, t
 func AnnotateIntervalColor(tag string, start int64, text, details, color string) {
 	Annotate(tag, text, details)
 }
+
+func AnnotateCheckerBegin(details string)                   { println(details) }
+func AnnotateCheckerEnd(text, details, color string)        { println(text) }
+func AnnotateCheckerSuccess(text, details string)           { println(text) }
+func AnnotateCheckerNeutral(text, details string)           { println(text) }
+func AnnotateCheckerFailure(text, details string)           { println(text) }
+func AnnotateCheckerFailureBeforeExit(text, details string) { println(text) }
+
 func PostAnnotatorInfoInterval(start int64, text, details string) { println(text) }
 func GetAnnotatorTimestamp() int64                                { return GetAnnotateTimestamp() }
