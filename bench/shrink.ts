@@ -1,6 +1,7 @@
 /**
  * Prints how far and how fast failing runs of the specimens are shrunk, in a worker as the command
- * does it: `npm run bench:shrink`, with `-- 25` for so many failing seeds of each.
+ * does it, each in its first scenario: `npm run bench:shrink`, with `-- 25` for so many failing
+ * seeds of each.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
@@ -12,7 +13,7 @@ import type { RunPlan } from '../harness/shrink/trials.ts';
 import { median } from './measure.ts';
 
 /** Seeds that are tried to find failing ones. */
-const MOST_SEEDS = 200;
+const MOST_SEEDS = 60;
 
 interface Sample {
   readonly shrunk: Shrunk;
@@ -68,17 +69,17 @@ function row(name: string, samples: readonly Sample[]): string[] {
   ];
 }
 
-const seeds = Number(process.argv[2] ?? 5);
+const seeds = Number(process.argv[2] ?? 1);
 const rows = [
   ['', 'seeds', 'fault actions', 'clients', 'intents', 'overrides', 'events', 'runs', 'ms'],
 ];
 const all: Sample[] = [];
 for (const { id, scenarios } of new Registry(packs).specimens) {
-  for (const scenario of scenarios) {
-    const samples = await samplesOf(id, scenario, seeds);
-    rows.push(row(`${id} ${scenario}`, samples));
-    all.push(...samples);
-  }
+  const scenario = scenarios[0]!;
+  const samples = await samplesOf(id, scenario, seeds);
+  rows.push(row(`${id} ${scenario}`, samples));
+  process.stderr.write(`${rows.at(-1)!.join('  ')}\n`);
+  all.push(...samples);
 }
 rows.push(row('all', all));
 const widths = rows[0]?.map((_, i) => Math.max(...rows.map((cells) => cells[i]?.length ?? 0)));
