@@ -74,7 +74,11 @@ function simulated(
   return {
     peer,
     work,
-    ours: () => nsPerOperation(ours, processorTime),
+    async ours() {
+      // The collector and the compiler are still at work on the row before; peers begin afresh.
+      await ours();
+      return await nsPerOperation(ours, processorTime);
+    },
     theirs: () => Number(outputOf(program, args)) / Number(args.at(-1)),
   };
 }
