@@ -267,7 +267,7 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
     const fresh = code.evaluate();
     const layers = given.map((name) => {
       const contract = registry.contract(name) ?? [];
-      const layer = withOurRules(fresh[name], ownLayers[name]);
+      const layer = name === 'rules' ? withOurRules(fresh[name], ownLayers[name]) : fresh[name];
       return [name, completing(name, layer, contract, code.frameOf(name))];
     });
     return Object.fromEntries(layers) as Record<string, unknown>;

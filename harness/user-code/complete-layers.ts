@@ -33,13 +33,10 @@ export function completing(
   return Object.assign(complete, make);
 }
 
-/** Of a layer that is a table of rules somebody may give some: the others are ours. */
+/** Of the rules of a system somebody may give some: the others are ours. */
 export function withOurRules(given: unknown, ours: unknown): unknown {
-  if (!isRecord(given) || !isRecord(ours) || given.constructor !== Object) return given;
-  const missing = Object.entries(ours).filter(
-    ([name, rule]) => typeof rule === 'function' && !(name in given),
-  );
-  return missing.length === 0 ? given : { ...Object.fromEntries(missing), ...given };
+  const isTable = isRecord(given) && isRecord(ours) && given.constructor === Object;
+  return isTable ? { ...ours, ...given } : given;
 }
 
 function has(made: unknown, path: string): boolean {
