@@ -37,13 +37,6 @@ export const phaseFields: {
     .describe('nothing heals, any fault is allowed, and nobody has to finish'),
 };
 
-/** The virtual time after which a run is given up, in ms: never before its phases are over. */
-export function timeLimit(usualMs: number, params: Readonly<Record<string, unknown>>): number {
-  const phases = [params['warmUpMs'], params['chaosMs'], params['convergeMs']];
-  const phasesMs = phases.filter((ms) => typeof ms === 'number').reduce((a, b) => a + b, 0);
-  return phasesMs < usualMs ? usualMs : phasesMs + usualMs;
-}
-
 /** Nobody goes on before this time is over: it must end while clients still have time to finish. */
 export function refuseLong<Name extends string>(
   t: Pick<Tester<Phases & Readonly<Record<Name, number>>, unknown>, 'params' | 'refuse'>,

@@ -11,6 +11,7 @@ import type { Check, Probe } from '../judge/check.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
 import type { ClientPlan, Decisions } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
+import { USUAL_LIMIT_MS } from './time-limit.ts';
 import type { Verdict } from '../judge/verdict.ts';
 
 /** Layers of an implementation, by the names under which a user's file exports them. */
@@ -51,7 +52,7 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly layers: L;
   /** Why a user's file can replace none of them after all; absent = it can. */
   readonly onlyOurs?: string | undefined;
-  /** Virtual time after which the run counts as not ending, in ms; longer phases add to it. */
+  /** Virtual time after which the run counts as not ending, in ms; see {@link timeLimit}. */
   readonly maxSimMs: number;
   /** Needs to run for one seed of a sweep only (it measures memory, say). */
   readonly once?: boolean | undefined;
@@ -135,7 +136,7 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
   // are merged over this scenario's own, and the cluster is the one that its setup has returned.
   return Object.freeze({
     // One official test must finish in 120 s.
-    maxSimMs: definition.test === undefined ? 600_000 : 120_000,
+    maxSimMs: definition.test === undefined ? USUAL_LIMIT_MS : 120_000,
     expect: 'pass',
     checks: [],
     probes: [],

@@ -12,11 +12,11 @@ import {
 import { History } from '../define/history.ts';
 import { hasCourseRules } from '../define/rules-field.ts';
 import { mostEvents, type Implementation } from '../define/implementation.ts';
-import { timeLimit } from '../define/phases.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Layers, Scenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
+import { timeLimit } from '../define/time-limit.ts';
 import type { Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';

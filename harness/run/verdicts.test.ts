@@ -183,8 +183,10 @@ describe('a run that does not come to its end is a liveness violation', () => {
     });
     const plan = makePlan(scenario, '1', { params: { chaosMs: 3_000_000 } });
     const { result } = await runPlan(scenario, plan, { host: nodeHost() });
+    const limited = await runPlan({ ...scenario, maxSimMs: 400 }, plan, { host: nodeHost() });
 
     expect(result).toMatchObject({ verdict: 'pass', simMs: 3_000_050 });
+    expect(limited.result).toMatchObject({ verdict: 'violation', simMs: 400 });
   });
 
   test('it is given up sooner if its events are slow, and later if it may be long', () => {
