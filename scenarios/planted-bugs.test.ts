@@ -533,6 +533,8 @@ const planted: readonly Planted[] = [
 
 const registry = new Registry(packs);
 const own = new Map<string, Promise<UserCode>>();
+/** Runs that the right code has passed: several bugs show in the same one. */
+const passed = new Set<string>();
 
 test.each(planted)('$bug', async ({ file, find, replace, shows, params = {}, schedule }) => {
   const [name, seed, check] = shows;
@@ -547,12 +549,13 @@ test.each(planted)('$bug', async ({ file, find, replace, shows, params = {}, sch
     schedule,
   });
   expect(caught.result.check).toBe(check);
-  const clean = await runScenario(registry.scenario(name), seed, {
-    implementation: await right,
-    params,
-    schedule,
-  });
-  expect(clean.result.verdict).toBe('pass');
+  const run = JSON.stringify([file, name, seed, params, schedule]);
+  if (!passed.has(run)) {
+    const how = { implementation: await right, params, schedule };
+    const clean = await runScenario(registry.scenario(name), seed, how);
+    expect(clean.result.verdict).toBe('pass');
+    passed.add(run);
+  }
 
   const { seeds } = gradedWith(name);
   expect(seed).toBeLessThanOrEqual(seeds);
