@@ -70,7 +70,8 @@ export class Runs {
     const report = await this.workers.run(job);
     if (report === undefined) return undefined;
     const code = planCode(targetSpec(this.scenario, this.options), this.info.codeHash);
-    const plan = report.plan && { ...report.plan, code };
+    const { runtime } = this.info;
+    const plan = report.plan && { ...report.plan, code: runtime ? { ...code, runtime } : code };
     return { ...report, plan, result: { ...report.result, repro: this.repro(job) } };
   }
 

@@ -6,6 +6,7 @@ import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { packageOf, withOnly } from './declarations.ts';
 import { cacheFolder, deleteUnused, keep } from './node-cache.ts';
+import { passedVariables } from './node-environment.ts';
 import { filesOf, sourcesOf, type Lab, type LabModule } from './node-module.ts';
 import { patchedLibrary } from './node-patches.ts';
 import { findToolchain, runGo, type Toolchain } from './node-toolchain.ts';
@@ -90,20 +91,8 @@ export async function buildModule(module: LabModule, lab: Lab): Promise<Program>
     code: new Uint8Array(readFileSync(built)),
     module: module.name,
     support: supportOf(toolchain),
-    variables: variablesOf(module),
+    variables: passedVariables(module),
   };
-}
-
-function variablesOf(module: LabModule): Readonly<Record<string, string>> {
-  const variables: Record<string, string> = {};
-  for (const source of sourcesOf(module)) {
-    const text = readFileSync(path.join(module.root, source), 'utf8');
-    for (const [, name = ''] of text.matchAll(/\b(?:Getenv|LookupEnv)\("(\w+)"\)/g)) {
-      const value = process.env[name];
-      if (value !== undefined) variables[name] = value;
-    }
-  }
-  return variables;
 }
 
 function supportOf({ root, version }: Toolchain): string {

@@ -7,6 +7,7 @@ import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
 import type { Start } from './life.ts';
 import { buildModule, hashOf } from './node-build.ts';
+import { describeRuntime } from './node-environment.ts';
 import { Instance, Template } from './node-instance.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from './node-module.ts';
 import { findToolchain } from './node-toolchain.ts';
@@ -127,6 +128,7 @@ export async function loadGo(path: string, wanted?: readonly string[]): Promise<
     ...said,
     needs: storeFor(layers),
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
+    runtime: describeRuntime(module, version),
     isSlow: true,
     evaluate: () => layers,
     load: () => layers,

@@ -13,6 +13,7 @@ import type { Job } from '../../harness/run/job.ts';
 import { isUsage, UsageError } from '../terminal/errors.ts';
 import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
+import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
 
 /** Where the plan of a run comes from, as the user said it. */
 export interface SubjectOptions extends TargetOptions {
@@ -41,6 +42,7 @@ export interface Recording {
   readonly digest: string;
   readonly faultlab: string;
   readonly codeHash: string | undefined;
+  readonly runtime?: CodeRuntime | undefined;
 }
 
 /**
@@ -111,5 +113,10 @@ function recordingOf(resultFile: string, plan: Plan, hash: string): Recording | 
   const result = (parseJson(readText(resultFile), resultFile) ?? {}) as Partial<StoredResult>;
   const { digest, planHash: hashThen = hash } = result;
   if (typeof digest !== 'string' || hashThen !== hash) return undefined;
-  return { digest, faultlab: plan.faultlab, codeHash: plan.code?.hash };
+  return {
+    digest,
+    faultlab: plan.faultlab,
+    codeHash: plan.code?.hash,
+    runtime: plan.code?.runtime,
+  };
 }

@@ -1,4 +1,5 @@
 import type { WorldPlan } from '../../sim/index.ts';
+import type { CodeRuntime } from './code-runtime.ts';
 
 /** JSON: all that a plan may hold. */
 export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
@@ -52,4 +53,6 @@ export interface PlanCode {
   readonly specimen?: string | undefined;
   /** Identity of the code under test. */
   readonly hash?: string | undefined;
+  /** Set only for code in Go. */
+  readonly runtime?: CodeRuntime | undefined;
 }

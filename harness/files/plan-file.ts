@@ -4,6 +4,7 @@ import { faultAction, nodeId } from './fault-file.ts';
 import { FileError } from './file-error.ts';
 import { kindOf, parseJson, readAs, validate, type JsonFormat } from './json-file.ts';
 import type { Intent, Json, Plan } from '../define/plan.ts';
+import { runtimeSchema } from './runtime-schema.ts';
 
 /** The version of plan files that this Faultlab reads and writes. */
 export const PLAN_FORMAT = 1;
@@ -59,6 +60,7 @@ const plan = z.strictObject({
       impl: z.string().optional(),
       specimen: z.string().optional(),
       hash: z.string().optional(),
+      runtime: runtimeSchema.optional(),
     })
     .optional(),
 });

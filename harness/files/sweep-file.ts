@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { parseJson, readAs, type JsonFormat } from './json-file.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import { isSeedRange } from '../define/seed-range.ts';
+import type { CodeRuntime } from '../define/code-runtime.ts';
+import { runtimeSchema } from './runtime-schema.ts';
 
 /** The version of sweep files that this Faultlab reads and writes. */
 export const SWEEP_FORMAT = 1;
@@ -18,6 +20,8 @@ export interface SweepHeader {
   readonly target: string;
   /** Identity of the code under test; undefined = ours. */
   readonly code?: string | undefined;
+  /** Set only for code in Go. */
+  readonly runtime?: CodeRuntime | undefined;
   /** What the user chose besides the seeds, as words of the command. */
   readonly options: readonly string[];
   /** Hash of what these words mean: two files of one name may hold other faults. */
@@ -42,6 +46,7 @@ const header = z.strictObject({
   scenario: z.string(),
   target: z.string(),
   code: z.string().optional(),
+  runtime: runtimeSchema.optional(),
   options: z.array(z.string()),
   settings: z.string(),
   seeds: seedRange,

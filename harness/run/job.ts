@@ -14,6 +14,7 @@ import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
 import type { Picture } from './run-plan.ts';
+import type { CodeRuntime } from '../define/code-runtime.ts';
 
 /** What to run, as the user said it: plain data, so that it can be handed to a worker. */
 export interface TargetSpec {
@@ -42,6 +43,8 @@ export interface TargetInfo {
   readonly sizes: readonly string[];
   /** Identity of the user's code, that of the scenario and that under test; undefined for ours. */
   readonly codeHash?: string | undefined;
+  /** Set only for code in Go. */
+  readonly runtime?: CodeRuntime | undefined;
   /** What users should know of all runs: which checks are off, or a param that their code needs. */
   readonly remarks?: readonly string[];
 }

@@ -75,7 +75,9 @@ export class Target {
       .map(({ name: probe, within }) => ({ name: probe, within }));
     const codeHash =
       code.length === 0 ? undefined : [VERSION, ...code.map(({ hash }) => hash)].join('-');
-    this.info = { name, test, lab, once, probes, atLeast, expect, sizes, codeHash, remarks };
+    const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
+    const identity = { codeHash, ...(runtime && { runtime }) };
+    this.info = { name, test, lab, once, probes, atLeast, expect, sizes, ...identity, remarks };
   }
 
   /**

@@ -13,6 +13,7 @@ import { isUtf16 } from '../files/node-read-text.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { UserCodeError } from './user-code-error.ts';
+import type { CodeRuntime } from '../define/code-runtime.ts';
 
 /** User code as one text, whose hash is its identity. */
 export interface UserCode {
@@ -21,6 +22,8 @@ export interface UserCode {
   readonly hash: string;
   /** What it is, in a few words, if there is more to say than its name. */
   readonly about?: string;
+  /** The toolchain and environment variables, if the code is not TypeScript or JavaScript. */
+  readonly runtime?: CodeRuntime;
   /** What users should know of its runs: which checks are off, say. */
   readonly remark?: string | undefined;
   /** Scenarios that have this param run with this value, unless the user sets another. */

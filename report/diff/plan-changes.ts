@@ -28,13 +28,15 @@ export function planChanges(a: Plan, b: Plan): PlanChange[] {
 
 function worldOf(plan: Plan): Entry[] {
   const { scenario, streamSeed, profile, disk, clocks, hardware, ties, code = {} } = plan;
-  const { scenarioFile, impl, specimen, hash } = code;
+  const { scenarioFile, impl, specimen, hash, runtime } = code;
   const named = { scenario, profile, disk, clocks, hardware, ties, streamSeed };
   const codeOf = {
     'scenario file': scenarioFile,
     implementation: impl,
     specimen,
     'code hash': hash,
+    toolchain: runtime?.version,
+    'environment variables': runtime && JSON.stringify(runtime.variables),
   };
   return Object.entries({ ...named, ...codeOf }).flatMap(([what, value]) =>
     value === undefined ? [] : [[what, value]],

@@ -3,6 +3,8 @@ import {
   accessSync,
   closeSync,
   constants,
+  existsSync,
+  lstatSync,
   openSync,
   renameSync,
   rmSync,
@@ -107,9 +109,19 @@ function pointTo(folder: string, root: string): void {
       symlinkSync(relative(dirname(latest), folder), next, 'junction');
       // It cannot be renamed over another one there.
       if (process.platform === 'win32') rmSync(latest, { force: true });
+      if (isCopiedRun(latest)) rmSync(latest, { recursive: true, force: true });
       renameSync(next, latest);
     } finally {
       rmSync(next, { force: true });
     }
   });
+}
+
+/**
+ * Returns true if `latest` is a real folder that holds a saved run. Tools that follow symlinks when
+ * they copy, such as `cp -RL` and CI artifact uploads, turn the link into such a folder.
+ */
+function isCopiedRun(latest: string): boolean {
+  const isFolder = lstatSync(latest, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isFolder && existsSync(join(latest, 'result.json'));
 }

@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -71,6 +72,15 @@ test('a folder in the way of latest is said by name, and nothing is left beside 
     /latest: cannot be written/,
   );
   expect(readdirSync(root).toSorted()).toEqual(['a', 'latest']);
+});
+
+test('latest is replaced if a copy has turned the link into a folder', () => {
+  writeRun(runFolder('a/b', '1', root), report, root);
+  rmSync(join(root, 'latest'));
+  cpSync(runFolder('a/b', '1', root), join(root, 'latest'), { recursive: true });
+
+  writeRun(runFolder('a/b', '2', root), report, root);
+  expect(readlinkSync(join(root, 'latest'))).toMatch(/a.b.2$/);
 });
 
 test('a seed may hold half a character', () => {

@@ -15,6 +15,7 @@ import { hasPage, prepareExports, writeExports, type ExportOptions } from './exp
 import { refuseStrangers, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
 import { Runs } from '../../runs.ts';
 import { blaming, subject, type Recording, type SubjectOptions } from '../../options/subject.ts';
+import { runtimeDifferences } from '../../../harness/define/code-runtime.ts';
 
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions {
   readonly json?: boolean;
@@ -84,6 +85,14 @@ export function driftOf(
   if (recorded === undefined || recorded.digest === '') return undefined;
   if (recorded.digest === result.digest) return undefined;
   const had = `the recording has digest ${recorded.digest}`;
+  const changes = runtimeDifferences(recorded.runtime, plan?.code?.runtime).map(
+    ({ name, first, second }) => `the ${name} was ${first} and is now ${second}`,
+  );
+  if (changes.length > 0) {
+    if (recorded.codeHash !== plan?.code?.hash) changes.push('the code has changed too');
+    const advice = 'Restore these settings to reproduce the recorded run.';
+    return { text: `${had}; ${changes.join('; ')}. ${advice}`, isSameCode: false };
+  }
   const isSameCode = recorded.faultlab === VERSION && recorded.codeHash === plan?.code?.hash;
   const why = isSameCode
     ? `version and code under test are the same: nondeterminism, or Faultlab itself was edited`

@@ -27,6 +27,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): Swe
     scenario: info.name,
     target: scenario,
     code: info.codeHash,
+    runtime: info.runtime,
     options: optionWords(options),
     settings: createHash('sha256').update(meant).digest('hex').slice(0, 12),
     seeds: rangeText(range),
