@@ -58,7 +58,7 @@ function codeOptions({ pack = [], impl, specimen, strict }: CodeChoices): string
   return [
     ...pack.map((name) => ['--pack', name]),
     ...(impl === undefined ? [] : [['--impl', impl]]),
-    ...(specimen === undefined ? [] : [['--specimen', specimen]]),
+    ...(specimen === undefined ? [] : [['--bug', specimen]]),
     ...(strict === true ? [['--strict']] : []),
   ];
 }

@@ -51,7 +51,7 @@ describe('toPass', () => {
     expect(text).toMatch(/\bfits\s+nowhere;\s+the\s+longest\s+linearization/);
     expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}<- here$/m);
     expect(text).toMatch(/^ {3}event \d+ of \d+ +digest [0-9a-f]{16}$/m);
-    const again = `npx faultlab run lock/chaos --seed ${failing} --specimen LK1  # faultlab`;
+    const again = `npx faultlab run lock/chaos --seed ${failing} --bug LK1  # faultlab`;
     expect(text).toContain(`\n   again    ${again}`);
   });
 

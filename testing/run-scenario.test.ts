@@ -57,7 +57,7 @@ describe('the line that runs it again', () => {
     expect(ours.result.repro).toMatch(
       /^npx faultlab run kv\/chaos --seed 'a b' --set clients=2 --profile lan --faults none {2}#/,
     );
-    expect(theirs.result.repro).toMatch(/^npx faultlab run kv\/chaos --seed 2 --specimen KV5 {2}#/);
+    expect(theirs.result.repro).toMatch(/^npx faultlab run kv\/chaos --seed 2 --bug KV5 {2}#/);
     expect(theirs.plan.code).toEqual({ specimen: 'KV5' });
   });
 

@@ -9,11 +9,10 @@ import { prepareFolder, runFolder, writeRun } from '../../report/store/node-outp
 import { counted, failureBlock, seconds, verdictText } from '../../report/text/run.ts';
 import { faultLine, overrideLine } from '../../report/text/shrink.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
-import { parseCount, parseDuration } from '../options/seeds.ts';
+import { forEachSeed, parseCount, parseDuration } from '../options/seeds.ts';
 import { blaming, subject, type SubjectOptions } from '../options/subject.ts';
 import { Runs } from '../runs.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { onInterrupt } from '../terminal/interrupt.ts';
 import { print, printJson, StatusLine, textWidth } from '../terminal/output.ts';
 
 export interface ExploreOptions extends SubjectOptions, JobsOption {
@@ -29,9 +28,18 @@ const DOWN = '100ms';
 
 /** `explore <scenario>`: all runs that differ by a few messages in a row, and by one crash. */
 export async function exploreCommand(what: string, options: ExploreOptions): Promise<number> {
+  return await forEachSeed(options, (ofSeed, interrupted) =>
+    exploreSeed(what, ofSeed, interrupted),
+  );
+}
+
+async function exploreSeed(
+  what: string,
+  options: ExploreOptions,
+  interrupted: AbortSignal,
+): Promise<number> {
   const scope = scopeOf(options);
   const found = subject(what, options);
-  const interrupted = onInterrupt();
   const all: Runs[] = [];
   do all.push(await Runs.next(undefined, found.scenario, found.choices, interrupted));
   while (all.length < jobsFor(options, 3 ** scope.messages));
@@ -49,7 +57,7 @@ export async function exploreCommand(what: string, options: ExploreOptions): Pro
 function scopeOf({ messages, after, late, crash }: ExploreOptions): Scope {
   return {
     messages: parseCount('--messages', messages),
-    after: after === undefined ? 0 : parseCount('--after', after),
+    after: after === undefined || after === '0' ? 0 : parseCount('--after', after),
     lateMs: parseDuration(late, '--late'),
     downMs:
       crash === undefined ? undefined : parseDuration(crash === true ? DOWN : crash, '--crash'),

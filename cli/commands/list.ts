@@ -1,5 +1,6 @@
 import pc from 'picocolors';
-import { listedPacks, packs } from '../packs.ts';
+import { listedPacks, ownPacks, packs, packsNamed, scenarioPrefixes } from '../packs.ts';
+import { matchesPattern } from '../options/scenario-names.ts';
 import { describeParams } from '../../harness/define/params.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
 import { ExitCode } from '../../report/exit-code.ts';
@@ -9,27 +10,65 @@ import { UsageError } from '../terminal/errors.ts';
 import { pageWidth, print, printJson } from '../terminal/output.ts';
 
 export interface ListOptions {
+  readonly all?: boolean;
   readonly lab?: string;
   readonly params?: boolean;
   readonly profiles?: boolean;
   readonly json?: boolean;
 }
 
-/** `list`: what can be run. */
-export function listCommand(options: ListOptions): number {
-  if (options.profiles === true) return listProfiles(options);
-  const chosen = (options.lab === undefined ? listedPacks() : packs)
-    .flatMap((pack) => pack.scenarios)
-    .filter((scenario) => options.lab === undefined || String(scenario.lab) === options.lab);
-  if (chosen.length === 0) {
-    const labs = packs.map((pack) => pack.lab).filter((lab) => lab !== undefined);
-    throw new UsageError(
-      `--lab: no scenarios of lab ${options.lab}; there are labs ${labs.join(', ')}`,
-    );
-  }
-  if (options.json === true) chosen.forEach((scenario) => printJson(row(scenario)));
-  else listText(chosen, options.params === true);
+/** `list [filter]`: prints one line per system, or the scenarios that the user selected. */
+export function listCommand(filter: string | undefined, options: ListOptions): number {
+  if (options.profiles === true) return listProfiles(filter, options);
+  const { all = false, lab, params = false, json = false } = options;
+  const isSelection = filter !== undefined || lab !== undefined || ownPacks().length > 0;
+  if (json) for (const scenario of selectScenarios(filter, lab)) printJson(row(scenario));
+  else if (isSelection || all || params) listText(selectScenarios(filter, lab), params);
+  else printOverview();
   return ExitCode.asExpected;
+}
+
+/** @throws UsageError if the filter or the lab matches no scenario */
+function selectScenarios(filter: string | undefined, lab: string | undefined): Scenario[] {
+  const ofLab = (lab === undefined ? listedPacks() : packs)
+    .flatMap((pack) => pack.scenarios)
+    .filter((scenario) => lab === undefined || String(scenario.lab) === lab);
+  if (ofLab.length === 0) {
+    const labs = packs.flatMap((pack) => pack.lab ?? []).join(', ');
+    throw new UsageError(`--lab: there are no scenarios for lab ${lab}. Choose one of ${labs}.`);
+  }
+  if (filter === undefined) return ofLab;
+  const wanted = filter.toLowerCase();
+  const ofSystem = packsNamed(filter).flatMap(({ scenarios }) => scenarios);
+  // The first rule with a match wins, so that `list raft` does not include `kvraft/chaos-3`.
+  const rules: readonly ((scenario: Scenario) => boolean)[] = [
+    ({ name }) => name.toLowerCase().startsWith(`${wanted}/`),
+    (scenario) => ofSystem.includes(scenario),
+    ({ name, test = '' }) => `${name} ${test}`.toLowerCase().includes(wanted),
+    ({ name }) => matchesPattern(name, filter),
+  ];
+  const matches = rules.map((rule) => ofLab.filter(rule)).find(({ length }) => length > 0);
+  if (matches !== undefined) return matches;
+  const where = lab === undefined ? '' : ` of lab ${lab}`;
+  throw new UsageError(
+    `no scenario${where} matches "${filter}". Run "faultlab list" to see the labs and systems.`,
+  );
+}
+
+function printOverview(): void {
+  const rows = packs.map((pack) => [
+    scenarioPrefixes(pack).join(', '),
+    String(pack.scenarios.length),
+    String(pack.specimens.length),
+    pack.lab === undefined ? pack.title : `Lab ${pack.lab}: ${pack.title}`,
+  ]);
+  const nameWidth = Math.max(...rows.map(([name = '']) => name.length));
+  const format = ([name = '', scenarios = '', bugs = '', title = '']: string[]): string =>
+    `${name.padEnd(nameWidth)}  ${scenarios.padStart(9)}  ${bugs.padStart(4)}  ${title}`;
+  print(pc.dim(format(['name', 'scenarios', 'bugs', 'description'])));
+  for (const cells of rows) print(format(cells));
+  print('\nTo list scenarios:  npx faultlab list raft   (or part of a name, or --all)');
+  print('To run one:         npx faultlab run raft/chaos-5');
 }
 
 function row({ name, lab, test, description }: Scenario): object {
@@ -63,18 +102,23 @@ function printParams(scenario: Scenario): void {
   }
 }
 
-function listProfiles(options: ListOptions): number {
+function listProfiles(filter: string | undefined, options: ListOptions): number {
   const all = {
     network: profiles,
     disk: diskProfiles,
     clocks: clockProfiles,
     hardware: hardwareProfiles,
   };
-  for (const [of, profilesOf] of Object.entries(all)) {
-    for (const { name, description } of profilesOf.values()) {
-      if (options.json === true) printJson({ format: 1, profile: name, of, description });
-      else print(`${of.padEnd(8)} ${name.padEnd(34)} ${description}`);
-    }
+  const matches = Object.entries(all)
+    .flatMap(([of, byName]) => [...byName.values()].map((profile) => ({ of, profile })))
+    .filter(({ of, profile }) => `${of} ${profile.name}`.includes(filter ?? ''));
+  if (matches.length === 0) {
+    throw new UsageError(`no profile matches "${filter}". Omit the filter to list them all.`);
+  }
+  for (const { of, profile } of matches) {
+    const { name, description } = profile;
+    if (options.json === true) printJson({ format: 1, profile: name, of, description });
+    else print(`${of.padEnd(8)} ${name.padEnd(34)} ${description}`);
   }
   return ExitCode.asExpected;
 }

@@ -2,25 +2,21 @@ import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
-import { seedsIn } from '../../harness/define/seed-range.ts';
 import { identityOf, isAsExpected } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
-import { ExitCode, exitCodeOfVerdict, worstExitCode } from '../../report/exit-code.ts';
+import { ExitCode, exitCodeOfVerdict } from '../../report/exit-code.ts';
 import { traceLine } from '../../report/text/trace.ts';
 import { failureBlock, verdictText } from '../../report/text/run.ts';
 import { endIdleThreads } from '../../harness/workers/node-idle-threads.ts';
 import type { AloneAnswer, AloneOrder } from '../../harness/workers/node-alone.ts';
 import type { Job, JobReport, TargetSpec } from '../../harness/run/job.ts';
-import { UsageError } from '../terminal/errors.ts';
-import { onInterrupt } from '../terminal/interrupt.ts';
 import { print, printJson, textWidth } from '../terminal/output.ts';
 import { CATALOGUE, Runs } from '../runs.ts';
-import { seedRange, type SeedOptions } from '../options/seeds.ts';
+import { forEachSeed, type EachSeedOptions } from '../options/seeds.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import { targetSpec } from '../options/target-spec.ts';
 
-export interface VerifyOptions extends TargetOptions, Pick<SeedOptions, 'seeds' | 'count'> {
-  readonly seed?: string;
+export interface VerifyOptions extends TargetOptions, EachSeedOptions {
   readonly json?: boolean;
 }
 
@@ -32,18 +28,9 @@ interface Trial {
 
 /** `verify <scenario>`: does each of these seeds give the same run however it is run? */
 export async function verifyCommand(scenario: string, options: VerifyOptions): Promise<number> {
-  const { seed, seeds, count } = options;
-  const isMany = seeds !== undefined || count !== undefined;
-  if (isMany && seed !== undefined) {
-    throw new UsageError('--seed excludes --seeds and --count');
-  }
-  const interrupted = onInterrupt();
-  const exitCodes: number[] = [];
-  for (const one of isMany ? seedsIn(seedRange({ seeds, count })) : [seed ?? '1']) {
-    exitCodes.push(await verifySeed(scenario, one, options, interrupted));
-    if (interrupted.aborted) break;
-  }
-  return worstExitCode(exitCodes);
+  return await forEachSeed(options, ({ seed = '1' }, interrupted) =>
+    verifySeed(scenario, seed, options, interrupted),
+  );
 }
 
 /** In a fresh worker, after another seed, without a trace, and in the main thread of a process. */

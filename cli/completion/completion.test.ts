@@ -7,7 +7,7 @@ root
   .command('run')
   .argument('<scenario>')
   .option('--seed <seed>')
-  .option('--specimen <id>')
+  .option('--bug <id>')
   .option('--disk <name>')
   .option('--impl <file>')
   .option('-j, --json')
@@ -33,12 +33,12 @@ describe('a line is completed', () => {
     ['run kv/chaos --seed ', []],
     // It takes no value, so what follows is an argument.
     ['run --json lock/ch', ['lock/chaos', FILES]],
-    ['run -', ['--seed', '--specimen', '--disk', '--impl', '--json', '-j', '--trace', '--help']],
+    ['run -', ['--seed', '--bug', '--disk', '--impl', '--json', '-j', '--trace', '--help']],
     ['shell z', ['zsh']],
     ['specimens show LK1', expect.arrayContaining(['LK1'])],
     ['specimens matrix R13 LK1', expect.arrayContaining(['LK1'])],
     ['specimens matrix --scenario raft/hu', ['raft/hunt-5']],
-    ['run kv/chaos --specimen LK1', expect.arrayContaining(['LK1'])],
+    ['run kv/chaos --bug LK1', expect.arrayContaining(['LK1'])],
     ['hid', []],
     ['unknown x', []],
   ])('%s', (line, expected) => {

@@ -18,6 +18,7 @@ const specimens = (): string[] => packs.flatMap((pack) => pack.specimens.map(({ 
 
 /** What may stand behind an option that is not a choice of a few words; by default anything. */
 const VALUES: Readonly<Record<string, () => readonly string[]>> = {
+  '--bug': specimens,
   '--specimen': specimens,
   '--scenario': scenarios,
   '--profile': () => [...profiles.keys()],
@@ -41,7 +42,6 @@ const VALUES: Readonly<Record<string, () => readonly string[]>> = {
 /** What the argument of a command may be, by how its help names it. */
 const ARGUMENTS: Readonly<Record<string, () => readonly string[]>> = {
   scenario: () => [...scenarios(), FILES],
-  what: () => [...scenarios(), FILES],
   run: () => [...scenarios(), FILES],
   file: () => [FILES],
   files: () => [FILES],
@@ -82,7 +82,9 @@ function valuesOf(option: Option): readonly string[] {
 
 /** Options where a hyphen stands, otherwise subcommands or arguments. */
 function wordsOf(command: Command, last: string): readonly string[] {
-  if (last.startsWith('-')) return [...command.options.flatMap(names), '--help'];
+  if (last.startsWith('-')) {
+    return [...command.options.filter(({ hidden }) => !hidden).flatMap(names), '--help'];
+  }
   if (command.commands.length > 0) {
     return [
       ...command

@@ -50,7 +50,7 @@ describe('names and options that are not there', () => {
     ['suite --lab 3E', /--lab: no official tests of lab 3E; there are 1, 2, 3, 3A/],
     ['suite --lab', /argument missing/],
     ['suite kv/chaos', /too many arguments/],
-    ['suite --specimen KV99', /unknown specimen "KV99"; the nearest: KV9/],
+    ['suite --bug KV99', /unknown specimen "KV99"; the nearest: KV9/],
   ])('%s', async (line, message) => {
     await expectRefused(line.split(' '), message);
   });
@@ -64,11 +64,11 @@ describe('values that do not fit', () => {
     ['run kv/chaos --profile wlan', /no network profile "wlan"; there are .*lan/],
     ['sweep kv/chaos --seeds 1,2', /--seeds: expected .*, not "1,2"/],
     ['sweep kv/chaos --duration 5', /--duration: expected 500ms, 60s, 5m or 1h, not "5"/],
-    ['run kv/chaos --impl a.ts --specimen KV1', /--impl and --specimen exclude each other/],
+    ['run kv/chaos --impl a.ts --bug KV1', /--impl and --bug exclude each other/],
     ['suite --lab 3A --count 0', /--count: expected a whole number from 1, not "0"/],
     ['suite --lab 3A --seeds 3..1', /--seeds: 1 is before 3/],
     ['suite --lab 3A --seeds 1..3 --count 2', /--seeds and --count exclude each other/],
-    ['suite --lab 2 --impl a.ts --specimen KV1', /--impl and --specimen exclude each other/],
+    ['suite --lab 2 --impl a.ts --bug KV1', /--impl and --bug exclude each other/],
     [
       'suite --impl a.ts',
       /--impl: say whose tests it is to pass, with --lab; there are 1, 2, 3, 3A/,

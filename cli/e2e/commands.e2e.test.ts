@@ -39,11 +39,14 @@ describe('help', () => {
     const { code, out } = await faultlab('--help');
 
     expect(code).toBe(0);
-    const run = /^Run:$[^]*^ +run [^]*^ +sweep [^]*^ +suite [^]*^ +list /m;
-    const debug = /^Debug:$[^]*^ +replay [^]*^ +shrink /m;
-    for (const group of [run, debug, /^Judge:$[^]*^ +check [^]*^ +verify [^]*^ +specimens/m]) {
-      expect(out).toMatch(group);
+    const commands = [...out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+    const main = /^Main commands:$[^]*?\n\n/m.exec(out)?.[0];
+    for (const name of ['grade', 'run', 'sweep', 'shrink', 'view']) {
+      expect(main).toContain(`\n  ${name} `);
     }
+    expect(commands[0]).toBe(/\n {2}([a-z]+) /.exec(main ?? '')?.[1]);
+    expect(commands).toEqual(expect.arrayContaining(['list', 'bugs', 'replay', 'suite', 'check']));
+    expect(out).not.toContain('specimen');
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });
 
@@ -60,7 +63,7 @@ describe('help', () => {
         '--hardware',
         '--faults',
         '--impl',
-        '--specimen',
+        '--bug',
       ]) {
         expect(out).toContain(option);
       }
@@ -127,12 +130,32 @@ describe('list', () => {
   const scenarios = packs.flatMap((pack) => pack.scenarios);
 
   test('as text: each scenario, with its official test', async () => {
-    const { code, out } = await faultlab('list');
+    const { code, out } = await faultlab('list --all');
 
     expect(code).toBe(0);
     for (const { name, test: own } of scenarios) expect(out).toContain(own ?? name);
     // Room for sentences beside the names, also where a name is long.
     expect(out).toMatch(/^ {2}mapreduce\/map-parallelism\n {28}two workers run map tasks/m);
+  });
+
+  test('prints one line per system by default', async () => {
+    const { out } = await faultlab('list');
+
+    expect(out).toMatch(/^kv, lock +\d+ +\d+ {2}Lab 2: /m);
+    expect(out.split('\n').length).toBeLessThan(packs.length + 6);
+  });
+
+  test.each([
+    ['raft', /^raft\//],
+    ['two-phase-commit', /^2pc\//],
+    ['chaos-5', /chaos-5/],
+    ['*/chaos', /\/chaos$/],
+    ['testwc', /^mapreduce\/wc$/],
+  ])('filters scenarios by %s', async (filter, expected) => {
+    const rows = jsonLines(await faultlab(`list ${filter} --json`));
+    const names = scenarios.map(({ name }) => name).filter((name) => expected.test(name));
+
+    expect(rows.map((row) => row['scenario'])).toEqual(names);
   });
 
   test('as JSON: one line each', async () => {
@@ -180,19 +203,17 @@ describe('run', () => {
   });
 
   test('a failure says why, where it is kept, and how to run it again; exit 1', async () => {
-    const { code, out } = await faultlab('run kv/unreliable-net --specimen KV1 --seed 4');
+    const { code, out } = await faultlab('run kv/unreliable-net --bug KV1 --seed 4');
 
     expect(code).toBe(1);
     expect(out).toMatch(/^VIOLATION {2}kv\/unreliable-net {2}seed 4 {2}a put happens once/);
     expect(out).toMatch(/event \d+ of \d+/);
     expect(out).toContain('npx faultlab replay .faultlab/kv/unreliable-net/4');
-    expect(out).toMatch(
-      /npx faultlab run kv\/unreliable-net --seed 4 --specimen KV1 {2}# faultlab/,
-    );
+    expect(out).toMatch(/npx faultlab run kv\/unreliable-net --seed 4 --bug KV1 {2}# faultlab/);
   });
 
   test('a failure as JSON has signature, reason and event', async () => {
-    const outcome = await faultlab('run kv/unreliable-net --specimen KV1 --seed 4 --json');
+    const outcome = await faultlab('run kv/unreliable-net --bug KV1 --seed 4 --json');
 
     expect(outcome.code).toBe(1);
     expect(jsonLines(outcome)[0]).toMatchObject({
@@ -341,7 +362,7 @@ describe('what a run leaves behind', () => {
 
   test('a stored failure fails again, with the code it was found with', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
-    await faultlab('run lock/nested --specimen LK7', { cwd });
+    await faultlab('run lock/nested --bug LK7', { cwd });
     const { code, out } = await faultlab('replay .faultlab/lock/nested/1 --until 0', { cwd });
 
     expect(code).toBe(1);
@@ -445,9 +466,7 @@ describe('sweep', () => {
   });
 
   test('as text: the activity, the probes, and what fails by its kind', async () => {
-    const { code, out } = await faultlab(
-      'sweep lock/many-clients-reliable --specimen LK5 --count 3',
-    );
+    const { code, out } = await faultlab('sweep lock/many-clients-reliable --bug LK5 --count 3');
 
     expect(code).toBe(1);
     expect(out).toMatch(/3 seeds, 3 not as expected/);
@@ -458,9 +477,7 @@ describe('sweep', () => {
   });
 
   test('two scenarios, one after the other; the worst decides', async () => {
-    const { code, out } = await faultlab(
-      'sweep kv/reliable-put lock/nested --specimen LK7 --count 2',
-    );
+    const { code, out } = await faultlab('sweep kv/reliable-put lock/nested --bug LK7 --count 2');
 
     expect(code).toBe(1);
     expect(out).toMatch(/^pass {2}kv\/reliable-put[^]*^VIOLATION {2}lock\/nested/m);
@@ -520,14 +537,50 @@ describe('verify', () => {
   });
 });
 
-describe('specimens', () => {
+describe('seed options', () => {
+  const seedsOf = async (line: string): Promise<unknown[]> =>
+    jsonLines(await faultlab(`${line} --json`)).flatMap((row) => row['seed'] ?? []);
+
+  test.each([
+    ['run kv/chaos --seeds 2..4', ['2', '3', '4']],
+    ['run kv/chaos --count 2', ['1', '2']],
+    ['sweep kv/chaos --seed 3', ['3']],
+    ['explore raft/quiet --messages 1 --count 2', ['1', '2']],
+    ['shrink lock/chaos --bug LK1 --seeds 5..9 --max-runs 1', ['5']],
+  ])('%s', async (line, seeds) => {
+    expect(await seedsOf(line)).toEqual(seeds);
+  });
+
+  test.each(['run', 'sweep', 'shrink'])('%s rejects --seed with --count', async (command) => {
+    const { code, err } = await faultlab(`${command} kv/chaos --seed 1 --count 2`);
+
+    expect(code).toBe(64);
+    expect(err).toMatch(/--seed.* cannot be .*--count/);
+  });
+});
+
+describe('bugs', () => {
+  test('--specimen and specimens still work as aliases', async () => {
+    const [current] = jsonLines(await faultlab('run lock/chaos --seed 5 --bug LK1 --json'));
+    const [old] = jsonLines(await faultlab('run lock/chaos --seed 5 --specimen LK1 --json'));
+
+    expect(current).toMatchObject({ verdict: 'violation', digest: old?.['digest'] });
+    expect(await faultlab('specimens list')).toEqual(await faultlab('bugs'));
+  });
+
+  test('list filters by system', async () => {
+    const rows = jsonLines(await faultlab('bugs list raft --json'));
+
+    expect(new Set(rows.map((row) => row['lab']))).toEqual(new Set([3]));
+  });
+
   const ids = packs.flatMap((pack) => pack.specimens.map(({ id }) => id));
 
   test('list', async () => {
     const text = await faultlab('specimens list');
     const rows = jsonLines(await faultlab('specimens list --json'));
 
-    for (const id of ids) expect(text.out).toMatch(new RegExp(`^${id} `, 'm'));
+    for (const id of ids) expect(text.out).toMatch(new RegExp(`^  ${id} `, 'm'));
     expect(rows.map((row) => row['specimen'])).toEqual(ids);
   });
 
@@ -537,7 +590,7 @@ describe('specimens', () => {
 
     expect(code).toBe(0);
     expect(out).toMatch(/^KV7 {2}/);
-    expect(out).toContain('try: npx faultlab sweep kv/chaos --specimen KV7');
+    expect(out).toContain('  npx faultlab sweep kv/chaos --bug KV7');
     expect(row).toMatchObject({ lab: 2, seam: 'contract', scenarios: expect.any(Array) });
   });
 });

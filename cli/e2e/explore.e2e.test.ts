@@ -26,13 +26,13 @@ test('explore proves nothing beyond the last message of a run', async () => {
 });
 
 test('explore says after a pass that a specimen is not known to show there', async () => {
-  const { err } = await faultlab('explore raft/quiet --messages 1 --specimen LK1');
+  const { err } = await faultlab('explore raft/quiet --messages 1 --bug LK1');
 
   expect(err).toMatch(/^LK1 is not known to show in raft\/quiet; it does in lock\//);
 });
 
 test('explore says so if a seed fails without a change', async () => {
-  const { code, out } = await faultlab('explore lock/chaos --specimen LK1 --seed 5');
+  const { code, out } = await faultlab('explore lock/chaos --bug LK1 --seed 5');
 
   expect(code).toBe(1);
   expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 5 /);

@@ -18,7 +18,7 @@ async function sweptBy(jobs: number, words: string): Promise<unknown> {
   return { code, err, out: untimed(out), lines: untimed(lines) };
 }
 
-test.each(['kv/chaos --count 20', 'lock/chaos --count 12 --specimen LK1 --json'])(
+test.each(['kv/chaos --count 20', 'lock/chaos --count 12 --bug LK1 --json'])(
   'sweep %s: the same results in the same order with one and three workers',
   async (words) => {
     const alone = await sweptBy(1, words);

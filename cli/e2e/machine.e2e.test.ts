@@ -67,7 +67,7 @@ test.each(exampleCommands)(
   'the help of %s begins with examples of what there is',
   async (command) => {
     const env = { COLUMNS: '80' };
-    const words = command === 'matrix' ? `specimens ${command}` : command;
+    const words = command === 'matrix' ? `bugs ${command}` : command;
     const { out } = await run(`${words} --help`, { cwd: folder, env });
     const [examples = '', help = ''] = out.split('Usage: ');
 

@@ -77,10 +77,10 @@ test.each([
   ['run own/quiet --impl one-rule.ts', 1, /^VIOLATION +own\/quiet +seed 1 +right$/m],
   ['run own/quiet', 0, /^pass +own\/quiet +seed 1$/m],
   ['sweep own/* --count 3', 0, /^pass +own\/quiet +3 seeds/m],
-  ['run own/quiet --specimen OWN1', 1, /own\/quiet --seed 1 --pack own\.ts --specimen OWN1/],
+  ['run own/quiet --bug OWN1', 1, /own\/quiet --seed 1 --pack own\.ts --bug OWN1/],
   ['view own/quiet --no-open', 0, /page\.html/],
-  ['specimens list', 0, /^OWN1 +It is wrong/m],
-  ['specimens show OWN1', 0, /breaks: it is right[^]* --specimen OWN1 --pack own\.ts\n/],
+  ['specimens list', 0, /^ +OWN1 +It is wrong/m],
+  ['specimens show OWN1', 0, /guarantee: it is right[^]* --bug OWN1 --pack own\.ts\n/],
   ['specimens matrix --most 2 --ranges 1', 0, /1 of 1 specimens killed/],
   ['grade mine.ts --count 2', 1, /^ own\/quiet +FAIL 2\/2 seeds: 1, 2$/m],
   ['figure own/1', 0, /^all +\+0\.0 % at most, within 10\.0 %$/m],
@@ -100,7 +100,7 @@ test('a kept run knows its pack', async () => {
 });
 
 test('a known mistake of a pack is shrunk from a kept run', async () => {
-  await faultlab('run own/quiet --seed 8 --pack own.ts --specimen OWN1');
+  await faultlab('run own/quiet --seed 8 --pack own.ts --bug OWN1');
   const { code, out, err } = await faultlab('shrink .faultlab/own/quiet/8');
 
   expect({ code, err }).toEqual({ code: 1, err: '' });

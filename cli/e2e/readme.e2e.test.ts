@@ -49,7 +49,9 @@ test('every command that README and docs name is there, with its options', async
   const text = [...docs, ...folders, 'README.md', 'CONTRIBUTING.md']
     .map((name) => readFileSync(path.join(root, name), 'utf8'))
     .join('\n');
-  const lines = [...text.matchAll(/npx faultlab ((?:(?:specimens|report) )?[a-z]+)([^`\n]*)/g)];
+  const lines = [
+    ...text.matchAll(/npx faultlab ((?:(?:bugs|specimens|report) )?[a-z]+)([^`\n]*)/g),
+  ];
   expect(lines.length).toBeGreaterThan(80);
   for (const [line, name = '', rest = ''] of lines) {
     const { code, out } = await run(`${name} --help`, { cwd: folder });

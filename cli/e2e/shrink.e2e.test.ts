@@ -37,7 +37,7 @@ interface Told extends RunResult {
 }
 const told = ({ out }: Outcome): Told => JSON.parse(out) as Told;
 
-const SHRINK = 'shrink lock/chaos --specimen LK5 --seed 1';
+const SHRINK = 'shrink lock/chaos --bug LK5 --seed 1';
 
 describe('shrink', () => {
   test('of a seed: counts, what is left, and a folder that fails in the same way', async () => {
@@ -70,8 +70,8 @@ describe('shrink', () => {
   });
 
   test('shows the faults and overrides that are left, one a line', async () => {
-    const storm = await faultlab('shrink lock/chaos --specimen KV9 --seed 10', home());
-    const lost = await faultlab('shrink kv/unreliable-net --specimen KV1 --seed 1', home());
+    const storm = await faultlab('shrink lock/chaos --bug KV9 --seed 10', home());
+    const lost = await faultlab('shrink kv/unreliable-net --bug KV1 --seed 1', home());
 
     expect(storm.out).toMatch(/^fault actions\n {2}\w+ +0-\d+ ms {2}crash server$/m);
     expect(lost.out).toMatch(/^overrides\n {2}server>c0 +put.reply #0 {2}lost$/m);
@@ -80,7 +80,7 @@ describe('shrink', () => {
   test('of a result folder or a plan: the same plan in, the same plan out', async () => {
     const cwd = home();
     const bySeed = told(await faultlab(`${SHRINK} --json`, cwd));
-    await faultlab('run lock/chaos --specimen LK5 --seed 1', cwd);
+    await faultlab('run lock/chaos --bug LK5 --seed 1', cwd);
     const byFolder = told(await faultlab('shrink .faultlab/latest --json', cwd));
     const again = told(await faultlab(`shrink ${bySeed.folder}/plan.json --json`, cwd));
 
@@ -104,9 +104,9 @@ describe('shrink', () => {
   });
 
   test('within a number of runs: says when they are used up', async () => {
-    const few = await faultlab('shrink kv/chaos --specimen KV1 --seed 7 --max-runs 5', home());
+    const few = await faultlab('shrink kv/chaos --bug KV1 --seed 7 --max-runs 5', home());
     const one = told(
-      await faultlab('shrink kv/chaos --specimen KV1 --seed 7 --max-runs 1 --json', home()),
+      await faultlab('shrink kv/chaos --bug KV1 --seed 7 --max-runs 1 --json', home()),
     );
 
     expect(few.code).toBe(1);
@@ -155,7 +155,7 @@ describe('a regression', () => {
 
   test('with code that is right passes, and says that it once did not', async () => {
     const cwd = home();
-    await faultlab('shrink kv/chaos --specimen KV5 --seed 2 --save mine', cwd);
+    await faultlab('shrink kv/chaos --bug KV5 --seed 2 --save mine', cwd);
     const { code, out } = await faultlab(
       `run regressions/mine.json --impl ${EXAMPLES}kv-async.ts`,
       cwd,
@@ -248,7 +248,7 @@ describe('what cannot be shrunk is refused', () => {
 
 test('Ctrl-C: what has been reached is written and shown, exit 130', async () => {
   const cwd = home();
-  const line = 'shrink lock/chaos --specimen LK7 --set convergeMs=2000 --json';
+  const line = 'shrink lock/chaos --bug LK7 --set convergeMs=2000 --json';
   const { child, done } = start(line, { cwd });
   const shrunk = join(cwd, '.faultlab', 'lock', 'chaos', '1-shrunk');
   // The folder is made right before the first of many long runs.

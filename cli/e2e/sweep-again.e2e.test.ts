@@ -16,7 +16,7 @@ const seedsOf = (out: string): string[] =>
   });
 
 test('--only-failed runs the seeds that failed, and keeps what was kept', async () => {
-  const sweep = 'sweep lock/chaos --specimen LK1 --json';
+  const sweep = 'sweep lock/chaos --bug LK1 --json';
   const failed = seedsOf((await run(`${sweep} --count 20`, { cwd })).out);
   expect(failed.length).toBeGreaterThan(0);
   expect(failed.length).toBeLessThan(20);
@@ -29,7 +29,7 @@ test('--only-failed runs the seeds that failed, and keeps what was kept', async 
   );
   expect(readFileSync(file, 'utf8')).toBe(kept);
   const other = await run('sweep lock/chaos --only-failed', { cwd });
-  expect(other).toMatchObject({ code: 64, err: expect.stringContaining('--specimen LK1') });
+  expect(other).toMatchObject({ code: 64, err: expect.stringContaining('--bug LK1') });
 });
 
 test('--only-failed says so where nothing failed, and where nothing was swept', async () => {

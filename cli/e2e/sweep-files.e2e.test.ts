@@ -32,7 +32,7 @@ const kept = (name: string): string =>
 /** Without the first line, which says which part it is, and the summary. */
 const results = (name: string): string[] => kept(name).split('\n').slice(1, -2);
 
-const WHOLE = 'sweep lock/chaos --count 40 --specimen LK1';
+const WHOLE = 'sweep lock/chaos --count 40 --bug LK1';
 const FILE = '.faultlab/lock/chaos/sweep.jsonl';
 
 test('the shards of a sweep, merged, are the sweep', async () => {

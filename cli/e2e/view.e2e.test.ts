@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const view = (...args: string[]): Promise<Outcome> => run(['view', ...args], { cwd: folder });
 
 test('a page is written into the folder of its run; its policy allows nothing else', async () => {
-  const { code, out } = await view('kv/chaos', '--seed', '3', '--specimen', 'KV3', '--json');
+  const { code, out } = await view('kv/chaos', '--seed', '3', '--bug', 'KV3', '--json');
   expect(code).toBe(0);
   const told = JSON.parse(out) as { file: string; verdict: string; bytes: number };
   expect(told).toMatchObject({ file: '.faultlab/kv/chaos/3/page.html', verdict: 'violation' });

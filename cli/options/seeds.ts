@@ -3,8 +3,11 @@ import {
   MOST_SEEDS,
   parseSeedRange,
   SeedRangeError,
+  seedsIn,
   type SeedRange,
 } from '../../harness/define/seed-range.ts';
+import { ExitCode, worstExitCode } from '../../report/exit-code.ts';
+import { onInterrupt } from '../terminal/interrupt.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 /** Which seeds a sweep runs: a list, or as many as fit into a time. */
@@ -31,6 +34,44 @@ export function seedRange(options: SeedOptions): SeedRange {
         : 100
       : parseCount('--count', options.count);
   return { prefix, first: 1, last };
+}
+
+/** The seed options of a command that handles one seed at a time. */
+export interface EachSeedOptions extends Pick<SeedOptions, 'seeds' | 'count'> {
+  readonly seed?: string | undefined;
+}
+
+/**
+ * Returns the seeds that `--seeds` or `--count` selects, or undefined if neither was given.
+ * @throws UsageError if `--seed` was given too
+ */
+export function selectedSeeds({
+  seed,
+  seeds,
+  count,
+}: EachSeedOptions): Iterable<string> | undefined {
+  if (seeds === undefined && count === undefined) return undefined;
+  if (seed !== undefined) throw new UsageError('--seed cannot be combined with --seeds or --count');
+  return seedsIn(seedRange({ seeds, count }));
+}
+
+/**
+ * Runs a single-seed command once per selected seed, until it is interrupted.
+ * @returns the most severe exit code
+ */
+export async function forEachSeed<Options extends EachSeedOptions>(
+  options: Options,
+  command: (options: Options, interrupted: AbortSignal) => Promise<number>,
+): Promise<number> {
+  const seeds = selectedSeeds(options);
+  const interrupted = onInterrupt();
+  if (seeds === undefined) return await command(options, interrupted);
+  const exitCodes = new Set<number>();
+  for (const seed of seeds) {
+    if (interrupted.aborted) return worstExitCode([...exitCodes, ExitCode.interrupted]);
+    exitCodes.add(await command({ ...options, seed }, interrupted));
+  }
+  return worstExitCode([...exitCodes]);
 }
 
 function parseRange(text: string): SeedRange {

@@ -11,15 +11,13 @@ import { parseJson } from '../../harness/files/json-file.ts';
 import { planHash } from '../../report/store/node-output-folder.ts';
 import type { Job } from '../../harness/run/job.ts';
 import { isUsage, UsageError } from '../terminal/errors.ts';
+import type { EachSeedOptions } from './seeds.ts';
 import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
 
 /** Where the plan of a run comes from, as the user said it. */
-export interface SubjectOptions extends TargetOptions {
-  /** Default: 1. */
-  readonly seed?: string;
-}
+export interface SubjectOptions extends TargetOptions, EachSeedOptions {}
 
 /** What is to be run, and what is known of it. */
 export interface Subject {
@@ -51,7 +49,10 @@ export interface Recording {
  */
 export function subject(what: string, options: SubjectOptions): Subject {
   const isOtherCode = options.impl !== undefined || options.specimen !== undefined;
-  const file = existsSync(what) && statSync(what).isDirectory() ? join(what, 'plan.json') : what;
+  const isFolder = existsSync(what) && statSync(what).isDirectory();
+  const planFile = join(what, 'plan.json');
+  // A bare word such as `raft` is a scenario name, even if a folder happens to have that name.
+  const file = isFolder && (existsSync(planFile) || !/^\w[\w-]*$/.test(what)) ? planFile : what;
   if (!/\.json$/i.test(file)) {
     // What begins like a path and is none was meant as one.
     if (/^(\.|\/|~)/.test(what) && !existsSync(what)) {
@@ -62,7 +63,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
     const job: Job = { from: { seed }, isTraced: true };
     return { scenario: what, choices: options, isOtherCode, job };
   }
-  const unfit = [...worldChoices, 'set', 'input', 'faults', 'seed'] as const;
+  const unfit = [...worldChoices, 'set', 'input', 'faults', 'seeds', 'count', 'seed'] as const;
   const given = unfit.find((name) => options[name] !== undefined);
   if (given !== undefined) {
     throw new UsageError(`--${given} does not go with a plan: a plan holds all of that itself`);

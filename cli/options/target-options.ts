@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { schedules, type WorldChoices } from '../../harness/define/world-choices.ts';
 
 /** The options that say whose code runs. */
@@ -27,7 +27,7 @@ export interface PackOptions {
 
 /** Add {@link PackOptions} to a command. */
 export function withPacks(command: Command): Command {
-  const what = 'know the names of a system of yours, too: a file or a package (repeatable)';
+  const what = 'load your own scenarios and bugs from a file or package (repeatable)';
   return command.option('--pack <file>', what, collect);
 }
 
@@ -36,33 +36,38 @@ export function collect(value: string, before: string[] = []): string[] {
   return [...before, value];
 }
 
-/** Add {@link CodeOptions} to a command. */
-export function withCodeOptions(command: Command): Command {
-  return command
-    .option(
-      '--impl <file>',
-      'code under test: a TypeScript or JavaScript file, or a folder with the labs in Go',
-    )
-    .option('--specimen <id>', 'run a deliberately wrong variant (see specimens list)');
+/** `--bug`, which stores its value under `specimen`, the key that saved plans use. */
+class BugOption extends Option {
+  override attributeName(): string {
+    return 'specimen';
+  }
 }
 
-/** Add {@link TargetOptions} to a command. */
+/** Adds {@link CodeOptions} to a command. `--specimen` is a hidden alias of `--bug`. */
+export function withCodeOptions(command: Command): Command {
+  return command
+    .optionsGroup('Code under test:')
+    .option('--impl <file>', 'test your own code: a TypeScript or JavaScript file, or a Go folder')
+    .addOption(new BugOption('--bug <id>', 'enable a known bug (see "faultlab bugs")'))
+    .addOption(new Option('--specimen <id>').hideHelp());
+}
+
+/** Adds {@link TargetOptions} to a command. Call it last, because it starts new help sections. */
 export function withTargetOptions(command: Command): Command {
-  const chosen = command
-    .option('--set <key=value>', 'set a param of the scenario (repeatable; see list)', collect)
-    .option('--profile <name>', 'network profile instead of the drawn one')
-    .option('--disk <name>', 'disk profile instead of the drawn one')
-    .option('--clocks <name>', 'clock profile instead of the drawn one')
-    .option('--schedule <name>', `order of events: ${schedules.join(', ')}`)
-    .option('--hardware <name>', 'hardware profile instead of the drawn one')
+  return withPacks(withCodeOptions(command))
     .option(
-      '--faults <file|none>',
-      'fault actions instead of the drawn ones: a JSON file, or none',
-    );
-  return withPacks(withCodeOptions(chosen)).option(
-    '--strict',
-    'prove that nodes do as they declare, and leave alone what they sent',
-  );
+      '--strict',
+      'also fail if a node modifies a message after sending it, or creates a promise although ' +
+        'it is declared synchronous',
+    )
+    .optionsGroup('Simulation settings (see "faultlab list --params" and "list --profiles"):')
+    .option('--set <key=value>', 'set a parameter of the scenario (repeatable)', collect)
+    .option('--profile <name>', "override the scenario's network profile")
+    .option('--disk <name>', "override the scenario's disk profile")
+    .option('--clocks <name>', "override the scenario's clock profile")
+    .option('--hardware <name>', "override the scenario's hardware profile")
+    .option('--schedule <name>', `choose how events are ordered: ${schedules.join(', ')}`)
+    .option('--faults <file|none>', 'replace the random faults with those in a JSON file, or none');
 }
 
 /** The options that words of the command mean, as a sweep keeps them. */

@@ -15,7 +15,7 @@ import type { TargetOptions } from './target-options.ts';
 export function targetSpec(scenario: string, options: TargetOptions): TargetSpec {
   const { set = [], faults, impl, specimen, strict, input } = options;
   if (impl !== undefined && specimen !== undefined) {
-    throw new UsageError('--impl and --specimen exclude each other');
+    throw new UsageError('--impl and --bug exclude each other');
   }
   const files = input === undefined ? [] : [['input', inputFiles(input)] as const];
   const params = Object.fromEntries([...set.map(parsePair), ...files]) as JsonObject;

@@ -19,7 +19,7 @@ export type DiffSide = { readonly name: string } & (
 const FORMS = `expected one of
   diff A B                    two plans, or folders of results, or scenarios
   diff SCENARIO --seed 1 --seed 2
-  diff A --impl FILE          as it is, and with this code (or --specimen ID)
+  diff A --impl FILE          as it is, and with this code (or --bug ID)
   diff FOLDER                 as it was kept, and as it is today
   diff SWEEP [SWEEP]          a sweep that was kept, and another or today's`;
 

@@ -8,12 +8,12 @@ import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-o
 import { failureBlock, runLine } from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
-import { onInterrupt } from '../../terminal/interrupt.ts';
+import { UsageError } from '../../terminal/errors.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from './metrics-view.ts';
 import { checkOutFolder, writeOutFolder } from './out-folder.ts';
 import { Runs } from '../../runs.ts';
-import { randomSeed } from '../../options/seeds.ts';
+import { forEachSeed, randomSeed } from '../../options/seeds.ts';
 import { blaming, subject, type SubjectOptions } from '../../options/subject.ts';
 
 export interface RunCommandOptions extends SubjectOptions {
@@ -26,11 +26,21 @@ export interface RunCommandOptions extends SubjectOptions {
 
 /** `run <scenario | plan file>`: one seed, or one plan, with its history and trace kept. */
 export async function runCommand(what: string, options: RunCommandOptions): Promise<number> {
+  if (options.out !== undefined && (options.seeds ?? options.count) !== undefined) {
+    throw new UsageError('--out holds the output of one run. Use --seed, not --seeds or --count.');
+  }
+  return await forEachSeed(options, (ofSeed, interrupted) => runOnce(what, ofSeed, interrupted));
+}
+
+async function runOnce(
+  what: string,
+  options: RunCommandOptions,
+  interrupted: AbortSignal,
+): Promise<number> {
   const seed = options.seed === 'random' ? randomSeed() : options.seed;
   const chosen = seed === undefined ? options : { ...options, seed };
   const { scenario, choices, job, file, expected } = subject(what, chosen);
   if (options.out !== undefined) checkOutFolder(options.out);
-  const interrupted = onInterrupt();
   const runs = await Runs.open(scenario, choices, interrupted);
   try {
     const name = 'seed' in job.from ? job.from.seed : basename(file ?? '', '.json');

@@ -4,7 +4,7 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import { isAsExpected, isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { failureBlock, runLine } from '../../../report/text/run.ts';
+import { counted, failureBlock, runLine } from '../../../report/text/run.ts';
 import { shrunkBlock } from '../../../report/text/shrink.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
@@ -13,6 +13,7 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
 import { regressionName, saveRegression } from './regressions.ts';
 import { Runs } from '../../runs.ts';
+import { selectedSeeds } from '../../options/seeds.ts';
 import { shrinkRuns } from './shrink-runs.ts';
 import { blaming, subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
 
@@ -29,12 +30,15 @@ export interface ShrinkOptions extends SubjectOptions {
  */
 export async function shrinkCommand(what: string, options: ShrinkOptions): Promise<number> {
   const maxRuns = runLimit(options.maxRuns);
+  const seeds = selectedSeeds(options);
   const found = subject(what, options);
   const interrupted = onInterrupt();
   const runs = await Runs.open(found.scenario, found.choices, interrupted);
   try {
     refuseMeter(runs);
-    const first = await runs.run({ ...found.job, isTraced: false }).catch(blaming(found.file));
+    const first = await (seeds === undefined
+      ? runs.run({ ...found.job, isTraced: false }).catch(blaming(found.file))
+      : runUntilFailure(runs, seeds));
     if (first === undefined) return ExitCode.interrupted;
     const { signature, ...failed } = first.result;
     if (signature === undefined) return tellItPasses(first.result, options);
@@ -53,6 +57,22 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
   } finally {
     await runs.close();
   }
+}
+
+/** Returns the first run that fails, or the last run if none does. Undefined if interrupted. */
+async function runUntilFailure(
+  runs: Runs,
+  seeds: Iterable<string>,
+): Promise<JobReport | undefined> {
+  let report: JobReport | undefined;
+  let count = 0;
+  for (const seed of seeds) {
+    report = await runs.run({ from: { seed }, isTraced: false });
+    if (report === undefined || report.result.signature !== undefined) return report;
+    count++;
+  }
+  process.stderr.write(`No failure in ${counted(count, 'seed')}. This is the last run:\n`);
+  return report;
 }
 
 function runLimit(text: string | undefined): number {

@@ -1,0 +1,72 @@
+/** Options and help of the commands that check linearizability and determinism. */
+import { Option, type Command } from 'commander';
+import { withTargetOptions } from '../options/target-options.ts';
+import { SCENARIO } from './shared.ts';
+
+/**
+ * The models are listed by hand so that printing the help does not load the checker. A test
+ * compares this list with the checker's models.
+ */
+const CHECK_HELP = `
+Models:
+  versioned-kv         get and versioned put, exactly as lab 2 specifies them
+  versioned-kv-lab     get and versioned put, as the official tests check them
+  lock                 acquire, and release by the owner
+  register             read, write
+  cas-register         read, write, compare-and-set
+  write-once-register  read, write; only the first write takes effect
+  append               get, put and append on strings
+  append-list          read a list, append an element
+  log                  append (returns the index), get at an index, read
+  set                  add, remove, contains, read
+  queue                enqueue, dequeue; first in, first out
+  counter              add, read
+  ./bank.ts            your own model, exported by that file
+
+Exit codes: 0 linearizable, 1 not linearizable, 2 inconclusive or empty history,
+64 bad input. docs/checker.md describes the file formats and the output.`;
+
+export function addCheck(root: Command): void {
+  root
+    .command('check')
+    .description('check whether a recorded history is linearizable')
+    .argument('<file>', 'the history file, optionally gzipped, or - for standard input')
+    .option(
+      '--model <name>',
+      'the specification to check against: a model listed below, or a file that exports one ' +
+        '(default: the model of the run that recorded the history, or else versioned-kv)',
+    )
+    .addOption(
+      new Option('--format <format>', 'file format; detected from the content by default').choices([
+        'jsonl',
+        'jepsen',
+        'porcupine-kv',
+      ]),
+    )
+    .option('--initial <state>', 'initial state of each object, as JSON or a plain string')
+    .option('--max-steps <n>', 'give up with the verdict "unknown" after this many search steps')
+    .option('--closed-maybe', 'assume that a put cannot take effect after it returned ErrMaybe')
+    .option('--search', 'use the general search even if the model has a faster exact algorithm')
+    .option('--json', 'print the verdict, the reason and the operations as one line of JSON')
+    .option('--html <file>', 'also write a page that shows the history and its linearization')
+    .addHelpText('after', CHECK_HELP)
+    .action(async (file, options) => {
+      const { checkCommand } = await import('../commands/check/check.ts');
+      process.exitCode = await checkCommand(file, options);
+    });
+}
+
+export function addVerify(root: Command): void {
+  const command = root
+    .command('verify')
+    .description('check that a seed always produces the same run')
+    .argument('<scenario>', SCENARIO)
+    .option('--seed <seed>', 'any string or number (default: 1)')
+    .option('--seeds <from..to>', 'verify each seed of a range')
+    .option('--count <n>', 'verify seeds 1 to n')
+    .option('--json', 'print the digests (run hashes) as one line of JSON');
+  withTargetOptions(command).action(async (scenario, options) => {
+    const { verifyCommand } = await import('../commands/verify.ts');
+    process.exitCode = await verifyCommand(scenario, options);
+  });
+}

@@ -1,0 +1,98 @@
+/** Options and help of the commands that inspect a run. */
+import type { Command } from 'commander';
+import { SHIVIZ_REGEXP } from '../../report/export/shiviz-regexp.ts';
+import { topics } from '../../sim/trace/topic.ts';
+import { collect, withTargetOptions } from '../options/target-options.ts';
+import { RUN } from './shared.ts';
+
+const SEED = 'seed, if the run is given as a scenario (default: 1)';
+
+const EXPORT_HELP = `
+Open a Perfetto file in ui.perfetto.dev or chrome://tracing. Upload a ShiViz file
+to ShiViz as it is. If you paste its events instead, also enter the regular
+expression from the first line of the file:
+  ${SHIVIZ_REGEXP}`;
+
+export function addReplay(root: Command): void {
+  const command = root
+    .command('replay')
+    .description('repeat a run and print its trace')
+    .argument('<run>', RUN)
+    .option('--seed <seed>', SEED)
+    .option('--from <ms>', 'hide the events before this simulated time')
+    .option('--until <ms>', 'hide the events after this time, and print the state of every node')
+    .option(
+      '--node <id>',
+      'show only events that involve this node; if repeated, show the events of these nodes ' +
+        'and the messages between them',
+      collect,
+    )
+    .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
+    .option('--event <n|n..m>', 'show only these events, with their full payloads')
+    .option('--why <event>', 'show only the chain of events that caused this event')
+    .option('--state', 'print the state of every node at the end')
+    .option('--all', 'also show timers and wake-ups; with --why, show the whole chain')
+    .option('--lines', 'print one line per record instead of one column per node')
+    .option('--step', 'step through the run interactively (type "help" at the prompt)')
+    .option('--metrics', 'print message, latency and event metrics instead of the trace')
+    .option('--perfetto <file>', 'export the trace for Perfetto instead of printing it')
+    .option('--shiviz <file>', 'export the trace for ShiViz, with vector clocks')
+    .option('--json', 'print one line of JSON per event')
+    .addHelpText('after', EXPORT_HELP);
+  withTargetOptions(command).action(async (what, options) => {
+    if (options.step === true) {
+      const { stepCommand } = await import('../commands/replay/step.ts');
+      process.exitCode = await stepCommand(what, options);
+      return;
+    }
+    const { replayCommand } = await import('../commands/replay/replay.ts');
+    process.exitCode = await replayCommand(what, options);
+  });
+}
+
+export function addShrink(root: Command): void {
+  const command = root
+    .command('shrink')
+    .description('reduce a failing run to the few steps that matter')
+    .argument('<run>', RUN)
+    .option('--seed <seed>', SEED)
+    .option('--seeds <from..to>', 'shrink the first seed of this range that fails')
+    .option('--count <n>', 'shrink the first of seeds 1 to n that fails')
+    .option('--max-runs <n>', 'maximum number of runs to try (default: 1000)')
+    .option('--save [name]', 'also save the shrunk plan as a regression test')
+    .option('--json', 'print the sizes, the result and the plan as one line of JSON');
+  withTargetOptions(command).action(async (what, options) => {
+    const { shrinkCommand } = await import('../commands/shrink/shrink.ts');
+    process.exitCode = await shrinkCommand(what, options);
+  });
+}
+
+export function addView(root: Command): void {
+  const command = root
+    .command('view')
+    .description('show a run in the browser')
+    .argument('[run]', RUN, '.faultlab/latest')
+    .option('--seed <seed>', SEED)
+    .option('--out <file>', "write the page to this file (default: page.html in the run's folder)")
+    .option('--serve', 'serve the page on localhost instead of writing a file')
+    .option('--no-open', 'do not open a browser')
+    .option('--json', "print the page's location as one line of JSON");
+  withTargetOptions(command).action(async (what, options) => {
+    const { viewCommand } = await import('../commands/view/view.ts');
+    process.exitCode = await viewCommand(what, options);
+  });
+}
+
+export function addDiff(root: Command): void {
+  const command = root
+    .command('diff')
+    .description('show where two runs diverge')
+    .argument('<run...>', 'one or two plan files, saved runs, scenarios or sweep files')
+    .option('--seed <seed>', `${SEED}; give it twice to compare two seeds`, collect)
+    .option('--json', 'print all differences as one line of JSON')
+    .addHelpText('after', '\nExit codes: 0 the runs are identical, 1 they differ, 64 bad input.');
+  withTargetOptions(command).action(async (runs, options) => {
+    const { diffCommand } = await import('../commands/diff/diff.ts');
+    process.exitCode = await diffCommand(runs, options);
+  });
+}

@@ -1,0 +1,110 @@
+/** Options and help of the commands that run and list scenarios. */
+import { Option, type Command } from 'commander';
+import { traceLevels } from '../../sim/trace/level.ts';
+import { collect, withPacks, withTargetOptions } from '../options/target-options.ts';
+import { JOBS, REPORTERS, SCENARIO, withSeedRange } from './shared.ts';
+
+export function addRun(root: Command): void {
+  const command = root
+    .command('run')
+    .description('run a scenario once and save its history and trace')
+    .argument('<scenario>', `${SCENARIO}; or a plan file`)
+    .option('--seed <seed>', 'any string or number, or "random" for a new seed (default: 1)')
+    .option('--seeds <from..to>', 'run and save each seed of a range (sweep is faster)')
+    .option('--count <n>', 'run and save seeds 1 to n')
+    .addOption(
+      new Option('--trace <level>', 'level of detail of the saved trace')
+        .choices(traceLevels)
+        .default('full'),
+    )
+    .option('--metrics', 'also print message, latency and event metrics (with --json: on line 2)')
+    .option('--input <files>', 'input files of a MapReduce job: names or quoted patterns', collect)
+    .option('--out <folder>', 'write the output files of the job to this new or empty folder')
+    .option('--json', 'print the result as one line of JSON');
+  withTargetOptions(command).action(async (scenario, options) => {
+    const { runCommand } = await import('../commands/run/run.ts');
+    process.exitCode = await runCommand(scenario, options);
+  });
+}
+
+export function addSweep(root: Command): void {
+  const command = root
+    .command('sweep')
+    .description('run many seeds and report the ones that fail')
+    .argument('<scenario...>', `${SCENARIO}; or a quoted pattern such as 'raft/*'`);
+  withSeedRange(command, '1..100')
+    .option('--duration <time>', 'run each scenario for this long: 500ms, 60s, 5m, 1h')
+    .option('--fresh', 'use new seeds, by giving them a random prefix')
+    .option('--jobs <n>', JOBS)
+    .option('--bail [n]', 'stop after the first failure, or after n failures')
+    .option('--resume', 'continue an interrupted sweep that had the same options')
+    .option('--only-failed', 'rerun only the seeds that failed in the last sweep')
+    .option('--watch', 'sweep again whenever one of your files changes, until Ctrl-C')
+    .option(
+      '--shard <i/n>',
+      'split the seeds over n machines and run part i; "auto" or "auto/n" reads the shard ' +
+        'index from the CI or Slurm environment',
+    )
+    .option('--reporter <name>', REPORTERS, collect)
+    .option('--json', 'print one line of JSON per seed, then a summary');
+  withTargetOptions(command).action(async (scenarios, options) => {
+    const { sweepCommand } = await import('../commands/sweep/sweep.ts');
+    process.exitCode = await sweepCommand(scenarios, options);
+  });
+}
+
+const EXPLORE_HELP = `
+Each chosen message is delivered on time, delayed or dropped. That gives at most
+3^n variants for n messages, and fewer if a change ends the exchange early. The
+variants with the fewest changes run first. The search stops at the first failure.`;
+
+export function addExplore(root: Command): void {
+  const command = root
+    .command('explore')
+    .description('try every way to delay or drop a few messages')
+    .argument('<run>', `${SCENARIO}; or a plan file`)
+    .option('--seed <seed>', 'seed of the scenario (default: 1)')
+    .option('--seeds <from..to>', 'explore each seed of a range')
+    .option('--count <n>', 'explore seeds 1 to n')
+    .option('--messages <n>', 'number of consecutive messages to vary', '5')
+    .option('--after <n>', 'do not change the first n messages (default: 0)')
+    .option(
+      '--late <time>',
+      'extra delay of a late message; also how long a link stays down after a drop',
+      '500ms',
+    )
+    .option('--crash [time]', 'also crash one node at each step, for this long (default: 100ms)')
+    .option('--jobs <n>', JOBS)
+    .option('--json', 'print the result as one line of JSON')
+    .addHelpText('after', EXPLORE_HELP);
+  withTargetOptions(command).action(async (what, options) => {
+    const { exploreCommand } = await import('../commands/explore.ts');
+    process.exitCode = await exploreCommand(what, options);
+  });
+}
+
+export function addList(root: Command): void {
+  const command = root
+    .command('list')
+    .description('list the labs and systems, or their scenarios')
+    .argument('[filter]', 'list the scenarios of a system (raft), or those whose name matches')
+    .option('--all', 'list every scenario')
+    .option('--lab <n>', 'list the scenarios of this lab')
+    .option('--params', 'also show the parameters that --set can change')
+    .option('--profiles', 'list the network, disk, clock and hardware profiles instead')
+    .option('--json', 'print one line of JSON per scenario or profile');
+  withPacks(command).action(async (filter, options) => {
+    const { listCommand } = await import('../commands/list.ts');
+    process.exitCode = listCommand(filter, options);
+  });
+}
+
+export function addDemo(root: Command): void {
+  root
+    .command('demo')
+    .description('test the labs and systems, then find a known bug (npm start)')
+    .action(async () => {
+      const { demoCommand } = await import('../commands/demo.ts');
+      process.exitCode = await demoCommand();
+    });
+}

@@ -1,0 +1,48 @@
+/** Options and help of the commands that set up a project, a machine or a shell. */
+import { Argument, type Command } from 'commander';
+import { completionHelp, completionScripts, shells, type Shell } from '../completion/scripts.ts';
+
+const TEMPLATES = ['raft', 'kv', 'mapreduce', 'shardkv', 'system'];
+
+export function addInit(root: Command): void {
+  root
+    .command('init')
+    .description('create starter code for a lab or your own system')
+    .addArgument(new Argument('<lab>', 'a lab, or "system" for your own').choices(TEMPLATES))
+    .argument('<folder>', 'a new or empty folder for the TypeScript files')
+    .option('--json', 'print the list of created files as one line of JSON')
+    .action(async (kind, folder, options) => {
+      const { initCommand } = await import('../commands/init/init.ts');
+      process.exitCode = initCommand(kind, folder, options);
+    });
+}
+
+export function addDoctor(root: Command): void {
+  root
+    .command('doctor')
+    .description('check tool versions and determinism on this machine')
+    .option('--json', 'print the findings as one line of JSON')
+    .action(async (options) => {
+      const { doctorCommand } = await import('../commands/doctor/doctor.ts');
+      process.exitCode = await doctorCommand(options);
+    });
+}
+
+/** Adds `completion`, and the hidden `complete` command that the printed scripts call. */
+export function addCompletion(root: Command): void {
+  root
+    .command('completion')
+    .description('print a tab-completion script for your shell')
+    .addArgument(new Argument('<shell>', 'your shell').choices(shells))
+    .addHelpText('after', completionHelp)
+    .action((shell: Shell) => {
+      process.stdout.write(`${completionScripts[shell]}\n`);
+    });
+  root
+    .command('complete', { hidden: true })
+    .argument('[words...]')
+    .action(async (words: readonly string[]) => {
+      const { candidates } = await import('../completion/completion.ts');
+      for (const word of candidates(root, words)) process.stdout.write(`${word}\n`);
+    });
+}
