@@ -337,9 +337,7 @@ describe.skipIf(!hasGo)(
       const older = edited(labsOf2024, 'go.mod', '6.5840', '6.824');
       rmSync(path.join(older, 'kvsrv'), { recursive: true });
       expect(aboutOf(findModule(labsOf2024))).toBe('6.5840 of 2024, labs 2, 3, 4, 5');
-      expect(aboutOf(findModule(older))).toBe(
-        '6.824 of 2021 or 2022, labs 3, 4, 5 (there 2, 3, 4)',
-      );
+      expect(aboutOf(findModule(older))).toBe('6.824 of 2021 or 2022, labs 2, 3, 4');
     });
 
     test('may hold lab 1 alone, or an empty Raft of another edition', () => {
@@ -356,9 +354,13 @@ describe('what cannot be loaded', { timeout: SLOWLY }, () => {
   const empty = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
 
   test('a folder without a module, and a module that is no lab', async () => {
-    await expect(open(empty, 'raft/basic-agree')).rejects.toThrow('there is no go.mod here');
+    await expect(open(empty, 'raft/basic-agree')).rejects.toThrow(
+      'contains no Go code of the labs',
+    );
     writeFileSync(path.join(empty, 'go.mod'), 'module other\n');
-    await expect(open(empty, 'raft/basic-agree')).rejects.toThrow('is not one of the labs');
+    await expect(open(empty, 'raft/basic-agree')).rejects.toThrow(
+      'contains no Go code of the labs',
+    );
   });
   test('anything where there is no Go', async () => {
     vi.stubEnv('PATH', empty);

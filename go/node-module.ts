@@ -1,175 +1,153 @@
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+/** Finds the labs in a student's folder, and detects their edition. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
+import { editionName, labNumberIn, type Edition } from './edition.ts';
+import { isStarted, SOLUTION_PACKAGES, type Lab } from './node-skeleton.ts';
+import { goFilesBelow, goFilesIn, readPackage, subfoldersOf } from './node-sources.ts';
 
-/** A lab that programs can be built of; named as its folder in shims/. */
-export type Lab =
-  'lab1' | 'lab2' | 'lab2-2024' | 'lab3' | 'lab4' | 'lab4-2024' | 'lab5' | 'lab5-2024';
+export type { Lab };
 
-/** A module of the course, as somebody has it on disk. */
+/** One copy of the course's code on disk. */
 export interface LabModule {
-  /** The folder that holds the labs. */
+  /** The folder that contains the packages of the labs, usually `src`. */
   readonly root: string;
-  /**
-   * The folder of its go.mod: the same, or one above. Until 2020 there was none, and packages were
-   * imported by where they are.
-   */
+  /** The folder that contains go.mod: `root` or one above it. Undefined for a GOPATH layout. */
   readonly modFolder: string | undefined;
-  /** `6.5840`, or `6.5840/src`: what its packages begin with. */
+  /** The import path of `root`, for example `6.5840` or `6.5840/src`. */
   readonly name: string;
-  /** The folder of its Raft: `raft1` since 2025, `raft` before. */
+  readonly edition: Edition;
+  /** The folder of the Raft package: `raft1` since 2025, `raft` before. */
   readonly raft: string;
-  /** The labs that somebody has begun: the course's skeleton holds all of them. */
+  /** The folders of the packages that the student has started, relative to `root`. */
+  readonly started: readonly string[];
+  /** The labs for which the student has started at least one layer. */
   readonly labs: readonly Lab[];
-  /** Layers of these labs that are as in the skeleton. */
+  /** The layers that are absent, or still as in the course's skeleton. */
   readonly missing: readonly string[];
 }
 
-/** A function that is empty in the skeleton, or has this body, and what is missing then. */
-interface Sign {
-  readonly file: string;
-  readonly name: string;
-  readonly body?: string;
-  readonly layers: readonly string[];
-}
+/** The top-level packages of the labs. A folder with one of them is the root of a module. */
+const LAB_FOLDERS = [...new Set(SOLUTION_PACKAGES.map(({ folder }) => folder.split('/')[0]!))];
 
-const SIGNS: Readonly<Record<Lab, readonly Sign[]>> = {
-  lab1: [
-    {
-      file: 'mr/coordinator.go',
-      name: 'Done',
-      body: 'ret:=falsereturnret',
-      layers: ['makeCoordinator', 'makeWorker'],
-    },
-  ],
-  lab2: [
-    { file: 'kvsrv1/server.go', name: 'Put', layers: ['makeKvServer', 'makeKvClerk'] },
-    { file: 'kvsrv1/lock/lock.go', name: 'Acquire', layers: ['makeLock'] },
-  ],
-  'lab2-2024': [{ file: 'kvsrv/server.go', name: 'Get', layers: ['makeKvServer', 'makeKvClerk'] }],
-  lab3: [{ file: 'RAFT/raft.go', name: 'RequestVote', layers: ['makeRaft'] }],
-  lab4: [
-    {
-      file: 'kvraft1/rsm/rsm.go',
-      name: 'Submit',
-      body: 'returnrpc.ErrWrongLeader,nil',
-      layers: ['makeRsm'],
-    },
-    {
-      file: 'kvraft1/server.go',
-      name: 'Put',
-      layers: ['makeReplicatedKvServer', 'makeReplicatedKvClerk'],
-    },
-  ],
-  'lab4-2024': [
-    {
-      file: 'kvraft/server.go',
-      name: 'Get',
-      layers: ['makeReplicatedKvServer', 'makeReplicatedKvClerk'],
-    },
-  ],
-  lab5: [
-    {
-      file: 'shardkv1/shardgrp/server.go',
-      name: 'Put',
-      layers: ['makeShardGroup', 'makeShardCtrler', 'makeShardClerk'],
-    },
-  ],
-  'lab5-2024': [
-    {
-      file: 'shardkv/server.go',
-      name: 'Get',
-      layers: ['makeShardGroup', 'makeShardCtrler', 'makeShardClerk'],
-    },
-  ],
-};
-
-/** A folder of labs holds at least one of these. */
-const FIRST_FILES = ['raft1/raft.go', 'raft/raft.go', 'kvsrv1/server.go', 'mr/coordinator.go'];
+/** The maximum number of folders between the given path and a module below it. */
+const MAX_DEPTH = 6;
 
 /**
- * The module that a folder or a file belongs to, or that a folder holds in `src/`, as the course's
- * repository does.
- * @throws UserCodeError if there is none, or it is not one of the labs
+ * Finds the one module that contains the given file or folder, or that lies below it.
+ * @throws UserCodeError if there is no module of the labs, or more than one
  */
 export function findModule(given: string): LabModule {
+  const [module, ...others] = findModules(given);
+  if (others.length === 0) return module!;
+  const folders = [module!, ...others].map(({ root }) => path.relative('.', root));
+  throw new UserCodeError(
+    `${given} contains ${folders.length} copies of the labs. Name one: ${folders.join(', ')}`,
+  );
+}
+
+/**
+ * Finds the module that contains the given file or folder, or else all modules below it. Some
+ * students keep one copy of the course's code per lab.
+ * @throws UserCodeError if there is no module of the labs
+ */
+export function findModules(given: string): LabModule[] {
   if (!existsSync(given)) throw new UserCodeError(`${given}: cannot be read: no such file`);
-  // The compiler finds our files by their real paths.
+  const roots = findRoots(given);
+  if (roots.length > 0) return roots.map(readModule);
+  throw new UserCodeError(
+    `${given} contains no Go code of the labs. Expected a folder with one of the packages ` +
+      `${LAB_FOLDERS.join(', ')}.`,
+  );
+}
+
+/** Returns the {@link LabModule.root} of each module that {@link findModules} finds. */
+export function findRoots(given: string): string[] {
+  // A build overlay names files by their real paths.
   const start = realpathSync(given);
-  const places = [path.join(start, 'src'), ...ancestors(start)];
-  const root = places.find((folder) => FIRST_FILES.some((file) => holds(folder, file)));
-  const modFolder = (root === undefined ? places : ancestors(root)).find((folder) =>
-    holds(folder, 'go.mod'),
-  );
-  if (modFolder === undefined && (root === undefined || !holds(root, 'raft/raft.go'))) {
-    throw new UserCodeError(`${given}: there is no go.mod here, nor in src/ or a folder above`);
-  }
-  if (root === undefined) {
-    throw new UserCodeError(
-      `${given}: this module is not one of the labs: it has none of ${FIRST_FILES.join(', ')}`,
-    );
-  }
-  const name = modFolder === undefined ? '6.824' : nameOf(root, modFolder);
-  // Some have the folders of two editions, and have written into one of them.
-  const rafts = ['raft1', 'raft'].filter((folder) => holds(root, `${folder}/raft.go`));
-  const raft = rafts.find((folder) => isBegun(root, folder, SIGNS.lab3[0]!)) ?? rafts[0] ?? 'raft1';
-  const signs = Object.entries(SIGNS).flatMap(([lab, own]) =>
-    own.map((sign) => ({ ...sign, lab: lab as Lab, isBegun: isBegun(root, raft, sign) })),
-  );
-  const begun = signs.filter((sign) => sign.isBegun);
-  const labs = [...new Set(begun.map(({ lab }) => lab))];
-  const present = begun.flatMap(({ layers }) => layers);
-  const missing = signs.flatMap(({ layers }) => layers).filter((layer) => !present.includes(layer));
-  return { root, modFolder, name, raft, labs, missing };
+  // A package of the labs is at most two folders below the root, and `start` may be a file in it.
+  const enclosing = [path.join(start, 'src'), ...ancestors(start).slice(0, 4)].find(isRoot);
+  return enclosing === undefined ? rootsBelow(start, MAX_DEPTH) : [enclosing];
 }
 
-function holds(folder: string, file: string): boolean {
-  return existsSync(path.join(folder, file));
+function rootsBelow(folder: string, depth: number): string[] {
+  if (isRoot(folder)) return [folder];
+  if (depth === 0) return [];
+  return subfoldersOf(folder)
+    .toSorted()
+    .flatMap((name) => rootsBelow(path.join(folder, name), depth - 1));
 }
 
-function nameOf(root: string, modFolder: string): string {
+function isRoot(folder: string): boolean {
+  return LAB_FOLDERS.some((name) => goFilesIn(folder, name).length > 0);
+}
+
+function readModule(root: string): LabModule {
+  const modFolder = ancestors(root).find((folder) => existsSync(path.join(folder, 'go.mod')));
+  const name = modFolder === undefined ? gopathName(root) : moduleName(root, modFolder);
+  const packages = SOLUTION_PACKAGES.filter((one) => isStarted(root, one));
+  const started = packages.map(({ folder }) => folder);
+  // Some modules have the packages of two editions, of which the student has used one.
+  const rafts = ['raft1', 'raft'].filter((folder) => goFilesIn(root, folder).length > 0);
+  const raft = rafts.find((folder) => started.includes(folder)) ?? rafts[0] ?? 'raft1';
+  const labs = [
+    ...new Set(packages.filter(({ layers }) => layers.length > 0).map(({ lab }) => lab)),
+  ];
+  const present = packages.flatMap(({ layers }) => layers);
+  const all = new Set(SOLUTION_PACKAGES.flatMap(({ layers }) => layers));
+  const missing = [...all].filter((layer) => !present.includes(layer));
+  const edition = detectEdition(root, name, rafts.length === 0 ? undefined : raft);
+  return { root, modFolder, name, edition, raft, started, labs, missing };
+}
+
+function moduleName(root: string, modFolder: string): string {
   const file = path.join(modFolder, 'go.mod');
-  const name = /^module\s+"?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1];
-  if (name === undefined) throw new UserCodeError(`${file} names no module`);
+  const name = /^\uFEFF?module\s+"?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1];
+  if (name === undefined) throw new UserCodeError(`${file} has no "module" line`);
   return path.posix.join(name, ...path.relative(modFolder, root).split(path.sep));
 }
 
-/** Has somebody written something into a function? If it is not there, they have changed it. */
-function isBegun(root: string, raft: string, { file, name, body: empty = '' }: Sign): boolean {
-  const place = path.join(root, file.replace('RAFT', raft));
-  if (!existsSync(place)) return false;
-  const text = readFileSync(place, 'utf8').replaceAll('\r\n', '\n');
-  const declared = new RegExp(`^func (?:\\([^)]*\\) )?${name}\\(.*\\{\\n((?:.*\\n)*?)\\}`, 'm');
-  const body = declared.exec(text)?.[1];
-  return body === undefined || body.replace(/\/\/.*|\s/g, '') !== empty;
+/**
+ * Chooses the import path of labs that have no go.mod. If their packages import each other by a
+ * full path, as in a GOPATH, the import path is the prefix of those imports.
+ */
+function gopathName(root: string): string {
+  const sources = LAB_FOLDERS.flatMap((folder) => readPackage(root, folder)).join('\n');
+  return /"(\w[^"\s]*)\/labrpc"/.exec(sources)?.[1] ?? '6.824';
 }
 
-/** `6.5840 of 2026, labs 2, 3`; `6.5840 of 2023, labs 3, 4 (there 2, 3)`. */
-export function aboutOf(module: LabModule): string {
-  const { name, labs } = module;
-  const edition = editionOf(module);
-  const numbers = labs.map((lab) => Number(lab.charAt(3)));
-  if (numbers.length === 0) return `${name} of ${edition}, no lab begun`;
-  // The first lab was the only one before Raft.
-  const there = numbers.map((lab) => Math.max(1, lab - 1));
-  const isOther = edition < '2024' && numbers.some((lab) => lab > 1);
-  const named = `lab${numbers.length > 1 ? 's' : ''} ${numbers.join(', ')}`;
-  const renamed = isOther ? ` (there ${there.join(', ')})` : '';
-  return `${name} of ${edition}, ${named}${renamed}`;
-}
-
-/** The year of the course, as far as its files tell. */
-function editionOf({ root, name, raft }: LabModule): string {
-  const has = (file: string): boolean => holds(root, file);
-  if (raft === 'raft1') {
-    const server = path.join(root, 'kvsrv1', 'server.go');
-    return has('kvsrv1/server.go') && readFileSync(server, 'utf8').includes('TesterClnt')
-      ? '2026'
-      : '2025';
+/** Detects the edition from the packages and interfaces that changed between the years. */
+function detectEdition(root: string, name: string, raft: string | undefined): Edition {
+  const has = (folder: string): boolean => goFilesIn(root, folder).length > 0;
+  const mentions = (folder: string, text: string): boolean =>
+    readPackage(root, folder).some((source) => source.includes(text));
+  if (raft === 'raft1' || (raft === undefined && ['kvsrv1', 'tester1'].some(has))) {
+    return ['kvsrv1', 'tester1'].some((folder) => mentions(folder, 'TesterClnt')) ? 2026 : 2025;
   }
-  if (has('shardmaster')) return '2020';
-  if (has('kvsrv')) return '2024';
-  return name.includes('824') ? '2021 or 2022' : '2023';
+  if (has('kvsrv')) return 2024;
+  if (!has('shardctrler') && (has('shardmaster') || mentions('mr', 'func MakeMaster(')))
+    return 2020;
+  const raftTests = goFilesIn(root, 'raft')
+    .filter((file) => file.endsWith('_test.go'))
+    .map((file) => readFileSync(path.join(root, file), 'utf8'))
+    .join('\n');
+  if (raftTests.includes('TestInitialElection3A')) return 2024;
+  if (raftTests.includes('TestPersist12C') && !raftTests.includes('2D(')) return 2020;
+  if (mentions('raft', 'Persister) Save(') && !name.includes('824')) return 2023;
+  return name.includes('5840') ? 2023 : 2021;
+}
+
+/**
+ * Describes a module for messages, with the lab numbers of its own edition. For example:
+ * `6.5840 of 2026, labs 2, 3`.
+ */
+export function aboutOf({ name, edition, labs }: LabModule): string {
+  const numbers = new Set(labs.map((lab) => labNumberIn(edition, Number(lab.charAt(3)))));
+  const started =
+    numbers.size === 0
+      ? 'no lab started'
+      : `lab${numbers.size > 1 ? 's' : ''} ${[...numbers].join(', ')}`;
+  return `${name} of ${editionName(edition)}, ${started}`;
 }
 
 function ancestors(folder: string): string[] {
@@ -177,16 +155,12 @@ function ancestors(folder: string): string[] {
   return parent === folder ? [folder] : [folder, ...ancestors(parent)];
 }
 
-/** All sources of a module in Go, relative to its root, sorted; tests are not among them. */
+/** Lists the Go files of a module without its `_test.go` files, relative to its root and sorted. */
 export function sourcesOf(module: LabModule): string[] {
   return filesOf(module).filter((file) => !file.endsWith('_test.go'));
 }
 
-/** The same with tests. */
+/** Lists all Go files of a module, relative to its root and sorted. */
 export function filesOf({ root }: LabModule): string[] {
-  return readdirSync(root, { recursive: true, encoding: 'utf8' })
-    .map((file) => file.replaceAll(path.sep, '/'))
-    .filter((file) => file.endsWith('.go'))
-    .filter((file) => !/(^|\/)[._]/.test(file))
-    .toSorted();
+  return goFilesBelow(root);
 }

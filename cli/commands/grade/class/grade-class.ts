@@ -22,7 +22,7 @@ const REPORT_WIDTH = 100;
 
 /** Errors that say nothing about a solution: there is no Go, or no room to build it. */
 const OF_MACHINE: RegExp =
-  /needs Go itself|signal: killed|no space left|cannot allocate memory|too many open files/;
+  /Install Go |signal: killed|no space left|cannot allocate memory|too many open files/;
 
 /**
  * Grade one after the other. Each has a report of its own; what is wrong with one solution, or with
