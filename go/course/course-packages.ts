@@ -1,0 +1,67 @@
+/** Facts about the course's test packages in each edition. */
+import { labNumberIn, type Edition } from '../edition.ts';
+import type { SourceRole } from './instrument.ts';
+
+/** A package in which the course ships tests that run in one process. */
+export interface TestPackage {
+  readonly folder: string;
+  /** The lab in the current numbering, in which Raft is lab 3. */
+  readonly lab: number;
+  /** The package that the student must have started. Default: `folder`. */
+  readonly solution?: string;
+  /** The letter of the part, for tests whose name does not end with one. Default: none. */
+  readonly letter?: string;
+}
+
+/** The test packages of all editions, in the order of the course. */
+export const TEST_PACKAGES: readonly TestPackage[] = [
+  { folder: 'kvsrv', lab: 2 },
+  { folder: 'kvsrv1', lab: 2 },
+  { folder: 'kvsrv1/lock', lab: 2 },
+  { folder: 'raft', lab: 3 },
+  { folder: 'raft1', lab: 3 },
+  { folder: 'kvraft', lab: 4 },
+  { folder: 'kvraft1/rsm', lab: 4 },
+  { folder: 'kvraft1', lab: 4 },
+  { folder: 'shardmaster', lab: 5, letter: 'A' },
+  { folder: 'shardctrler', lab: 5, letter: 'A' },
+  { folder: 'shardkv', lab: 5, letter: 'B' },
+  { folder: 'shardkv1', lab: 5, solution: 'shardkv1/shardgrp' },
+];
+
+/** Returns the part of the lab that a test belongs to, as its edition names it, such as `2C`. */
+export function partOf(test: string, { lab, letter = '' }: TestPackage, edition: Edition): string {
+  return `${labNumberIn(edition, lab)}${/\d([A-D])$/.exec(test)?.[1] ?? letter}`;
+}
+
+/** Returns true for the tests of challenge exercises, which the course does not require. */
+export function isChallenge(test: string): boolean {
+  return test.startsWith('TestChallenge');
+}
+
+/** Matches the names that the course gives its test files. Students add files with other names. */
+export const COURSE_TEST_FILE: RegExp = /(^|\/)(test|kvsrv|lock|raft|rsm|kvraft|shardkv)_test\.go$/;
+
+const TESTER_FILES: readonly RegExp[] = [
+  /_test\.go$/,
+  /^(labrpc|labgob|tester1|kvtest1|models1?|porcupine|linearizability)\//,
+  /^(kvsrv|raft|kvraft|shardmaster|shardctrler|shardkv)\/config\.go$/,
+  /^raft\/persister\.go$/,
+  /^(kvsrv1|raft1|kvraft1|kvraft1\/rsm|shardkv1)\/test\.go$/,
+  /^(raft1|kvraft1\/rsm)\/(server|proxy)\.go$/,
+];
+
+/**
+ * Returns true if a file belongs to the tester, which the course replaces for grading.
+ * @param file a path relative to the root of the labs
+ */
+export function isTesterFile(file: string): boolean {
+  return TESTER_FILES.some((pattern) => pattern.test(file));
+}
+
+/** Returns how a file is instrumented, or undefined if it is compiled as it is. */
+export function roleOf(file: string): SourceRole | undefined {
+  if (/^(vendor|porcupine|linearizability)\//.test(file)) return undefined;
+  if (/^models1?\//.test(file)) return 'model';
+  return isTesterFile(file) ? 'tester' : 'solution';
+}

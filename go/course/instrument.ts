@@ -1,0 +1,81 @@
+/** Inserts calls to the hooks of runtime/hooks.go into Go source, without moving any line. */
+import { closingBracket, maskCommentsAndLiterals } from '../source-text.ts';
+
+/** A file belongs to the student's solution, the course's tester, or its linearizability model. */
+export type SourceRole = 'solution' | 'tester' | 'model';
+
+interface Insertion {
+  readonly offset: number;
+  readonly hook: string;
+}
+
+/** The name under which an instrumented file imports the runtime package. */
+const RUNTIME = 'faultlabRuntime';
+
+/** A statement that only takes a lock, for example `rf.mu.Lock()`. */
+const LOCK_STATEMENT = /^([ \t]*)([\w.[\]]+)\.R?Lock\(\)[ \t\r]*$/gm;
+
+/** Locks of logging helpers. They get no hook, so that calling such a helper changes no run. */
+const LOGGING_LOCK = /log|debug|print|trace/i;
+
+/** The start of the `Step` function of a Porcupine model. */
+const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
+
+/** Returns the source with the hooks for its role, or unchanged if it needs none. */
+export function instrument(source: string, role: SourceRole): string {
+  const code = maskCommentsAndLiterals(source);
+  const insertions =
+    role === 'model' ? modelSteps(code) : [...waitingLoops(code), ...lockStatements(code, role)];
+  const clause = /\bpackage\s+\w+/.exec(code);
+  if (insertions.length === 0 || clause === null) return source;
+  let from = clause.index + clause[0].length;
+  let result = `${source.slice(0, from)}; import ${RUNTIME} "runtime"`;
+  for (const { offset, hook } of insertions.toSorted((a, b) => a.offset - b.offset)) {
+    result += `${source.slice(from, offset)}${RUNTIME}.${hook}();`;
+    from = offset;
+  }
+  return result + source.slice(from);
+}
+
+function modelSteps(code: string): Insertion[] {
+  return [...code.matchAll(MODEL_STEP)].map(({ 0: text, index }) => ({
+    offset: index + text.lastIndexOf('{') + 1,
+    hook: 'FaultlabCheckerStep',
+  }));
+}
+
+/** The tester is never preempted, so that its own races cannot fail a correct solution. */
+function lockStatements(code: string, role: SourceRole): Insertion[] {
+  const hook = role === 'solution' ? 'FaultlabMaybePreempt' : 'FaultlabTick';
+  return [...code.matchAll(LOCK_STATEMENT)]
+    .filter(({ 2: lock }) => role === 'tester' || !LOGGING_LOCK.test(lock!))
+    .map(({ 1: indent, index }) => ({ offset: index + indent!.length, hook }));
+}
+
+/**
+ * Finds the loops that may wait for another goroutine. Range loops and counting loops are left
+ * alone: they end by themselves, and debugging code uses them to print a log.
+ */
+function waitingLoops(code: string): Insertion[] {
+  return [...code.matchAll(/\bfor\b/g)].flatMap(({ index }) => {
+    const loop = loopHeader(code, index + 'for'.length);
+    if (loop === undefined || /\b(range|func)\b/.test(loop.header)) return [];
+    const [, condition = '', post = ''] = loop.header.split(';');
+    const isCounting = /[<>]/.test(condition) && /\+\+|--|[-+]=/.test(post);
+    return isCounting ? [] : [{ offset: loop.bodyStart, hook: 'FaultlabSpin' }];
+  });
+}
+
+/** Returns the header of the loop that starts at `from`, without any text inside brackets. */
+function loopHeader(code: string, from: number): { header: string; bodyStart: number } | undefined {
+  let header = '';
+  for (let at = from; at < code.length; at++) {
+    const character = code.charAt(at);
+    // A brace after a slice or map type starts a composite literal, and not the loop's body.
+    const isBody = character === '{' && !/(\[[\w.*]+|\bstruct|\binterface)\s*$/.test(header);
+    if (isBody) return { header, bodyStart: at + 1 };
+    if ('([{'.includes(character)) at = closingBracket(code, at);
+    header += character;
+  }
+  return undefined;
+}

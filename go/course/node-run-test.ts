@@ -1,0 +1,122 @@
+/** Runs one test of a compiled package with one seed, in a process and a folder of its own. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import * as fs from 'node:fs';
+import path from 'node:path';
+import { subfoldersOf } from '../node-sources.ts';
+import type { CourseTest, TestSuite } from './node-test-suite.ts';
+import { parseTestOutput, type TestOutcome } from './test-output.ts';
+
+/** The default limit for the virtual time of a test, in ms. The course's testers allow 120 s. */
+export const DEFAULT_TIMEOUT_MS = 180_000;
+
+/** The limit for the goroutine switches of a run. It amounts to a few minutes of CPU time. */
+const MAX_SWITCHES = 30_000_000;
+
+/** A run is stopped once its output exceeds this size, so that it cannot fill the disk. */
+const MAX_OUTPUT_BYTES = 2 ** 30;
+
+/** The outcome is decided from this much of the end of the output. */
+const PARSED_BYTES = 2 ** 25;
+
+/** Data files of the tested package are copied to the run's folder if they are at most this big. */
+const MAX_COPIED_BYTES = 2 ** 16;
+
+/** The name of the file in a run's folder that receives the test's stdout and stderr. */
+export const OUTPUT_FILE = 'output.txt';
+
+/** The inputs of one run. */
+export interface TestRun {
+  readonly suite: TestSuite;
+  readonly test: CourseTest;
+  /** The test binary of the test's package. */
+  readonly binary: string;
+  readonly seed: string;
+  readonly timeoutMs: number;
+  /** An empty folder for the output and for any files that the test writes. */
+  readonly folder: string;
+}
+
+/** Runs a test and returns its outcome, or undefined if it was interrupted. */
+export async function runTest(
+  run: TestRun,
+  interrupted: AbortSignal,
+): Promise<TestOutcome | undefined> {
+  const { suite, test, binary, folder } = run;
+  if (interrupted.aborted) return undefined;
+  const cwd = prepareWorkingFolder(run);
+  const output = fs.openSync(path.join(folder, OUTPUT_FILE), 'a+');
+  const child = spawn(binary, [`-test.run=^${test.name}$`, '-test.v'], {
+    cwd,
+    env: environmentOf(run),
+    stdio: ['ignore', output, output],
+  });
+  const kill = (): void => void child.kill('SIGKILL');
+  const isTooLong = (): boolean => fs.fstatSync(output).size > MAX_OUTPUT_BYTES;
+  const watcher = setInterval(() => isTooLong() && kill(), 500);
+  interrupted.addEventListener('abort', kill);
+  try {
+    const [code, signal] = (await once(child, 'exit')) as [number | null, string];
+    // Ctrl-C in a terminal also reaches the test, which may end before this process is notified.
+    if (interrupted.aborted || signal === 'SIGINT') return undefined;
+    if (isTooLong()) {
+      const reason = 'stopped because the test printed more than 1 GB';
+      return { status: 'inconclusive', reason, stack: [], blocked: [] };
+    }
+    const context = { test: test.name, module: suite.module.name, exit: code ?? signal };
+    return parseTestOutput(readEnd(output), context);
+  } finally {
+    interrupted.removeEventListener('abort', kill);
+    clearInterval(watcher);
+    fs.closeSync(output);
+  }
+}
+
+/** The user's variables are passed on, because solutions read them to turn on their logging. */
+function environmentOf({ test, seed, timeoutMs }: TestRun): NodeJS.ProcessEnv {
+  return {
+    ...process.env,
+    // Tests often start alike. With the name in the seed, they still explore different runs.
+    FAULTLAB_SEED: `${test.name} ${seed}`,
+    FAULTLAB_TIMEOUT_MS: String(timeoutMs),
+    FAULTLAB_MAX_SWITCHES: String(MAX_SWITCHES),
+    GOMAXPROCS: '1',
+    GODEBUG: 'asyncpreemptoff=1,gcstoptheworld=1',
+    GOGC: '400',
+    GOMEMLIMIT: '2GiB',
+    GOTRACEBACK: 'single',
+    // A relative path keeps the run's folder out of the output, which must be the same every time.
+    TMPDIR: '.',
+    TZ: 'UTC',
+  };
+}
+
+/**
+ * Creates the folder in which the test runs. `go test` would use the package's own folder, but
+ * nothing may be written there. Solutions open paths such as `../logs/raft.log`, so the folders
+ * around the package and its small data files are recreated.
+ */
+function prepareWorkingFolder({ suite: { module }, test, folder }: TestRun): string {
+  const source = path.join(module.root, test.folder);
+  const cwd = path.join(folder, 'src', test.folder);
+  fs.mkdirSync(cwd, { recursive: true });
+  for (const level of ['.', '..']) {
+    for (const name of subfoldersOf(path.join(source, level))) {
+      fs.mkdirSync(path.join(cwd, level, name), { recursive: true });
+    }
+  }
+  for (const entry of fs.readdirSync(source, { withFileTypes: true })) {
+    const file = path.join(source, entry.name);
+    if (entry.isFile() && !file.endsWith('.go') && fs.statSync(file).size <= MAX_COPIED_BYTES) {
+      fs.writeFileSync(path.join(cwd, entry.name), fs.readFileSync(file));
+    }
+  }
+  return cwd;
+}
+
+function readEnd(descriptor: number): string {
+  const { size } = fs.fstatSync(descriptor);
+  const end = Buffer.alloc(Math.min(size, PARSED_BYTES));
+  fs.readSync(descriptor, end, 0, end.length, size - end.length);
+  return end.toString();
+}

@@ -1,0 +1,106 @@
+/** Connects the scheduler in runtime/ to the user's Go installation, through a build overlay. */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { packageFile } from '../../harness/user-code/node-user-code.ts';
+import { applyPatches, type Patch } from '../node-library-patch.ts';
+import type { Toolchain } from '../node-toolchain.ts';
+
+/** An edit that inserts a statement at the start of a function. */
+function atStartOf(signature: string, statement: string): readonly [RegExp, string] {
+  return [new RegExp(String.raw`^func ${signature}\(.*\{$`, 'm'), `$& ${statement};`];
+}
+
+const PATCHES: readonly Patch[] = [
+  {
+    file: 'runtime/proc.go',
+    edits: [
+      // The system monitor preempts goroutines by real time.
+      ['newm(sysmon, nil, -1)', ''],
+      ['\tgcenable()\n', '\tgcenable(); faultlabStart()\n'],
+      ['tryWakeP := findRunnable()', 'tryWakeP := faultlabFindRunnable()'],
+      // Timers fire only between turns, never during a garbage collection. The call that runs them
+      // differs between Go versions, so it moves into a function at the end of the file.
+      [
+        /now, pollUntil, _ := ((?:checkTimers|pp\.timers\.check)\(.*\))\n([^]*)/,
+        'now, pollUntil := nanotime(), int64(0)\n$2\nfunc faultlabRunTimers(pp *p) { $1 }\n',
+      ],
+      ['runqput(pp, newg, true)', 'faultlabCreated(newg); runqput(pp, newg, true)'],
+      atStartOf('runqput', 'if faultlabEnqueue(gp) { return }'),
+      atStartOf('gopark', 'faultlabParking(reason)'),
+      atStartOf('goexit0', 'faultlabRelease(gp)'),
+      atStartOf('entersyscallblock', 'faultlabRelease(getg())'),
+      atStartOf('os_beforeExit', 'faultlabBeforeExit(exitCode)'),
+    ],
+  },
+  {
+    file: 'runtime/runtime2.go',
+    edits: [[/^(type g struct \{[^]*?)^\}/m, '$1faultlab faultlabGoroutine }']],
+  },
+  {
+    // Before Go 1.24, the runtime's own semaphores have the same wait reason as sync.WaitGroup.
+    file: 'runtime/sema.go',
+    edits: [['false, 0, 0, waitReasonSemacquire)', 'false, 0, 0, waitReasonStoppingTheWorld)']],
+  },
+  {
+    file: 'runtime/select.go',
+    edits: [['cheaprandn(uint32(norder + 1))', 'faultlabSchedule.below(uint64(norder + 1))']],
+  },
+  {
+    file: 'runtime/rand.go',
+    edits: [
+      // This generator provides the key of the maps' hash function, before the seed is known.
+      ['globalRand.state.Init(*seed)', 'globalRand.state.Init([32]byte{})'],
+      atStartOf('rand', 'return faultlabMapRand()'),
+    ],
+  },
+  // The course's tester calls GOMAXPROCS(4).
+  { file: 'runtime/debug.go', edits: [atStartOf('GOMAXPROCS', 'n = 0')] },
+  // The scavenger's timers would change the order of the program's timers that expire together.
+  {
+    file: 'runtime/mgcscavenge.go',
+    edits: [atStartOf(String.raw`\(s \*scavengerState\) wake`, 'return')],
+  },
+  // The faketime build tag puts a binary header before each write to stdout and stderr.
+  { file: 'runtime/time_fake.go', edits: [['if !(fd == 1 || fd == 2) {', 'if true {']] },
+  ...['math/rand/rand.go', 'math/rand/v2/rand.go'].map((file): Patch => ({
+    file,
+    edits: [['runtime_rand runtime.rand\n', 'runtime_rand runtime.faultlabMathRand\n']],
+  })),
+  {
+    file: 'os/tempfile.go',
+    edits: [['runtime_rand runtime.rand\n', 'runtime_rand runtime.faultlabFileNameRand\n']],
+  },
+  {
+    file: 'crypto/rand/util.go',
+    edits: [[/^package rand$/m, '$&; import "runtime"']],
+    appended: `
+type faultlabReader struct{}
+
+func (faultlabReader) Read(buffer []byte) (int, error) {
+	runtime.FaultlabRead(buffer)
+	return len(buffer), nil
+}
+
+// This file is initialized after rand.go and rand_unix.go, which set Reader.
+func init() { Reader = faultlabReader{} }
+`,
+  },
+  {
+    file: 'testing/testing.go',
+    edits: [atStartOf(String.raw`\(c \*common\) Fail`, 'runtime.FaultlabTestFailed()')],
+  },
+];
+
+/**
+ * Returns the overlay files that make Go's runtime deterministic, by their path in the toolchain.
+ * @throws UnsupportedGoError if a patch does not fit this version of Go
+ */
+export function deterministicRuntime(toolchain: Toolchain): Map<string, string> {
+  const files = applyPatches(toolchain, PATCHES);
+  const folder = packageFile('go/course/runtime');
+  for (const name of readdirSync(folder)) {
+    const target = path.join(toolchain.root, 'src', 'runtime', `faultlab_${name}`);
+    files.set(target, readFileSync(path.join(folder, name), 'utf8'));
+  }
+  return files;
+}

@@ -1,0 +1,81 @@
+/** Lists the tests in a student's folder, and the files that they are compiled from. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { labNumberIn } from '../edition.ts';
+import { filesOf, type LabModule } from '../node-module.ts';
+import { functionsIn } from '../source-text.ts';
+import { COURSE_TEST_FILE, isTesterFile, partOf, TEST_PACKAGES } from './course-packages.ts';
+import type { TestPackage } from './course-packages.ts';
+
+/** A student's code together with the tester that it is compiled with. */
+export interface TestSuite {
+  readonly module: LabModule;
+  /** Maps each Go file, relative to the module's root, to the file on disk that provides it. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The tests of all lab packages, in the order of the course. */
+  readonly tests: readonly CourseTest[];
+}
+
+/** One `Test...` function. */
+export interface CourseTest {
+  readonly name: string;
+  /** The folder of its package, for example `kvraft1/rsm`. */
+  readonly folder: string;
+  /** The number of its lab, as the module's edition counts. */
+  readonly lab: number;
+  /** The part of the lab, as the module's edition names it, for example `2C`. */
+  readonly part: string;
+  /** False if the package that it tests is still the course's skeleton. */
+  readonly isStarted: boolean;
+  /** True if it is in a file that the student added next to the course's test file. */
+  readonly isStudentTest: boolean;
+}
+
+/**
+ * Reads the tests of a module.
+ * @param cleanTests a copy of the course whose tester replaces the one in the module
+ */
+export function readTestSuite(module: LabModule, cleanTests?: LabModule): TestSuite {
+  const filesFrom = (source: LabModule, isWanted: (file: string) => boolean): [string, string][] =>
+    filesOf(source)
+      .filter(isWanted)
+      .map((file) => [file, path.join(source.root, file)]);
+  const files = new Map([
+    ...filesFrom(module, (file) => !isTesterFile(file)),
+    ...filesFrom(cleanTests ?? module, isTesterFile),
+  ]);
+  return { module, files, tests: TEST_PACKAGES.flatMap((one) => testsOf(one, module, files)) };
+}
+
+/** Returns why the tests of a module cannot run on a virtual clock, or undefined if they can. */
+export function whyUnsupported({ edition }: LabModule): string | undefined {
+  if (edition === 2026) return 'the tester of 2026 starts each server as a process of its own';
+  return process.platform === 'win32' ? "Go's virtual clock does not work on Windows" : undefined;
+}
+
+function testsOf(tested: TestPackage, module: LabModule, files: TestSuite['files']): CourseTest[] {
+  const { folder, solution = folder } = tested;
+  const { edition, started } = module;
+  const testFiles = [...files.keys()].filter(
+    (file) => path.posix.dirname(file) === folder && file.endsWith('_test.go'),
+  );
+  const hasCourseFile = testFiles.some((file) => COURSE_TEST_FILE.test(file));
+  const tests = testFiles.flatMap((file) =>
+    testNamesIn(readFileSync(files.get(file)!, 'utf8')).map((name) => ({
+      name,
+      folder,
+      lab: labNumberIn(edition, tested.lab),
+      part: partOf(name, tested, edition),
+      isStarted: started.includes(solution),
+      isStudentTest: hasCourseFile && !COURSE_TEST_FILE.test(file),
+    })),
+  );
+  return tests.toSorted((a, b) => Number(a.isStudentTest) - Number(b.isStudentTest));
+}
+
+function testNamesIn(source: string): string[] {
+  return functionsIn(source)
+    .filter(({ name, isMethod }) => !isMethod && /^Test(?![a-z])/.test(name))
+    .filter(({ parameters }) => /\*\s*(\w+\.)?T\s*$/.test(parameters))
+    .map(({ name }) => name);
+}

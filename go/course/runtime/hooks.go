@@ -1,0 +1,69 @@
+// Functions that ../instrument.ts inserts into the student's code and the tester. Nothing preempts
+// a goroutine in real time, so these are the only places where a goroutine that could continue
+// lets others run.
+
+package runtime
+
+// A goroutine is preempted before one in this many lock operations. Zero means never.
+var faultlabPreemptionOdds uint64
+
+// faultlabChoosePreemption makes some runs behave like an idle machine and others like a busy one.
+func faultlabChoosePreemption() {
+	odds := [...]uint64{0, 256, 16}
+	faultlabPreemptionOdds = odds[faultlabSchedule.below(uint64(len(odds)))]
+}
+
+// FaultlabTick advances the clock slightly. The tester calls it before it takes a lock, so that
+// consecutive operations in its history have different timestamps.
+func FaultlabTick() {
+	faketime += 20
+}
+
+// FaultlabMaybePreempt is called before the solution takes a lock. It sometimes lets other
+// goroutines run first, and occasionally pauses for up to 2 ms as a busy machine would.
+func FaultlabMaybePreempt() {
+	FaultlabTick()
+	if faultlabPreemptionOdds == 0 || faultlabSchedule.below(faultlabPreemptionOdds) != 0 {
+		return
+	}
+	pauseNs := int64(1)
+	if faultlabSchedule.below(16) == 0 {
+		pauseNs += int64(faultlabSchedule.below(2_000_000))
+	}
+	faultlabPause(pauseNs)
+}
+
+// FaultlabSpin is called in each iteration of a loop that may wait for another goroutine. On a
+// machine with several cores such a loop works without a sleep, so it must let time pass here. The
+// pauses start at about the real cost of the iterations. They grow once the loop is clearly
+// waiting, which saves CPU time.
+func FaultlabSpin() {
+	const iterationsPerPause, shortPauses = 256, 200
+	state := &getg().faultlab
+	if state.spins++; state.spins%iterationsPerPause != 0 {
+		return
+	}
+	if state.spins <= iterationsPerPause*shortPauses {
+		faultlabPause(1)
+	} else {
+		faultlabPause(2_000_000)
+	}
+}
+
+// FaultlabCheckerStep is called in each step of the tester's linearizability checker. The tester
+// abandons the search after a timeout, which can expire only if the search takes virtual time.
+func FaultlabCheckerStep() {
+	const stepsPerPause, stepNs = 2_000, 500
+	state := &getg().faultlab
+	if state.spins++; state.spins%stepsPerPause == 0 {
+		faultlabPause(stepsPerPause * stepNs)
+	}
+}
+
+// faultlabPause sleeps without resetting the goroutine's count of loop iterations.
+func faultlabPause(ns int64) {
+	state := &getg().faultlab
+	spins := state.spins
+	timeSleep(ns)
+	state.spins = spins
+}

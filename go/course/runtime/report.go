@@ -1,0 +1,119 @@
+// Ends a run that cannot finish, and reports where its goroutines are. ../test-output.ts parses the
+// lines that start with "faultlab:".
+
+package runtime
+
+const (
+	// The watchdog stops a goroutine that has kept the turn for this many seconds of real time.
+	faultlabMaxTurnSeconds = 20
+	faultlabMaxHeapBytes   = 3 << 30
+	// A stopped run prints at most this many stacks.
+	faultlabMaxStacks = 5_000
+	// A failed test prints the goroutines that have waited for a lock or a send for this long.
+	faultlabLongWaitNs = 2_000_000_000
+	// A failed test gets this much more virtual time to clean up, which may block as well.
+	faultlabCleanupNs = 10_000_000_000
+)
+
+// faultlabStop prints the reason and the blocked goroutines, and ends the process.
+func faultlabStop(reason string) {
+	print("\nfaultlab: stopped ", reason, "\n")
+	if !faultlabHasFailed {
+		faultlabPrintBlocked(func(*g) bool { return true })
+	}
+	faultlabPrintTotals()
+	exit(1)
+}
+
+var faultlabHasFailed bool
+
+// FaultlabTestFailed is called when the test fails, right after its message is printed. It reports
+// the first failure while the servers are still running.
+func FaultlabTestFailed() {
+	if faultlabHasFailed {
+		return
+	}
+	faultlabHasFailed = true
+	faultlab.deadlineNs = min(faultlab.deadlineNs, faketime+faultlabCleanupNs)
+	print("\nfaultlab: failed after ", faultlabElapsedMs(), " ms\n")
+	stack := make([]byte, 1<<14)
+	print(string(stack[:Stack(stack, false)]))
+	systemstack(func() { faultlabPrintBlocked(faultlabIsStuck) })
+	print("\nfaultlab: test continues\n")
+}
+
+// faultlabBeforeExit is called by os.Exit, which also ends a test that calls log.Fatal.
+func faultlabBeforeExit(code int) {
+	if code != 0 {
+		FaultlabTestFailed()
+	}
+	faultlabPrintTotals()
+}
+
+func faultlabElapsedMs() int64 {
+	return (faketime - faultlab.startNs) / 1_000_000
+}
+
+func faultlabIsStuck(gp *g) bool {
+	isSuspect := faultlab.isLockWait[gp.waitreason] || gp.waitreason == waitReasonChanSend
+	return isSuspect && faketime-gp.faultlab.blockedAtNs >= faultlabLongWaitNs
+}
+
+func faultlabPrintBlocked(isWanted func(*g) bool) {
+	printed := 0
+	forEachGRace(func(gp *g) {
+		if !gp.faultlab.isManaged || !gp.faultlab.isBlocked || !isWanted(gp) {
+			return
+		}
+		if printed++; printed > faultlabMaxStacks {
+			return
+		}
+		waitedMs := (faketime - gp.faultlab.blockedAtNs) / 1_000_000
+		print("\nfaultlab: blocked for ", waitedMs, " ms in ", gp.waitreason.String(), "\n")
+		traceback(^uintptr(0), ^uintptr(0), 0, gp)
+	})
+}
+
+// faultlabPrintTotals prints the virtual time and a digest of the schedule. The state of the
+// scheduler's stream counts its draws, and the clock sums their values.
+func faultlabPrintTotals() {
+	digest := faultlabStream{faultlabSchedule.state ^ uint64(faketime)}
+	print("\nfaultlab: ended after ", faultlabElapsedMs(), " ms, ", faultlab.switches, " switches")
+	print(", digest ", hex(digest.next()), "\n")
+}
+
+// faultlabStartWatchdog starts the only code that looks at real time. It runs on a thread of its
+// own, and never affects a run that it does not end.
+func faultlabStartWatchdog() {
+	systemstack(func() { newm(faultlabWatch, nil, -1) })
+}
+
+//go:nowritebarrierrec
+func faultlabWatch() {
+	lock(&sched.lock)
+	sched.nmsys++
+	unlock(&sched.lock)
+
+	const checksPerSecond = 4
+	switches, stalledChecks := faultlab.switches, 0
+	for stalledChecks < faultlabMaxTurnSeconds*checksPerSecond {
+		usleep(1_000_000 / checksPerSecond)
+		if gcController.heapLive.Load() > faultlabMaxHeapBytes {
+			faultlabAbort("memory")
+		}
+		if stalledChecks++; switches != faultlab.switches {
+			switches, stalledChecks = faultlab.switches, 0
+		}
+	}
+	faultlabAbort("loop")
+}
+
+// faultlabAbort ends the process with SIGQUIT, for which Go prints the running goroutine's stack.
+func faultlabAbort(reason string) {
+	print("\nfaultlab: stopped ", reason, "\n")
+	signalM(faultlab.thread.ptr(), _SIGQUIT)
+	for range [10]struct{}{} {
+		usleep(500_000)
+	}
+	exit(1)
+}

@@ -1,0 +1,194 @@
+// The deterministic scheduler for the course's tests. A build overlay adds the files of this folder
+// to Go's runtime package, and ../runtime-patches.ts inserts the calls to them.
+//
+// The program's goroutines are "managed": they wait in a run queue of their own, and at most one of
+// them has the turn. A goroutine keeps the turn until it blocks on a channel, a lock or a timer, or
+// until it exits. It also keeps the turn while it waits for the garbage collector, whose goroutines
+// use Go's ordinary scheduler. Collections therefore change neither the order of the program's
+// goroutines nor the clock, and allocating memory for a print statement does not change a run.
+
+package runtime
+
+const (
+	// The mean virtual time of one goroutine switch, in ns. Time must pass while goroutines run, or
+	// a client that retries without sleeping would stop the clock. The value makes an RPC take about
+	// as long as it does under the race detector, which the course uses for grading.
+	faultlabSwitchNs = 50_000
+
+	// With more runnable goroutines than this, switches become proportionally cheaper. This bounds
+	// the wait for a turn, so that a burst of RPCs does not cause timeouts.
+	faultlabFullQueue = 16
+
+	// The lower bound for the mean time of a switch, in ns. It is about the real cost.
+	faultlabMinSwitchNs = 2_000
+
+	faultlabMaxGoroutines = 200_000
+)
+
+// faultlabGoroutine is the scheduler's state for one goroutine. It is a field of g.
+type faultlabGoroutine struct {
+	isManaged bool
+	// True from the time the goroutine gives up the turn until it enters the run queue again.
+	isBlocked   bool
+	blockedAtNs int64
+	// Iterations of waiting loops since the goroutine last waited for anything but a lock.
+	spins int64
+}
+
+var faultlab struct {
+	isOn bool
+	// True while a managed goroutine has the turn.
+	isTurnTaken bool
+	startNs     int64
+	deadlineNs  int64
+	switches    uint64
+	maxSwitches uint64
+	goroutines  int
+	// The thread that ran the latest turn. The watchdog sends its signal there.
+	thread muintptr
+
+	// True for the wait reasons with which a goroutine gives up the turn, and for those of locks.
+	endsTurn, isLockWait [256]bool
+
+	runnable  [faultlabMaxGoroutines + 1]guintptr
+	nRunnable int
+}
+
+// faultlabStart turns the scheduler on. The main goroutine calls it before any package of the
+// program is initialized.
+func faultlabStart() {
+	// The first collection starts the collector's worker, and waits for it on a channel.
+	GC()
+	for reason, name := range waitReasonStrings {
+		faultlab.isLockWait[reason] = faultlabHasPrefix(name, "sync.Mutex", "sync.RWMutex")
+		faultlab.endsTurn[reason] = faultlabHasPrefix(name,
+			"chan ", "select", "sleep", "sync.", "semacquire", "IO wait")
+	}
+	faultlabSeedStreams(gogetenv("FAULTLAB_SEED"))
+	// Programs use the time as a seed, so the date depends on the seed. Every run starts at
+	// midnight, which makes the time of day in a log line equal to the time since the start.
+	const firstDay, dayNs = 20_089, 86_400_000_000_000
+	faketime = (firstDay + int64(faultlabSchedule.below(3650))) * dayNs
+	faultlab.startNs = faketime
+	faultlab.deadlineNs = faketime + faultlabSetting("FAULTLAB_TIMEOUT_MS")*1_000_000
+	faultlab.maxSwitches = uint64(faultlabSetting("FAULTLAB_MAX_SWITCHES"))
+	faultlabChoosePreemption()
+
+	gp := getg()
+	gp.faultlab.isManaged = true
+	faultlab.thread.set(gp.m)
+	faultlab.goroutines = 1
+	faultlab.isTurnTaken = true
+	faultlab.isOn = true
+	faultlabStartWatchdog()
+}
+
+// faultlabFindRunnable replaces findRunnable in the scheduler's main loop.
+func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
+	if !faultlab.isOn || faultlab.isTurnTaken || gcphase != _GCoff || sched.gcwaiting.Load() {
+		return findRunnable()
+	}
+	pp := getg().m.p.ptr()
+	faketime += faultlabSwitchCost()
+	for faultlabRunTimers(pp); faultlab.nRunnable == 0; faultlabRunTimers(pp) {
+		next := timeSleepUntil()
+		if next == maxWhen {
+			faultlabStop("deadlock")
+		}
+		faketime = max(faketime+1, min(next, faultlab.deadlineNs))
+		faultlabCheckLimits()
+	}
+	faultlab.switches++
+	faultlabCheckLimits()
+
+	chosen := faultlabSchedule.below(uint64(faultlab.nRunnable))
+	gp = faultlab.runnable[chosen].ptr()
+	faultlab.nRunnable--
+	faultlab.runnable[chosen] = faultlab.runnable[faultlab.nRunnable]
+	faultlab.isTurnTaken = true
+	faultlab.thread.set(getg().m)
+	return gp, false, false
+}
+
+// faultlabSwitchCost draws the virtual time of a switch. It varies, because programs use the low
+// digits of the time as random numbers.
+func faultlabSwitchCost() int64 {
+	mean := faultlabSwitchNs * faultlabFullQueue / max(faultlab.nRunnable, faultlabFullQueue)
+	return 1 + int64(faultlabSchedule.below(2*uint64(max(mean, faultlabMinSwitchNs))))
+}
+
+func faultlabCheckLimits() {
+	if faketime >= faultlab.deadlineNs {
+		faultlabStop("timeout")
+	}
+	if faultlab.switches > faultlab.maxSwitches {
+		faultlabStop("switches")
+	}
+}
+
+// faultlabCreated registers a new goroutine. The runtime's own goroutines are not managed.
+func faultlabCreated(gp *g) {
+	isManaged := faultlab.isOn && !isSystemGoroutine(gp, false)
+	gp.faultlab = faultlabGoroutine{isManaged: isManaged, isBlocked: isManaged}
+	if !isManaged {
+		return
+	}
+	faketime += 1_000
+	if faultlab.goroutines++; faultlab.goroutines > faultlabMaxGoroutines {
+		faultlabStop("goroutines")
+	}
+}
+
+// faultlabEnqueue puts a goroutine that had given up the turn into the run queue. It returns false
+// for any other goroutine, which then uses Go's ordinary queue.
+func faultlabEnqueue(gp *g) bool {
+	if !gp.faultlab.isBlocked {
+		return false
+	}
+	gp.faultlab.isBlocked = false
+	faultlab.runnable[faultlab.nRunnable].set(gp)
+	faultlab.nRunnable++
+	return true
+}
+
+// faultlabParking ends the current goroutine's turn, unless it only waits for the runtime.
+func faultlabParking(reason waitReason) {
+	state := &getg().faultlab
+	if !state.isManaged || !faultlab.endsTurn[reason] {
+		return
+	}
+	state.isBlocked = true
+	state.blockedAtNs = faketime
+	if !faultlab.isLockWait[reason] {
+		state.spins = 0
+	}
+	faultlab.isTurnTaken = false
+}
+
+// faultlabRelease stops managing a goroutine that exits, or that waits for a signal.
+//
+//go:nosplit
+func faultlabRelease(gp *g) {
+	if gp.faultlab.isManaged {
+		gp.faultlab.isManaged = false
+		faultlab.goroutines--
+		faultlab.isTurnTaken = false
+	}
+}
+
+func faultlabHasPrefix(text string, prefixes ...string) bool {
+	for _, prefix := range prefixes {
+		if len(text) >= len(prefix) && text[:len(prefix)] == prefix {
+			return true
+		}
+	}
+	return false
+}
+
+// faultlabSetting reads a decimal integer from an environment variable that the runner sets.
+func faultlabSetting(name string) (value int64) {
+	for _, digit := range gogetenv(name) {
+		value = value*10 + int64(digit-'0')
+	}
+	return value
+}

@@ -1,0 +1,97 @@
+/** Runs the Go compiler on a student's module with some files replaced, without writing to it. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { LabModule } from './node-module.ts';
+import { goFilesIn } from './node-sources.ts';
+import { runGo, type GoVariables } from './node-toolchain.ts';
+import { rewriteImports } from './source-text.ts';
+
+/** Maps absolute paths to the text that the compiler sees there. Undefined hides the file. */
+export type Overlay = ReadonlyMap<string, string | undefined>;
+
+/** One invocation of `go build` or `go test -c`. */
+export interface OverlayBuild {
+  readonly module: LabModule;
+  readonly overlay: Overlay;
+  /** A folder for the overlay's files. */
+  readonly workFolder: string;
+  /** The subcommand and its flags, for example `['build', '-o', file]`. */
+  readonly command: readonly string[];
+  /** The import path of the package to build. */
+  readonly target: string;
+  readonly variables?: GoVariables;
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Runs a build.
+ * @returns undefined if it succeeded, or else Go's messages, with paths relative to the module
+ */
+export async function buildWithOverlay(build: OverlayBuild): Promise<string | undefined> {
+  const { module, overlay, workFolder, command, target, variables, signal } = build;
+  const { root, modFolder = root } = module;
+  const copies = [...overlay].map(([file, text], i): [string, string] => {
+    if (text === undefined) return [file, ''];
+    const copy = path.join(workFolder, `${i}.go`);
+    writeFileSync(copy, text);
+    return [file, copy];
+  });
+  const modFile = copyModFiles(module, workFolder);
+  if (module.modFolder === undefined) copies.push([path.join(root, 'go.mod'), modFile]);
+  const overlayFile = path.join(workFolder, 'overlay.json');
+  writeFileSync(overlayFile, JSON.stringify({ Replace: Object.fromEntries(copies) }));
+  const isVendored = existsSync(path.join(modFolder, 'vendor', 'modules.txt'));
+  const flags = ['-overlay', overlayFile, '-modfile', modFile, '-trimpath', '-ldflags=-s -w'];
+  try {
+    const mode = `-mod=${isVendored ? 'vendor' : 'mod'}`;
+    await runGo([...command, ...flags, mode, target], root, variables, signal);
+    return undefined;
+  } catch (error) {
+    const { stderr = '', message } = error as { stderr?: string; message: string };
+    return withOriginalPaths(stderr, root, workFolder, copies) || message;
+  }
+}
+
+/** Copies go.mod and go.sum, because Go may add to them, and returns the copy of go.mod. */
+function copyModFiles({ modFolder, name }: LabModule, workFolder: string): string {
+  const modFile = path.join(workFolder, 'go.mod');
+  // Go compiles a GOPATH layout with the language of version 1.21.
+  if (modFolder === undefined) writeFileSync(modFile, `module ${name}\n\ngo 1.21\n`);
+  else {
+    for (const file of ['go.mod', 'go.sum']) {
+      const source = path.join(modFolder, file);
+      if (existsSync(source)) writeFileSync(path.join(workFolder, file), readFileSync(source));
+    }
+  }
+  return modFile;
+}
+
+/** The compiler names the overlay's copies, by a relative path if that is shorter. */
+function withOriginalPaths(
+  messages: string,
+  root: string,
+  workFolder: string,
+  copies: readonly (readonly [file: string, copy: string])[],
+): string {
+  const originals = new Map(copies.map(([file, copy]) => [copy, path.relative(root, file)]));
+  return messages
+    .trim()
+    .replace(/(?<=^|\t| at )(?:\.|\/|\w:\\)[^:\n]*\.go(?=:\d)/gm, (file) => {
+      return originals.get(path.resolve(root, file)) ?? file;
+    })
+    .replaceAll(`${workFolder}${path.sep}`, '')
+    .replaceAll('\t', '    ');
+}
+
+/**
+ * Rewrites the imports of a GOPATH layout, such as `"../labrpc"` and `"labrpc"`, to module paths.
+ * @param file the path of the source, relative to the module's root
+ */
+export function withModuleImports(source: string, file: string, module: LabModule): string {
+  const { root, name, modFolder } = module;
+  return rewriteImports(source, (imported) => {
+    if (imported.startsWith('.')) return path.posix.join(name, path.posix.dirname(file), imported);
+    const isLocal = modFolder === undefined && goFilesIn(root, imported).length > 0;
+    return isLocal ? `${name}/${imported}` : imported;
+  });
+}
