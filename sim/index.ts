@@ -1,5 +1,6 @@
 /**
- * @module The simulated world: kernel, randomness, nodes, network, disks, faults. It knows no
+ * @module
+ * The simulator: kernel, randomness, nodes, network, disks and faults. It is independent of any
  * protocol.
  */
 export { World } from './world.ts';

@@ -8,7 +8,7 @@ import type { Streams } from './random/streams.ts';
 import type { WorldPlan } from './world-plan.ts';
 import type { NodeOptions, Parts } from './machine/machine.ts';
 
-/** Gives each node its disk, clock and hardware: its own, or what the plan says. */
+/** Creates each node's disk, clock and hardware from its options, with the plan as the default. */
 export class MachineParts {
   private readonly streams: Streams;
   private readonly metrics: RunMetrics | undefined;
@@ -17,7 +17,7 @@ export class MachineParts {
   private readonly hardware: HardwareProfile | undefined;
   private readonly disks = new Map<string, DiskStore>();
 
-  /** @throws PlanError if there is no such profile */
+  /** @throws PlanError if the plan names an unknown profile */
   constructor(plan: WorldPlan, streams: Streams, metrics: RunMetrics | undefined) {
     this.streams = streams;
     this.metrics = metrics;
@@ -26,7 +26,7 @@ export class MachineParts {
     this.hardware = hardwareOf(plan.hardware, plan.machines);
   }
 
-  /** @throws PlanError if there can be no such clock, disk or hardware */
+  /** Creates the parts of one node. Throws a PlanError if one of its profiles is invalid. */
   of(id: string, options: NodeOptions): Parts {
     const hardware = this.hardwareFor(options);
     const disk = this.diskStore(options.disk ?? id, options, hardware);
@@ -39,13 +39,15 @@ export class MachineParts {
     return new Clock(profile, isExact ? undefined : this.streams.stream(`clock/${id}`));
   }
 
-  /** Nodes that are immune, such as testers, run on ideal hardware. */
+  /**
+   * Returns a node's hardware profile. Immune nodes, such as testers, default to ideal hardware.
+   */
   private hardwareFor({ hardware, isImmune }: NodeOptions): HardwareProfile | undefined {
     if (hardware !== undefined) return hardwareOf(hardware);
     return isImmune === true ? undefined : this.hardware;
   }
 
-  /** A disk that nodes share has the profile of the first of them. */
+  /** Finds or creates a disk. A shared disk uses the profile of the first node that names it. */
   private diskStore(
     name: string,
     { diskProfile: own }: NodeOptions,

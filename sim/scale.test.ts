@@ -1,4 +1,7 @@
-/** What a step costs grows neither with the world nor with its past: counted, not timed. */
+/**
+ * Checks, by counting operations, that a step's cost does not grow with the world's size or
+ * history.
+ */
 import { expect, test, vi } from 'vitest';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { World, type FaultAction } from './index.ts';
@@ -21,13 +24,13 @@ test('a thousand idle nodes: time jumps to the next timer in one step', async ()
   const popped = vi.spyOn(world.kernel.queue, 'pop');
   await world.run({ untilMs: 2e9 });
   expect([world.events, world.now()]).toEqual([1001, 1e9]);
-  // The timer, and the end of the queue.
+  // One pop for the timer, and one that finds the queue empty.
   expect(popped.mock.calls.length).toBeLessThanOrEqual(2);
 });
 
 const MESSAGES = 200;
 
-/** What is asked and drawn while messages go from one node to another. */
+/** Counts the lookups and draws while one node sends messages to another. */
 async function askedFor(nodes: number, pastFaults: number): Promise<Record<string, number>> {
   const ids = named(nodes);
   const past = Array.from({ length: pastFaults }, (_, i): FaultAction[] => [
@@ -69,13 +72,13 @@ async function askedFor(nodes: number, pastFaults: number): Promise<Record<strin
   return asked;
 }
 
-test('neither look-ups nor draws of a message grow with nodes or past faults', async () => {
+test('lookups and draws per message do not grow with nodes or past faults', async () => {
   const few = await askedFor(2, 0);
   expect(few).toEqual({
-    // Once for each fault in force, and not for each message.
+    // Once per active fault, not once per message.
     covers: 2,
     shapes: MESSAGES,
-    // One of the network; two of the delay, whether it hits or not.
+    // One draw for the network and two for the delay fault, whether or not it applies.
     draws: 3 * MESSAGES,
     arrived: MESSAGES,
   });

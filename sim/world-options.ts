@@ -6,44 +6,44 @@ import type { TraceSink } from './trace/record.ts';
 import type { WorldPlan } from './world-plan.ts';
 
 export interface WorldOptions {
-  /** The machine underneath; see {@link Host}. */
+  /** The platform that the simulation runs on. See {@link Host}. */
   readonly host: Host;
-  /** What goes wrong, and when. Default: nothing. */
+  /** The faults and profiles of the run. Default: no faults. */
   readonly plan?: Partial<WorldPlan>;
-  /** Where trace records go. Default: nowhere. The digest is the same either way. */
+  /** Receives the trace records. Default: no trace. Tracing does not change the digest. */
   readonly trace?: TraceSink | undefined;
-  /**
-   * Keeps figures of this run. Default: none are kept. The digest is the same either way.
-   */
+  /** Collects metrics for the run. Default: no metrics. Metrics do not change the digest. */
   readonly metrics?: RunMetrics | undefined;
-  /** Catch node code that touches clocks, timers or randomness of the host. Default: true. */
+  /**
+   * Whether to detect node code that uses the host's clocks, timers or randomness. Default: true.
+   */
   readonly guards?: boolean;
   /**
-   * Check that synchronous nodes make no promises, and that no node changes a message after sending
-   * it. Costs time; the run is the same. Default: no.
+   * Whether to check that synchronous nodes create no promises, and that no node mutates a message
+   * after sending it. This is slower but does not change the run. Default: false.
    */
   readonly isStrict?: boolean | undefined;
   readonly monitor?: Monitor | undefined;
-  /** Keep the fate of every message, for a shrinker: see `fates` of the network. Default: no. */
+  /** Whether to record every message's fate in `network.fates`, for shrinking. Default: false. */
   readonly recordFates?: boolean | undefined;
-  /** Called for every env call of every node: these are the crash points of a run. */
+  /** Called for every env call of every non-immune node. Each call is a possible crash point. */
   readonly recordCalls?: CallRecorder | undefined;
-  /** By name, the nodes that `{select: name}` of a fault means when it starts. */
+  /** The functions that resolve `{select: name}` targets when a fault starts. */
   readonly selectors?: Selectors | undefined;
 }
 
-/** Functions of a scenario that pick the targets of a fault when it starts. */
+/** Named functions, provided by a scenario, that pick the targets of a fault when it starts. */
 export type Selectors = Readonly<Record<string, () => string | readonly string[] | undefined>>;
 
 export interface RunLimits {
   /** Stop before the first event later than this, in ms of virtual time. Default: no limit. */
   readonly untilMs?: number;
-  /** Stop after this many events in all. Default: no limit. */
+  /** Stop after this total number of events. Default: no limit. */
   readonly maxEvents?: number;
   /**
-   * Events between two macrotasks of the host. Default: `YIELD_EVERY` of the kernel. With 1, a
-   * rejection that nobody handles is reported in the very event that left it behind; the run is the
-   * same otherwise.
+   * Number of events between host macrotasks. Default: the kernel's `YIELD_EVERY`. With 1, an
+   * unhandled rejection is attributed to the exact event that caused it. The run is otherwise
+   * unaffected.
    */
   readonly yieldEvery?: number;
 }

@@ -3,31 +3,31 @@ import type { HardwareSettings } from './hardware/hardware-profile.ts';
 import type { MessageOverride } from './network/override.ts';
 import type { NetworkSettings } from './network/profile.ts';
 
-/** How events at one instant are ordered: as scheduled, or by a draw. */
+/** How simultaneous events are ordered: in the order they were scheduled, or randomly. */
 export type Ties = 'fifo' | 'random';
 
 /** The part of a plan that the world itself executes. */
 export interface WorldPlan {
-  /** Names the streams that answer what the plan does not list. */
+  /** The seed of the random streams, which decide everything that the plan does not specify. */
   readonly streamSeed: string;
-  /** Name of the network profile at the start. */
+  /** Name of the initial network profile. */
   readonly profile: string;
-  /** What is different from it. Default: nothing. */
+  /** Overrides for fields of the network profile. Default: none. */
   readonly network?: NetworkSettings | undefined;
-  /** Name of the profile of all disks. */
+  /** Name of the default disk profile. */
   readonly disk: string;
-  /** Name of the profile of all clocks. */
+  /** Name of the default clock profile. */
   readonly clocks: string;
-  /** Name of the hardware profile of all nodes that name none. */
+  /** Name of the default hardware profile. */
   readonly hardware: string;
-  /** What is different from it. Default: nothing. */
+  /** Overrides for fields of the hardware profile. Default: none. */
   readonly machines?: HardwareSettings | undefined;
   readonly ties: Ties;
   readonly faults: readonly FaultAction[];
   readonly overrides: readonly MessageOverride[];
 }
 
-/** A plan in which nothing goes wrong. */
+/** Returns a plan with no faults and the default profiles. */
 export function quietPlan(streamSeed: string): WorldPlan {
   return {
     streamSeed,

@@ -1,4 +1,4 @@
-/** Ten million events with the trace off: the heap stays as it is. */
+/** Checks that the heap does not grow over ten million events with tracing off. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
@@ -49,6 +49,6 @@ test('the heap is flat over ten million events of timers, messages and calls', a
   expect(world.failure).toBeUndefined();
   expect(world.events).toBe(10_000_000);
   const [early, late] = [measured[1]!, measured.at(-1)!];
-  // Eight million events: less than a tenth of a byte for each.
+  // Less than a tenth of a byte for each of eight million events.
   expect(late - early).toBeLessThan(800_000);
 });

@@ -1,4 +1,4 @@
-/** One seed, one run: random programs under random faults, run in different ways. */
+/** Checks determinism by running random programs with random faults in several configurations. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../harness/run/node-host.ts';
@@ -14,7 +14,7 @@ import {
   type WorldPlan,
 } from './index.ts';
 
-/** Bounds on what must have happened are for each case. */
+/** The coverage thresholds below scale with the number of generated cases. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 type Step =
@@ -87,7 +87,7 @@ interface Experiment {
   readonly plan: Partial<WorldPlan>;
 }
 
-const anyExperiment: fc.Arbitrary<Experiment> = fc.record({
+const anyCase: fc.Arbitrary<Experiment> = fc.record({
   seed: fc.string(),
   programs: fc.array(anySteps, { minLength: 2, maxLength: 4 }),
   plan: fc.record({
@@ -98,9 +98,7 @@ const anyExperiment: fc.Arbitrary<Experiment> = fc.record({
   }),
 });
 
-/**
- * Carries out the steps of a node. Its whole state goes into its messages, and so into the digest.
- */
+/** Executes a node's steps. All of its state goes into its messages, and so into the digest. */
 class Interpreter {
   private readonly env: Env;
   private readonly channels;
@@ -126,11 +124,11 @@ class Interpreter {
   }
 
   async run(steps: readonly Step[]): Promise<void> {
-    for (const step of steps) await this.carryOut(step);
+    for (const step of steps) await this.execute(step);
     this.env.send('n0', 'note', this.state);
   }
 
-  private async carryOut(step: Step): Promise<void> {
+  private async execute(step: Step): Promise<void> {
     const { env } = this;
     switch (step.do) {
       case 'spawn':
@@ -194,7 +192,7 @@ interface Outcome {
 const immediate = setImmediate;
 const slowHost = (): Host => ({ ...nodeHost(), drain: (next) => void immediate(next) });
 
-async function carryOut(
+async function execute(
   { seed, programs, plan }: Experiment,
   options: Partial<WorldOptions> = {},
 ): Promise<Outcome> {
@@ -222,29 +220,29 @@ async function carryOut(
 }
 
 describe('a seed and a plan', () => {
-  test('give the same run, traced or not, guarded or not, on any host', async () => {
+  test('give the same run on any host, with or without tracing and guards', async () => {
     let events = 0;
     await fc.assert(
-      fc.asyncProperty(anyExperiment, async (experiment) => {
-        const first = await carryOut(experiment);
+      fc.asyncProperty(anyCase, async (experiment) => {
+        const first = await execute(experiment);
         expect(first.failure).toBeUndefined();
         events += first.events;
-        expect(await carryOut(experiment)).toEqual(first);
-        expect(await carryOut(experiment, { trace: new Trace() })).toEqual(first);
-        expect(await carryOut(experiment, { guards: false })).toEqual(first);
-        expect(await carryOut(experiment, { host: slowHost() })).toEqual(first);
+        expect(await execute(experiment)).toEqual(first);
+        expect(await execute(experiment, { trace: new Trace() })).toEqual(first);
+        expect(await execute(experiment, { guards: false })).toEqual(first);
+        expect(await execute(experiment, { host: slowHost() })).toEqual(first);
       }),
     );
-    // Empty programs would prove nothing.
+    // Make sure that the generated programs did something.
     expect(events).toBeGreaterThan(50 * cases);
   });
 
   test('give the same trace, record by record', async () => {
     await fc.assert(
-      fc.asyncProperty(anyExperiment, async (experiment) => {
+      fc.asyncProperty(anyCase, async (experiment) => {
         const [one, other] = [new Trace(), new Trace()];
-        await carryOut(experiment, { trace: one });
-        await carryOut(experiment, { trace: other });
+        await execute(experiment, { trace: one });
+        await execute(experiment, { trace: other });
         expect(other.records).toEqual(one.records);
         const times = one.records.map(({ timeUs }) => timeUs);
         expect(times).toEqual(times.toSorted((a, b) => a - b));
@@ -256,7 +254,7 @@ describe('a seed and a plan', () => {
     const steps: Step[] = [{ do: 'call', to: 'n1', ms: 0 }];
     const digests = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
-      const { digest } = await carryOut({ seed: String(seed), programs: [steps], plan: {} });
+      const { digest } = await execute({ seed: String(seed), programs: [steps], plan: {} });
       digests.add(digest);
     }
     expect(digests.size).toBe(100);

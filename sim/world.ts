@@ -19,7 +19,7 @@ import type { Env, Program } from './machine/env.ts';
 import type { Incarnation } from './node/incarnation.ts';
 import type { CallRecorder } from './node/code-point.ts';
 import { Machine, type NodeOptions } from './machine/machine.ts';
-import { NodeEnv } from './machine/node-env.ts';
+import { NodeEnv } from './machine/incarnation-env.ts';
 import { MachineParts } from './machine-parts.ts';
 import { StateBoard, type Invariant, type ShownState } from './machine/state-board.ts';
 import { isConcrete, nodesOf, type NodeTarget } from './faults/target.ts';
@@ -31,8 +31,8 @@ import { Streams } from './random/streams.ts';
 const ENTER = eventLabel('enter');
 
 /**
- * One running simulation: nodes, their network and disks, a virtual clock, and the faults of a
- * plan. The same seed, plan and programs give the same run, bit for bit.
+ * One simulation: the nodes with their network and disks, a virtual clock, and the faults of a
+ * plan. The same seed, plan and programs always produce exactly the same run.
  */
 export class World implements FaultWorld {
   readonly kernel: Kernel;
@@ -53,11 +53,11 @@ export class World implements FaultWorld {
   private readonly machines = new Map<string, Machine>();
   private readonly parts: MachineParts;
   private hasStarted = false;
-  private isLooking = false;
-  /** Has the host reported an unhandled rejection? */
+  private yieldsEveryEvent = false;
+  /** True if the host has reported an unhandled rejection. */
   hasStrayRejection = false;
 
-  /** @param seed names all streams of randomness; a plan's `streamSeed` wins over it */
+  /** @param seed seeds all random streams, unless the plan has its own `streamSeed` */
   constructor(seed: string | number, options: WorldOptions) {
     this.plan = { ...quietPlan(String(seed)), ...options.plan };
     this.host = options.host;
@@ -91,12 +91,12 @@ export class World implements FaultWorld {
     const guards: Watch =
       options.guards === false
         ? { enter: nothing, leave: nothing }
-        : new Guard((touched, instead) => this.blame(touched, instead));
+        : new Guard((touched, instead) => this.failWithLeak(touched, instead));
     this.network.isStrict = options.isStrict ?? false;
     this.watch = options.isStrict === true ? new Strict(this.kernel, this.host, guards) : guards;
   }
 
-  /** Virtual time, in ms. */
+  /** Returns the current virtual time, in ms. */
   now(): number {
     return usToMs(this.kernel.now);
   }
@@ -106,29 +106,30 @@ export class World implements FaultWorld {
     return this.kernel.event;
   }
 
-  /** 16 hexadecimal digits that stand for everything that has happened so far. */
+  /** Returns a hash of everything that has happened so far, as 16 hexadecimal digits. */
   digest(): string {
     return this.kernel.digest.hex();
   }
 
-  /** What ended the run before its time, if anything. */
+  /** The failure that ended the run, if any. */
   get failure(): Failure | undefined {
     return this.kernel.failure;
   }
 
   /**
-   * Add a node; its program starts at once, in an event of its own.
-   * @throws PlanError if there is a node of that name, no link could be named by it, or there can
-   *   be no such clock, disk or hardware
+   * Adds a node. Its program starts at the current time, in a separate event.
+   * @throws PlanError if the name is empty, contains `>` or is taken, or if the node's clock, disk
+   * or hardware profile is invalid
    */
   addNode(id: string, program: Program, options: NodeOptions = {}): Machine {
     if (id === '' || id.includes('>')) {
-      throw new PlanError(`"${id}" is no name for a node: expected some text without ">"`);
+      throw new PlanError(`invalid node name "${id}": use a non-empty name without ">"`);
     }
-    if (this.machines.has(id)) throw new PlanError(`there is a node "${id}" already`);
+    if (this.machines.has(id))
+      throw new PlanError(`a node named "${id}" already exists; give each node a unique name`);
     const parts = this.parts.of(id, options);
     const machine = new Machine(this.kernel, id, program, options, parts, (life, self) =>
-      this.settle(life, self),
+      this.createEnv(life, self),
     );
     this.machines.set(id, machine);
     machine.recorder = this.recordCalls;
@@ -136,26 +137,26 @@ export class World implements FaultWorld {
     return machine;
   }
 
-  /** Crash a node for as long as a fault lasts; others may hold it down as well. */
+  /** Crashes a node and keeps it down until a matching {@link letUp}. Calls can nest. */
   holdDown(id: string): void {
     this.machine(id).holds++;
     this.crash(id);
   }
 
-  /** The fault is over: start the node again, unless another one holds it. */
+  /** Undoes one {@link holdDown}, and restarts the node unless another fault is keeping it down. */
   letUp(id: string): void {
     const machine = this.machine(id);
     if (--machine.holds === 0) machine.start();
   }
 
-  /** The disk of a node. */
+  /** Returns a node's disk. */
   disk(id: string): DiskStore {
     return this.machine(id).disk;
   }
 
   /**
-   * The nodes that a fault means, by now.
-   * @throws PlanError if the scenario has no such selector
+   * Returns the non-immune nodes that a label or selector currently refers to. Names are returned
+   * unchanged.
    */
   resolve(target: NodeTarget): readonly string[] {
     if (isConcrete(target)) return nodesOf(target);
@@ -168,26 +169,28 @@ export class World implements FaultWorld {
     return chosen.filter((id) => all.includes(id));
   }
 
-  /** The names that a fault may select. */
+  /** Returns the selector names that faults can use. */
   selections(): string[] {
     return Object.keys(this.selectors);
   }
 
-  /** Have a property of the nodes' shown state checked whenever that changes. */
+  /** Adds an invariant that is checked whenever the nodes' published state changes. */
   addInvariant(invariant: Invariant): void {
     this.board.add(invariant);
   }
 
   /**
-   * Let one node call into another as if it were the same process: for testers, which stand beside
-   * the nodes. `work` runs in an event of `to`, the promise resolves in one of `from`; with
-   * undefined if `to` is down, or crashes before the end of `work`.
+   * Runs `work` on node `to` without using the network, so that a tester can call into a node
+   * directly. `work` runs in an event of `to`, and the promise resolves in an event of `from`. The
+   * result is undefined if `to` is down or crashes before `work` finishes.
    */
   enter<T>(from: string, to: string, work: () => T): Promise<T | undefined> {
     return this.ask(from, to, (done) => done(work()));
   }
 
-  /** The same for work that takes its time: it calls `done`, once, in an event of `to`. */
+  /**
+   * Like {@link enter}, for asynchronous work. `work` must call `done` once, in an event of `to`.
+   */
   ask<T>(
     from: string,
     to: string,
@@ -208,8 +211,8 @@ export class World implements FaultWorld {
   }
 
   /**
-   * Look at a node after every event of its present life, with all that the event has left to do.
-   * What `look` throws ends the run as if the node had thrown it.
+   * Calls `look` after every event of the node's current incarnation, once its microtasks have run.
+   * An error thrown by `look` fails the run as if the node had thrown it.
    */
   observe(id: string, look: () => void): void {
     const { life } = this.machine(id);
@@ -217,19 +220,18 @@ export class World implements FaultWorld {
   }
 
   /**
-   * Show fields of a node's state that it does not show itself, in an event of that node; see
-   * {@link Env.show}.
+   * Publishes state on behalf of a node, like {@link Env.show}. Call it in an event of that node.
    */
   show(id: string, fields: Readonly<Record<string, unknown>>): void {
     this.board.show(id, this.machine(id).life?.incarnation ?? 0, fields);
   }
 
-  /** What nodes show of their state at present. */
+  /** The state that the nodes currently publish. */
   get shown(): ShownState {
     return this.board.shown;
   }
 
-  /** The nodes that faults may name. */
+  /** Returns the nodes that faults may target. */
   targets(): string[] {
     return this.nodeIds().filter((id) => !this.isImmune(id));
   }
@@ -238,16 +240,16 @@ export class World implements FaultWorld {
     return [...this.machines.keys()];
   }
 
-  /** Is this a node that no fault may hit? */
+  /** Returns true if faults must not affect this node. */
   isImmune(id: string): boolean {
     return this.machines.get(id)?.isImmune === true;
   }
 
-  /** @throws Error if there is no such node */
+  /** Returns a node's machine. Throws if there is no such node. */
   machine(id: string): Machine {
     const machine = this.machines.get(id);
     if (machine === undefined) {
-      throw new Error(`no node "${id}"; there are ${this.nodeIds().join(', ')}`);
+      throw new Error(`unknown node "${id}"; use one of: ${this.nodeIds().join(', ')}`);
     }
     return machine;
   }
@@ -258,11 +260,11 @@ export class World implements FaultWorld {
     const { life } = machine;
     const isSelf = this.kernel.current === life;
     this.end(machine, life);
-    // A node that crashes itself must not run on.
+    // If the node crashed itself, unwind its code so that it does not keep running.
     if (isSelf) throw CrashSignal.instance;
   }
 
-  /** Its process is gone, by a crash or by an error of that name. */
+  /** Ends a node's process. `error` is the name of the uncaught error that ended it, if any. */
   private end(machine: Machine, life: Incarnation, error?: string): void {
     this.crashes++;
     this.network.disconnect(machine.id);
@@ -271,7 +273,9 @@ export class World implements FaultWorld {
     this.board.forget(machine.id);
   }
 
-  /** {@link Incarnation.endsBy}: end the process by an uncaught error, if its options say so. */
+  /**
+   * Ends the process and returns true if the node's `exitsOn` option accepts this uncaught error.
+   */
   private exit(machine: Machine, life: Incarnation, error: unknown): boolean {
     const { exitsOn, onExit } = machine.exits;
     if (exitsOn?.(error) !== true) return false;
@@ -284,28 +288,28 @@ export class World implements FaultWorld {
     this.machine(id).start();
   }
 
-  /** Add fault actions to those of the plan. */
+  /** Schedules fault actions in addition to those of the plan. */
   inject(actions: readonly FaultAction[]): void {
     this.faults.schedule(actions);
   }
 
   /**
-   * Begin a fault at once, in the present event; it lasts until it is lifted or the world healed.
-   * @throws PlanError if it cannot be carried out, or there was one of that id
+   * Starts a fault in the current event. It lasts until {@link lift} or {@link heal} is called.
+   * @throws PlanError if the fault is invalid or its id was already used
    */
   begin(fault: FaultNow): void {
     this.faults.begin({ atMs: this.now(), ...fault });
   }
 
-  /** End one fault before its time, if it is in force. */
+  /** Ends one fault early, if it is active. */
   lift(id: string): void {
     this.faults.lift(id);
   }
 
   /**
-   * End all faults, and start no more of those planned so far.
-   * @param core the nodes to which the world is good from now on; the others stand still for ever.
-   *   Default: all of them
+   * Ends all active faults and cancels the scheduled ones.
+   * @param core if given, only these nodes keep running, and all other non-immune nodes are paused
+   * forever
    */
   heal(core?: readonly string[]): void {
     this.faults.heal();
@@ -315,35 +319,35 @@ export class World implements FaultWorld {
     }
   }
 
-  /** The fault actions that have started, with concrete targets. */
+  /** The fault actions that have started, with their targets resolved to node names. */
   get faultsStarted(): readonly FaultAction[] {
     return this.faults.started;
   }
 
   /**
-   * Ids of actions that hit nothing: they have not begun, nobody was selected, no such message was
-   * sent, a crash point was never reached.
+   * Ids of the actions that had no effect: they have not started, selected no node, matched no
+   * message or never reached their crash point.
    */
   get idleFaults(): readonly string[] {
     return this.faults.idleFaults;
   }
 
-  /** Of those, the ones that have begun, but selected no node or reached no crash point. */
+  /** Ids of the actions that started but selected no node or never reached their crash point. */
   get unmatchedTargets(): readonly string[] {
     return this.faults.unmatchedTargets;
   }
 
-  /** Number of faults that have begun so far. */
+  /** Number of faults that have started so far. */
   get faultsBegun(): number {
     return this.faults.started.length;
   }
 
-  /** Number of faults that last at present. */
+  /** Number of faults that are currently active. */
   get faultsInForce(): number {
     return this.faults.inForce;
   }
 
-  /** When those faults were in force that have hit something, in µs. */
+  /** The active periods, in µs, of the faults that affected something. */
   get faultTimes(): Faults['timesInForce'] {
     return this.faults.timesInForce;
   }
@@ -352,14 +356,14 @@ export class World implements FaultWorld {
     this.probes.set(name, (this.probes.get(name) ?? 0) + 1);
   }
 
-  /** End the run after the present event. */
+  /** Stops the run after the current event. */
   stop(): void {
     this.kernel.stopped = true;
   }
 
   /**
-   * Run until nothing is left to do, a limit is reached, {@link stop} is called or something fails
-   * (see {@link failure}). Can be called again to go on.
+   * Runs until no events are left, a limit is reached, {@link stop} is called or the run fails (see
+   * {@link failure}). Call it again to continue.
    * @throws PlanError if the plan names nodes that do not exist
    */
   async run(limits: RunLimits = {}): Promise<void> {
@@ -374,9 +378,9 @@ export class World implements FaultWorld {
       const maxEvents = limits.maxEvents ?? Infinity;
       const { yieldEvery = YIELD_EVERY } = limits;
       const steps = { untilUs, maxEvents, yieldEvery };
-      this.isLooking = yieldEvery === 1;
+      this.yieldsEveryEvent = yieldEvery === 1;
       await runSteps(this.kernel, this.host, this.watch, steps);
-      // Rejections of the last events are reported by the host in its own turn.
+      // Yield once more, so that the host can report unhandled rejections from the last events.
       await new Promise<void>((resolve) => this.host.yield(resolve));
       this.kernel.meter?.reached(this.kernel.now);
     } finally {
@@ -384,7 +388,7 @@ export class World implements FaultWorld {
     }
   }
 
-  private settle(life: Incarnation, machine: Machine): Env {
+  private createEnv(life: Incarnation, machine: Machine): Env {
     this.network.connect(life);
     if (machine.exits.exitsOn !== undefined) {
       life.endsBy = (error) => this.exit(machine, life, error);
@@ -393,7 +397,7 @@ export class World implements FaultWorld {
       network: this.network,
       rpc: this.rpc,
       disk: machine.disk,
-      // Not kept in the cache: it is of use for this life only.
+      // Not cached, because only this incarnation uses the stream.
       random: this.streams.once(`node/${life.id}/${life.incarnation}`),
       board: this.board,
       buggify: (name) => !machine.isImmune && this.buggify.fires(name, life.id),
@@ -404,12 +408,17 @@ export class World implements FaultWorld {
   private strayRejection(reason: unknown): void {
     if (isA(reason, CrashSignal)) return;
     this.hasStrayRejection = true;
-    // Between two single steps it can only be the last node entered.
+    // When the loop yields after every event, the rejection must come from the node that ran last.
     const { lastEntered } = this.kernel;
-    this.kernel.fail('crash', 'stray rejection', reason, this.isLooking ? lastEntered : undefined);
+    this.kernel.fail(
+      'crash',
+      'stray rejection',
+      reason,
+      this.yieldsEveryEvent ? lastEntered : undefined,
+    );
   }
 
-  private blame(touched: string, instead: string): Error {
+  private failWithLeak(touched: string, instead: string): Error {
     const { current, now } = this.kernel;
     const who =
       current === undefined ? 'the scenario' : `node ${current.id}#${current.incarnation}`;

@@ -132,7 +132,7 @@ describePages('a page that runs worlds', (pages) => {
       [`mistake ${markup} is not known`, { ...wish, specimen: markup }],
       [`fault ${markup}`, { ...wish, edits: { gone: [markup] } }],
       ['the run is over by then', { ...wish, edits: { faults: [crash] } }],
-      [`no node "${markup}"`, { ...wish, edits: { faults: [{ ...crash, node: markup }] } }],
+      [`unknown node "${markup}"`, { ...wish, edits: { faults: [{ ...crash, node: markup }] } }],
       ['not quite the run that was sent', wish],
     ] as const) {
       // oxlint-disable-next-line no-await-in-loop

@@ -61,7 +61,7 @@ describe('values that do not fit', () => {
     ['run kv/chaos --set clients', /--set: expected key=value, not "clients"/],
     ['run kv/chaos --set clients=0', /params of kv\/chaos: clients: .*>=1/],
     ['run kv/chaos --set clint=3', /Unrecognized key: "clint" \(it has clients, keys, /],
-    ['run kv/chaos --profile wlan', /no network profile "wlan"; there are .*lan/],
+    ['run kv/chaos --profile wlan', /unknown network profile "wlan"; use one of: .*lan/],
     ['sweep kv/chaos --seeds 1,2', /--seeds: expected .*, not "1,2"/],
     ['sweep kv/chaos --duration 5', /--duration: expected 500ms, 60s, 5m or 1h, not "5"/],
     ['run kv/chaos --impl a.ts --bug KV1', /--impl and --bug exclude each other/],
@@ -113,12 +113,12 @@ describe('files that cannot be used', () => {
     [
       'beyond the fault budget',
       { faults: [{ id: 'w', kind: 'crash', node: 'server', atMs: 1, untilMs: 2, wipe: true }] },
-      /faults\[0\]\.wipe \(w\): 1 of server wiped, budget 0/,
+      /faults\[0\]\.wipe \(w\): wipes the disks of 1 of the nodes server, but the budget allows 0/,
     ],
     [
       'with a selection that the scenario does not know',
       { faults: [{ id: 's', kind: 'pause', node: { select: 'leader' }, atMs: 1 }] },
-      /faults\[0\]\.node \(s\): the scenario selects no "leader"; there are none/,
+      /faults\[0\]\.node \(s\): the scenario has no selector "leader"; available selectors: none/,
     ],
     ['with an unknown scenario', { scenario: 'kv/chos' }, /the nearest: kv\/chaos/],
     ['with code that is not there', { code: { impl: 'no/code.ts' } }, /code\.ts: cannot be read/],

@@ -68,9 +68,9 @@ describe('what `list --profiles` prints', () => {
       expect(profile.nicInBytesPerMs).toBe(profile.nicOutBytesPerMs);
       const network = `${profile.nicInBytesPerMs / 125_000} Gbit/s each way`;
       expect(description).toMatch(
-        new RegExp(`^${cores} .*cores, ${stepUs} µs a step; .*${network}$`),
+        new RegExp(`^${cores} .*cores, ${stepUs} µs per step; .*${network}$`),
       );
-      expect(description).toContain(`${diskBytesPerMs / 1000} MB/s, ${diskAccessUs / 1000} ms an`);
+      expect(description).toContain(`${diskBytesPerMs / 1000} MB/s, ${diskAccessUs / 1000} ms per`);
     }
   });
 

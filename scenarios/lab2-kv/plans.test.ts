@@ -63,13 +63,21 @@ describe('a plan that does not fit is refused before it runs', () => {
   const plan = makePlan(scenario, '1', { faults: [] });
   const crash: FaultAction = { id: 'f', kind: 'crash', node: 'server', atMs: 5, untilMs: 9 };
   const cases: readonly [string, Partial<Plan>, RegExp][] = [
-    ['an unknown node', { faults: [{ ...crash, node: 's1' }] }, /faults\[0\].*no node "s1"; there/],
+    [
+      'an unknown node',
+      { faults: [{ ...crash, node: 's1' }] },
+      /faults\[0\].*unknown node "s1"; use one of/,
+    ],
     ['an end before the start', { faults: [{ ...crash, untilMs: 5 }] }, /faults\[0\].*untilMs/],
     ['an action twice', { faults: [crash, crash] }, /faults\[1\]\.id \(f\)/],
     ['the tester as a target', { faults: [{ ...crash, node: 'tester' }] }, /faults\[0\].*tester/],
-    ['an unknown profile', { profile: 'moon' }, /no network profile "moon"; there are /],
-    ['an unknown hardware profile', { hardware: 'fast' }, /no hardware profile "fast"; there are /],
-    ['an unknown disk profile', { disk: 'tape' }, /no disk profile "tape"; there are /],
+    ['an unknown profile', { profile: 'moon' }, /unknown network profile "moon"; use one of: /],
+    [
+      'an unknown hardware profile',
+      { hardware: 'fast' },
+      /unknown hardware profile "fast"; use one of: /,
+    ],
+    ['an unknown disk profile', { disk: 'tape' }, /unknown disk profile "tape"; use one of: /],
     ['wrong params', { params: { clients: 'x' } }, /clients/],
     ['params that are missing', { params: { nope: 1 } }, /nope/],
     ['two clients of one name', { clients: [plan.clients[0]!, plan.clients[0]!] }, /"c0"/],

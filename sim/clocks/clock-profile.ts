@@ -3,53 +3,53 @@ import { PlanError } from '../plan/plan-error.ts';
 import { MAX_DRIFT_PPM } from './rate.ts';
 
 /**
- * A clock profile: how wrong the clocks of machines are without any fault, and what they promise
- * about it. Every machine has a quartz of its own, which runs too fast or too slow, and asks a
- * better clock for the time again and again; in between it drifts (Spanner, OSDI 2012, §3).
+ * Describes how inaccurate node clocks are when no fault is active, and the error bound that they
+ * report. Each machine's oscillator runs slightly fast or slow. The machine periodically
+ * synchronises with a reference clock and drifts in between (Spanner, OSDI 2012, §3).
  */
 export interface ClockProfile {
   readonly name: string;
   readonly description: string;
-  /** Most that a clock runs too fast or too slow, in parts per million: drawn once a machine. */
+  /** Maximum drift rate, in parts per million. Each machine draws its own rate once. */
   readonly driftPpm: number;
   /** Time between two synchronisations, in ms. */
   readonly syncEveryMs: number;
-  /** Most that a clock is off just after one, either way, in µs: drawn for each. */
+  /** Maximum error right after a synchronisation, in µs. Each synchronisation draws a new error. */
   readonly syncErrorUs: number;
   /**
-   * The bound that clocks state: most that they are ever off, either way, in µs. Least: the error
-   * of a synchronisation and the drift until the next one.
+   * The maximum error that clocks report, in µs, in either direction. Must be at least
+   * `syncErrorUs` plus the drift that accumulates between two synchronisations.
    */
   readonly boundUs: number;
 }
 
 /**
- * A profile that keeps what it promises.
- * @throws PlanError naming the field that is out of range, or a bound that drift alone exceeds
+ * Validates a clock profile and returns it.
+ * @throws PlanError if a field is out of range, or if normal drift would exceed `boundUs`
  */
 export function clockProfile(profile: ClockProfile): ClockProfile {
   const { driftPpm, syncEveryMs, syncErrorUs, boundUs } = profile;
-  whole('driftPpm', driftPpm, 0, MAX_DRIFT_PPM);
-  whole('syncEveryMs', syncEveryMs, 1, MAX_SYNC_MS);
-  whole('syncErrorUs', syncErrorUs, 0, MAX_ERROR_US);
+  requireInteger('driftPpm', driftPpm, 0, MAX_DRIFT_PPM);
+  requireInteger('syncEveryMs', syncEveryMs, 1, MAX_SYNC_MS);
+  requireInteger('syncErrorUs', syncErrorUs, 0, MAX_ERROR_US);
   const least = syncErrorUs + Math.ceil((syncEveryMs * driftPpm) / 1000);
-  whole('boundUs', boundUs, least, MAX_ERROR_US);
+  requireInteger('boundUs', boundUs, least, MAX_ERROR_US);
   return profile;
 }
 
-/** A day between two synchronisations, and a clock that is ten minutes off. */
+/** Upper limits for a profile: one day between synchronisations, and ten minutes of error. */
 const MAX_SYNC_MS = 86_400_000;
 const MAX_ERROR_US = 600_000_000;
 
-function whole(field: string, value: number, least: number, most: number): void {
+function requireInteger(field: string, value: number, least: number, most: number): void {
   if (Number.isInteger(value) && value >= least && value <= most) return;
-  const wanted = `a whole number from ${least} to ${most}`;
+  const wanted = `an integer from ${least} to ${most}`;
   throw new PlanError(`clock profile: ${field}: expected ${wanted}, got ${value}`);
 }
 
 const PERFECT = clockProfile({
   name: 'perfect',
-  description: 'all clocks show the true time, and say so',
+  description: 'all clocks show the true time and report no uncertainty',
   driftPpm: 0,
   syncEveryMs: MAX_SYNC_MS,
   syncErrorUs: 0,
@@ -58,7 +58,7 @@ const PERFECT = clockProfile({
 
 const TRUETIME = clockProfile({
   name: 'truetime',
-  description: 'as in Spanner: 200 ppm, asked for the time every 30 s, off by 1 to 7 ms at most',
+  description: 'as in Spanner: 200 ppm drift, synchronised every 30 s, error bound of 1 to 7 ms',
   driftPpm: 200,
   syncEveryMs: 30_000,
   syncErrorUs: 1000,
@@ -67,7 +67,7 @@ const TRUETIME = clockProfile({
 
 const NTP = clockProfile({
   name: 'ntp',
-  description: 'quartz of 50 ppm and NTP every 64 s: off by 10 to 14 ms at most',
+  description: '50 ppm drift, synchronised by NTP every 64 s, error bound of 10 to 14 ms',
   driftPpm: 50,
   syncEveryMs: 64_000,
   syncErrorUs: 10_000,
@@ -79,7 +79,7 @@ export const clockProfiles: ReadonlyMap<string, ClockProfile> = new Map(
   [PERFECT, TRUETIME, NTP].map((profile) => [profile.name, profile]),
 );
 
-/** @throws PlanError naming the clock profiles there are */
+/** Looks up a clock profile. Throws a PlanError that lists the valid names if there is none. */
 export function clockProfileByName(name: string): ClockProfile {
   return byName('clock', clockProfiles, name);
 }

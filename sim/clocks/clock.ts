@@ -3,56 +3,60 @@ import type { ClockProfile } from './clock-profile.ts';
 import { MAX_DRIFT_PPM, Rate } from './rate.ts';
 
 /**
- * The clock of a machine: it may be wrong, and run too fast or too slow, by its profile and by
- * faults. It belongs to the machine, so that it goes on through crashes. Timers elapse at its rate;
- * being set forward or back does not touch them, as with the monotonic clock of a real machine.
+ * A machine's clock. The clock profile and faults can give it an offset and make it run fast or
+ * slow. The clock belongs to the machine, so it keeps running across crashes. Timers follow its
+ * rate but ignore jumps, like the monotonic clock of a real machine.
  *
- * Synchronisations are no events: they are computed when the clock is read.
+ * Synchronisations are not scheduled as events. They are applied lazily when the clock is read.
  */
 export class Clock {
   private readonly profile: ClockProfile;
   private readonly random: Random | undefined;
-  /** How far faults set it off, in µs. Synchronisation does not help against them. */
+  /** Offset added by faults, in µs. Synchronisation does not correct it. */
   private offsetUs = 0;
   private driftPpm: number;
   private current: Rate;
-  /** When the rate or the time shown was last changed, and what it showed, without the offset. */
+  /**
+   * True time of the last rate change or synchronisation. `shownUs` is the reading at that time,
+   * excluding `offsetUs`.
+   */
   private sinceUs = 0;
   private shownUs = 0;
-  /** The same of the time that has passed on it: nothing sets that. */
+  /** True time of the last rate change. `elapsedUs` is the monotonic reading at that time. */
   private elapsedSinceUs = 0;
   private elapsedUs = 0;
-  /** When it is synchronised next. */
+  /** True time of the next synchronisation, in µs. */
   private nextSyncUs: number;
 
-  /**
-   * @param random what the clock draws from; undefined = the profile leaves nothing to chance
-   */
+  /** @param random source of drift and sync errors, or undefined if the profile has neither */
   constructor(profile: ClockProfile, random: Random | undefined) {
     const { driftPpm, syncEveryMs } = profile;
     this.profile = profile;
     this.random = random;
     this.driftPpm = random?.between(-driftPpm, driftPpm) ?? 0;
     this.current = new Rate(this.driftPpm);
-    // Machines do not ask at the same time.
+    // Stagger the machines so that they do not all synchronise at the same time.
     this.nextSyncUs = random?.between(1, syncEveryMs * 1000) ?? Infinity;
     this.shownUs = this.syncError();
   }
 
-  /** What it shows at an instant of true virtual time, in µs; below 0 if it was set back. */
+  /**
+   * Returns the reading at virtual time `trueUs`, in µs. Can be negative if a fault set the clock
+   * back.
+   */
   read(trueUs: number): number {
     this.synchronise(trueUs);
     return this.offsetUs + this.shownUs + this.current.toOwnUs(trueUs - this.sinceUs);
   }
 
-  /** How much time has passed on it, in µs: at its own rate, however often it was set. */
+  /** Returns the monotonic reading in µs, which follows the clock's rate but ignores jumps. */
   elapsed(trueUs: number): number {
     return this.elapsedUs + this.current.toOwnUs(trueUs - this.elapsedSinceUs);
   }
 
   /**
-   * How far it may be off by its own account, in µs, either way: least just after it was
-   * synchronised, and at most what its profile states. Faults are not in it.
+   * Returns the error bound that the clock reports, in µs. The bound is smallest right after a
+   * synchronisation and grows to the profile's `boundUs`. It does not account for faults.
    */
   uncertaintyUs(trueUs: number): number {
     const { boundUs, driftPpm } = this.profile;
@@ -65,14 +69,14 @@ export class Clock {
     return this.current;
   }
 
-  /** Set it forward, or back, in µs. */
+  /** Moves the clock forward by `byUs`, or back if `byUs` is negative. */
   set(byUs: number): void {
     this.offsetUs += byUs;
   }
 
   /**
-   * Let it run faster from now on, or slower, by so much beyond what it does already. The sum has
-   * its bounds, {@link MAX_DRIFT_PPM}, either way.
+   * Adds `byPpm` to the clock's drift from now on. The effective drift is clamped to
+   * ±{@link MAX_DRIFT_PPM}.
    */
   drift(trueUs: number, byPpm: number): void {
     this.shownUs = this.read(trueUs) - this.offsetUs;
@@ -84,7 +88,7 @@ export class Clock {
     this.current = new Rate(Math.max(-most, Math.min(most, this.driftPpm)));
   }
 
-  /** Catch up on the synchronisations until now. */
+  /** Applies all synchronisations that were due up to `trueUs`. */
   private synchronise(trueUs: number): void {
     while (this.nextSyncUs <= trueUs) {
       this.sinceUs = this.nextSyncUs;

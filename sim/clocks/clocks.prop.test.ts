@@ -19,7 +19,7 @@ const anyProfile: fc.Arbitrary<ClockProfile> = fc
       profile.syncErrorUs + Math.ceil((profile.syncEveryMs * profile.driftPpm) / 1000) + slackUs,
   }));
 
-/** What a node reads at some instants, with the true time of each, in ms. */
+/** A node's clock reading, with the true time at which it was taken, in ms. */
 interface Reading {
   readonly trueMs: number;
   readonly own: number;
@@ -57,8 +57,8 @@ const isBroken = ({ trueMs, earliest, latest }: Reading): boolean =>
 const anyTimes = fc.array(fc.integer({ min: 0, max: 300_000 }), { minLength: 1, maxLength: 20 });
 const anySeed = fc.nat(1_000_000).map(String);
 
-describe('the interval that a clock states', () => {
-  test('holds the true time, whatever its profile, at any instant', async () => {
+describe('the interval that a clock reports', () => {
+  test('contains the true time, for any profile and at any instant', async () => {
     await fc.assert(
       fc.asyncProperty(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
         const read = await readings(seed, profile, times);
@@ -71,7 +71,7 @@ describe('the interval that a clock states', () => {
     );
   });
 
-  test('still holds it under a fault that stays within what the bound leaves free', async () => {
+  test('still contains the true time under a fault that stays within the error bound', async () => {
     await fc.assert(
       fc.asyncProperty(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
         const wide = { ...profile, boundUs: profile.boundUs + 3000 };
@@ -81,7 +81,7 @@ describe('the interval that a clock states', () => {
     );
   });
 
-  test('does not hold it under a fault that goes beyond the bound, at no instant', async () => {
+  test('never contains the true time under a fault that exceeds the error bound', async () => {
     await fc.assert(
       fc.asyncProperty(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
         const offsetMs = (2 * profile.boundUs) / 1000 + 1;
@@ -92,7 +92,7 @@ describe('the interval that a clock states', () => {
     );
   });
 
-  test('is wrong sooner or later if the clock drifts more than it knows', async () => {
+  test('eventually misses the true time if drift exceeds the profile', async () => {
     const profile = clockProfiles.get('truetime')!;
     const fault: FaultAction = { id: 'c', kind: 'clock', atMs: 0, node: 'n', driftPpm: 5000 };
     const times = Array.from({ length: 100 }, (_, i) => i * 1000);
@@ -100,7 +100,7 @@ describe('the interval that a clock states', () => {
     const broken = read.filter(isBroken);
 
     expect(broken.length).toBeGreaterThan(50);
-    // Not just after the clock was synchronised.
+    // The interval is still correct right after each synchronisation.
     expect(broken.length).toBeLessThan(100);
   });
 
@@ -115,7 +115,7 @@ describe('the interval that a clock states', () => {
   });
 });
 
-test('machines do not ask for the time at the same moment', async () => {
+test('machines synchronise their clocks at different times', async () => {
   const world = new World('phases', { host: nodeHost(), plan: { clocks: 'truetime' } });
   const widths: number[] = [];
   for (let i = 0; i < 40; i++) {
@@ -126,12 +126,12 @@ test('machines do not ask for the time at the same moment', async () => {
     });
   }
   await world.run();
-  // From 1 to 7 ms, by when each was synchronised.
+  // The error bound is 1 to 7 ms, depending on when each machine last synchronised.
   const [least, most] = [Math.min(...widths), Math.max(...widths)];
   expect([least > 1, least < 2, most > 6, most < 7]).toEqual([true, true, true, true]);
 });
 
-test('a clock is not late for its timers because it is synchronised', async () => {
+test('synchronising a clock does not shift its timers', async () => {
   const clock = clockProfile({ ...clockProfiles.get('truetime')!, driftPpm: 0 });
   const world = new World('1', { host: nodeHost() });
   const fired: number[] = [];
@@ -150,7 +150,7 @@ test('a clock is not late for its timers because it is synchronised', async () =
   expect(fired).toEqual([20_000, 40_000, 60_000, 80_000]);
 });
 
-test('a quartz that is wrong makes timers late or early by as much', async () => {
+test('clock drift makes timers late or early in proportion', async () => {
   const late: number[] = [];
   for (let seed = 0; seed < 30; seed++) {
     const world = new World(seed, { host: nodeHost(), plan: { clocks: 'truetime' } });
@@ -162,8 +162,8 @@ test('a quartz that is wrong makes timers late or early by as much', async () =>
   expect(new Set(late).size).toBeGreaterThan(20);
 });
 
-describe('timestamps that wait until they are certainly past (commit wait, Spanner §4.1.2)', () => {
-  /** One after the other, n0 to n4 take a timestamp; each as soon as the one before is done. */
+describe('timestamps with commit wait (Spanner §4.1.2)', () => {
+  /** Nodes n0 to n4 take a timestamp in turn, each as soon as the previous node has finished. */
   async function stamps(seed: string, waits: boolean, faults: FaultAction[]): Promise<number[]> {
     const world = new World(seed, { host: nodeHost(), plan: { clocks: 'truetime', faults } });
     const taken: number[] = [];
@@ -194,12 +194,12 @@ describe('timestamps that wait until they are certainly past (commit wait, Spann
     for (const seed of seeds) expect(isInOrder(await stamps(seed, true, []))).toBe(true);
   });
 
-  test('are not without the wait', async () => {
+  test('are out of order without the wait', async () => {
     const inOrder = await Promise.all(seeds.map((seed) => stamps(seed, false, [])));
     expect(inOrder.filter(isInOrder).length).toBeLessThan(3);
   });
 
-  test('are not with a clock beyond its bound', async () => {
+  test('are out of order if a clock exceeds its error bound', async () => {
     const fault: FaultAction = { id: 'c', kind: 'clock', atMs: 0, node: 'n2', offsetMs: -40 };
     for (const seed of seeds) expect(isInOrder(await stamps(seed, true, [fault]))).toBe(false);
   });
@@ -212,12 +212,12 @@ test.each([
   ['syncErrorUs', { syncErrorUs: -1 }],
   ['boundUs', { boundUs: 6999 }],
   ['boundUs', { boundUs: Number.NaN }],
-])('a profile with an impossible %s is refused by that name: %o', (field, wrong) => {
+])('a profile with an invalid %s is rejected with the field name: %o', (field, wrong) => {
   const define = (): ClockProfile => clockProfile({ ...clockProfiles.get('truetime')!, ...wrong });
-  expect(define).toThrow(new RegExp(`^clock profile: ${field}: expected a whole number from`));
+  expect(define).toThrow(new RegExp(`^clock profile: ${field}: expected an integer from`));
 });
 
-test('what has passed on a clock nothing sets, though it runs too fast', async () => {
+test('the monotonic clock drifts but never jumps', async () => {
   const faults: FaultAction[] = [
     { id: 's', kind: 'clock', atMs: 1000, node: 'n', offsetMs: -500 },
     { id: 'd', kind: 'clock', atMs: 2000, untilMs: 4000, node: 'n', driftPpm: 100_000 },
@@ -232,7 +232,7 @@ test('what has passed on a clock nothing sets, though it runs too fast', async (
   });
   await world.run({ untilMs: 200_000 });
 
-  // Timers elapse by it: a step is 100 ms of it, over three synchronisations, too.
+  // Timers use the monotonic clock, so each step takes 100 ms on it, even across synchronisations.
   for (const [i, ms] of passed.slice(1).entries()) expect(ms - passed[i]!).toBeCloseTo(100, 2);
   expect(passed.at(-1)!).toBeGreaterThan(200_100);
 });

@@ -1,28 +1,31 @@
 import { hashString } from '../kernel/digest.ts';
 
-/** What a file holds: all text, or all bytes. Kept contents are never changed in place. */
+/** The content of a file: either a string or bytes. Stored content is never mutated. */
 export type Content = string | Uint8Array;
 
-/** @throws TypeError unless it is text or bytes */
+/** Returns a copy of `content`. Throws a TypeError if it is not a string or a Uint8Array. */
 export function copyOf(content: Content): Content {
   if (typeof content === 'string') return content;
   if (!(content instanceof Uint8Array)) {
     throw new TypeError('a file holds a string or a Uint8Array, and nothing else');
   }
-  // Not slice(): that of a Buffer shares its memory.
+  // Do not use slice(), because Buffer.slice() shares memory with the original.
   return new Uint8Array(content);
 }
 
-export function isSameSort(a: Content, b: Content): boolean {
+export function isSameType(a: Content, b: Content): boolean {
   return typeof a === typeof b;
 }
 
-/** No content, of the same sort. */
+/** Returns empty content of the same type (string or bytes). */
 export function emptied(content: Content): Content {
   return typeof content === 'string' ? '' : new Uint8Array(0);
 }
 
-/** Both, one after the other. Of two sorts only the second remains: a file is of one sort. */
+/**
+ * Concatenates two contents. If their types differ, returns only `tail`, because a file cannot mix
+ * strings and bytes.
+ */
 export function joined(head: Content, tail: Content): Content {
   if (typeof head === 'string' || typeof tail === 'string') {
     return typeof head === 'string' && typeof tail === 'string' ? head + tail : tail;
@@ -33,20 +36,20 @@ export function joined(head: Content, tail: Content): Content {
   return both;
 }
 
-/** The first `length` bytes, or characters. */
+/** Returns the first `length` bytes or characters. */
 export function cutTo(content: Content, length: number): Content {
   return content.slice(0, length);
 }
 
-/** How many bits of each byte or character can rot: a letter then stays a letter of ASCII. */
+/** Number of bits that can be flipped per character or byte. Seven keeps ASCII text ASCII. */
 const BITS = { text: 7, bytes: 8 };
 
-/** Number of bits that {@link withFlippedBit} can reach. */
+/** Returns the number of bit positions that {@link withFlippedBit} accepts. */
 export function bitsOf(content: Content): number {
   return content.length * (typeof content === 'string' ? BITS.text : BITS.bytes);
 }
 
-/** A copy in which one bit is another. */
+/** Returns a copy of `content` with the given bit inverted. */
 export function withFlippedBit(content: Content, bit: number): Content {
   if (typeof content === 'string') {
     const at = Math.floor(bit / BITS.text);

@@ -2,22 +2,26 @@ import type { Content } from './content.ts';
 import type { DiskErrorCode } from './disk-error.ts';
 import type { Operation } from './operation.ts';
 
-/** What an operation does to a disk: `write` stands for all that change it (and save). */
+/**
+ * A category of disk access. `write` covers every call that modifies the disk, including `save`.
+ */
 export type DiskAccess = 'read' | 'write' | 'fsync';
 
 /**
- * Something a fault does to a disk while it lasts. Stored bytes never change: reads see the damage,
- * until the fault is lifted.
+ * The hooks through which an active fault affects a disk. Effects never modify stored bytes. They
+ * change what reads return, so the damage disappears when the fault ends.
  */
 export interface DiskEffect {
-  /** Extra time of this fsync, in µs. */
+  /** Returns the extra latency of the current fsync, in µs. */
   extraFsyncUs?(): number;
-  /** How many times its time whatever the hardware does takes. */
+  /** Factor by which the disk hardware is slowed down. */
   readonly serviceFactor?: number;
-  /** The error with which this access fails, if it does. `grows`: it needs more room. */
+  /** Returns the error for this access, or undefined. `grows` is true if it needs more space. */
   errorOf?(access: DiskAccess, grows: boolean): DiskErrorCode | undefined;
-  /** These operations are about to become durable together, in this order. */
+  /** Called just before these operations become durable together, in this order. */
   flushes?(ops: readonly Operation[]): void;
-  /** What a read gives of durable content, which other effects may have damaged already. */
+  /**
+   * Returns what a read of durable content sees. Other effects may already have damaged `content`.
+   */
   seen?(file: string, content: Content, version: number): Content;
 }

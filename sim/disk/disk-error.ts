@@ -2,9 +2,8 @@
 export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'EFENCED';
 
 /**
- * An operation on a disk failed: by a fault of the plan, or because the disk is fenced. A read or a
- * change that throws it has had no effect; after an fsync that rejects with it nobody knows what is
- * durable.
+ * Thrown when a disk operation fails because of a fault or because the disk is fenced. A failed
+ * read or write has no effect. After a failed fsync, it is unknown which changes are durable.
  */
 export class DiskError extends Error {
   readonly code: DiskErrorCode;

@@ -1,50 +1,56 @@
 import { byName } from '../plan/by-name.ts';
 import { PlanError } from '../plan/plan-error.ts';
 
-/** A disk profile: how long an fsync takes and what a crash leaves of unsynced operations. */
+/** Describes how long an fsync takes and which unsynced operations survive a crash. */
 export interface DiskProfile {
   readonly name: string;
   readonly description: string;
   /**
-   * What becomes of operations that no fsync has made durable when their node crashes.
-   * `durable`: there are none, each is durable at once. `lost`: all are gone. `torn`: those up to a
-   * drawn one survive, and of that one whole blocks. `reordered`: each survives or not, whatever
-   * became of those before it; see `survivorsOf`.
+   * What happens to unsynced operations when their node crashes:
+   * - `durable`: all survive, because every operation is durable immediately.
+   * - `lost`: none survive.
+   * - `torn`: a random prefix survives, plus some complete blocks of the next operation.
+   * - `reordered`: a random subset survives (see `survivorsOf`).
    */
   readonly unsynced: 'durable' | 'lost' | 'torn' | 'reordered';
-  /** Time of an fsync, least and most, in µs. At least 1: it is never free. */
+  /** Minimum and maximum duration of an fsync, in µs. The minimum must be at least 1. */
   readonly fsyncUs: readonly [lo: number, hi: number];
-  /** A file is torn at multiples of this many bytes from its start; of a text, characters. */
+  /** Block size, in bytes (characters for a text file). A torn write ends at a block boundary. */
   readonly blockBytes: number;
 }
 
-const LEFT: readonly DiskProfile['unsynced'][] = ['durable', 'lost', 'torn', 'reordered'];
+const UNSYNCED_MODES: readonly DiskProfile['unsynced'][] = ['durable', 'lost', 'torn', 'reordered'];
 
 /**
- * A profile of one's own, for the `diskProfile` of a node.
- * @throws PlanError naming the field that is out of range
+ * Validates a custom profile for a node's `diskProfile` option and returns it.
+ * @throws PlanError if a field is out of range
  */
 export function diskProfile(profile: DiskProfile): DiskProfile {
   const { unsynced, fsyncUs, blockBytes } = profile;
-  if (!LEFT.includes(unsynced)) throw refused('unsynced', `one of ${LEFT.join(', ')}`, unsynced);
+  if (!UNSYNCED_MODES.includes(unsynced))
+    throw profileError('unsynced', `one of ${UNSYNCED_MODES.join(', ')}`, unsynced);
   const [lo, hi] = fsyncUs;
   const isRange = Number.isInteger(lo) && Number.isInteger(hi) && lo >= 1 && lo <= hi;
   if (!isRange || hi > 3_600_000_000) {
-    throw refused('fsyncUs', 'least and most in whole µs from 1 to an hour', `${lo} and ${hi}`);
+    throw profileError(
+      'fsyncUs',
+      'a [min, max] range of integer µs between 1 µs and one hour',
+      `${lo} and ${hi}`,
+    );
   }
   if (!Number.isSafeInteger(blockBytes) || blockBytes < 1) {
-    throw refused('blockBytes', 'a whole number from 1', String(blockBytes));
+    throw profileError('blockBytes', 'a positive integer', String(blockBytes));
   }
   return profile;
 }
 
-function refused(field: string, expected: string, got: string): PlanError {
+function profileError(field: string, expected: string, got: string): PlanError {
   return new PlanError(`disk profile: ${field}: expected ${expected}, got ${got}`);
 }
 
 const PERFECT: DiskProfile = {
   name: 'perfect',
-  description: "the labs' persister: everything is durable at once, fsync takes no time",
+  description: "like the labs' persister: every write is durable immediately, and fsync is instant",
   unsynced: 'durable',
   fsyncUs: [1, 1],
   blockBytes: 512,
@@ -53,7 +59,7 @@ const PERFECT: DiskProfile = {
 const LOSSY: DiskProfile = {
   ...PERFECT,
   name: 'lossy',
-  description: 'a crash loses all that was not synced; fsync takes 0.2-2 ms',
+  description: 'a crash loses all unsynced writes; fsync takes 0.2-2 ms',
   unsynced: 'lost',
   fsyncUs: [200, 2000],
 };
@@ -61,21 +67,21 @@ const LOSSY: DiskProfile = {
 const TORN: DiskProfile = {
   ...LOSSY,
   name: 'torn',
-  description: 'a crash keeps a beginning of what was not synced, cut at a block of 512 bytes',
+  description: 'a crash keeps a prefix of the unsynced writes, cut at a 512-byte block boundary',
   unsynced: 'torn',
 };
 
 const TORN_4096: DiskProfile = {
   ...TORN,
   name: 'torn-4096',
-  description: 'as torn, cut at a block of 4,096 bytes',
+  description: 'like torn, with 4,096-byte blocks',
   blockBytes: 4096,
 };
 
 const REORDERED: DiskProfile = {
   ...LOSSY,
   name: 'reordered',
-  description: 'a crash keeps any of the operations that were not synced, in no order',
+  description: 'a crash keeps a random subset of the unsynced writes',
   unsynced: 'reordered',
 };
 
@@ -84,7 +90,7 @@ export const diskProfiles: ReadonlyMap<string, DiskProfile> = new Map(
   [PERFECT, LOSSY, TORN, TORN_4096, REORDERED].map((profile) => [profile.name, profile]),
 );
 
-/** @throws PlanError naming the disk profiles there are */
+/** Looks up a disk profile. Throws a PlanError that lists the valid names if there is none. */
 export function diskProfileByName(name: string): DiskProfile {
   return byName('disk', diskProfiles, name);
 }

@@ -5,11 +5,11 @@ import { ServiceQueue, transferUs, type Served } from '../hardware/service-queue
 
 interface Unwritten {
   readonly bytes: number;
-  /** The node in whose memory it is. */
+  /** The node that buffers these bytes in its memory. */
   readonly writer: string;
 }
 
-/** The queue of a disk. Requests in it are carried out even if their node crashes. */
+/** Models a disk's request queue. Queued requests complete even if their node crashes. */
 export class DiskService {
   readonly pace: Pace = new Pace();
   private readonly profile: HardwareProfile;
@@ -17,13 +17,13 @@ export class DiskService {
   /** Bytes that the next sync has to write, by file. */
   private readonly unwritten = new Map<string, Unwritten>();
 
-  /** @param served told of what it does, if anybody asks */
+  /** @param served receives each request for metrics; undefined if metrics are off */
   constructor(profile: HardwareProfile, served: Served | undefined) {
     this.profile = profile;
     this.queue = new ServiceQueue(1, served);
   }
 
-  /** A change that the next sync of its file has to write. */
+  /** Records a change that the next sync of its file has to write. */
   changed({ kind, file, content, to, writer }: Operation): void {
     const before = this.unwritten.get(file)?.bytes ?? 0;
     if (kind === 'rename' || kind === 'remove') this.unwritten.delete(file);
@@ -33,21 +33,21 @@ export class DiskService {
     if (kind === 'rename') this.unwritten.set(to, { bytes: before, writer });
   }
 
-  /** Write what there is of a file. Returns when that is done, in µs. */
+  /** Writes the file's pending bytes. Returns the completion time in µs. */
   sync(file: string, fromUs: number): number {
     const bytes = this.unwritten.get(file)?.bytes ?? 0;
     this.unwritten.delete(file);
     return this.transfer(bytes, fromUs);
   }
 
-  /** Move bytes that have no content. Returns when that is done, in µs. */
+  /** Queues a transfer of `bytes` bytes. Returns the completion time in µs. */
   transfer(bytes: number, fromUs: number): number {
     const { diskAccessUs, diskBytesPerMs } = this.profile;
     const us = (diskAccessUs + transferUs(bytes, diskBytesPerMs)) * this.pace.factor;
     return this.queue.serve(fromUs, us);
   }
 
-  /** A node has crashed: what it had not synced need not be written. */
+  /** Discards the unsynced bytes of a node that crashed. */
   forget(writer: string): void {
     for (const [file, { writer: owner }] of this.unwritten) {
       if (owner === writer) this.unwritten.delete(file);

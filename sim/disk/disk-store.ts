@@ -17,32 +17,32 @@ import { Unsynced } from './unsynced.ts';
 const SETTLE = eventLabel('settle');
 
 /**
- * Beyond so many, the older half becomes durable by itself, as with an operating system; this
- * bounds memory.
+ * When more operations than this are unsynced, the older half is written back, as an operating
+ * system would do. This bounds memory use.
  */
 const MAX_UNSYNCED = 4096;
 
 /**
- * The content of a disk: named files that outlive every crash of a node. Nodes that share a disk
- * see each other's changes at once. Nodes see the durable content with the unsynced operations
- * carried out on it. Faults change what is read, never what is stored.
+ * Stores the files of one disk, which persist across node crashes. Nodes see the durable content
+ * with the unsynced operations applied on top, and nodes that share a disk see each other's changes
+ * immediately. Faults change what reads return, never what is stored.
  */
 export class DiskStore implements CrashListener {
   readonly name: string;
   readonly profile: DiskProfile;
-  /** What makes it take time; undefined = ideal hardware. */
+  /** The disk's timing model. Undefined on ideal hardware. */
   readonly service: DiskService | undefined;
-  /** What nodes see: durable content with the unsynced operations carried out. */
+  /** The files as nodes see them: durable content with the unsynced operations applied. */
   readonly files: Files = new Map();
   private readonly effects: DiskEffect[] = [];
   private readonly streams: Streams;
-  private readonly kept: Files;
+  private readonly durableFiles: Files;
   private readonly unsynced = new Unsynced();
-  /** Writers with a lower epoch are refused: see `Disk.fence`. */
+  /** Writers with a lower epoch than this are rejected. See `Disk.fence`. */
   fencedBelow = 0;
-  /** Number of changes that nodes have asked for so far. */
+  /** Number of changes that nodes have requested so far. */
   version = 0;
-  /** An fsync failed: nodes see changes that a crash will undo. */
+  /** True after a failed fsync, when `files` may contain changes that the next crash will undo. */
   private hasFailedFsync = false;
 
   constructor(
@@ -57,29 +57,33 @@ export class DiskStore implements CrashListener {
     this.streams = streams;
     this.service =
       hardware === undefined ? undefined : new DiskService(hardware, servedBy(name, meter));
-    this.kept = profile.unsynced === 'durable' ? this.files : new Map<string, FileState>();
+    this.durableFiles = profile.unsynced === 'durable' ? this.files : new Map<string, FileState>();
   }
 
-  /** What a crash cannot take away. */
+  /** The files that would survive a crash. */
   get durable(): ReadonlyMap<string, FileState> {
-    return this.kept;
+    return this.durableFiles;
   }
 
-  /** What a node reads, and whether a fault has damaged it. */
+  /**
+   * Returns the content that a node sees and whether a fault damaged it, or undefined if the file
+   * does not exist.
+   */
   read(file: string): { readonly content: Content; readonly isDamaged: boolean } | undefined {
-    const there = this.files.get(file);
-    if (there === undefined) return undefined;
-    const { content, version } = there;
+    const state = this.files.get(file);
+    if (state === undefined) return undefined;
+    const { content, version } = state;
     // Unsynced content is read from memory, where faults of the disk do not damage it.
-    if (this.kept.get(file)?.version !== version) return { content, isDamaged: false };
+    if (this.durableFiles.get(file)?.version !== version) return { content, isDamaged: false };
     let seen = content;
     for (const effect of this.effects) seen = effect.seen?.(file, seen, version) ?? seen;
     return { content: seen, isDamaged: seen !== content };
   }
 
   /**
-   * The error with which an access fails, if it does. All faults are asked, and refused changes are
-   * numbered too, so that no fault shifts the draws of another.
+   * Returns the error code for an access, or undefined if it succeeds. Every fault is consulted,
+   * and rejected writes still get a version, so that one fault cannot shift the random draws of
+   * another.
    */
   admit(access: DiskAccess, grows: boolean, epoch: number): DiskErrorCode | undefined {
     if (access === 'write') this.version++;
@@ -91,17 +95,19 @@ export class DiskStore implements CrashListener {
     return epoch < this.fencedBelow && access !== 'read' ? 'EFENCED' : code;
   }
 
-  /** Carry out a change. It is unsynced, unless the profile is perfect. */
+  /**
+   * Applies a change. It stays unsynced unless the profile makes all changes durable immediately.
+   */
   change(op: Operation): void {
     this.service?.changed(op);
-    if (this.kept === this.files) return this.flush([op]);
+    if (this.durableFiles === this.files) return this.flush([op]);
     apply(this.files, op);
     this.unsynced.add(op);
     if (this.unsynced.size <= MAX_UNSYNCED) return;
     this.sync([...this.unsynced].slice(0, MAX_UNSYNCED / 2));
   }
 
-  /** Carry out a write, durably, and with it what its file has unsynced. */
+  /** Applies a write and makes it durable, together with the file's earlier unsynced operations. */
   save(op: Operation): void {
     this.service?.changed(op);
     if (this.unsynced.size > 0 && this.unsynced.of(op.file).length > 0) {
@@ -109,27 +115,28 @@ export class DiskStore implements CrashListener {
       this.unsynced.add(op);
       return this.sync(this.unsynced.of(op.file));
     }
-    // The usual case: nothing has to become durable before it.
-    if (this.kept !== this.files) apply(this.files, op);
+    // Common case: the file has no earlier unsynced operations.
+    if (this.durableFiles !== this.files) apply(this.files, op);
     this.flush([op]);
   }
 
   /**
-   * The unsynced operations that a file depends on, in their order: those under its name, and under
-   * every name that renames have connected with it. What remains can be carried out after them.
+   * Returns, in order, the unsynced operations that an fsync of `file` must make durable: those on
+   * its name and on any name connected to it by renames. All other operations can safely be applied
+   * after these.
    */
   unsyncedOf(file: string): readonly Operation[] {
     return this.unsynced.of(file);
   }
 
-  /** Make operations durable, those that are not already. */
+  /** Makes the given operations durable, skipping those that already are. */
   sync(ops: readonly Operation[]): void {
     if (ops.length > 0) this.flush(ops.filter((op) => this.unsynced.delete(op)));
   }
 
   /**
-   * An fsync of these operations failed. As in Linux they count as written from now on, so that no
-   * later fsync tries again, though a crash will show that only some of them are durable.
+   * Handles a failed fsync of `ops`. As in Linux, the operations are marked clean, so a later fsync
+   * does not retry them, although only some of them will survive a crash.
    */
   abandon(ops: readonly Operation[]): void {
     const given = ops.filter((op) => this.unsynced.delete(op));
@@ -140,7 +147,7 @@ export class DiskStore implements CrashListener {
     this.hasFailedFsync = true;
   }
 
-  /** A node crashed, and the profile says what becomes of its unsynced operations. */
+  /** Handles a node crash. The profile decides which of the node's unsynced operations survive. */
   ownerDied({ id, incarnation, kernel }: Incarnation): void {
     this.service?.forget(id);
     const all = [...this.unsynced];
@@ -148,7 +155,7 @@ export class DiskStore implements CrashListener {
     if (own.length === 0 && !this.hasFailedFsync) return;
     const random = this.streams.once(`disk/${this.name}/crash/${id}/${incarnation}`);
     const survivors = survivorsOf(this.profile, own, random);
-    // Earlier operations of other nodes become durable with them, so that the order is kept.
+    // To preserve order, earlier operations of other nodes become durable with the survivors.
     const until = survivors.at(-1)?.version ?? 0;
     const written = all.filter((op) => op.writer !== id && op.version < until);
     for (const op of [...own, ...written]) this.unsynced.delete(op);
@@ -161,17 +168,17 @@ export class DiskStore implements CrashListener {
     kernel.note('save', id, incarnation, SETTLE, hash, { payload });
   }
 
-  /** All files are gone, as if the disk had been replaced. For a node that is down. */
+  /** Deletes all files, as if the disk had been replaced. The node must be down. */
   wipe(): void {
     this.unsynced.clear();
-    const removals = [...this.kept.keys()].map(
+    const removals = [...this.durableFiles.keys()].map(
       (file) => new Operation('remove', file, '', file, ++this.version, ''),
     );
     this.flush(removals);
     this.recover();
   }
 
-  /** How long this fsync takes, in µs: one draw a call, and what faults add. */
+  /** Returns the duration of an fsync in µs: one random draw plus the delays added by faults. */
   fsyncUs(writer: string): number {
     const [lo, hi] = this.profile.fsyncUs;
     const draw = this.streams.stream(`disk/${this.name}/${writer}`).uint32();
@@ -180,7 +187,7 @@ export class DiskStore implements CrashListener {
     return total;
   }
 
-  /** Lay the effect of a fault over the disk; the function returned lifts it. */
+  /** Applies a fault's effect to the disk. Returns a function that removes the effect. */
   overlay(effect: DiskEffect): () => void {
     this.effects.push(effect);
     const { serviceFactor } = effect;
@@ -194,15 +201,15 @@ export class DiskStore implements CrashListener {
   private flush(ops: readonly Operation[]): void {
     if (ops.length === 0) return;
     for (const effect of this.effects) effect.flushes?.(ops);
-    for (const op of ops) apply(this.kept, op);
+    for (const op of ops) apply(this.durableFiles, op);
   }
 
-  /** See again what is durable, with the operations that are still unsynced. */
+  /** Rebuilds `files` from the durable content and the operations that are still unsynced. */
   private recover(): void {
     this.hasFailedFsync = false;
-    if (this.kept === this.files) return;
+    if (this.durableFiles === this.files) return;
     this.files.clear();
-    for (const [file, state] of this.kept) this.files.set(file, state);
+    for (const [file, state] of this.durableFiles) this.files.set(file, state);
     for (const op of this.unsynced) apply(this.files, op);
   }
 }

@@ -1,10 +1,13 @@
-/** Random programs on a disk that crash, against a model of every state that a crash may leave. */
+/**
+ * Runs random disk programs, crashes them, and compares the result with a model of all legal
+ * states.
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { diskProfiles, World, type Content, type Disk } from '../index.ts';
 
-/** Bounds on what must have happened are for each case. */
+/** The coverage thresholds below scale with the number of generated cases. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 type Step =
@@ -46,7 +49,7 @@ interface Experiment {
   readonly isBytes: boolean;
 }
 
-const anyExperiment: fc.Arbitrary<Experiment> = fc.record({
+const anyCase: fc.Arbitrary<Experiment> = fc.record({
   seed: fc.string(),
   steps: fc.array(anyStep, { maxLength: 25, size: 'max' }),
   isBytes: fc.boolean(),
@@ -54,16 +57,16 @@ const anyExperiment: fc.Arbitrary<Experiment> = fc.record({
 
 type State = ReadonlyMap<string, string>;
 
-/** An operation of the model: what it does to the files, and the names it concerns. */
+/** An operation in the model: its effect on the files, and the names that it touches. */
 interface ModelOp {
   readonly names: readonly string[];
   readonly isOfDirectory: boolean;
-  /** Text whose beginning may survive by itself, as the same operation with less. */
+  /** The partial versions of this operation that a torn write can leave. */
   readonly cut: readonly ModelOp[];
   do(files: Map<string, string>): void;
 }
 
-/** @param blockBytes and the length of the file so far: where a crash may cut what is added */
+/** Models one step. `blockBytes` and the current file length determine where it can be torn. */
 function modelOp(step: Step, blockBytes: number, length: number): ModelOp {
   const { file, text, to } = { text: '', to: '', file: '', ...step };
   const op = (
@@ -100,7 +103,7 @@ function modelOp(step: Step, blockBytes: number, length: number): ModelOp {
     default: {
       const put = (content: string) => (files: Map<string, string>) =>
         void files.set(file, content);
-      // It begins by emptying the file.
+      // A write truncates the file first.
       return op({ do: put(text), cut: ['', ...cutsOf(0)].map((begin) => op({ do: put(begin) })) });
     }
   }
@@ -108,7 +111,7 @@ function modelOp(step: Step, blockBytes: number, length: number): ModelOp {
 
 const shares = (a: ModelOp, b: ModelOp): boolean => a.names.some((name) => b.names.includes(name));
 
-/** The slowest and plainest disk there is. */
+/** A naive model of a disk that serves as the test oracle. */
 class Model {
   durable: Map<string, string> = new Map();
   pending: ModelOp[] = [];
@@ -123,7 +126,7 @@ class Model {
     return this.after(this.pending);
   }
 
-  /** Those on a file, those that they build on, and so on. */
+  /** Returns the pending operations on a file, and those that they transitively depend on. */
   needed(file: string): Set<ModelOp> {
     const { pending } = this;
     const needed = new Set<ModelOp>();
@@ -142,7 +145,7 @@ class Model {
     this.pending = this.pending.filter((op) => !ops.has(op));
   }
 
-  /** Every state that a crash may leave. */
+  /** Returns every state that a crash may leave. */
   afterCrash(profile: string): State[] {
     const { pending } = this;
     if (profile === 'lossy') return [this.durable];
@@ -158,7 +161,7 @@ class Model {
   }
 }
 
-/** All subsets without what builds on a rename or removal that is missing. */
+/** Returns all subsets in which no operation depends on a missing rename or removal. */
 function subsets(ops: readonly ModelOp[]): ModelOp[][] {
   let chosen: ModelOp[][] = [[]];
   for (const [i, op] of ops.entries()) {
@@ -176,7 +179,7 @@ interface Outcome {
   readonly states: readonly unknown[];
 }
 
-async function carryOut(profile: string, { seed, steps, isBytes }: Experiment): Promise<Outcome> {
+async function execute(profile: string, { seed, steps, isBytes }: Experiment): Promise<Outcome> {
   const world = new World(seed, { host: nodeHost(), plan: { disk: profile } });
   const model = new Model();
   const states: unknown[] = [];
@@ -188,7 +191,7 @@ async function carryOut(profile: string, { seed, steps, isBytes }: Experiment): 
     if (isAfterCrash) {
       isAfterCrash = false;
       const before = model.visible;
-      // Beyond this many states a state that is not allowed would hardly be found.
+      // With more pending operations, so many states are legal that the check would prove little.
       if (model.pending.length <= 10) {
         const allowed = model.afterCrash(profile).map(printed);
         expect(allowed).toContain(printed(seen));
@@ -270,14 +273,14 @@ function short(run: string): string {
 }
 
 describe.each([...diskProfiles.keys()])('under the profile %s', (profile) => {
-  test('a node reads what it wrote, and a crash leaves only what it may; twice alike', async () => {
+  test('a node reads its writes, and a crash leaves a legal, repeatable state', async () => {
     let [crashes, changed] = [0, 0];
     await fc.assert(
-      fc.asyncProperty(anyExperiment, async (experiment) => {
-        const first = await carryOut(profile, experiment);
+      fc.asyncProperty(anyCase, async (experiment) => {
+        const first = await execute(profile, experiment);
         crashes += first.crashes;
         changed += first.changedByCrash;
-        expect(await carryOut(profile, experiment)).toEqual(first);
+        expect(await execute(profile, experiment)).toEqual(first);
       }),
     );
     expect(crashes).toBeGreaterThan(0.7 * cases);

@@ -11,17 +11,22 @@ import {
   type FaultAction,
 } from '../index.ts';
 
-type Life = (env: Env) => void | Promise<void>;
+type NodeProgram = (env: Env) => void | Promise<void>;
 
 interface Lived {
   readonly world: World;
-  /** What the second life found on the disk. */
+  /** The files that the node found on its disk after the restart. */
   readonly found: Record<string, Content>;
   readonly trace: Trace;
 }
 
-/** A node lives `first`, crashes, and looks at its disk in its second life. */
-async function crashAfter(disk: string, first: Life, seed = 1, crashMs = 100): Promise<Lived> {
+/** Runs `first` on a node, crashes it, and reads its disk after the restart. */
+async function crashAfter(
+  disk: string,
+  first: NodeProgram,
+  seed = 1,
+  crashMs = 100,
+): Promise<Lived> {
   const trace = new Trace();
   const world = new World(seed, { host: nodeHost(), plan: { disk }, trace });
   let found: Record<string, Content> = {};
@@ -44,8 +49,8 @@ function filesOf({ disk }: Env): Record<string, Content> {
   return Object.fromEntries(disk.list().map((file) => [file, disk.read(file)!]));
 }
 
-/** Run one node to its end. */
-async function inNode(disk: string, program: Life): Promise<World> {
+/** Runs a single node to completion. */
+async function inNode(disk: string, program: NodeProgram): Promise<World> {
   const world = new World(1, { host: nodeHost(), plan: { disk } });
   world.addNode('n', program);
   await world.run();
@@ -56,8 +61,8 @@ async function inNode(disk: string, program: Life): Promise<World> {
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
 const all = [...diskProfiles.keys()];
 
-describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
-  test('holds text and bytes, each copied on the way in and out', async () => {
+describe.each(all)('a disk with the %s profile', (profile) => {
+  test('stores strings and bytes, and copies them on every read and write', async () => {
     expect.assertions(4);
     await inNode(profile, ({ disk }) => {
       const bytes = new Uint8Array([1, 2]);
@@ -73,7 +78,7 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
     });
   });
 
-  test('begins a file with an append, and never mixes text and bytes in one', async () => {
+  test('creates a file on append, and never mixes strings and bytes in one file', async () => {
     expect.assertions(6);
     await inNode(profile, ({ disk }) => {
       disk.append('f', 'a');
@@ -88,7 +93,7 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
     });
   });
 
-  test('lists what is there, by name', async () => {
+  test('lists its files sorted by name', async () => {
     expect.assertions(3);
     await inNode(profile, ({ disk }) => {
       for (const file of ['b', 'a', 'c', 'B']) disk.write(file, '');
@@ -99,7 +104,7 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
     });
   });
 
-  test('moves a file by renaming it, over one that has the name already', async () => {
+  test('renames a file, replacing an existing file with the new name', async () => {
     expect.assertions(4);
     await inNode(profile, (env) => {
       const { disk } = env;
@@ -113,7 +118,7 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
     });
   });
 
-  test('syncs in an event of its own, in the time that the profile says', async () => {
+  test("completes an fsync in a separate event, after the profile's delay", async () => {
     const [lo, hi] = diskProfiles.get(profile)!.fsyncUs;
     const times: number[] = [];
     const world = await inNode(profile, async (env) => {
@@ -129,7 +134,7 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
     expect(Math.max(...times) - Math.min(...times)).toBeGreaterThanOrEqual(((hi - lo) * 9) / 10);
   });
 
-  test('keeps over a crash what was saved or synced', async () => {
+  test('keeps saved and synced data across a crash', async () => {
     const { found } = await crashAfter(profile, async ({ disk }) => {
       disk.save('saved', 'x');
       disk.write('written', '1');
@@ -144,11 +149,11 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
     expect(found).toEqual({ saved: 'x', written: '12', named: 'new' });
   });
 
-  test('replaces a file by way of another, never by half, whenever it crashes', async () => {
+  test('replaces a file atomically through a temporary file, despite a crash', async () => {
     const seen = new Set<string>();
     for (const seed of seeds) {
       let isNamed = false;
-      const replace: Life = async ({ disk }) => {
+      const replace: NodeProgram = async ({ disk }) => {
         disk.save('f', 'old '.repeat(400));
         disk.write('tmp', 'new '.repeat(400));
         await disk.fsync('tmp');
@@ -156,7 +161,7 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
         await disk.fsync('f');
         isNamed = true;
       };
-      // Between 0.05 and 4 ms; two syncs take 0.4-4 ms.
+      // Crash between 0.05 and 4 ms. The two fsyncs take 0.4-4 ms.
       const { found } = await crashAfter(profile, replace, seed, (seed + 1) / 15);
       expect(String(found['f'])).toMatch(isNamed ? /^(new ){400}$/ : /^(old ){400}$|^(new ){400}$/);
       seen.add(`${String(found['f']).slice(0, 3)} ${isNamed ? 'synced' : 'on its way'}`);
@@ -166,13 +171,13 @@ describe.each(all)('a disk (%s), as its node sees it,', (profile) => {
   });
 });
 
-describe('what a crash leaves of unsynced changes', () => {
-  const busy: Life = ({ disk }) => {
+describe('unsynced changes that survive a crash', () => {
+  const busy: NodeProgram = ({ disk }) => {
     disk.save('log', '0');
     for (const entry of '123') disk.append('log', entry.repeat(600));
   };
 
-  async function outcomes(profile: string, life: Life): Promise<Set<string>> {
+  async function outcomes(profile: string, life: NodeProgram): Promise<Set<string>> {
     const seen = new Set<string>();
     for (const seed of seeds) {
       const { found } = await crashAfter(profile, life, seed);
@@ -189,16 +194,16 @@ describe('what a crash leaves of unsynced changes', () => {
     expect([...(await outcomes('perfect', busy))]).toEqual(['{"log":"01×6002×6003×600"}']);
   });
 
-  test('torn: a beginning, the last of it cut at a block of its file', async () => {
+  test('torn: a prefix, whose last write is cut at a block boundary', async () => {
     const seen = await outcomes('torn', busy);
     const whole = ['0', '01×600', '01×6002×600', '01×6002×6003×600'];
-    // After 512, 1024 and 1536 characters.
+    // Cut after 512, 1024 and 1536 characters.
     const cut = ['01×511', '01×6002×423', '01×6002×6003×335'];
     const allowed = new Set([...whole, ...cut].map((log) => `{"log":"${log}"}`));
     expect(seen).toEqual(allowed);
   });
 
-  test('torn: of a record shorter than a block a part, if it lies across two', async () => {
+  test('torn: part of a record shorter than a block, if the record spans two blocks', async () => {
     const seen = await outcomes('torn', ({ disk }) => {
       disk.save('tmp', '0'.repeat(500));
       disk.rename('tmp', 'log');
@@ -210,7 +215,7 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(seen).toEqual(new Set(['{"tmp":"0×500"}', ...allowed]));
   });
 
-  test('torn: a write that is cut has emptied the file before', async () => {
+  test('torn: a partial write has already truncated the file', async () => {
     const seen = await outcomes('torn', ({ disk }) => {
       disk.save('f', '0'.repeat(300));
       disk.write('f', '1'.repeat(1000));
@@ -219,7 +224,7 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(seen).toEqual(new Set(kept.map((content) => `{"f":"${content}"}`)));
   });
 
-  test('torn-4096: the same, with larger blocks', async () => {
+  test('torn-4096: a prefix cut at a 4,096-byte boundary', async () => {
     const seen = await outcomes('torn-4096', ({ disk }) => {
       disk.save('log', '0');
       disk.append('log', '1'.repeat(9000));
@@ -229,14 +234,14 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(seen).toEqual(allowed);
   });
 
-  test('reordered: any of them', async () => {
+  test('reordered: any subset', async () => {
     const seen = await outcomes('reordered', busy);
     expect(seen.size).toBe(8);
     expect(seen).toContain('{"log":"02×600"}');
   });
 
-  test('reordered: a file that was named before it was synced may be empty', async () => {
-    const unsafe: Life = async ({ disk }) => {
+  test('reordered: a file that was renamed before it was synced may be empty', async () => {
+    const unsafe: NodeProgram = async ({ disk }) => {
       disk.save('f', '11');
       disk.write('tmp', '22');
       disk.rename('tmp', 'f');
@@ -247,7 +252,7 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(await outcomes('torn', unsafe)).not.toContain('{"f":""}');
   });
 
-  test('reordered: what went to a new name never shows up in the file of before', async () => {
+  test('reordered: data written after a rename never appears in the old file', async () => {
     const seen = await outcomes('reordered', async ({ disk }) => {
       disk.save('log', 'old');
       disk.rename('log', 'log.1');
@@ -266,7 +271,7 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(found).toEqual({ f: 'x' });
   });
 
-  test('what followed the call of an fsync is not covered by it', async () => {
+  test('an fsync does not cover writes made after it was called', async () => {
     const { found } = await crashAfter('lossy', async ({ disk }) => {
       disk.write('f', 'a');
       const synced = disk.fsync('f');
@@ -276,7 +281,7 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(found).toEqual({ f: 'a' });
   });
 
-  test('an fsync that the crash interrupts never settles, and may have done nothing', async () => {
+  test('an fsync interrupted by a crash never settles, and may have had no effect', async () => {
     const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy' } });
     const seen: unknown[] = [];
     world.addNode('n', async (env) => {
@@ -294,10 +299,10 @@ describe('what a crash leaves of unsynced changes', () => {
     expect(seen).toEqual([{}, {}]);
   });
 
-  test('is told in the trace and in the digest, if there was anything', async () => {
+  test('the outcome appears in the trace and the digest if anything was unsynced', async () => {
     const { trace } = await crashAfter('torn', busy);
-    const told = trace.records.filter(({ label }) => label === 'settle');
-    expect(told).toMatchObject([
+    const reported = trace.records.filter(({ label }) => label === 'settle');
+    expect(reported).toMatchObject([
       { kind: 'save', node: 'n', payload: { unsynced: 3, survived: expect.any(Number) } },
     ]);
     const quiet = await crashAfter('torn', ({ disk }) => disk.save('f', 'x'));
@@ -309,10 +314,10 @@ describe('what a crash leaves of unsynced changes', () => {
   });
 });
 
-describe('an fsync by callback', () => {
-  test('is the one by promise: it makes the same durable, at the same time', async () => {
+describe('flush, the callback version of fsync,', () => {
+  test('makes the same data durable at the same time as fsync', async () => {
     for (const profile of all) {
-      const lives: Life[] = [
+      const lives: NodeProgram[] = [
         async ({ disk }) => {
           disk.write('f', 'a');
           const synced = disk.fsync('f');
@@ -335,7 +340,7 @@ describe('an fsync by callback', () => {
     }
   });
 
-  test('calls back later, and never in a life that is over', async () => {
+  test('calls back asynchronously, and never after a crash', async () => {
     const seen: string[] = [];
     await crashAfter(
       'lossy',
@@ -349,7 +354,7 @@ describe('an fsync by callback', () => {
     expect(seen).toEqual(['called', 'first undefined']);
   });
 
-  test('leaves no promise behind in a synchronous node', async () => {
+  test('creates no promise in a synchronous node', async () => {
     const world = new World(1, { host: nodeHost(), isStrict: true, plan: { disk: 'torn' } });
     let times = 0;
     world.addNode(
@@ -370,8 +375,13 @@ describe('an fsync by callback', () => {
 });
 
 describe('a crash point', () => {
-  /** What the disk holds after a crash before or after the n-th env call. */
-  async function crashAt(disk: string, program: Life, call: number, when: 'before' | 'after') {
+  /** Returns the disk's content after a crash before or after the n-th env call. */
+  async function crashAt(
+    disk: string,
+    program: NodeProgram,
+    call: number,
+    when: 'before' | 'after',
+  ) {
     const faults: FaultAction[] = [
       { id: 'x', kind: 'crash-point', atMs: 0, node: 'n', life: 1, call, when, downMs: 10 },
     ];
@@ -386,8 +396,8 @@ describe('a crash point', () => {
     return found;
   }
 
-  test('lies before and after the effect of every call', async () => {
-    const program: Life = async ({ disk }) => {
+  test('exists before and after the effect of every call', async () => {
+    const program: NodeProgram = async ({ disk }) => {
       disk.save('f', 'a');
       disk.append('f', 'b');
       disk.rename('f', 'g');
@@ -412,7 +422,7 @@ describe('a crash point', () => {
 });
 
 describe('a disk that two nodes share', () => {
-  test('shows each what the other wrote, and loses what the crashed one wrote', async () => {
+  test("shows each node the other's writes, and loses those of a crashed node", async () => {
     const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy' } });
     const seen: unknown[] = [];
     world.addNode('a', (env) => env.disk.write('a', 'of a'), { disk: 'shared' });
@@ -434,11 +444,12 @@ describe('a disk that two nodes share', () => {
     expect([...world.machine('a').disk.durable.keys()]).toEqual(['b']);
   });
 
-  test('keeps the order of changes: what survives comes after what was there', async () => {
+  test('applies surviving changes after earlier changes of the other node', async () => {
     const found = new Set<string>();
     for (const seed of seeds) {
       const world = new World(seed, { host: nodeHost(), plan: { disk: 'reordered' } });
-      const node = (id: string, program: Life) => world.addNode(id, program, { disk: 'shared' });
+      const node = (id: string, program: NodeProgram) =>
+        world.addNode(id, program, { disk: 'shared' });
       node('b', ({ disk }) => disk.append('f', 'b'));
       node('a', ({ disk }) => disk.append('f', 'a'));
       node('doctor', async (env) => {
@@ -452,7 +463,7 @@ describe('a disk that two nodes share', () => {
   });
 });
 
-test('a disk that is wiped keeps nothing that others have not synced', async () => {
+test('also loses the unsynced writes of other nodes when it is wiped', async () => {
   const faults: FaultAction[] = [
     { id: 'c', kind: 'crash', atMs: 5, untilMs: 6, node: 'a', wipe: true },
   ];
@@ -471,19 +482,19 @@ test('a disk that is wiped keeps nothing that others have not synced', async () 
 });
 
 describe('a disk profile', () => {
-  test('that does not exist is refused, with those that do', () => {
+  test('with an unknown name is rejected with the list of valid names', () => {
     const make = () => new World(1, { host: nodeHost(), plan: { disk: 'floppy' } });
     expect(make).toThrow(PlanError);
     expect(make).toThrow(
-      'no disk profile "floppy"; there are perfect, lossy, torn, torn-4096, reordered',
+      'unknown disk profile "floppy"; use one of: perfect, lossy, torn, torn-4096, reordered',
     );
   });
 });
 
-describe("a disk profile of one's own", () => {
+describe('a custom disk profile', () => {
   const lossy = diskProfiles.get('lossy')!;
 
-  test('holds for the disk of that node', async () => {
+  test('applies only to the disk of its node', async () => {
     const world = new World(1, { host: nodeHost() });
     const seen: unknown[] = [];
     const program = (env: Env): void => {
@@ -510,7 +521,7 @@ describe("a disk profile of one's own", () => {
     ['fsyncUs', { fsyncUs: [5, 4] as const }],
     ['fsyncUs', { fsyncUs: [1, 3_600_000_001] as const }],
     ['unsynced', { unsynced: 'half' as DiskProfile['unsynced'] }],
-  ])('with an impossible %s is refused by that name: %o', (field, wrong) => {
+  ])('with an invalid %s is rejected with the field name: %o', (field, wrong) => {
     const world = new World(1, { host: nodeHost() });
     const add = () => world.addNode('n', () => {}, { diskProfile: { ...lossy, ...wrong } });
     expect(add).toThrow(PlanError);
@@ -519,11 +530,11 @@ describe("a disk profile of one's own", () => {
 });
 
 describe('memory', () => {
-  interface Inside {
+  interface Internals {
     readonly unsynced: Set<unknown>;
     readonly streams: { readonly cache: Map<string, unknown> };
   }
-  const insideOf = (world: World): Inside => world.machine('n').disk as unknown as Inside;
+  const internalsOf = (world: World): Internals => world.machine('n').disk as unknown as Internals;
 
   test('stays flat over many synced writes and crashes', async () => {
     const world = new World(1, { host: nodeHost(), plan: { disk: 'torn' } });
@@ -540,7 +551,7 @@ describe('memory', () => {
     world.addNode('doctor', async (env) => {
       for (let i = 0; i < 500; i++) {
         await env.sleep(20);
-        most = Math.max(most, insideOf(world).unsynced.size);
+        most = Math.max(most, internalsOf(world).unsynced.size);
         world.crash('n');
         world.restart('n');
       }
@@ -549,23 +560,23 @@ describe('memory', () => {
     await world.run();
     expect(world.failure).toBeUndefined();
     expect(most).toBeLessThan(200);
-    expect(insideOf(world).unsynced.size).toBe(0);
-    expect(insideOf(world).streams.cache.size).toBeLessThan(600);
+    expect(internalsOf(world).unsynced.size).toBe(0);
+    expect(internalsOf(world).streams.cache.size).toBeLessThan(600);
   });
 
-  test('is bounded for a node that never syncs: the disk writes back by itself', async () => {
+  test('is bounded without syncs, because the disk writes back on its own', async () => {
     const world = await inNode('lossy', ({ disk }) => {
       for (let i = 0; i < 10_000; i++) disk.write(`f${i % 7}`, `${i}`);
       expect(disk.read('f3')).toBe('9999');
     });
-    expect(insideOf(world).unsynced.size).toBeLessThanOrEqual(4096);
+    expect(internalsOf(world).unsynced.size).toBeLessThanOrEqual(4096);
     expect(world.machine('n').disk.durable.size).toBe(7);
   });
 });
 
-test('what was saved as JSON is loaded, or what it is at first', async () => {
+test('load returns the saved JSON, or the initial value if there is no file', async () => {
   const loaded: unknown[] = [];
-  const live: Life = (env) => {
+  const live: NodeProgram = (env) => {
     loaded.push(env.disk.load('terms', [0]));
     env.disk.save('terms', JSON.stringify([env.incarnation]));
   };

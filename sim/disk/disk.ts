@@ -2,13 +2,13 @@ import { hashString } from '../kernel/digest.ts';
 import { eventLabel, type EventLabel } from '../kernel/event.ts';
 import { sizeOf } from '../hardware/size.ts';
 import type { Incarnation } from '../node/incarnation.ts';
-import { copyOf, emptied, hashContent, isSameSort, type Content } from './content.ts';
+import { copyOf, emptied, hashContent, isSameType, type Content } from './content.ts';
 import type { DiskAccess } from './disk-effect.ts';
 import { DiskError, type DiskErrorCode } from './disk-error.ts';
 import type { DiskStore } from './disk-store.ts';
 import { Operation, type OperationKind } from './operation.ts';
 
-/** Calls that change a disk, with their labels in the trace. */
+/** Trace labels of the calls that modify a disk. */
 const CHANGES = {
   save: eventLabel('save'),
   write: eventLabel('write'),
@@ -24,20 +24,20 @@ const TRANSFER = eventLabel('transfer');
 const DAMAGED = eventLabel('damaged');
 
 /**
- * The disk of a node: named files, each all text or all bytes. Contents are copied.
+ * A node's disk: a set of named files, each holding either a string or bytes. Content is copied on
+ * every read and write.
  *
- * {@link save} is atomic and durable by itself, as the labs' persister is. All other changes are
- * unsynced until an {@link fsync} of the file: the node sees them at once, but a crash leaves of
- * them what the plan's disk profile says (nothing, a beginning, any of them). Under the profile
- * `perfect`, the default, every change is durable at once.
+ * {@link save} is atomic and durable on its own, like the labs' persister. Every other change is
+ * unsynced until the file is passed to {@link fsync}. The node sees unsynced changes immediately,
+ * but the plan's disk profile decides which of them survive a crash (none, a prefix or a random
+ * subset). With the default profile, `perfect`, every change is durable immediately.
  *
- * Faults of the plan, and a {@link fence}, make calls throw a {@link DiskError}; the call has then
- * had no effect.
+ * Faults and {@link fence} can make a call throw a {@link DiskError}. Such a call has no effect.
  */
 export class Disk {
   private readonly owner: Incarnation;
   private readonly store: DiskStore;
-  /** The epoch of this life; see {@link fence}. */
+  /** This incarnation's fencing epoch. See {@link fence}. */
   private epoch = 0;
 
   constructor(owner: Incarnation, store: DiskStore) {
@@ -47,13 +47,13 @@ export class Disk {
   }
 
   /**
-   * Take a shared disk over: from now on it takes changes and fsyncs of nobody who has not fenced
-   * it with as high a number, however late that node wakes up; they fail with EFENCED. Reads go on.
-   * The number is the caller's to choose (a term, the number of a lease), and durable. Everybody
-   * begins with 0, in every life.
-   * @param epoch a whole number from 1
-   * @throws RangeError if it is none
-   * @throws DiskError EFENCED if the disk is fenced with a higher one
+   * Takes over a shared disk. From now on, writes and fsyncs fail with EFENCED for every node that
+   * has not called `fence` with at least this epoch, however late that node wakes up. Reads still
+   * work. The caller chooses the epoch (a term or a lease number, for example), and the disk stores
+   * it durably. Every incarnation starts with epoch 0.
+   * @param epoch a positive integer
+   * @throws RangeError if `epoch` is not a positive integer
+   * @throws DiskError EFENCED if the disk is already fenced with a higher epoch
    */
   fence(epoch: number): void {
     const call = this.owner.enter('disk.fence');
@@ -68,7 +68,7 @@ export class Disk {
   }
 
   /**
-   * The content of a file, with all changes so far; undefined if there is no such file.
+   * Returns the content of a file, including unsynced changes, or undefined if it does not exist.
    * @throws DiskError EIO
    */
   read(file: string): Content | undefined {
@@ -81,37 +81,37 @@ export class Disk {
   }
 
   /**
-   * What was saved as JSON under this name, or `initial` if nothing was.
+   * Reads a file and parses it as JSON. Returns `initial` if the file does not exist.
    * @throws DiskError EIO
-   * @throws SyntaxError if it is no JSON: not what was saved, or damaged since
+   * @throws SyntaxError if the file is not valid JSON, for example because a fault damaged it
    */
   load<T>(file: string, initial: T): T {
     const saved = this.read(file);
     return saved === undefined ? initial : (JSON.parse(String(saved)) as T);
   }
 
-  /** Is there a file of this name? */
+  /** Returns true if the file exists. */
   exists(file: string): boolean {
     this.owner.enter('disk.exists');
     return this.store.files.has(file);
   }
 
-  /** Names of all files, sorted by code units. */
+  /** Returns the names of all files, sorted by UTF-16 code units. */
   list(): string[] {
     this.owner.enter('disk.list');
     return [...this.store.files.keys()].toSorted();
   }
 
   /**
-   * Replace the whole content of a file, durably: after a crash it holds either what it held before
-   * or all of the new content. Earlier changes of the file become durable with it.
+   * Atomically and durably replaces the content of a file. After a crash, the file holds either the
+   * old or the complete new content. Earlier changes to the file also become durable.
    * @throws DiskError EIO, ENOSPC
    */
   save(file: string, content: Content): void {
     const call = this.owner.enter('disk.save');
     this.put('save', 'write', file, content);
     const { store, owner } = this;
-    // The rest of the step runs once the content is written.
+    // The write is synchronous, so the rest of the step runs only after it completes.
     if (store.service !== undefined) {
       owner.waitUntil(store.service.sync(file, owner.kernel.stepNow));
     }
@@ -119,7 +119,8 @@ export class Disk {
   }
 
   /**
-   * Replace the content of a file, unsynced. A torn write leaves a beginning of the new content.
+   * Replaces the content of a file without syncing. A torn write leaves a prefix of the new
+   * content.
    * @throws DiskError EIO, ENOSPC
    */
   write(file: string, content: Content): void {
@@ -129,8 +130,8 @@ export class Disk {
   }
 
   /**
-   * Add to the end of a file, or begin one; unsynced.
-   * @throws TypeError if the file holds text and the content is bytes, or the other way round
+   * Appends to a file without syncing. Creates the file if it does not exist.
+   * @throws TypeError when appending bytes to a text file, or a string to a binary file
    * @throws DiskError EIO, ENOSPC
    */
   append(file: string, content: Content): void {
@@ -140,11 +141,10 @@ export class Disk {
   }
 
   /**
-   * Give a file another name; a file that had that name is gone. Atomic: after a crash both names
-   * are as before or both as after. Unsynced until an fsync of `to` or `from`. It publishes no more
-   * than is durable: without an fsync of the file before it, a crash under `reordered` may leave
-   * the new name with nothing in it.
-   * @throws Error if there is no file of that name
+   * Renames a file, replacing any file named `to`. The rename is atomic, but it is not durable
+   * until an fsync of `to` or `from`. It does not sync the file's data: without an earlier fsync, a
+   * crash under the `reordered` profile can leave `to` empty.
+   * @throws Error if `from` does not exist
    * @throws DiskError EIO
    */
   rename(from: string, to: string): void {
@@ -157,8 +157,7 @@ export class Disk {
   }
 
   /**
-   * Remove a file; nothing happens if there is none. Unsynced until an fsync of its name: a crash
-   * may bring the file back.
+   * Removes a file if it exists. Until an fsync of its name, a crash may bring the file back.
    * @throws DiskError EIO
    */
   remove(file: string): void {
@@ -169,12 +168,13 @@ export class Disk {
   }
 
   /**
-   * Resolves, in an event of its own, once every change of this file so far is durable, the renames
-   * and removals of its name among them.
+   * Makes all changes to a file durable, including renames and removals of its name. The promise
+   * resolves in a separate event.
    *
-   * Rejects with a {@link DiskError} if the plan says so. Then nobody knows what is durable, and
-   * syncing again does not help: a later fsync resolves, though the changes of before may still be
-   * missing after a crash. Only writing the content anew, or crashing and reading, gives certainty.
+   * Rejects with a {@link DiskError} if a fault makes the fsync fail. It is then unknown which
+   * changes are durable, and retrying does not help: a later fsync succeeds even though the earlier
+   * changes may still be lost in a crash. To be sure of the content, write it again, or restart and
+   * read it.
    */
   fsync(file: string): Promise<void> {
     const call = this.owner.enter('disk.fsync');
@@ -186,8 +186,8 @@ export class Disk {
   }
 
   /**
-   * The same for nodes without promises: `done` is called in an event of its own, with undefined
-   * where {@link fsync} resolves, or with the error with which it rejects.
+   * Callback version of {@link fsync}, for synchronous nodes. `done` runs in a separate event and
+   * receives undefined on success, or the error.
    */
   flush(file: string, done: (error: DiskError | undefined) => void): void {
     const call = this.owner.enter('disk.flush');
@@ -196,9 +196,9 @@ export class Disk {
   }
 
   /**
-   * Read or write so many bytes that have no content, in one piece, behind what is queued already.
-   * Resolves, in an event of its own, when that is done; under ideal hardware at once.
-   * @throws RangeError if that is no size
+   * Simulates reading or writing `bytes` bytes without any content, queued behind earlier requests.
+   * Resolves in a separate event when the transfer completes (with no delay on ideal hardware).
+   * @throws RangeError if `bytes` is not a valid size
    */
   transfer(bytes: number): Promise<void> {
     const call = this.owner.enter('disk.transfer');
@@ -207,7 +207,7 @@ export class Disk {
     return promise;
   }
 
-  /** The same for nodes without promises. */
+  /** Callback version of {@link transfer}, for synchronous nodes. */
   move(bytes: number, done: () => void): void {
     const call = this.owner.enter('disk.move');
     this.stream('disk.move', bytes, done);
@@ -245,14 +245,16 @@ export class Disk {
   }
 
   private put(call: ChangeName, kind: 'write' | 'append', file: string, content: Content): void {
-    const kept = copyOf(content);
-    const there = this.store.files.get(file)?.content;
-    const grows = kept.length > (kind === 'append' ? 0 : (there?.length ?? 0));
+    const copy = copyOf(content);
+    const existing = this.store.files.get(file)?.content;
+    const grows = copy.length > (kind === 'append' ? 0 : (existing?.length ?? 0));
     this.admit('write', call, file, grows);
-    if (kind === 'append' && there !== undefined && !isSameSort(there, kept)) {
-      throw new TypeError(`disk.append: "${file}" holds ${sortOf(there)}, not ${sortOf(kept)}`);
+    if (kind === 'append' && existing !== undefined && !isSameType(existing, copy)) {
+      throw new TypeError(
+        `disk.append: "${file}" holds ${contentTypeName(existing)}, not ${contentTypeName(copy)}`,
+      );
     }
-    this.change(call, kind, file, kept, file, kind === 'append' ? (there?.length ?? 0) : 0);
+    this.change(call, kind, file, copy, file, kind === 'append' ? (existing?.length ?? 0) : 0);
   }
 
   private change(
@@ -271,7 +273,8 @@ export class Disk {
   }
 
   /**
-   * Ask the faults whether this call fails; before any other check, so that each call is one draw.
+   * Throws if a fault fails this call. Must run before any other check, so that every call consumes
+   * exactly one random draw.
    */
   private admit(access: DiskAccess, call: string, file: string, grows: boolean = false): void {
     const code = this.store.admit(access, grows, this.epoch);
@@ -289,6 +292,6 @@ export class Disk {
   }
 }
 
-function sortOf(content: Content): string {
+function contentTypeName(content: Content): string {
   return typeof content === 'string' ? 'text' : 'bytes';
 }

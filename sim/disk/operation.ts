@@ -1,7 +1,7 @@
 import { hashString } from '../kernel/digest.ts';
 import { hashContent, joined, type Content } from './content.ts';
 
-/** What a file holds, and which operation on its disk made it so. */
+/** A file's content, and the version of the operation that last changed it. */
 export interface FileState {
   readonly content: Content;
   readonly version: number;
@@ -11,19 +11,19 @@ export type Files = Map<string, FileState>;
 
 export type OperationKind = 'write' | 'append' | 'rename' | 'remove';
 
-/** A change of a disk. One class for all kinds: the engine then knows where each field is. */
+/** One change to a disk. All kinds share a class so that V8 sees a single object shape. */
 export class Operation {
   readonly kind: OperationKind;
   readonly file: string;
-  /** What is written or appended; of a renamed file what remains of it if its data is lost. */
+  /** The data to write or append. For a rename, the content to use if the source's data is lost. */
   readonly content: Content;
-  /** The new name of a renamed file; of all others their name. */
+  /** The new name for a rename. Equal to `file` for all other kinds. */
   readonly to: string;
-  /** Counted from 1 on each disk. */
+  /** Sequence number of the operation on its disk, starting at 1. */
   readonly version: number;
-  /** Node that asked for it. */
+  /** The node that requested the operation. */
   readonly writer: string;
-  /** Where in the file the content begins: the length that it had, if it was appended. */
+  /** File offset at which `content` starts. For an append, this is the previous file length. */
   readonly offset: number;
 
   constructor(
@@ -44,23 +44,25 @@ export class Operation {
     this.offset = offset;
   }
 
-  /** The same with another content, or in another file. */
+  /** Returns a copy of this operation with different content or a different target file. */
   with({ content = this.content, file = this.file }: Partial<Operation>): Operation {
     const { kind, version, writer, offset } = this;
     return new Operation(kind, file, content, file, version, writer, offset);
   }
 
-  /** Does it add or replace content, rather than change the directory? */
-  get isOfData(): boolean {
+  /** True for writes and appends, false for directory operations. */
+  get isDataWrite(): boolean {
     return this.kind === 'write' || this.kind === 'append';
   }
 
-  /** Two that share no name can change places. */
+  /** Returns true if the operation touches one of `names`. Operations on disjoint names commute. */
   concerns(names: ReadonlySet<string>): boolean {
     return names.has(this.file) || names.has(this.to);
   }
 
-  /** For the digest. The parts play different roles: exchanging them makes a difference. */
+  /**
+   * Hashes the operation for the run's digest. Swapping the name and the content changes the hash.
+   */
   hash(): number {
     const { kind, file, content, to } = this;
     const name = hashString(file);
@@ -71,7 +73,7 @@ export class Operation {
   }
 }
 
-/** Carry an operation out on a set of files. */
+/** Applies an operation to a set of files. */
 export function apply(files: Files, op: Operation): void {
   const { kind, file, content, to, version } = op;
   if (kind === 'write') {

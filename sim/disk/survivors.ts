@@ -3,7 +3,7 @@ import { cutTo } from './content.ts';
 import type { DiskProfile } from './disk-profile.ts';
 import type { Operation } from './operation.ts';
 
-/** What a crash leaves of unsynced operations, in their order. */
+/** Returns, in order, the unsynced operations that survive a crash. */
 export function survivorsOf(
   profile: DiskProfile,
   ops: readonly Operation[],
@@ -22,17 +22,18 @@ export function survivorsOf(
 }
 
 /**
- * Those before a drawn one, and of that one what lies in whole blocks of its file: what is appended
- * begins wherever the file ended, most often within a block. A rename is never half.
+ * Keeps a random prefix of the operations, plus the part of the next one that fills complete blocks
+ * of its file. An append starts wherever the file ended, usually in the middle of a block. Renames
+ * are never torn.
  */
 function torn(ops: readonly Operation[], blockBytes: number, random: Random): Operation[] {
   const whole = random.below(ops.length + 1);
   const survivors = ops.slice(0, whole);
   const last = ops[whole];
-  if (last?.isOfData !== true) return survivors;
+  if (last?.isDataWrite !== true) return survivors;
   const inBlock = last.offset % blockBytes;
   const blocks = random.below(Math.ceil((inBlock + last.content.length) / blockBytes) + 1);
-  // A write begins by truncating the file: without any block of it that may be all it has done.
+  // A write truncates the file first, so even if no block survives, the truncation may.
   if (blocks > 0 || (last.kind === 'write' && random.chance(1, 2))) {
     survivors.push(last.with({ content: cutTo(last.content, blocks * blockBytes - inBlock) }));
   }
@@ -40,16 +41,16 @@ function torn(ops: readonly Operation[], blockBytes: number, random: Random): Op
 }
 
 /**
- * Each survives with probability 1/2; but what was done under a name that only a lost rename or
- * removal gave or cleared is lost with it: directories are journalled, data is not. A rename can
- * survive the data it was to publish.
+ * Keeps each operation with probability 1/2. Directories are journalled and data is not: if a
+ * rename or removal is lost, later operations on its names are lost too, but a rename can survive
+ * without the data that it was meant to publish.
  */
 function reordered(ops: readonly Operation[], random: Random): Operation[] {
-  const unnamed = new Set<string>();
+  const lostNames = new Set<string>();
   return ops.filter((op) => {
-    const isLucky = random.chance(1, 2);
-    if (isLucky && !op.concerns(unnamed)) return true;
-    if (!op.isOfData) unnamed.add(op.file).add(op.to);
+    const survives = random.chance(1, 2);
+    if (survives && !op.concerns(lostNames)) return true;
+    if (!op.isDataWrite) lostNames.add(op.file).add(op.to);
     return false;
   });
 }

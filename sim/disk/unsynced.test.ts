@@ -13,7 +13,10 @@ const change = fc.record({
 const operation = (kind: OperationKind, file: string, to: string, version: number): Operation =>
   new Operation(kind, file, '', kind === 'rename' ? to : file, version, 'n');
 
-/** The definition: from the last operation to the first, whatever shares a name with the rest. */
+/**
+ * Reference implementation: going backwards, selects each operation that shares a name with those
+ * already selected.
+ */
 function dependsOn(file: string, ops: readonly Operation[]): Operation[] {
   const connected = new Set([file]);
   return ops.reduceRight<Operation[]>((chosen, op) => {
@@ -23,7 +26,7 @@ function dependsOn(file: string, ops: readonly Operation[]): Operation[] {
   }, []);
 }
 
-test('a file depends on what is under its name, and on what later renames connect with it', () => {
+test('a file depends on the operations on its name and on names that later renames connect', () => {
   let beyondItsName = 0;
   fc.assert(
     fc.property(
@@ -48,7 +51,7 @@ test('a file depends on what is under its name, and on what later renames connec
   expect(beyondItsName).toBeGreaterThan(20);
 });
 
-test('asking for one file costs nothing for what others have waiting', () => {
+test('the cost of a lookup does not depend on the unsynced operations of other files', () => {
   const looked = vi.spyOn(Operation.prototype, 'concerns');
   const counts = [10, 4000].map((others) => {
     const unsynced = new Unsynced();

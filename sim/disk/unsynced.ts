@@ -3,12 +3,12 @@ import type { Operation } from './operation.ts';
 const NONE: readonly Operation[] = [];
 
 /**
- * The operations of a disk that are not durable yet, in their order. Indexed by name, so that an
- * fsync looks at the operations of its own file only.
+ * The ordered set of a disk's operations that are not durable yet. It is indexed by file name, so
+ * that an fsync only visits the operations of its own file.
  */
 export class Unsynced implements Iterable<Operation> {
   private readonly all = new Set<Operation>();
-  /** Operations by each name that they concern. */
+  /** Maps each file name to the operations that touch it. */
   private readonly byName = new Map<string, Set<Operation>>();
 
   get size(): number {
@@ -25,7 +25,7 @@ export class Unsynced implements Iterable<Operation> {
     if (op.to !== op.file) this.index(op.to, op);
   }
 
-  /** @returns whether it was there */
+  /** Removes an operation. Returns true if it was in the set. */
   delete(op: Operation): boolean {
     if (!this.all.delete(op)) return false;
     this.unindex(op.file, op);
@@ -39,15 +39,15 @@ export class Unsynced implements Iterable<Operation> {
   }
 
   /**
-   * The operations that a file depends on: those under its name, and under every name that later
-   * renames have connected with it.
+   * Returns the operations that `file` depends on: those on its name and on any name that later
+   * renames connected to it.
    */
   of(file: string): readonly Operation[] {
     const own = this.byName.get(file);
     if (own === undefined) return NONE;
     let isAlone = true;
     for (const op of own) isAlone &&= op.to === op.file;
-    // The usual case: what was written under one name concerns no other.
+    // Common case: no rename involves this file.
     if (isAlone) return [...own];
     const names = new Set([file]);
     const chosen = this.around(file).filter((op) => {
@@ -58,7 +58,7 @@ export class Unsynced implements Iterable<Operation> {
     return chosen.reverse();
   }
 
-  /** Whatever renames connect with a file, no matter in which order; the latest first. */
+  /** Returns all operations connected to `file` by renames in any order, newest first. */
   private around(file: string): Operation[] {
     const found = new Set<Operation>();
     const names = new Set([file]);

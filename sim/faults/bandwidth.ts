@@ -2,10 +2,10 @@ import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { describeMessages, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
-/** A link is slow: messages queue up behind each other, and large ones take long. */
+/** Limits the bandwidth of links, so messages queue up and large ones take longer. */
 export interface Bandwidth extends FaultBase, Messages {
   readonly kind: 'bandwidth';
-  /** What each link carries, in bytes of payload per ms. */
+  /** Capacity of each link, in payload bytes per ms. */
   readonly bytesPerMs: number;
 }
 
@@ -13,9 +13,10 @@ export const bandwidth: FaultKind<Bandwidth> = {
   isAwaited: true,
   problem({ bytesPerMs }) {
     if (Number.isInteger(bytesPerMs) && bytesPerMs >= 1) return undefined;
-    return { field: 'bytesPerMs', why: `expected a whole number from 1, got ${bytesPerMs}` };
+    return { field: 'bytesPerMs', why: `expected a positive integer, got ${bytesPerMs}` };
   },
-  describe: (action) => `carry ${action.bytesPerMs} bytes a ms: ${describeMessages(action)}`,
+  describe: (action) =>
+    `limit bandwidth to ${action.bytesPerMs} bytes/ms: ${describeMessages(action)}`,
   start: (site, action) =>
     onMessages(site, action, () => {
       let freeAt = 0;

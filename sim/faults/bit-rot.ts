@@ -1,17 +1,17 @@
 import { bitsOf, withFlippedBit } from '../disk/content.ts';
 import { scale } from '../random/bits.ts';
-import { damageLot, overDisks, type DiskFault } from './disk-fault.ts';
+import { drawDamage, overDisks, type DiskFault } from './disk-fault.ts';
 import { ppmProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
 /**
- * Files have one wrong bit, the same at every read until the file is changed. Whether a file rots
- * is decided anew with each change of it. What is not durable yet is read from memory, and sound.
- * Of a text it is one of the lower seven bits of a character.
+ * Flips one bit in some files. Every read sees the same flipped bit until the file changes, and
+ * each change decides again whether the file is damaged. Unsynced content is read from memory and
+ * is never damaged. In a text file, one of the low seven bits of a character is flipped.
  */
 export interface BitRot extends DiskFault {
   readonly kind: 'bit-rot';
-  /** How many of the files, in parts per million. */
+  /** Fraction of files that are damaged, in parts per million. */
   readonly ppm: number;
 }
 
@@ -21,10 +21,10 @@ export const bitRot: FaultKind<BitRot> = {
   describe: ({ node, ppm }) => `bit-rot ${describeTarget(node)}, ${ppm} ppm of files`,
   start: (site, action) =>
     overDisks(site, action, (disk) => {
-      const lots = damageLot(site, action, disk);
+      const damage = drawDamage(site, action, disk);
       return {
         seen(file, content, version) {
-          const lot = lots.of(file, version);
+          const lot = damage.of(file, version);
           if (lot === undefined || content.length === 0) return content;
           return withFlippedBit(content, scale(lot, bitsOf(content)));
         },

@@ -31,7 +31,7 @@ describe('a fault budget', () => {
       { id: 'd', kind: 'delay', atMs: 1, between: ['s1', 's2'], extraMs: [1, 2] },
     ],
   };
-  test.each(Object.keys(within))('bears %s', (name) => {
+  test.each(Object.keys(within))('allows %s', (name) => {
     expect(() => checkBudget(within[name] as FaultAction[], budget)).not.toThrow();
   });
 
@@ -39,22 +39,22 @@ describe('a fault budget', () => {
     [
       'two nodes at once',
       [crash('a', 's0', 0, 10), crash('b', 's1', 9, 20)],
-      'faults[1].node (b): s0 s1 down or damaged at 9 ms, budget 1',
+      'faults[1].node (b): s0 s1 would be down or damaged at 9 ms, but the budget allows 1',
     ],
     [
       'a node beside one that never comes back',
       [crash('a', 's0', 5), crash('b', 's2', 900)],
-      'faults[1].node (b): s0 s2 down or damaged at 900 ms, budget 1',
+      'faults[1].node (b): s0 s2 would be down or damaged at 900 ms, but the budget allows 1',
     ],
     [
       'one that begins while another lasts, though it stands later in the list',
       [crash('a', 's0', 50, 60), crash('b', 's1', 40, 55)],
-      'faults[1].node (b): s0 s1 down or damaged at 50 ms, budget 1',
+      'faults[1].node (b): s0 s1 would be down or damaged at 50 ms, but the budget allows 1',
     ],
     [
       'all nodes in one action',
       [{ id: 'a', kind: 'crash', atMs: 3, untilMs: 4, node: ['s0', 's1'] }],
-      'faults[0].node (a): s0 s1 down or damaged at 3 ms, budget 1',
+      'faults[0].node (a): s0 s1 would be down or damaged at 3 ms, but the budget allows 1',
     ],
     [
       'a pause beside a damaged disk',
@@ -62,7 +62,7 @@ describe('a fault budget', () => {
         { id: 'a', kind: 'pause', atMs: 0, untilMs: 9, node: 's0' },
         { id: 'b', kind: 'disk-error', atMs: 1, untilMs: 2, node: 's1', ppm: 1 },
       ],
-      'faults[1].node (b): s0 s1 down or damaged at 1 ms, budget 1',
+      'faults[1].node (b): s0 s1 would be down or damaged at 1 ms, but the budget allows 1',
     ],
     [
       'a crash point, which may strike at any time',
@@ -70,7 +70,7 @@ describe('a fault budget', () => {
         { id: 'a', kind: 'crash-point', atMs: 0, untilMs: 1, node: 's0', call: 1, downMs: 1 },
         crash('b', 's1', 50, 60),
       ],
-      'faults[1].node (b): s0 s1 down or damaged at 50 ms, budget 1',
+      'faults[1].node (b): s0 s1 would be down or damaged at 50 ms, but the budget allows 1',
     ],
     [
       'whoever is first at a crash point: it may be another one',
@@ -78,7 +78,8 @@ describe('a fault budget', () => {
         crash('a', 's0', 0, 10),
         { id: 'b', kind: 'crash-point', atMs: 5, node: ['s0', 's1'], point: 'p', downMs: 1 },
       ],
-      'faults[1].node (b): s0 one more (b) down or damaged at 5 ms, budget 1',
+      'faults[1].node (b): s0 one more (b) would be down or damaged at 5 ms, ' +
+        'but the budget allows 1',
     ],
     [
       'somebody selected beside a named node: it may be another one',
@@ -86,15 +87,16 @@ describe('a fault budget', () => {
         crash('a', 's0', 0, 10),
         { id: 'b', kind: 'crash', atMs: 5, untilMs: 9, node: { select: 'leader' } },
       ],
-      'faults[1].node (b): s0 the leader (b) down or damaged at 5 ms, budget 1',
+      'faults[1].node (b): s0 the leader (b) would be down or damaged at 5 ms, ' +
+        'but the budget allows 1',
     ],
     [
       'a wiped disk, where none is allowed',
       [{ id: 'a', kind: 'crash', atMs: 3, untilMs: 4, node: 's0', wipe: true }],
-      'faults[0].wipe (a): 1 of s0 s1 s2 wiped, budget 0',
+      'faults[0].wipe (a): wipes the disks of 1 of the nodes s0 s1 s2, but the budget allows 0',
     ],
   ];
-  test.each(beyond)('refuses %s, by index and field', (_, actions, message) => {
+  test.each(beyond)('rejects %s, and reports the index and field', (_, actions, message) => {
     expect(() => checkBudget(actions, budget)).toThrow(PlanError);
     expect(() => checkBudget(actions, budget)).toThrow(message);
   });
@@ -123,22 +125,22 @@ describe('a budget of damaged disks', () => {
     ppm: 1,
   });
 
-  test('is for the whole run: another node is one too many, however much later', () => {
+  test('applies to the whole run, so a second node exceeds it however much later', () => {
     const actions = [rot('a', 's0', 0), rot('b', 's0', 100), rot('c', 's1', 900)];
 
     expect(() => checkBudget(actions.slice(0, 2), disks)).not.toThrow();
     expect(() => checkBudget(actions, disks)).toThrow(
-      'faults[2].node (c): s0 s1 have damaged disks, budget 1',
+      'faults[2].node (c): damages the disks of s0 s1, but the budget allows 1',
     );
     expect(withinBudget(actions, disks)).toEqual(actions.slice(0, 2));
   });
 
-  test.each(['bit-rot', 'misdirected-write', 'stale-read'])('%s damages', (kind) => {
+  test.each(['bit-rot', 'misdirected-write', 'stale-read'])('counts %s as damage', (kind) => {
     const action = { ...rot('b', 's1', 900), kind } as FaultAction;
-    expect(() => checkBudget([rot('a', 's0', 0), action], disks)).toThrow('have damaged disks');
+    expect(() => checkBudget([rot('a', 's0', 0), action], disks)).toThrow('damages the disks');
   });
 
-  test('is not spent by disks that fail, and say so', () => {
+  test('is not used up by faults that do not corrupt data', () => {
     const others = ['disk-error', 'disk-full', 'disk-slow', 'crash'].map((kind, i) => ({
       ...rot(`x${i}`, ['s0', 's1', 's2'], i),
       kind,
@@ -146,14 +148,14 @@ describe('a budget of damaged disks', () => {
     expect(() => checkBudget(others, disks)).not.toThrow();
   });
 
-  test('a label may mean all of them', () => {
+  test('assumes that a label may match every node', () => {
     expect(() => checkBudget([rot('a', { label: 'zone', is: 'a' }, 0)], disks)).toThrow(
-      's0 s1 s2 have damaged disks, budget 1',
+      'damages the disks of s0 s1 s2, but the budget allows 1',
     );
   });
 });
 
-test('a selection adds nobody where all nodes may be down', () => {
+test('a selector does not exceed a budget that allows all nodes to be down', () => {
   const actions: FaultAction[] = [
     crash('a', 's0', 0, 10),
     { id: 'b', kind: 'pause', atMs: 5, untilMs: 9, node: { select: 'leader' } },
@@ -170,7 +172,7 @@ const someCrashes = fc
   )
   .map((all) => all.map(([node, at, ms], i) => crash(`x${i}`, node, at, at + ms)));
 
-test('what is left within a budget never has more nodes down than it allows', () => {
+test('withinBudget never leaves more nodes down than the budget allows', () => {
   fc.assert(
     fc.property(someCrashes, fc.integer({ min: 0, max: 3 }), (actions, most) => {
       const left = withinBudget(actions, { ...budget, most });
@@ -185,7 +187,7 @@ test('what is left within a budget never has more nodes down than it allows', ()
       expect(worst).toBeLessThanOrEqual(most);
       expect(() => checkBudget(left, { ...budget, most })).not.toThrow();
       expect(actions.filter((action) => left.includes(action))).toEqual(left);
-      // Nothing is left out without need.
+      // No action is dropped unnecessarily.
       if (most === 3) expect(left).toEqual(actions);
     }),
     { numRuns: 300 },

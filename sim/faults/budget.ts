@@ -3,38 +3,37 @@ import type { FaultAction } from './kinds.ts';
 import { isConcrete, nodesOf } from './target.ts';
 
 /**
- * Limits on faults for a run that must make progress in the end: how many nodes may be down, or
- * have a damaged disk, at once, so that a good copy of the data is left. A run that checks safety
- * alone needs none.
+ * Limits the faults of a run that must eventually make progress, so that an intact copy of the data
+ * always remains. A run that only checks safety needs no budget.
  */
 export interface FaultBudget {
-  /** The nodes that count. */
+  /** The nodes that the limits apply to. */
   readonly nodes: readonly string[];
-  /** How many of them may be down, paused, or have a damaged disk at the same time. */
+  /** Maximum number of nodes that may be down, paused or have a faulty disk at the same time. */
   readonly most: number;
-  /** How many of them may lose their disk during the whole run. Default: none. */
+  /** Maximum number of nodes whose disk may be wiped during the run. Default: 0. */
   readonly wipes?: number | undefined;
   /**
-   * How many of them may have their data damaged during the whole run: they may refuse to start for
-   * good, whenever they find out. Default: as many as may be down at once.
+   * Maximum number of nodes whose data may be damaged during the run. Such a node may refuse to
+   * start permanently once it detects the damage. By default, only the limit in `most` applies.
    */
   readonly damaged?: number | undefined;
 }
 
-/** A node harmed by one action for a time. */
+/** A time range during which one fault action impairs one node. */
 interface Harm {
-  /** Its name; of one that is selected, the selection and the action. */
+  /** The node's name, or a placeholder if the node is only selected when the fault starts. */
   readonly node: string;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** How one action goes beyond a budget, given those before it. Undefined = it does not. */
+/** Describes how an action exceeds a budget: the offending field and the reason. */
 export type Excess = { readonly field: string; readonly why: string };
 
 /**
- * The first action that goes beyond the budget.
- * @throws PlanError with its index and field
+ * Checks that a list of actions stays within a budget.
+ * @throws PlanError with the index and field of the first action that exceeds it
  */
 export function checkBudget(actions: readonly FaultAction[], budget: FaultBudget): void {
   const ledger = new Ledger(budget);
@@ -47,7 +46,7 @@ export function checkBudget(actions: readonly FaultAction[], budget: FaultBudget
   }
 }
 
-/** The actions that a budget allows, in their order: an action beyond it is left out. */
+/** Returns the actions in order, omitting each one that would exceed the budget. */
 export function withinBudget(actions: readonly FaultAction[], budget: FaultBudget): FaultAction[] {
   const ledger = new Ledger(budget);
   return actions.filter((action) => {
@@ -57,7 +56,7 @@ export function withinBudget(actions: readonly FaultAction[], budget: FaultBudge
   });
 }
 
-/** The harm done by the actions so far. */
+/** Tracks how much of a budget the actions so far have used. */
 class Ledger {
   private readonly budget: FaultBudget;
   private readonly harms: Harm[] = [];
@@ -73,47 +72,57 @@ class Ledger {
     const hit = this.harmed(action);
     const wiped = new Set([...this.wiped, ...wipedBy(action, hit)]);
     if (wiped.size > wipes) {
-      return { field: 'wipe', why: `${wiped.size} of ${nodes.join(' ')} wiped, budget ${wipes}` };
+      return {
+        field: 'wipe',
+        why:
+          `wipes the disks of ${wiped.size} of the nodes ${nodes.join(' ')}, but the budget ` +
+          `allows ${wipes}`,
+      };
     }
     const damaged = new Set([...this.damaged, ...damagedBy(action, hit)]);
     if (damaged.size > (this.budget.damaged ?? Infinity)) {
-      const why = `${[...damaged].join(' ')} have damaged disks, budget ${this.budget.damaged}`;
+      const why =
+        `damages the disks of ${[...damaged].join(' ')}, but the budget allows ` +
+        `${this.budget.damaged}`;
       return { field: 'node', why };
     }
-    const { fromMs, untilMs } = lastingOf(action);
+    const { fromMs, untilMs } = activePeriod(action);
     const overlapping = this.harms.filter((h) => h.fromMs < untilMs && h.untilMs > fromMs);
-    // The number at once is greatest when some harm begins.
+    // The number of impaired nodes peaks when a fault starts, so only check those times.
     for (const at of [fromMs, ...overlapping.map((harm) => harm.fromMs)]) {
       if (at < fromMs) continue;
       const others = overlapping.filter((h) => h.fromMs <= at && h.untilMs > at).map((h) => h.node);
       const down = new Set([...hit, ...others]);
-      // Somebody who is selected may be one of those that are down already, if these are all.
+      // A placeholder counts as an extra node, but the total cannot exceed the number of nodes.
       if (hit.length === 0 || Math.min(down.size, nodes.length) <= most) continue;
       const named = nodes.filter((node) => down.has(node));
       const which = [...named, ...[...down].filter((node) => !nodes.includes(node))].join(' ');
-      return { field: 'node', why: `${which} down or damaged at ${at} ms, budget ${most}` };
+      return {
+        field: 'node',
+        why: `${which} would be down or damaged at ${at} ms, but the budget allows ${most}`,
+      };
     }
     return undefined;
   }
 
   spend(action: FaultAction): void {
     const hit = this.harmed(action);
-    this.harms.push(...hit.map((node) => ({ node, ...lastingOf(action) })));
+    this.harms.push(...hit.map((node) => ({ node, ...activePeriod(action) })));
     for (const node of wipedBy(action, hit)) this.wiped.add(node);
     for (const node of damagedBy(action, hit)) this.damaged.add(node);
   }
 
-  /** The nodes of the budget that an action takes down or whose disks it damages. */
+  /** Returns the budget's nodes that the action takes down or whose disks it damages. */
   private harmed(action: FaultAction): string[] {
     if (!isHarmful(action.kind) || !('node' in action)) return [];
     const { nodes } = this.budget;
     const { node } = action;
     if (isConcrete(node)) {
       const hit = nodesOf(node).filter((id) => nodes.includes(id));
-      // One of them crashes, but nobody knows which.
+      // Exactly one of these nodes will crash, but which one is not known in advance.
       return action.kind === 'crash-point' && hit.length > 1 ? [`one more (${action.id})`] : hit;
     }
-    // Who is selected is known only when it starts: somebody else than all others, at worst.
+    // A selector is resolved when the fault starts. Assume the worst case, a node not yet hit.
     return 'select' in node ? [`the ${node.select} (${action.id})`] : [...nodes];
   }
 }
@@ -122,7 +131,7 @@ function isHarmful(kind: string): boolean {
   return /^(crash|crash-point|pause|disk-.*)$/.test(kind) || damagesDisks(kind);
 }
 
-/** Whether what such a fault leaves on a disk is not what was written there. */
+/** Returns true if this kind of fault makes reads return something other than what was written. */
 export function damagesDisks(kind: string): boolean {
   return ['bit-rot', 'misdirected-write', 'stale-read'].includes(kind);
 }
@@ -135,8 +144,8 @@ function wipedBy(action: FaultAction, hit: readonly string[]): readonly string[]
   return action.kind === 'crash' && action.wipe === true ? hit : [];
 }
 
-/** A crash point strikes at any time from its start on. */
-function lastingOf(action: FaultAction): { fromMs: number; untilMs: number } {
+/** Returns when an action is active. A crash point can fire at any time after it starts. */
+function activePeriod(action: FaultAction): { fromMs: number; untilMs: number } {
   const { atMs: fromMs, untilMs = Infinity } = action;
   return { fromMs, untilMs: action.kind === 'crash-point' ? Infinity : untilMs };
 }

@@ -1,25 +1,27 @@
 import type { Random } from '../random/random.ts';
 
-/** A fault that makes places in the code do something unusual. */
+/** An active `buggify` fault. */
 interface ActiveFault {
   readonly id: string;
-  /** Undefined: all. */
+  /** The buggify points that the fault enables. Undefined enables all points. */
   readonly points?: readonly string[] | undefined;
 }
 
 const CHANCE = [1, 4] as const;
 
-/** A point of the code under a fault. */
+/** The state of one buggify point under one fault. */
 interface Place {
-  /** Does it ever fire? */
+  /** True if the point can fire in this run. */
   readonly isActive: boolean;
   readonly streams: Map<string, Random>;
 }
 
-/** Decides for every buggify point of every node whether it fires. */
+/** Decides whether a buggify point fires each time a node reaches it. */
 export class Buggify {
   private readonly inForce: ActiveFault[] = [];
-  /** By fault and point: nodes ask very often, so that names of streams are made once. */
+  /**
+   * Point state by fault id and point name. Cached to avoid rebuilding stream names on a hot path.
+   */
   private readonly places = new Map<string, Map<string, Place>>();
   private stream: (name: string) => Random = () => {
     throw new Error('no fault of kind buggify is in force');

@@ -1,12 +1,12 @@
 import { namesProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
 
 /**
- * Places in the code of nodes ({@link Env.buggify}) do something unusual, after FoundationDB: each
- * name is active with probability 1/4, and then fires one time in four.
+ * Enables the {@link Env.buggify} points in node code, as in FoundationDB. Each point is active
+ * with probability 1/4, and an active point fires on one call in four.
  */
 export interface BuggifyFault extends FaultBase {
   readonly kind: 'buggify';
-  /** Only these names. Default: all. */
+  /** Names of the points to enable. Default: all points. */
   readonly points?: readonly string[] | undefined;
 }
 

@@ -5,12 +5,12 @@ import { describeMessages, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /**
- * A link carries only so many messages at a time. One more throws another one out, drawn from those
- * under way: overload hits anybody, not just the latest.
+ * Limits the number of messages in flight on a link. When the link is full, a new message evicts a
+ * random in-flight message, so overload can drop any message and not only the newest.
  */
 export interface Capacity extends FaultBase, Messages {
   readonly kind: 'capacity';
-  /** Messages under way on each link. */
+  /** Maximum number of messages in flight on each link. */
   readonly messages: number;
 }
 
@@ -18,19 +18,20 @@ export const capacity: FaultKind<Capacity> = {
   isAwaited: true,
   problem({ messages }) {
     if (Number.isInteger(messages) && messages >= 1) return undefined;
-    return { field: 'messages', why: `expected a whole number from 1, got ${messages}` };
+    return { field: 'messages', why: `expected a positive integer, got ${messages}` };
   },
-  describe: (action) => `carry ${action.messages} messages at a time: ${describeMessages(action)}`,
+  describe: (action) =>
+    `limit to ${action.messages} messages in flight: ${describeMessages(action)}`,
   start: (site, action) =>
     onMessages(site, action, (link) => {
       const draws = site.streams.stream(`fault/${action.id}/${link.name}`);
       let underWay: UnderWay[] = [];
       let victim = 0;
       return {
-        // Drawn for every message, so that none shifts the draws of others.
+        // Draw for every message, so that one message cannot shift the draws of later ones.
         shape: () => void (victim = scale(draws.uint32(), action.messages)),
         sent(flight) {
-          // A reply to a node that has crashed will never be seen to arrive.
+          // Replies to a crashed node never report their arrival, so remove them here.
           underWay = underWay.filter(({ receiver }) => receiver?.alive !== false);
           if (underWay.length >= action.messages) {
             for (const evicted of underWay.splice(victim, 1)) evicted.isEvicted = true;

@@ -1,21 +1,21 @@
 import { MAX_DRIFT_PPM } from '../clocks/rate.ts';
 import { msToUs } from '../kernel/time.ts';
-import { textOf, type FaultBase, type FaultKind } from './fault-kind.ts';
+import { formatValue, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { flapping, flapProblem, type FlapMs } from './flapping.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
 /**
- * The clocks of nodes are wrong: set off by `offsetMs`, and running too fast or too slow. Timers
- * run at the rate of their node's clock; being set does not touch them.
+ * Gives node clocks an offset, a drift or both. Timers follow the rate of their node's clock but
+ * are not affected by the offset.
  */
 export interface ClockFault extends FaultBase {
   readonly kind: 'clock';
   readonly node: NodeTarget;
   /** How far the clock is set forward (or back, if negative), in ms. Default: 0. */
   readonly offsetMs?: number | undefined;
-  /** How much too fast it runs (or too slow), in parts per million. Default: 0. */
+  /** Drift in parts per million. Negative values make the clock slow. Default: 0. */
   readonly driftPpm?: number | undefined;
-  /** Wrong for so many ms, right for so many, again and again (a strobe). */
+  /** If set, the clock alternates between wrong and correct for these durations (a strobe). */
   readonly flapMs?: FlapMs | undefined;
 }
 
@@ -24,11 +24,11 @@ const MAX_OFFSET_MS = 1e9;
 export const clock: FaultKind<ClockFault> = {
   problem({ offsetMs = 0, driftPpm = 0, flapMs }) {
     if (typeof offsetMs !== 'number' || !(Math.abs(offsetMs) <= MAX_OFFSET_MS)) {
-      const most = `at most ${MAX_OFFSET_MS} ms either way`;
-      return { field: 'offsetMs', why: `expected ${most}, got ${textOf(offsetMs)}` };
+      const most = `an offset from -${MAX_OFFSET_MS} to ${MAX_OFFSET_MS} ms`;
+      return { field: 'offsetMs', why: `expected ${most}, got ${formatValue(offsetMs)}` };
     }
     if (!Number.isInteger(driftPpm) || Math.abs(driftPpm) > MAX_DRIFT_PPM) {
-      const most = `a whole number of at most ${MAX_DRIFT_PPM} ppm either way`;
+      const most = `an integer from -${MAX_DRIFT_PPM} to ${MAX_DRIFT_PPM} ppm`;
       return { field: 'driftPpm', why: `expected ${most}, got ${driftPpm}` };
     }
     return flapProblem(flapMs);

@@ -3,8 +3,8 @@ import { describeMessages, happens, onMessages, shaping } from './message-rule.t
 import type { Messages } from './target.ts';
 
 /**
- * Messages are damaged on their way. A checksum finds them out, and they are dropped, unless the
- * receiving node asked for them as they are ({@link NodeOptions.takesDamaged}).
+ * Corrupts messages in transit. The receiver's checksum detects and drops them, unless the receiver
+ * has set {@link NodeOptions.takesDamaged}.
  */
 export interface Corrupt extends FaultBase, Messages {
   readonly kind: 'corrupt';

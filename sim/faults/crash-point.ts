@@ -1,27 +1,27 @@
 import { eventLabel } from '../kernel/event.ts';
 import { isTime, MAX_MS, msToUs } from '../kernel/time.ts';
 import type { Reached } from '../node/code-point.ts';
-import { namesProblem, textOf, type FaultBase, type FaultKind } from './fault-kind.ts';
+import { namesProblem, formatValue, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
 /**
- * A node crashes at a place in its code: before or after its n-th env call, where a call is
- * anything that a program does with its env, and each reply of a handler; or at a point that the
- * code names itself. It starts again `downMs` later.
+ * Crashes a node at a specific place in its code and restarts it `downMs` later. The place is
+ * either just before or after the node's n-th env call, or a point that the code has named. Every
+ * use of `Env`, and every reply from a handler, counts as an env call.
  */
 export interface CrashPoint extends FaultBase {
   readonly kind: 'crash-point';
-  /** Of several nodes the first one that gets there. */
+  /** If this names several nodes, the first one to reach the place crashes. */
   readonly node: NodeTarget;
-  /** In which life, counted from 1. Default: whichever comes there first. */
+  /** The incarnation to crash, starting at 1. Default: the first that reaches the place. */
   readonly life?: number | undefined;
-  /** The n-th env call of that life, counted from 1. */
+  /** Number of the env call within the incarnation, starting at 1. */
   readonly call?: number | undefined;
-  /** Before or after the effect of that call. Default: before. */
+  /** Whether to crash before or after the call takes effect. Default: before. */
   readonly when?: 'before' | 'after' | undefined;
-  /** Instead of `call`: the name that the code gave to {@link Env.point}. */
+  /** A name that the code passes to {@link Env.point}. Use either this or `call`. */
   readonly point?: string | undefined;
-  /** The n-th time that this point is reached while the fault is in force. Default: the first. */
+  /** Crash the n-th time that `point` is reached while the fault is active. Default: 1. */
   readonly nth?: number | undefined;
   readonly downMs: number;
 }
@@ -34,10 +34,10 @@ export const crashPoint: FaultKind<CrashPoint> = {
     const naming = namesProblem('when', when === undefined ? when : [when], SIDES);
     if (naming !== undefined) return naming;
     if (point !== undefined && typeof point !== 'string') {
-      return { field: 'point', why: `expected a name, got ${textOf(point)}` };
+      return { field: 'point', why: `expected a name, got ${formatValue(point)}` };
     }
     if ((call === undefined) === (point === undefined)) {
-      return { field: 'call', why: 'expected either a call or a point' };
+      return { field: 'call', why: 'set exactly one of "call" and "point"' };
     }
     for (const [field, value] of Object.entries({
       life,
@@ -45,13 +45,13 @@ export const crashPoint: FaultKind<CrashPoint> = {
       nth,
     })) {
       if (!Number.isInteger(value) || value < 1) {
-        return { field, why: `expected a whole number from 1, got ${value}` };
+        return { field, why: `expected a positive integer, got ${value}` };
       }
     }
     if (isTime(downMs)) return undefined;
     return {
       field: 'downMs',
-      why: `expected milliseconds from 0 to ${MAX_MS}, got ${textOf(downMs)}`,
+      why: `expected milliseconds from 0 to ${MAX_MS}, got ${formatValue(downMs)}`,
     };
   },
   describe({ node, call, when = 'before', point }) {
@@ -62,7 +62,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
     const { id, node, life, call, when = 'before', point, nth = 1, downMs } = action;
     let passed = 0;
     let down: string | undefined;
-    const isIt = (place: Reached): boolean =>
+    const isCrashPlace = (place: Reached): boolean =>
       'point' in place
         ? place.point === point && ++passed === nth
         : place.call === call && place.when === when;
@@ -70,10 +70,10 @@ export const crashPoint: FaultKind<CrashPoint> = {
       if (down !== undefined) site.letUp(down);
       down = undefined;
     };
-    let hasStruck = false;
+    let hasFired = false;
     const reached = (place: Reached, by: string): void => {
-      if (hasStruck || !isIt(place)) return;
-      hasStruck = true;
+      if (hasFired || !isCrashPlace(place)) return;
+      hasFired = true;
       down = by;
       site.matched(id);
       const { kernel } = site;

@@ -1,11 +1,11 @@
 import { flagProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
-/** Nodes lose their memory at `atMs` and start again, from their disks, at `untilMs`. */
+/** Crashes nodes at `atMs` and restarts them at `untilMs`. Only their disks survive. */
 export interface Crash extends FaultBase {
   readonly kind: 'crash';
   readonly node: NodeTarget;
-  /** The disk is wiped as well: the node rejoins with nothing. Default: it survives. */
+  /** If true, the disk is wiped too, so the node restarts with no state. Default: false. */
   readonly wipe?: boolean | undefined;
 }
 

@@ -3,10 +3,10 @@ import { flapping, flapProblem, type FlapMs } from './flapping.ts';
 import { describeMessages, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
-/** Messages do not get through: one way, between two nodes, or some types of them only. */
+/** Drops messages in one direction or both, optionally only those of certain types. */
 export interface Cut extends FaultBase, Messages {
   readonly kind: 'cut';
-  /** Cut for so many ms, open for so many, again and again. Absent = cut all the time. */
+  /** If set, the links alternate between cut and open for these durations. */
   readonly flapMs?: FlapMs | undefined;
 }
 

@@ -2,15 +2,12 @@ import { ppmProblem, rangeProblem, type FaultBase, type FaultKind } from './faul
 import { describeMessages, drawUs, happens, onMessages, shaping } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
-/**
- * Messages take longer: each by a whole number of ms from `extraMs`. They may arrive after their
- * sender has given up.
- */
+/** Adds a random delay to messages. A delayed message may arrive after its sender has timed out. */
 export interface Delay extends FaultBase, Messages {
   readonly kind: 'delay';
-  /** Least and most, in ms. */
+  /** Minimum and maximum extra delay, in integer ms. */
   readonly extraMs: readonly [number, number];
-  /** How likely a message is hit, in parts per million. Default: all are. */
+  /** Probability that a message is delayed, in parts per million. Default: every message. */
   readonly ppm?: number | undefined;
 }
 

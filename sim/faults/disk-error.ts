@@ -5,14 +5,14 @@ import { namesProblem, ppmProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
 /**
- * Some operations fail with EIO. Reads and writes that fail have no effect; of an fsync that fails
- * nobody knows what it did.
+ * Makes some disk operations fail with EIO. A failed read or write has no effect. After a failed
+ * fsync, it is unknown which changes are durable.
  */
 export interface DiskErrors extends DiskFault {
   readonly kind: 'disk-error';
-  /** Which operations; `write` is all that change the disk. Default: all three. */
+  /** The operations that can fail. `write` covers every modification. Default: all three. */
   readonly ops?: readonly DiskAccess[] | undefined;
-  /** How many of them, in parts per million. */
+  /** Probability that an operation fails, in parts per million. */
   readonly ppm: number;
 }
 

@@ -6,12 +6,12 @@ import { scale } from '../random/bits.ts';
 import type { FaultBase, FaultSite, Lift } from './fault-kind.ts';
 import { nodesOf, type NodeTarget } from './target.ts';
 
-/** A fault of the disks of some nodes. */
+/** Fields shared by all disk faults. */
 export interface DiskFault extends FaultBase {
   readonly node: NodeTarget;
 }
 
-/** Lay an effect over the disk of every node of an action: one over a disk that nodes share. */
+/** Applies an effect to the disk of every node that the action targets, once per shared disk. */
 export function overDisks(
   site: FaultSite,
   action: DiskFault,
@@ -25,7 +25,7 @@ export function overDisks(
   };
 }
 
-/** An effect that tells when something comes out otherwise for it. */
+/** Wraps an effect so that `changes` is called whenever the effect alters an outcome. */
 function observed(effect: DiskEffect, changes: () => void): DiskEffect {
   const { serviceFactor } = effect;
   return {
@@ -49,21 +49,21 @@ function observed(effect: DiskEffect, changes: () => void): DiskEffect {
   };
 }
 
-/** Says which changes a fault damages. */
-export interface DamageLot {
+/** Decides which writes a disk fault damages. */
+export interface DamageDecisions {
   /**
-   * For a damaged change a number in 0 .. 2^32 - 1 that says how, the same however often it is
-   * asked for; undefined for the others.
+   * Returns undefined if this version of the file is intact. Otherwise returns a 32-bit number that
+   * determines the damage. The same arguments always give the same result.
    */
   of(file: string, version: number): number | undefined;
 }
 
-/** One draw for an action and a disk; all else derives from it. */
-export function damageLot(
+/** Creates the damage decisions for one action and one disk, all derived from a single draw. */
+export function drawDamage(
   { streams }: FaultSite,
   { id, ppm }: FaultBase & { readonly ppm: number },
   disk: DiskStore,
-): DamageLot {
+): DamageDecisions {
   const draw = streams.once(`fault/${id}/${disk.name}`).uint32();
   return {
     of(file, version) {

@@ -1,4 +1,4 @@
-/** Taking one disk fault out of a plan changes nothing but what that fault did. */
+/** Checks that removing one disk fault from a plan changes only the effects of that fault. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -11,7 +11,7 @@ import {
   type FaultAction,
 } from '../index.ts';
 
-/** Bounds on what must have happened are for each case. */
+/** The coverage thresholds below scale with the number of generated cases. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 const ids = ['a', 'b'];
@@ -66,7 +66,7 @@ interface Seen {
 
 type Note = (what: string, result: unknown) => void;
 
-/** Two nodes do the same every ms, whatever comes of it, and crash once. */
+/** Two nodes repeat the same operations every ms, regardless of errors, and crash once. */
 async function observe(seed: string, disk: string, faults: FaultAction[]): Promise<Seen[]> {
   const world = new World(seed, { host: nodeHost(), plan: { disk, faults } });
   const seen: Seen[] = [];
@@ -104,8 +104,8 @@ function work(env: Env, note: Note): void {
   };
   for (const file of ['f', 'g', 'u']) attempt(`read ${file}`, () => disk.read(file));
   attempt('append', () => disk.append('f', String(ms % 10)));
-  // Longer every time, also half a ms later, so that a full disk refuses it whatever was refused
-  // before.
+  // The content grows with every call, so that a full disk rejects it regardless of which earlier
+  // writes were rejected.
   attempt('save', () => disk.save('g', 'x'.repeat(2 * ms)));
   attempt('write', () => disk.write('t', `${ms}`.padEnd(2 * ms, '-')));
   attempt('rename', () => disk.rename('t', 'u'));
@@ -115,11 +115,11 @@ function work(env: Env, note: Note): void {
   );
 }
 
-/** Reads whose results a fault may change after it was lifted: it has kept nodes from writing. */
+/** These faults block writes, so they can change what reads return even after they have ended. */
 const keepsFromWriting = (kind: FaultAction['kind']): boolean =>
   kind === 'disk-error' || kind === 'disk-full';
 
-test('a fault taken out of a plan leaves all others as they were', async () => {
+test('removing one fault from a plan does not change the effects of the others', async () => {
   let [changed, compared] = [0, 0];
   await fc.assert(
     fc.asyncProperty(
@@ -139,7 +139,7 @@ test('a fault taken out of a plan leaves all others as they were', async () => {
           if (!nodesOf((out as { node: string }).node).includes(node)) return true;
           if (ms >= out.atMs && ms < out.untilMs!) return false;
           if (!what.startsWith('read') || ms < out.atMs) return true;
-          // When a sync ends decides what a crash leaves, unless all is durable at once.
+          // The timing of an fsync decides what survives a crash, except on a perfect disk.
           return out.kind === 'disk-slow' ? profile === 'perfect' : !keepsFromWriting(out.kind);
         };
         const rest = less.filter(isAlike).map(line);
@@ -149,7 +149,7 @@ test('a fault taken out of a plan leaves all others as they were', async () => {
       },
     ),
   );
-  // Faults that do nothing would prove nothing.
+  // Make sure that the generated faults had an effect.
   expect(changed).toBeGreaterThan(0.5 * cases);
   expect(compared).toBeGreaterThan(200 * cases);
 });

@@ -1,4 +1,4 @@
-/** What a node sees of each fault of its disk, and that it is gone once the fault is lifted. */
+/** Checks what a node observes under each disk fault, and that the effect ends with the fault. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import {
@@ -13,19 +13,19 @@ import {
   type FaultAction,
 } from '../index.ts';
 
-// Each member of the union loses the same fields.
+// An action without its id and times. The conditional type distributes over the union.
 type Bare<A> = A extends unknown ? Omit<A, 'id' | 'atMs' | 'untilMs'> : never;
 
 const EVERY = 1_000_000;
 
 interface Setting {
   readonly profile?: string;
-  /** Before anything goes wrong, at 0 ms. */
+  /** Runs at 0 ms, before the fault starts. */
   readonly prepare?: (disk: Disk) => void;
 }
 
-/** Look at 50, 150 and 250 ms at a disk that has a fault from 100 to 200 ms. */
-async function looks(
+/** Inspects a disk at 50, 150 and 250 ms, with a fault active from 100 to 200 ms. */
+async function inspectDisk(
   fault: Bare<FaultAction>,
   look: (env: Env, phase: number) => unknown,
   { profile = 'perfect', prepare }: Setting = {},
@@ -45,7 +45,7 @@ async function looks(
   return seen;
 }
 
-/** `ok`, or the code of the error. */
+/** Returns `ok`, or the error code if `work` fails. */
 async function outcome(work: () => unknown): Promise<string> {
   try {
     await work();
@@ -56,7 +56,7 @@ async function outcome(work: () => unknown): Promise<string> {
   }
 }
 
-/** An fsync by callback, as a promise. */
+/** Wraps `Disk.flush` in a promise. */
 function flushed(disk: Disk, file: string): Promise<void> {
   return new Promise((resolve, reject) => {
     disk.flush(file, (error) => (error === undefined ? resolve() : reject(error)));
@@ -65,7 +65,7 @@ function flushed(disk: Disk, file: string): Promise<void> {
 
 describe('disk-slow', () => {
   test('makes every fsync take longer', async () => {
-    const took = (await looks(
+    const took = (await inspectDisk(
       { kind: 'disk-slow', node: 'n', extraMs: [1, 3] },
       async (env) => {
         const times: number[] = [];
@@ -83,7 +83,7 @@ describe('disk-slow', () => {
     expect(Math.max(...took[1]!)).toBeGreaterThan(3);
   });
 
-  test('slows a disk down once, however many of its nodes it names', async () => {
+  test('slows a shared disk down only once, however many of its nodes are targeted', async () => {
     const faults: FaultAction[] = [
       { id: 'f', kind: 'disk-slow', atMs: 0, node: ['a', 'b'], extraMs: [10, 10] },
     ];
@@ -125,7 +125,7 @@ describe('disk-error', () => {
     ],
   ];
   test.each(cases)('makes operations fail with EIO: %j', async (ops, failing) => {
-    const seen = await looks(
+    const seen = await inspectDisk(
       { kind: 'disk-error', node: 'n', ops, ppm: EVERY },
       async (env) => {
         const failed: string[] = [];
@@ -140,8 +140,8 @@ describe('disk-error', () => {
     expect(seen).toEqual([[], failing, []]);
   });
 
-  test('leaves a file as it was when a write fails, and says what failed', async () => {
-    const seen = await looks(
+  test('leaves a file unchanged when a write fails, and reports the failed call', async () => {
+    const seen = await inspectDisk(
       { kind: 'disk-error', node: 'n', ops: ['write'], ppm: EVERY },
       (env, phase) => {
         try {
@@ -155,20 +155,23 @@ describe('disk-error', () => {
     expect(seen).toEqual(['0', ['EIO: disk.save of "f" failed', 'f', '0'], '2']);
   });
 
-  test('hits as many as it says', async () => {
-    const seen = (await looks({ kind: 'disk-error', node: 'n', ppm: 250_000 }, async (env) => {
-      let failed = 0;
-      for (let i = 0; i < 2000; i++) {
-        if ((await outcome(() => env.disk.save('f', 'x'))) === 'EIO') failed++;
-      }
-      return failed;
-    })) as number[];
+  test('fails the given share of operations', async () => {
+    const seen = (await inspectDisk(
+      { kind: 'disk-error', node: 'n', ppm: 250_000 },
+      async (env) => {
+        let failed = 0;
+        for (let i = 0; i < 2000; i++) {
+          if ((await outcome(() => env.disk.save('f', 'x'))) === 'EIO') failed++;
+        }
+        return failed;
+      },
+    )) as number[];
     expect([seen[0], seen[2]]).toEqual([0, 0]);
     // Four standard deviations.
     expect(Math.abs(seen[1]! - 500)).toBeLessThan(78);
   });
 
-  test('that node code does not handle ends the run as a crash', async () => {
+  test('ends the run as a crash if node code does not handle it', async () => {
     const faults: FaultAction[] = [{ id: 'f', kind: 'disk-error', atMs: 1, node: 'n', ppm: EVERY }];
     for (const program of [
       (env: Env) => void env.setTimer(2, () => env.disk.save('f', 'x')),
@@ -182,7 +185,7 @@ describe('disk-error', () => {
     }
   });
 
-  test('of an fsync is never made good by a later one: nobody knows what is durable', async () => {
+  test('leaves durability unknown after a failed fsync, even after a retry', async () => {
     const faults: FaultAction[] = [
       { id: 'f', kind: 'disk-error', atMs: 10, untilMs: 20, node: 'n', ops: ['fsync'], ppm: EVERY },
     ];
@@ -220,7 +223,7 @@ describe('disk-error', () => {
 });
 
 describe('disk-full', () => {
-  test('refuses whatever would grow, and nothing else', async () => {
+  test('rejects only operations that would grow a file', async () => {
     const attempts: [string, (disk: Disk, phase: number) => unknown][] = [
       ['save more', (disk, n) => disk.save(`a${n}`, 'yyyy')],
       ['write more', (disk, n) => disk.write(`b${n}`, 'yyyy')],
@@ -234,7 +237,7 @@ describe('disk-full', () => {
       ['remove', (disk, n) => disk.remove(`d${n}`)],
       ['fsync', (disk, n) => disk.fsync(`a${n}`)],
     ];
-    const seen = await looks(
+    const seen = await inspectDisk(
       { kind: 'disk-full', node: 'n' },
       async ({ disk }, phase) => {
         const refused: string[] = [];
@@ -254,9 +257,9 @@ describe('disk-full', () => {
   });
 });
 
-test('which writes fail does not depend on what is read meanwhile', async () => {
+test('the set of failing writes does not depend on interleaved reads', async () => {
   const failed = (reads: number): Promise<unknown[]> =>
-    looks({ kind: 'disk-error', node: 'n', ppm: 500_000 }, async ({ disk }) => {
+    inspectDisk({ kind: 'disk-error', node: 'n', ppm: 500_000 }, async ({ disk }) => {
       const seen: string[] = [];
       for (let i = 0; i < 20; i++) {
         for (let j = 0; j < reads; j++) await outcome(() => disk.read('f'));
@@ -267,7 +270,7 @@ test('which writes fail does not depend on what is read meanwhile', async () => 
   expect(await failed(3)).toEqual(await failed(0));
 });
 
-test('a write that found its place is damaged by other faults all the same', async () => {
+test('a write that was not misdirected can still be damaged by other faults', async () => {
   const faults: FaultAction[] = [
     { id: 'r', kind: 'bit-rot', atMs: 1, node: 'n', ppm: EVERY },
     { id: 'm', kind: 'misdirected-write', atMs: 1, node: 'n', ppm: 0 },
@@ -284,7 +287,7 @@ test('a write that found its place is damaged by other faults all the same', asy
 });
 
 describe('bit-rot', () => {
-  /** Bits in which two contents of one length differ. */
+  /** Counts the bits that differ between two contents of equal length. */
   function wrongBits(a: Content, b: Content): number {
     expect(a.length).toBe(b.length);
     const bits = (content: Content, i: number): string => {
@@ -302,7 +305,7 @@ describe('bit-rot', () => {
   const bytes = new Uint8Array(40).fill(7);
 
   test('flips one bit of a file, the same at every read', async () => {
-    const seen = await looks(
+    const seen = await inspectDisk(
       { kind: 'bit-rot', node: 'n', ppm: EVERY },
       ({ disk }) => {
         const [one, two] = [disk.read('text')!, disk.read('bytes')!];
@@ -324,9 +327,9 @@ describe('bit-rot', () => {
     ]);
   });
 
-  test('hits as many files as it says, and others when they are written again', async () => {
+  test('damages the given share of files, and others after a rewrite', async () => {
     const files = Array.from({ length: 1000 }, (_, i) => `f${i}`);
-    const seen = (await looks({ kind: 'bit-rot', node: 'n', ppm: 250_000 }, ({ disk }) => {
+    const seen = (await inspectDisk({ kind: 'bit-rot', node: 'n', ppm: 250_000 }, ({ disk }) => {
       const rotten = (): string[] => files.filter((file) => disk.read(file) !== text);
       for (const file of files) disk.save(file, text);
       const first = rotten();
@@ -344,9 +347,9 @@ describe('bit-rot', () => {
     expect(Math.abs(twice - 62)).toBeLessThan(32);
   });
 
-  test('reaches every bit of bytes', async () => {
+  test('can flip any bit of a binary file', async () => {
     const bits = new Set<number>();
-    const seen = await looks({ kind: 'bit-rot', node: 'n', ppm: EVERY }, ({ disk }) => {
+    const seen = await inspectDisk({ kind: 'bit-rot', node: 'n', ppm: EVERY }, ({ disk }) => {
       for (let i = 0; i < 200; i++) {
         disk.save('f', new Uint8Array(1));
         bits.add((disk.read('f') as Uint8Array)[0]!);
@@ -356,9 +359,9 @@ describe('bit-rot', () => {
     expect([...bits].toSorted((a, b) => a - b)).toEqual([0, 1, 2, 4, 8, 16, 32, 64, 128]);
   });
 
-  test('hits the same files whether or not others are read before', async () => {
+  test('damages the same files whether or not other files are read first', async () => {
     const rotten = (reads: number): Promise<unknown[]> =>
-      looks({ kind: 'bit-rot', node: 'n', ppm: 500_000 }, ({ disk }) => {
+      inspectDisk({ kind: 'bit-rot', node: 'n', ppm: 500_000 }, ({ disk }) => {
         for (let i = 0; i < reads; i++) disk.read('another');
         for (let i = 0; i < 50; i++) disk.save(`f${i}`, text);
         return disk.list().filter((file) => disk.read(file) !== text);
@@ -366,7 +369,7 @@ describe('bit-rot', () => {
     expect(await rotten(7)).toEqual(await rotten(0));
   });
 
-  test('hits the same files whether or not another fault refused writes before', async () => {
+  test('damages the same files whether or not another fault rejected earlier writes', async () => {
     const rotten = async (refused: FaultAction[]): Promise<string[]> => {
       const rot: FaultAction = { id: 'rot', kind: 'bit-rot', atMs: 1, node: 'n', ppm: 500_000 };
       const world = new World(1, { host: nodeHost(), plan: { faults: [rot, ...refused] } });
@@ -388,8 +391,8 @@ describe('bit-rot', () => {
     expect((await rotten([])).length).toBeGreaterThan(10);
   });
 
-  test('spares what is not durable yet: that is read from memory', async () => {
-    const seen = await looks(
+  test('does not damage unsynced content, which is read from memory', async () => {
+    const seen = await inspectDisk(
       { kind: 'bit-rot', node: 'n', ppm: EVERY },
       async ({ disk }, phase) => {
         disk.write(`f${phase}`, text);
@@ -411,8 +414,8 @@ describe('misdirected-write', () => {
   const everything = ({ disk }: Env): Record<string, Content | undefined> =>
     Object.fromEntries(disk.list().map((file) => [file, disk.read(file)]));
 
-  test('lets a write land in another file, until it is lifted', async () => {
-    const seen = await looks(
+  test('redirects a write to another file until the fault ends', async () => {
+    const seen = await inspectDisk(
       { kind: 'misdirected-write', node: 'n', ppm: EVERY },
       (env, phase) => {
         if (phase < 2) env.disk.save('a', `a${phase}`);
@@ -432,8 +435,8 @@ describe('misdirected-write', () => {
     ]);
   });
 
-  test('adds to another file what was to be appended; a new file stays empty', async () => {
-    const seen = await looks(
+  test('appends to another file, and leaves a new file empty', async () => {
+    const seen = await inspectDisk(
       { kind: 'misdirected-write', node: 'n', ppm: EVERY },
       (env, phase) => {
         if (phase === 1) {
@@ -457,16 +460,19 @@ describe('misdirected-write', () => {
     ]);
   });
 
-  test('finds its place where there is no other file', async () => {
-    const seen = await looks({ kind: 'misdirected-write', node: 'n', ppm: EVERY }, (env, phase) => {
-      env.disk.save('a', `${phase}`);
-      return everything(env);
-    });
+  test('has no effect if there is no other file', async () => {
+    const seen = await inspectDisk(
+      { kind: 'misdirected-write', node: 'n', ppm: EVERY },
+      (env, phase) => {
+        env.disk.save('a', `${phase}`);
+        return everything(env);
+      },
+    );
     expect(seen).toEqual([{ a: '0' }, { a: '1' }, { a: '2' }]);
   });
 
   test('lets a node read what it wrote until it is synced', async () => {
-    const seen = await looks(
+    const seen = await inspectDisk(
       { kind: 'misdirected-write', node: 'n', ppm: EVERY },
       async (env, phase) => {
         if (phase === 1) env.disk.write('a', 'new a');
@@ -493,8 +499,8 @@ describe('misdirected-write', () => {
 });
 
 describe('stale-read', () => {
-  test('gives what a file held before it was changed last, until it is lifted', async () => {
-    const seen = await looks(
+  test('returns the previous content of a file until the fault ends', async () => {
+    const seen = await inspectDisk(
       { kind: 'stale-read', node: 'n', ppm: EVERY },
       ({ disk }, phase) => {
         if (phase === 1) {
@@ -521,8 +527,8 @@ describe('stale-read', () => {
     ]);
   });
 
-  test('goes back to what was durable, not to what was on its way', async () => {
-    const seen = await looks(
+  test('returns the previous durable content, not an unsynced intermediate state', async () => {
+    const seen = await inspectDisk(
       { kind: 'stale-read', node: 'n', ppm: EVERY },
       async ({ disk }, phase) => {
         if (phase === 1) for (const part of '123') disk.append('f', part);
@@ -540,7 +546,7 @@ describe('stale-read', () => {
   });
 });
 
-describe('a fault of a disk', () => {
+describe('a disk fault', () => {
   const fault: FaultAction = { id: 'f', kind: 'bit-rot', atMs: 1, node: 'n', ppm: EVERY };
   const wrong: [FaultAction, string][] = [
     [{ ...fault, ppm: 1.5 }, 'faults[0].ppm (f): expected parts per million'],
@@ -549,11 +555,11 @@ describe('a fault of a disk', () => {
     [{ ...fault, kind: 'misdirected-write', ppm: Number.NaN }, 'faults[0].ppm (f)'],
     [
       { id: 'f', kind: 'disk-slow', atMs: 1, node: 'n', extraMs: [5, 1] },
-      'faults[0].extraMs (f): expected least and most in whole ms, up to 3600000, got [5, 1]',
+      'faults[0].extraMs (f): expected [min, max] in integer ms from 0 to 3600000, got [5, 1]',
     ],
-    [{ id: 'f', kind: 'disk-full', atMs: 1, node: 'm' }, 'faults[0].node (f): no node "m"'],
+    [{ id: 'f', kind: 'disk-full', atMs: 1, node: 'm' }, 'faults[0].node (f): unknown node "m"'],
   ];
-  test.each(wrong)('that makes no sense is refused: %j', async (action, message) => {
+  test.each(wrong)('is rejected if it is invalid: %j', async (action, message) => {
     const world = new World(1, { host: nodeHost(), plan: { faults: [action] } });
     world.addNode('n', () => {});
     const refusal = world.run();
@@ -577,7 +583,7 @@ describe('a fault of a disk', () => {
     expect(describeFault({ ...action, id: 'f', atMs: 0 })).toBe(words);
   });
 
-  test('is told where it strikes, in the trace and in the digest', async () => {
+  test('appears in the trace and the digest where it takes effect', async () => {
     const digests = new Set<string>();
     for (const faults of [[], [fault], [{ ...fault, kind: 'disk-error' as const }]]) {
       const trace = new Trace();
@@ -589,16 +595,16 @@ describe('a fault of a disk', () => {
       });
       await world.run();
       digests.add(world.digest());
-      const told = trace.records
+      const reported = trace.records
         .filter(({ kind, timeUs }) => kind === 'save' && timeUs > 0)
         .map(({ label, payload }) => [label, payload]);
       const expected = [[], [['damaged', 'f']], [['EIO', { call: 'read', file: 'f' }]]];
-      expect(told).toEqual(expected[digests.size - 1]);
+      expect(reported).toEqual(expected[digests.size - 1]);
     }
     expect(digests.size).toBe(3);
   });
 
-  test('survives a crash of the node, and a wipe leaves nothing of it', async () => {
+  test('survives a crash of the node, but its damage does not survive a wipe', async () => {
     const faults: FaultAction[] = [
       { id: 'm', kind: 'misdirected-write', atMs: 1, node: 'n', ppm: EVERY },
       { id: 'x', kind: 'crash', atMs: 10, untilMs: 20, node: 'n' },

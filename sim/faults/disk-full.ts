@@ -3,8 +3,8 @@ import type { FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
 /**
- * No room: whatever would make a file longer fails with ENOSPC. Reading, shortening, renaming,
- * removing and syncing go on, but removing makes no room.
+ * Simulates a full disk: any write that would grow a file fails with ENOSPC. Reads, shorter writes,
+ * renames, removals and syncs still work, but removing a file frees no space.
  */
 export interface DiskFull extends DiskFault {
   readonly kind: 'disk-full';

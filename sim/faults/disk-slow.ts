@@ -3,10 +3,10 @@ import { overDisks, type DiskFault } from './disk-fault.ts';
 import { rangeProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
-/** Every fsync that begins while it lasts takes longer, by a whole number of ms from `extraMs`. */
+/** Adds a random delay to every fsync that starts while the fault is active. */
 export interface DiskSlow extends DiskFault {
   readonly kind: 'disk-slow';
-  /** Least and most, in ms. */
+  /** Minimum and maximum extra delay, in integer ms. */
   readonly extraMs: readonly [number, number];
 }
 

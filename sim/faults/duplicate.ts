@@ -2,11 +2,11 @@ import { ppmProblem, rangeProblem, type FaultBase, type FaultKind } from './faul
 import { describeMessages, drawUs, happens, onMessages, shaping } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
-/** Messages arrive twice; of a reply that comes twice the caller takes the first. */
+/** Delivers some messages twice. If a reply is duplicated, the caller uses the first copy. */
 export interface Duplicate extends FaultBase, Messages {
   readonly kind: 'duplicate';
   readonly ppm: number;
-  /** How much later the second copy arrives, in whole ms, least and most. Default: 0 to 10. */
+  /** Minimum and maximum delay of the second copy, in integer ms. Default: 0 to 10. */
   readonly laterMs?: readonly [number, number] | undefined;
 }
 

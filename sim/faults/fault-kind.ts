@@ -5,66 +5,68 @@ import type { Machine } from '../machine/machine.ts';
 import type { Streams } from '../random/streams.ts';
 import type { Buggify } from './buggify-points.ts';
 
-/** What every fault action of a plan has. Kinds add their own fields. */
+/** The fields shared by all fault actions in a plan. Each kind adds its own fields. */
 export interface FaultBase {
-  /** Names the action and its streams (`fault/<id>/...`). Never renumbered. */
+  /** Unique name of the action. It also names its random streams, so it is never renumbered. */
   readonly id: string;
-  /** When it starts, in ms of virtual time. */
+  /** Start time, in ms of virtual time. */
   readonly atMs: number;
-  /** When it ends; absent = it lasts until the world is healed. */
+  /** End time, in ms of virtual time. If absent, the fault lasts until the world is healed. */
   readonly untilMs?: number | undefined;
 }
 
-/** What a fault can do to the world. */
+/** The interface through which a fault acts on the simulation. */
 export interface FaultSite {
   readonly kernel: Kernel;
   readonly network: Network;
   readonly streams: Streams;
   readonly buggify: Buggify;
   machine(id: string): Machine;
-  /** The nodes that faults may name. */
+  /** Returns the nodes that faults may target. */
   targets(): readonly string[];
-  /** Is this a node that no fault may hit? */
+  /** Returns true if faults must not affect this node. */
   isImmune(id: string): boolean;
-  /** The disk of a node. */
+  /** Returns the node's disk. */
   disk(id: string): DiskStore;
-  /** Crash a node, if it is up, and keep it down. */
+  /** Crashes the node if it is up, and keeps it down until {@link letUp}. */
   holdDown(id: string): void;
-  /** Start it again, unless another fault holds it down. */
+  /** Restarts the node, unless another fault is keeping it down. */
   letUp(id: string): void;
-  /** An action that waited for something to hit has found it. */
+  /** Reports that the action has affected something, such as a message or a disk operation. */
   matched(actionId: string): void;
 }
 
-/** What is wrong with an action, and in which field. */
+/** A validation error in a fault action: the field and the reason. */
 export interface Problem {
   readonly field: string;
   readonly why: string;
 }
 
-/** Ends a fault that was begun. */
+/** A function that ends an active fault. */
 export type Lift = () => void;
 
-/** One kind of fault: a file of this folder. */
+/** The implementation of one kind of fault. Each kind has its own file in this folder. */
 export interface FaultKind<A extends FaultBase> {
-  /** It waits for something that may never come, and is reported if it did not. */
+  /**
+   * True if the fault may never affect anything. It is reported as idle until it calls `matched`.
+   */
   readonly isAwaited?: boolean;
-  /** What is wrong with an action beyond its targets and times, if anything. */
+  /** Validates the kind-specific fields. Targets and times are validated elsewhere. */
   problem?(action: A): Problem | undefined;
-  /** For a trace and a table: `crash s0`. */
+  /** Returns a short description for traces and tables, such as `crash s0`. */
   describe(action: A): string;
-  /** Begin. All targets are concrete by now: read them with `nodesOf`. */
+  /** Starts the fault. Targets are already resolved to names, and can be read with `nodesOf`. */
   start(site: FaultSite, action: A): Lift;
 }
 
-/** A number of parts per million. */
+/** Validates an optional probability in parts per million. */
 export function ppmProblem(field: string, ppm: number | undefined): Problem | undefined {
   if (ppm === undefined) return undefined;
   if (Number.isInteger(ppm) && ppm >= 0 && ppm <= 1_000_000) return undefined;
-  return { field, why: `expected parts per million, a whole number up to 1000000, got ${ppm}` };
+  return { field, why: `expected parts per million as an integer from 0 to 1000000, got ${ppm}` };
 }
 
-/** Least and most, in whole ms. */
+/** Validates an optional [min, max] range of integer ms. */
 export function rangeProblem(
   field: string,
   range: readonly [number, number] | undefined,
@@ -74,10 +76,13 @@ export function rangeProblem(
   const [lo, hi] = isPair ? range : [Number.NaN, Number.NaN];
   const isWhole = Number.isInteger(lo) && Number.isInteger(hi);
   if (isWhole && lo >= 0 && lo <= hi && hi <= 3_600_000) return undefined;
-  return { field, why: `expected least and most in whole ms, up to 3600000, got ${textOf(range)}` };
+  return {
+    field,
+    why: `expected [min, max] in integer ms from 0 to 3600000, got ${formatValue(range)}`,
+  };
 }
 
-/** A list of names, `least` or more, out of `known` if only those make sense. */
+/** Validates an optional list of at least `least` names, each in `known` if that is given. */
 export function namesProblem(
   field: string,
   names: readonly string[] | undefined,
@@ -88,18 +93,21 @@ export function namesProblem(
   const isName = (name: unknown): boolean =>
     typeof name === 'string' && known?.includes(name) !== false;
   if (Array.isArray(names) && names.length >= least && names.every(isName)) return undefined;
-  return { field, why: `expected some of ${known?.join(', ') ?? 'names'}, got ${textOf(names)}` };
+  return {
+    field,
+    why: `expected a list of ${known?.join(', ') ?? 'names'}, got ${formatValue(names)}`,
+  };
 }
 
-/** Absent, or true or false. */
+/** Validates an optional boolean. */
 export function flagProblem(field: string, flag: boolean | undefined): Problem | undefined {
   if (flag === undefined || typeof flag === 'boolean') return undefined;
-  return { field, why: `expected true or false, got ${textOf(flag)}` };
+  return { field, why: `expected true or false, got ${formatValue(flag)}` };
 }
 
-/** A value that may be anything, as an error tells it. */
-export function textOf(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(textOf).join(', ')}]`;
+/** Formats any value for an error message. */
+export function formatValue(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   if (typeof value === 'object' || typeof value === 'string') return JSON.stringify(value);
   return String(value);
 }

@@ -1,4 +1,4 @@
-/** Any faults, in any mixture: what must hold of every run, and of two runs that differ in one. */
+/** Properties of runs with arbitrary faults, and of pairs of runs that differ in one fault. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -7,7 +7,7 @@ import type { TraceRecord, WorldOptions, WorldPlan } from '../index.ts';
 import { linksOf } from './message-rule.ts';
 import { nodesOf } from './target.ts';
 
-/** Bounds on what must have happened are for each case. */
+/** The coverage thresholds below scale with the number of generated cases. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 const ids = ['n0', 'n1', 'n2', 'n3'];
@@ -103,7 +103,7 @@ const anyPlan = fc.record({
 
 // --- a program that uses everything --------------------------------------------------------------
 
-/** What a node does besides sending; `check` is called whenever its code goes on. */
+/** A node's workload apart from sending. Calls `check` whenever its code resumes. */
 function worker(env: Env, check: () => void): void {
   let state = 0;
   env.receive({ odd: check, even: () => void state++ });
@@ -129,7 +129,7 @@ function worker(env: Env, check: () => void): void {
   });
 }
 
-/** Sends at set times, whatever else happens: the n-th message is the same in every run. */
+/** Sends at fixed times, so that the n-th message is the same in every run. */
 function sender(env: Env, kinds: readonly string[]): void {
   for (let i = 0; i < 8; i++) {
     const type = i % 2 === 0 ? 'even' : 'odd';
@@ -146,7 +146,7 @@ interface Cast {
   /** Nodes that send nothing. */
   readonly silent?: readonly string[];
   readonly kinds?: readonly string[];
-  /** Only send, so that nothing but time decides what is sent. */
+  /** If true, nodes only send, so that what is sent depends on nothing but time. */
   readonly isSending?: boolean;
 }
 
@@ -161,7 +161,7 @@ interface Outcome {
   readonly undead: number;
 }
 
-async function carryOut(cast: Cast): Promise<Outcome> {
+async function execute(cast: Cast): Promise<Outcome> {
   const { plan, silent = [], kinds = ['odd', 'even'], isSending = false } = cast;
   const world: World = new World('faults', {
     host: nodeHost(),
@@ -195,7 +195,7 @@ const fingerprint = ({ world }: Outcome): unknown[] => [
 ];
 
 describe('a run with any faults', () => {
-  test('is the same again: traced or not, guarded or not, on any host', async () => {
+  test('is repeatable on any host, with or without tracing and guards', async () => {
     const immediate = setImmediate;
     const slowHost: Host = {
       ...nodeHost(),
@@ -213,16 +213,16 @@ describe('a run with any faults', () => {
     const started = new Set<string>();
     await fc.assert(
       fc.asyncProperty(anyPlan, async (plan) => {
-        const first = await carryOut({ plan });
+        const first = await execute({ plan });
         for (const { kind } of first.world.faultsStarted) started.add(kind);
         const options = otherWays[way++ % otherWays.length]!;
-        expect(fingerprint(await carryOut({ plan, options }))).toEqual(fingerprint(first));
+        expect(fingerprint(await execute({ plan, options }))).toEqual(fingerprint(first));
       }),
     );
     expect([...started].toSorted()).toEqual(Object.keys(fields).toSorted());
   });
 
-  test('never enters a dead life, nor settles what it waited for', async () => {
+  test('never runs code of a crashed incarnation or settles its promises', async () => {
     const crash = fc.record({
       id: fc.constant('crash'),
       kind: fc.constant('crash' as const),
@@ -235,7 +235,7 @@ describe('a run with any faults', () => {
       fc.asyncProperty(anyPlan, crash, async (plan, action) => {
         const trace = new Trace();
         const faults = [...plan.faults, action];
-        const { world, undead } = await carryOut({ plan: { ...plan, faults }, options: { trace } });
+        const { world, undead } = await execute({ plan: { ...plan, faults }, options: { trace } });
         expect(undead).toBe(0);
         const dead = new Map<string, number>();
         for (const { kind, node, incarnation, event } of trace.records) {
@@ -251,7 +251,7 @@ describe('a run with any faults', () => {
     expect(restarts).toBeGreaterThan(2 * cases);
   });
 
-  test('is repeated by its plan with the targets that were selected', async () => {
+  test('is reproduced by a plan with its selectors resolved to node names', async () => {
     const anySelection = fc.constantFrom<NodeTarget>(
       ...[{ select: 'youngest' }, { select: 'nobody' }],
       ...[
@@ -263,10 +263,10 @@ describe('a run with any faults', () => {
     await fc.assert(
       fc.asyncProperty(anyPlan, fc.array(anySelection), async (plan, chosen) => {
         const faults = plan.faults.map((fault, i) => aimed(fault, chosen[i]));
-        const first = await carryOut({ plan: { ...plan, faults } });
+        const first = await execute({ plan: { ...plan, faults } });
         const byId = new Map(first.world.faultsStarted.map((fault) => [fault.id, fault]));
         const recorded = faults.map((fault) => byId.get(fault.id) ?? fault);
-        const again = await carryOut({ plan: { ...plan, faults: recorded } });
+        const again = await execute({ plan: { ...plan, faults: recorded } });
         expect(fingerprint(again)).toEqual(fingerprint(first));
         if (JSON.stringify(recorded) !== JSON.stringify(faults)) concrete++;
       }),
@@ -279,7 +279,7 @@ const EVENTS: ReadonlySet<TraceRecord['kind']> = new Set([
   ...(['start', 'timer', 'wake', 'message', 'answer', 'invoke'] as const),
 ]);
 
-/** The same fault with another target, where it has one that may be selected. */
+/** Returns the fault with a different target, if it has a target that can be a selector. */
 function aimed(fault: FaultAction, target: NodeTarget | undefined): FaultAction {
   if (target === undefined || fault.kind === 'crash-point') return fault;
   if ('node' in fault) return { ...fault, node: target };
@@ -290,7 +290,7 @@ function aimed(fault: FaultAction, target: NodeTarget | undefined): FaultAction 
 
 type Touches = (from: string, to: string, type: string) => boolean;
 
-/** Which messages may see that a fault is missing. */
+/** Returns a predicate for the messages that removing the fault may affect. */
 function touchedBy(fault: FaultAction, others: readonly FaultAction[]): Touches {
   // These make the messages of a link depend on each other.
   const isCoupled = others.some(({ kind }) => kind === 'capacity' || kind === 'bandwidth');
@@ -309,36 +309,36 @@ function touchedBy(fault: FaultAction, others: readonly FaultAction[]): Touches 
   return (from, to, type) => isOn(from, to) && named?.includes(type) !== false;
 }
 
-/** What was decided about every message, and when it came: of those that `touches` does not. */
+/** Returns the fates and arrival times of the messages that `touches` does not match. */
 function untouched({ world }: Outcome, trace: Trace, touches: Touches): string[] {
   const fates = (world.network.fates ?? []).flatMap(({ link, type, n, fate }) => {
     const [from, to] = link.split('>') as [string, string];
     return touches(from, to, type) ? [] : [`${link} ${type} ${n} ${JSON.stringify(fate)}`];
   });
-  const told = trace.records.flatMap(({ kind, from, to, label, n, timeUs }) =>
+  const reported = trace.records.flatMap(({ kind, from, to, label, n, timeUs }) =>
     from === undefined || to === undefined || touches(from, to, label)
       ? []
       : [`${from}>${to} ${label} ${n} ${kind} ${timeUs}`],
   );
-  return [...fates, ...told].toSorted();
+  return [...fates, ...reported].toSorted();
 }
 
-/** Run both, and compare the messages that have nothing to do with what makes the difference. */
+/** Executes both runs, and compares the messages that their difference should not affect. */
 async function compare(one: Cast, other: Cast, touches: Touches): Promise<number> {
   const seen: string[][] = [];
   for (const cast of [one, other]) {
     const trace = new Trace();
-    const outcome = await carryOut({ ...cast, isSending: true, options: { trace } });
+    const outcome = await execute({ ...cast, isSending: true, options: { trace } });
     seen.push(untouched(outcome, trace, touches));
   }
   expect(seen[1]).toEqual(seen[0]);
   return seen[0]!.length;
 }
 
-describe('taking one thing out of a run leaves all other messages as they were', () => {
-  // A slow node sends when it comes to it, and so depends on what it receives.
+describe('removing one thing from a run leaves all other messages unchanged', () => {
+  // A slow node sends when it gets to it, so its send times depend on what it receives.
   const isSteady = ({ kind }: FaultAction): boolean => kind !== 'slow';
-  // On hardware messages wait for each other wherever they meet: see `limp.test.ts`.
+  // With a hardware model, messages queue behind each other. See `limp.test.ts` for that case.
   const apart = { ties: 'fifo', hardware: 'ideal' } as const;
   const steadyPlan = anyPlan.map((plan) => ({ ...plan, ...apart }));
 
@@ -368,7 +368,7 @@ describe('taking one thing out of a run leaves all other messages as they were',
     let compared = 0;
     await fc.assert(
       fc.asyncProperty(steadyPlan, anyId, async (plan, silent) => {
-        // A crash point may never come where fewer messages do.
+        // With fewer messages, a crash point may never be reached.
         const isApart = (fault: FaultAction): boolean =>
           isSteady(fault) && fault.kind !== 'crash-point';
         const cast = { plan: { ...plan, faults: plan.faults.filter(isApart) } };
@@ -378,7 +378,7 @@ describe('taking one thing out of a run leaves all other messages as they were',
     expect(compared).toBeGreaterThan(100 * cases);
   });
 
-  test('a type of messages', async () => {
+  test('a message type', async () => {
     let compared = 0;
     const isApart = (fault: FaultAction): boolean =>
       isSteady(fault) &&

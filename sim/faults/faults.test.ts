@@ -6,7 +6,7 @@ function makeWorld(faults: readonly FaultAction[], trace?: Trace): World {
   return new World('faults', { host: nodeHost(), plan: { profile: 'lan', faults }, trace });
 }
 
-/** Every node pings every other one once per 10 ms; gives the pings that arrived, by interval. */
+/** Every node pings every other node every 10 ms. Returns a query for the pings in a time range. */
 async function pings(
   world: World,
   ids: readonly string[],
@@ -42,12 +42,12 @@ describe('a partition', () => {
     const seen = await pings(world, ids, 400);
     expect(seen(0, 104)).toEqual(every(ids));
     const cut = ['a>c', 'b>c', 'c>a', 'c>b'];
-    // Whoever is in no group talks to everybody.
+    // A node that is in no group can reach all others.
     expect(seen(105.1, 204.9)).toEqual(every(ids).filter((way) => !cut.includes(way)));
     expect(seen(205, 400)).toEqual(every(ids));
   });
 
-  test('holds as long as one of two that overlap', async () => {
+  test('lasts until the second of two overlapping partitions ends', async () => {
     const groups = [['a'], ['b']];
     const world = makeWorld([
       { id: 'p1', kind: 'partition', atMs: 105, untilMs: 205, groups },
@@ -137,7 +137,7 @@ describe('a delay', () => {
     await world.run();
     for (const [way, sentMs, tookMs] of times) {
       const isSlow = (way === 'a>b' || way === 'b>a') && sentMs > 100 && sentMs < 200;
-      // Times are differences of numbers that binary fractions do not hold exactly.
+      // Allow for floating-point rounding in the time differences.
       expect(tookMs).toBeGreaterThan(isSlow ? 300.099 : 0.099);
       expect(tookMs).toBeLessThanOrEqual(isSlow ? 500 : 100);
     }
@@ -157,7 +157,7 @@ describe('healing', () => {
     { id: 'crash later', kind: 'crash', atMs: 270, untilMs: 900, node: 'a' },
   ];
 
-  test('ends all faults, and starts no more of those that were planned', async () => {
+  test('ends all active faults and cancels the scheduled ones', async () => {
     const world = makeWorld(all);
     world.addNode('doctor', async (env) => {
       await env.sleep(205);
@@ -171,7 +171,7 @@ describe('healing', () => {
     expect(world.machine('c').lives).toBe(2);
   });
 
-  test('leaves the world open to faults that are added later', async () => {
+  test('does not prevent faults that are added later', async () => {
     const world = makeWorld([]);
     world.addNode('doctor', async (env) => {
       await env.sleep(50);
@@ -187,23 +187,23 @@ describe('healing', () => {
   });
 });
 
-describe('a plan that cannot be carried out', () => {
+describe('an invalid plan', () => {
   const crash: FaultAction = { id: 'x', kind: 'crash', atMs: 1, node: 'n' };
   const wrong: [string, FaultAction[], string][] = [
     [
       'a crash of a stranger',
       [crash, { id: 'y', kind: 'crash', atMs: 1, node: 'm' }],
-      'faults[1].node (y): no node "m"; there are n, o',
+      'faults[1].node (y): unknown node "m"; use one of: n, o',
     ],
     [
       'a partition with a stranger',
       [{ id: 'p', kind: 'partition', atMs: 1, groups: [['n'], ['o', 'm']] }],
-      'faults[0].groups[1] (p): no node "m"; there are n, o',
+      'faults[0].groups[1] (p): unknown node "m"; use one of: n, o',
     ],
     [
       'a delay with a stranger',
       [{ id: 's', kind: 'delay', atMs: 1, between: ['m', 'n'], extraMs: [1, 2] }],
-      'faults[0].between[0] (s): no node "m"; there are n, o',
+      'faults[0].between[0] (s): unknown node "m"; use one of: n, o',
     ],
     [
       'an end before the start',
@@ -228,10 +228,10 @@ describe('a plan that cannot be carried out', () => {
     [
       'an unknown kind',
       [{ ...crash, kind: 'meteor' } as unknown as FaultAction],
-      'faults[0].kind (x): no fault "meteor"; there are loss, duplicate',
+      'faults[0].kind (x): unknown fault kind "meteor"; use one of: loss, duplicate',
     ],
   ];
-  test.each(wrong)('is refused with entry and field: %s', async (_, faults, message) => {
+  test.each(wrong)('is rejected with the entry and field: %s', async (_, faults, message) => {
     const world = makeWorld(faults);
     world.addNode('n', () => {});
     world.addNode('o', () => {});
@@ -241,7 +241,7 @@ describe('a plan that cannot be carried out', () => {
     expect(world.events).toBe(0);
   });
 
-  test('is refused as a whole', async () => {
+  test('is rejected as a whole', async () => {
     const world = makeWorld([]);
     world.addNode('n', () => {});
     expect(() => world.inject([crash, { ...crash, id: 'y', node: 'm' }])).toThrow(PlanError);
@@ -249,16 +249,18 @@ describe('a plan that cannot be carried out', () => {
     expect(world.crashes).toBe(0);
   });
 
-  test('an action that starts before now is refused', async () => {
+  test('is rejected if an action starts in the past', async () => {
     const world = makeWorld([]);
     world.addNode('n', (env) => env.sleep(20));
     await world.run({ untilMs: 10 });
-    expect(() => world.inject([crash])).toThrow('faults[0].atMs (x): 1 ms is over, it is 10 ms');
+    expect(() => world.inject([crash])).toThrow(
+      'faults[0].atMs (x): 1 ms is in the past; the current time is 10 ms',
+    );
   });
 });
 
 describe('the trace', () => {
-  test('tells in words which fault began and which was lifted', async () => {
+  test('describes each fault when it starts and ends', async () => {
     const trace = new Trace();
     const faults: FaultAction[] = [
       { id: 'p', kind: 'partition', atMs: 1, untilMs: 4, groups: [['a', 'b'], ['c']] },
@@ -268,10 +270,10 @@ describe('the trace', () => {
     const world = makeWorld(faults, trace);
     for (const id of ['a', 'b', 'c']) world.addNode(id, () => {});
     await world.run();
-    const told = trace.records
+    const reported = trace.records
       .filter(({ kind }) => ['fault', 'heal', 'crash', 'restart'].includes(kind))
       .map(({ timeUs, kind, label, text, node }) => [timeUs, kind, label, text ?? node]);
-    expect(told).toEqual([
+    expect(reported).toEqual([
       [1000, 'fault', 'p', 'partition a b | c'],
       [2000, 'fault', 'x', 'crash a'],
       [2000, 'crash', 'crash', 'a'],

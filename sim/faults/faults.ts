@@ -2,7 +2,7 @@ import { eventLabel } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isTime, MAX_MS, msToUs, usToMs } from '../kernel/time.ts';
 import { PlanError } from '../plan/plan-error.ts';
-import { textOf, type FaultSite, type Lift } from './fault-kind.ts';
+import { formatValue, type FaultSite, type Lift } from './fault-kind.ts';
 import { describeFault, faultKinds, kindOf, type FaultAction } from './kinds.ts';
 import {
   isConcrete,
@@ -13,30 +13,30 @@ import {
   type NodeTarget,
 } from './target.ts';
 
-/** The world as the faults see it, with the nodes that they may hit. */
+/** The parts of the world that {@link Faults} needs, including the resolution of targets. */
 export interface FaultWorld extends Omit<FaultSite, 'matched'> {
-  /** What a scenario can select. */
+  /** Returns the names of the scenario's selectors. */
   selections(): string[];
-  /** The nodes that a target means, by now. */
+  /** Returns the nodes that a target refers to at the current time. */
   resolve(target: NodeTarget): readonly string[];
 }
 
-/** When a fault was in force, in µs of virtual time; one that still lasts ends at Infinity. */
+/** The period in which a fault was active, in µs. `untilUs` is Infinity while it still is. */
 interface TimeInForce {
   readonly fromUs: number;
   untilUs: number;
 }
 
-/** An action that can be carried out, with its times in µs. */
+/** A validated action, with its start and end times in µs. */
 interface Planned {
   readonly action: FaultAction;
   readonly at: number;
   readonly until: number | undefined;
 }
 
-/** Carries out the fault actions of a plan. */
+/** Validates, schedules, starts and ends the fault actions of a plan. */
 export class Faults {
-  /** The actions that have begun so far, with concrete targets. */
+  /** The actions that have started so far, with their targets resolved to node names. */
   readonly started: FaultAction[] = [];
   private readonly kernel: Kernel;
   private readonly world: FaultWorld;
@@ -44,10 +44,10 @@ export class Faults {
   private readonly ids = new Set<string>();
   private readonly active = new Map<string, Lift>();
   private readonly times = new Map<string, TimeInForce>();
-  /** Actions that have found nothing to hit so far, or have not begun. */
+  /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
-  /** Number of times that the world was healed: actions that were scheduled before do not start. */
-  private era = 0;
+  /** Number of calls to `heal`. Actions scheduled before the latest call never start. */
+  private healCount = 0;
 
   constructor(kernel: Kernel, world: FaultWorld) {
     this.kernel = kernel;
@@ -68,11 +68,11 @@ export class Faults {
   }
 
   /**
-   * Schedule the actions of a plan: all of them, or none.
-   * @throws PlanError naming entry and field, if one cannot be carried out
+   * Schedules the actions of a plan. If any action is invalid, none is scheduled.
+   * @throws PlanError with the index and field of the invalid action
    */
   schedule(actions: readonly FaultAction[]): void {
-    const { kernel, era } = this;
+    const { kernel, healCount } = this;
     const known = new Set(this.ids);
     const planned = actions.map((action, i) => this.check(action, i, known));
     const atOnce: (() => void)[] = [];
@@ -81,9 +81,9 @@ export class Faults {
       this.idle.add(action.id);
       const label = eventLabel(action.id);
       const start = (): void => {
-        if (era === this.era) this.start(action);
+        if (healCount === this.healCount) this.start(action);
       };
-      // Faults that begin at 0 are in force before any node starts.
+      // Faults with start time 0 must be active before any node starts.
       if (at === 0 && kernel.event === 0) atOnce.push(start);
       else kernel.schedule('action', undefined, at, start, label);
       if (until === undefined) continue;
@@ -93,8 +93,8 @@ export class Faults {
   }
 
   /**
-   * Begin a fault in the present event; only {@link lift} or {@link heal} end it.
-   * @throws PlanError as {@link schedule} does
+   * Starts a fault in the current event. It lasts until {@link lift} or {@link heal} is called.
+   * @throws PlanError if the action is invalid
    */
   begin(action: FaultAction): void {
     this.check(action, 0, new Set(this.ids));
@@ -102,22 +102,22 @@ export class Faults {
     this.start(action);
   }
 
-  /** Number of faults that last at present. */
+  /** Number of faults that are currently active. */
   get inForce(): number {
     return this.active.size;
   }
 
-  /** When those actions were in force that have hit something. */
+  /** The active periods of the actions that affected something. */
   get timesInForce(): readonly Readonly<TimeInForce>[] {
     return [...this.times].flatMap(([id, time]) => (this.idle.has(id) ? [] : [time]));
   }
 
-  /** Ids of actions that have not begun, or found nothing to hit. */
+  /** Ids of the actions that have not started or have not affected anything. */
   get idleFaults(): readonly string[] {
     return [...this.idle];
   }
 
-  /** Of those, the ones that have begun, but selected no node or reached no crash point. */
+  /** Ids of the actions that started but selected no node or never reached their crash point. */
   get unmatchedTargets(): readonly string[] {
     const hasMissed = (action: FaultAction): boolean =>
       action.kind === 'crash-point' ||
@@ -127,13 +127,13 @@ export class Faults {
       .map(({ id }) => id);
   }
 
-  /** End every fault and start no more of those that are scheduled. */
+  /** Ends all active faults and cancels the scheduled ones. */
   heal(): void {
-    this.era++;
+    this.healCount++;
     for (const id of [...this.active.keys()]) this.lift(id);
   }
 
-  /** End one fault, if it is in force. */
+  /** Ends one fault if it is active. */
   lift(id: string): void {
     const lift = this.active.get(id);
     if (lift === undefined) return;
@@ -145,44 +145,48 @@ export class Faults {
 
   private check(action: FaultAction, i: number, ids: Set<string>): Planned {
     const { id, atMs, untilMs } = action;
-    const refuse = (field: string, why: string): never => {
+    const reject = (field: string, why: string): never => {
       throw new PlanError(`faults[${i}].${field} (${id}): ${why}`);
     };
     if (!faultKinds.includes(action.kind)) {
-      refuse('kind', `no fault "${action.kind}"; there are ${faultKinds.join(', ')}`);
+      reject('kind', `unknown fault kind "${action.kind}"; use one of: ${faultKinds.join(', ')}`);
     }
-    if (typeof id !== 'string' || id === '') refuse('id', `expected a name, got ${textOf(id)}`);
-    if (ids.has(id)) refuse('id', 'another action has this id');
+    if (typeof id !== 'string' || id === '')
+      reject('id', `expected a name, got ${formatValue(id)}`);
+    if (ids.has(id)) reject('id', 'another action has this id; give each action a unique id');
     ids.add(id);
     const naming = namingProblem(action);
-    if (naming !== undefined) refuse(naming.field, naming.why);
-    this.checkTargets(action, refuse);
+    if (naming !== undefined) reject(naming.field, naming.why);
+    this.checkTargets(action, reject);
     const problem = kindOf(action).problem?.(action);
-    if (problem !== undefined) refuse(problem.field, problem.why);
+    if (problem !== undefined) reject(problem.field, problem.why);
     for (const [field, ms] of Object.entries({ atMs, untilMs })) {
       if (ms !== undefined && !isTime(ms)) {
-        refuse(field, `expected milliseconds from 0 to ${MAX_MS}, got ${textOf(ms)}`);
+        reject(field, `expected milliseconds from 0 to ${MAX_MS}, got ${formatValue(ms)}`);
       }
     }
     const at = msToUs(atMs, 'atMs');
     const until = untilMs === undefined ? undefined : msToUs(untilMs, 'untilMs');
     const now = usToMs(this.kernel.now);
-    if (atMs < now) refuse('atMs', `${atMs} ms is over, it is ${now} ms`);
-    if (until !== undefined && until <= at) refuse('untilMs', 'must be later than atMs');
+    if (atMs < now) reject('atMs', `${atMs} ms is in the past; the current time is ${now} ms`);
+    if (until !== undefined && until <= at) reject('untilMs', 'must be later than atMs');
     return { action, at, until };
   }
 
-  private checkTargets(action: FaultAction, refuse: (field: string, why: string) => never): void {
+  private checkTargets(action: FaultAction, reject: (field: string, why: string) => never): void {
     const nodes = this.world.targets();
     const selections = this.world.selections();
     for (const { field, target } of targetsOf(action)) {
       if (isConcrete(target)) {
-        const stranger = nodesOf(target).find((node) => !nodes.includes(node));
-        if (stranger === undefined) continue;
-        refuse(field, `no node "${stranger}"; there are ${nodes.join(', ')}`);
+        const unknownNode = nodesOf(target).find((node) => !nodes.includes(node));
+        if (unknownNode === undefined) continue;
+        reject(field, `unknown node "${unknownNode}"; use one of: ${nodes.join(', ')}`);
       } else if ('select' in target && !selections.includes(target.select)) {
-        const there = selections.length === 0 ? 'none' : selections.join(', ');
-        refuse(field, `the scenario selects no "${target.select}"; there are ${there}`);
+        const available = selections.length === 0 ? 'none' : selections.join(', ');
+        reject(
+          field,
+          `the scenario has no selector "${target.select}"; available selectors: ${available}`,
+        );
       }
     }
   }

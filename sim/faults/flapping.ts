@@ -1,18 +1,21 @@
 import { msToUs } from '../kernel/time.ts';
 import { eventLabel } from '../kernel/event.ts';
-import { textOf, type FaultSite, type Lift, type Problem } from './fault-kind.ts';
+import { formatValue, type FaultSite, type Lift, type Problem } from './fault-kind.ts';
 
-/** On for so many ms, off for so many, again and again. */
+/** How long a flapping fault stays on and off in each cycle, in ms. */
 export type FlapMs = readonly [on: number, off: number];
 
 export function flapProblem(flapMs: FlapMs | undefined): Problem | undefined {
   if (flapMs === undefined) return undefined;
   const isLong = (ms: unknown): boolean => typeof ms === 'number' && ms >= 1 && ms <= 3_600_000;
   if (Array.isArray(flapMs) && flapMs.length === 2 && flapMs.every(isLong)) return undefined;
-  return { field: 'flapMs', why: `expected two times of at least 1 ms, got ${textOf(flapMs)}` };
+  return {
+    field: 'flapMs',
+    why: `expected [on, off] durations from 1 to 3600000 ms, got ${formatValue(flapMs)}`,
+  };
 }
 
-/** Begin something, and let it come and go if `flapMs` says so. */
+/** Starts a fault by calling `begin`. If `flapMs` is set, turns it off and on repeatedly. */
 export function flapping(
   { kernel }: FaultSite,
   id: string,

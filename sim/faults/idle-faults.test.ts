@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
-/** `a` sends an `m` to `b` each ms for 100 ms, which writes it down. */
+/** Node a sends a message to node b every ms for 100 ms, and b writes it to disk. */
 async function run(faults: readonly FaultAction[]): Promise<World> {
   const world = new World('idle', { host: nodeHost(), plan: { profile: 'steady', faults } });
   world.addNode('a', async (env) => {
@@ -28,7 +28,7 @@ async function run(faults: readonly FaultAction[]): Promise<World> {
 
 const during = { atMs: 10, untilMs: 50 };
 
-/** Kinds of faults, as they hit something, and as they hit nothing. */
+/** Pairs of faults: one that affects something, and one that does not. */
 const KINDS: Readonly<Record<string, readonly [hits: object, misses: object]>> = {
   'the type of a message': [
     { ...during, kind: 'cut', types: ['m'] },
@@ -52,7 +52,7 @@ const KINDS: Readonly<Record<string, readonly [hits: object, misses: object]>> =
   ],
 };
 
-test.each(Object.keys(KINDS))('a fault needs %s', async (what) => {
+test.each(Object.keys(KINDS))('a fault is reported as idle without %s', async (what) => {
   const [hits, misses] = KINDS[what]!;
   const faults = [
     { id: 'hits', ...hits },

@@ -1,16 +1,16 @@
 /**
- * Every kind of fault, by what a node sees of it: the same run without the entry, with it from 25
- * to 65 ms, and with an entry that has no end, but is healed or lifted by hand at 65 ms.
+ * Tests what a node observes under every fault kind. Each run is compared without the fault, with
+ * the fault from 25 to 65 ms, and with an open-ended fault that is healed or lifted at 65 ms.
  */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { faultKinds, hardwareByName, World, type Env, type FaultAction } from '../index.ts';
 
-/** Sets up nodes; the result tells in the end what was seen. */
+/** Sets up nodes, and returns a function that reports what they observed. */
 type See = (world: World) => () => string;
 
-/** A message that came on time is told by its name, others with their time. */
-const teller = (world: World, seen: string[]) => (what: string, sentMs: number) =>
+/** Logs a message by name if it arrived on time, and with its arrival time otherwise. */
+const logger = (world: World, seen: string[]) => (what: string, sentMs: number) =>
   void seen.push(world.now() === sentMs + 0.5 ? what : `${what}@${world.now()}`);
 
 /** Node a sends b an odd or an even number every 10 ms. */
@@ -18,7 +18,7 @@ const numbers =
   (options = {}): See =>
   (world) => {
     const seen: string[] = [];
-    const tell = teller(world, seen);
+    const tell = logger(world, seen);
     const take = (i: number): void => tell(String(i), 10 * i);
     world.addNode('b', (env) => env.receive({ odd: take, even: take }), options);
     world.addNode('a', (env) => {
@@ -29,10 +29,10 @@ const numbers =
     return () => seen.join(' ');
   };
 
-/** The same in both ways, told by the sender's name. */
+/** Sends numbers in both directions, and logs them with the sender's name. */
 const bothWays: See = (world) => {
   const seen: string[] = [];
-  const tell = teller(world, seen);
+  const tell = logger(world, seen);
   for (const [id, to] of [
     ['a', 'b'],
     ['b', 'a'],
@@ -45,7 +45,7 @@ const bothWays: See = (world) => {
   return () => seen.join(' ');
 };
 
-/** A task hands another one a number every 10 ms. */
+/** One task passes a number to another task every 10 ms. */
 const handedOn: See = (world) => {
   const seen: string[] = [];
   world.addNode('b', (env) => {
@@ -62,10 +62,10 @@ const handedOn: See = (world) => {
   return () => seen.join(' ');
 };
 
-/** Two messages at a time. */
+/** Sends two messages at a time. */
 const pairs: See = (world) => {
   const seen: string[] = [];
-  const tell = teller(world, seen);
+  const tell = logger(world, seen);
   world.addNode('b', (env) => {
     env.receive({ m: ([name, sentMs]: [string, number]) => tell(name, sentMs) });
   });
@@ -79,7 +79,7 @@ const pairs: See = (world) => {
   return () => seen.join(' ');
 };
 
-/** Whether thirty messages within 30 ms arrive in the order in which they were sent. */
+/** Reports whether thirty messages sent within 30 ms arrive in order. */
 const order: See = (world) => {
   const seen: number[] = [];
   world.addNode('b', (env) => env.receive({ m: (i: number) => void seen.push(i) }));
@@ -90,7 +90,7 @@ const order: See = (world) => {
   return () => `${seen.length} ${isSorted() ? 'in order' : 'mixed up'}`;
 };
 
-/** What the clock of b shows each time that b has slept for 10 ms on it, and the true time. */
+/** Reports b's clock reading and the true time after each 10 ms sleep. */
 const clock: See = (world) => {
   const seen: string[] = [];
   world.addNode('b', async (env) => {
@@ -102,7 +102,7 @@ const clock: See = (world) => {
   return () => seen.join(' ');
 };
 
-/** How long the CPU and the disk of b take for what they get every 20 ms. */
+/** Reports how long b's CPU and disk take for a job that is submitted every 20 ms. */
 const serviced: See = (world) => {
   const seen: string[] = [];
   const hardware = hardwareByName('server');
@@ -121,7 +121,7 @@ const serviced: See = (world) => {
   return () => seen.join(' ');
 };
 
-/** A program that counts on its disk, and in its memory, in a step every 10 ms. */
+/** Increments a counter on disk and another in memory every 10 ms. */
 const counting: See = (world) => {
   const seen: string[] = [];
   world.addNode('b', (env) => {
@@ -138,7 +138,7 @@ const counting: See = (world) => {
   return () => seen.join(' ');
 };
 
-/** How many of a hundred points fire at least once in ten times, and when. */
+/** Reports how many of 100 buggify points fire at least once in ten calls, and when. */
 const buggified: See = (world) => {
   const fired = new Set<string>();
   const times = new Set<number>();
@@ -161,7 +161,7 @@ interface Row {
   readonly see: See;
   readonly without: string;
   readonly with: string;
-  /** Under `labrpc`, where that is different. */
+  /** The expected result on a `labrpc` network, if it differs. */
   readonly withLabrpc?: string;
   readonly note?: string;
 }
@@ -286,7 +286,7 @@ const rows: readonly Row[] = [
     entry: { ...at, kind: 'bandwidth', bytesPerMs: 2 },
     see: pairs,
     without: PAIRS,
-    // Seven bytes each: a list, a text and a number.
+    // Each message takes seven bytes: a list, a string and a number.
     with: '2x 2y 3x@34 3y@37.5 6x@64 6y@67.5 7x 7y',
   },
   { entry: { ...at, kind: 'crash', node: 'b' }, see: numbers(), without: ON_TIME, with: LOST },
@@ -415,7 +415,7 @@ describe.each(['steady', 'lab-steady'])('under %s', (profile) => {
   });
 });
 
-test('every kind is shown here, or with the disks', () => {
+test('every fault kind is tested here or with the disk faults', () => {
   const shown = new Set(rows.map(({ entry }) => entry.kind as string));
   const disks = ['disk-', 'bit-rot', 'misdirected-write', 'stale-read'];
   const missing = faultKinds.filter((kind) => !shown.has(kind));

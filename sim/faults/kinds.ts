@@ -25,7 +25,7 @@ import { reorder, type Reorder } from './reorder.ts';
 import { slow, type Slow } from './slow.ts';
 import { staleRead, type StaleRead } from './stale-read.ts';
 
-/** One entry of a plan: start, end, kind, targets, parameters. */
+/** One fault in a plan, with its kind, start and end times, targets and parameters. */
 export type FaultAction =
   | Loss
   | Duplicate
@@ -53,11 +53,11 @@ export type FaultAction =
   | ClockFault
   | BuggifyFault;
 
-/** A fault that begins now, whatever the time. */
+/** A fault action that starts immediately, so `atMs` is optional. */
 export type FaultNow = WithoutTime<FaultAction>;
 type WithoutTime<A> = A extends FaultAction ? Omit<A, 'atMs'> & { readonly atMs?: number } : never;
 
-/** Every kind of fault, by the name under which it stands in a plan. */
+/** The implementation of each fault kind, by the name that plans use. */
 const kinds: { readonly [K in FaultAction['kind']]: FaultKind<Extract<FaultAction, { kind: K }>> } =
   {
     loss,
@@ -87,14 +87,14 @@ const kinds: { readonly [K in FaultAction['kind']]: FaultKind<Extract<FaultActio
     buggify,
   };
 
-/** The names of all kinds. */
+/** The names of all fault kinds. */
 export const faultKinds: readonly string[] = Object.keys(kinds);
 
 export function kindOf(action: FaultAction): FaultKind<FaultAction> {
   return kinds[action.kind];
 }
 
-/** What an action does, for a trace: `crash s0`, `partition c0 | s0 c1`. */
+/** Describes an action for a trace, for example `crash s0` or `partition c0 | s0 c1`. */
 export function describeFault(action: FaultAction): string {
   return kindOf(action).describe(action);
 }

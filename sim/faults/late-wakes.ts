@@ -2,19 +2,19 @@ import { rangeProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { drawUs } from './message-rule.ts';
 
 /**
- * Tasks of all nodes go on late once they have what they waited for, a signal or a place in a
- * channel, and come late to a lock. So others overtake them, as on a busy machine.
+ * Delays tasks on all nodes when they wake from a signal or a channel, and before they acquire a
+ * lock. Other tasks can then overtake them, as on a busy machine.
  */
 export interface LateWakes extends FaultBase {
   readonly kind: 'late-wakes';
-  /** How late, in whole ms, least and most. */
+  /** Minimum and maximum delay, in integer ms. */
   readonly lateMs: readonly [number, number];
 }
 
 export const lateWakes: FaultKind<LateWakes> = {
   isAwaited: true,
   problem: ({ lateMs }) => rangeProblem('lateMs', lateMs),
-  describe: ({ lateMs }) => `tasks go on ${lateMs.join('-')} ms late`,
+  describe: ({ lateMs }) => `delay task wake-ups by ${lateMs.join('-')} ms`,
   start(site, { id, lateMs }) {
     const lifts = site.targets().map((name) => {
       const draws = site.streams.stream(`fault/${id}/${name}`);

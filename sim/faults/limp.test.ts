@@ -1,4 +1,4 @@
-/** Machines that limp: what such a fault leaves alone, and what is wrong with an entry. */
+/** Tests validation of the `limp` fault, and what the fault must not affect. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -7,7 +7,7 @@ import { PlanError, World, type FaultAction, type WorldPlan } from '../index.ts'
 const limp = { id: 'l', kind: 'limp', atMs: 3, node: 'n0', factor: 30 } as const;
 const ids = ['n0', 'n1', 'n2'];
 
-/** Nodes send at set times; gives what was drawn for each message, by link, type and ordinal. */
+/** Nodes send at fixed times. Returns each message's fate, by link, type and sequence number. */
 async function fates(plan: Partial<WorldPlan>): Promise<[fates: unknown[], ms: number]> {
   const world = new World('limp', { host: nodeHost(), plan, recordFates: true });
   for (const id of ids) {
@@ -22,12 +22,12 @@ async function fates(plan: Partial<WorldPlan>): Promise<[fates: unknown[], ms: n
   }
   await world.run();
   expect(world.failure).toBeUndefined();
-  const told = (world.network.fates ?? []).map((fate) => JSON.stringify(fate));
-  return [told.toSorted(), world.now()];
+  const reported = (world.network.fates ?? []).map((fate) => JSON.stringify(fate));
+  return [reported.toSorted(), world.now()];
 }
 
 describe('limp', () => {
-  test('draws nothing: without it what is drawn for every message is the same', async () => {
+  test('consumes no random draws, so message fates are the same without it', async () => {
     const anyLimp = fc.record({
       factor: fc.integer({ min: 2, max: 1000 }),
       node: fc.subarray(ids, { minLength: 1 }),
@@ -48,20 +48,20 @@ describe('limp', () => {
   });
 
   test.each([
-    [{ factor: 1 }, 'factor (l): expected a whole number from 2 to 1000, got 1'],
-    [{ factor: 1001 }, 'factor (l): expected a whole number from 2 to 1000, got 1001'],
-    [{ factor: 2.5 }, 'factor (l): expected a whole number from 2 to 1000, got 2.5'],
-    [{ of: [] }, 'of (l): expected some of cpu, disk, nic, got []'],
-    [{ of: ['ram'] }, 'of (l): expected some of cpu, disk, nic, got ["ram"]'],
-    [{ node: 'm' }, 'node (l): no node "m"; there are n'],
-  ])('is refused with its field: %j', async (wrong, message) => {
+    [{ factor: 1 }, 'factor (l): expected an integer from 2 to 1000, got 1'],
+    [{ factor: 1001 }, 'factor (l): expected an integer from 2 to 1000, got 1001'],
+    [{ factor: 2.5 }, 'factor (l): expected an integer from 2 to 1000, got 2.5'],
+    [{ of: [] }, 'of (l): expected a list of cpu, disk, nic, got []'],
+    [{ of: ['ram'] }, 'of (l): expected a list of cpu, disk, nic, got ["ram"]'],
+    [{ node: 'm' }, 'node (l): unknown node "m"; use one of: n'],
+  ])('is rejected with the invalid field: %j', async (wrong, message) => {
     const faults = [{ ...limp, node: 'n', ...wrong } as FaultAction];
     const world = new World('limp', { host: nodeHost(), plan: { faults } });
     world.addNode('n', () => {});
     await expect(world.run()).rejects.toThrow(new PlanError(`faults[0].${message}`));
   });
 
-  test('has found something if one of its machines is real', async () => {
+  test('is not idle if one of its machines has a hardware model', async () => {
     const faults: FaultAction[] = [{ ...limp, node: ['a', 'b'] }];
     const world = new World('limp', { host: nodeHost(), plan: { faults } });
     world.addNode('a', () => {});
@@ -70,7 +70,7 @@ describe('limp', () => {
     expect([world.faultsBegun, world.idleFaults]).toEqual([1, []]);
   });
 
-  test('slows a disk down once, however many of its nodes it names', async () => {
+  test('slows a shared disk down only once, however many of its nodes are targeted', async () => {
     const faults: FaultAction[] = [{ ...limp, atMs: 0, node: ['a', 'b'], of: ['disk'] }];
     const world = new World('limp', { host: nodeHost(), plan: { faults, hardware: 'server' } });
     const seen: number[] = [];

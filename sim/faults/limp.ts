@@ -4,15 +4,15 @@ import { namesProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
 /**
- * Machines limp: whatever their hardware begins meanwhile takes `factor` times as long. Faults that
- * meet multiply. What takes no time, such as all that ideal hardware does, does not limp.
+ * Slows down hardware: work that starts while the fault is active takes `factor` times as long. The
+ * factors of overlapping faults multiply. Ideal hardware takes no time, so it is unaffected.
  */
 export interface Limp extends FaultBase {
   readonly kind: 'limp';
   readonly node: NodeTarget;
-  /** How many times as long: a whole number from 2 to 1000. */
+  /** The slowdown factor, an integer from 2 to 1000. */
   readonly factor: number;
-  /** What is slow: `cpu`, `disk`, `nic`. Default: all of it. */
+  /** The parts to slow down: `cpu`, `disk`, `nic`. Default: all three. */
   readonly of?: readonly Part[] | undefined;
 }
 
@@ -20,7 +20,7 @@ export const limp: FaultKind<Limp> = {
   isAwaited: true,
   problem({ factor, of }) {
     if (!Number.isInteger(factor) || factor < 2 || factor > 1000) {
-      return { field: 'factor', why: `expected a whole number from 2 to 1000, got ${factor}` };
+      return { field: 'factor', why: `expected an integer from 2 to 1000, got ${factor}` };
     }
     return namesProblem('of', of, parts, 1);
   },
@@ -29,7 +29,7 @@ export const limp: FaultKind<Limp> = {
   start(site, action) {
     const { id, node, factor, of = parts } = action;
     const machines = nodesOf(node).map((name) => site.machine(name));
-    // Ideal hardware cannot limp: the entry found nothing to hit.
+    // Ideal hardware cannot slow down, so the action stays idle unless a node has real hardware.
     if (machines.some(({ hardware }) => hardware !== undefined)) site.matched(id);
     const lifts = machines.flatMap(({ cpuPace, nicPace }) => [
       ...(of.includes('cpu') ? [cpuPace.limp(factor)] : []),

@@ -1,4 +1,4 @@
-/** Faults of links, in their finer points: shapes of partitions, what is held, what comes later. */
+/** Edge cases of link faults: partition shapes, held messages, and nodes added during a fault. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
@@ -9,7 +9,7 @@ function makeWorld(faults: readonly FaultAction[]): World {
 
 const five = ['a', 'b', 'c', 'd', 'e'];
 
-/** Who hears whom while the faults last. */
+/** Returns the nodes that each node receives messages from while the faults are active. */
 async function hearing(faults: readonly FaultAction[]): Promise<Record<string, string>> {
   const world = makeWorld(faults);
   const heard: Record<string, string> = {};
@@ -24,7 +24,7 @@ async function hearing(faults: readonly FaultAction[]): Promise<Record<string, s
 }
 
 describe('a partition of groups that overlap', () => {
-  test('has a bridge: the node that is in both', async () => {
+  test('forms a bridge through the node that is in both groups', async () => {
     const groups = [
       ['a', 'b', 'c'],
       ['c', 'd', 'e'],
@@ -38,7 +38,7 @@ describe('a partition of groups that overlap', () => {
     });
   });
 
-  test('is a ring of majorities: each node sees another one', async () => {
+  test('can form a ring in which each node sees a different majority', async () => {
     const groups = five.map((id, i) => [id, five[(i + 1) % 5]!]);
     expect(await hearing([{ id: 'p', kind: 'partition', atMs: 0, groups }])).toEqual({
       a: 'be',
@@ -49,15 +49,15 @@ describe('a partition of groups that overlap', () => {
     });
   });
 
-  test('leaves nodes alone that are in no group', async () => {
+  test('does not affect nodes that are in no group', async () => {
     const groups = [['a'], ['b']];
     const heard = await hearing([{ id: 'p', kind: 'partition', atMs: 0, groups }]);
     expect(heard).toMatchObject({ a: 'cde', b: 'cde', c: 'abde' });
   });
 });
 
-describe('what is held', () => {
-  /** Messages 0 to 9, one a ms; when each arrived. */
+describe('a clogged message', () => {
+  /** Sends messages 0 to 9, one per ms, and returns when each arrived. */
   async function arrivals(faults: readonly FaultAction[], course: (world: World) => void) {
     const world = makeWorld(faults);
     const arrived: [i: number, ms: number][] = [];
@@ -73,14 +73,14 @@ describe('what is held', () => {
   }
   const clog = (id: string): FaultAction => ({ id, kind: 'clog', atMs: 0 });
 
-  test('stays held until the user releases it, and then comes at once, in order', async () => {
+  test('is held until the fault is lifted, then delivered immediately and in order', async () => {
     const arrived = await arrivals([clog('g')], (world) => world.lift('g'));
     expect(arrived.slice(0, 4)).toEqual([0, 1, 2, 3].map((i) => [i, 4.201]));
     expect(arrived.slice(4)).toEqual([4, 5, 6, 7, 8, 9].map((i) => [i, i + 0.5]));
     expect(await arrivals([clog('g')], () => {})).toEqual([]);
   });
 
-  test('by two is held until the second lets go', async () => {
+  test('is held until the last of two clogs ends', async () => {
     const both = [clog('g'), { ...clog('h'), untilMs: 7 }];
     const arrived = await arrivals(both, (world) => world.lift('g'));
     expect(arrived.slice(0, 7).map(([i]) => i)).toEqual([0, 1, 2, 3, 4, 5, 6]);
@@ -94,20 +94,20 @@ describe('what is held', () => {
     expect(arrived.map(([i]) => i)).toEqual([5, 6, 7, 8, 9]);
   });
 
-  test('is let go when the world is healed', async () => {
+  test('is delivered when the world is healed', async () => {
     const arrived = await arrivals([clog('g')], (world) => world.heal());
     expect(arrived).toHaveLength(10);
   });
 });
 
-describe('what appears after a fault has begun', () => {
+describe('an active fault', () => {
   const later: readonly [string, FaultAction][] = [
     ['loss', { id: 'f', kind: 'loss', atMs: 0, ppm: 1_000_000 }],
     ['cut', { id: 'f', kind: 'cut', atMs: 0, from: 'a' }],
     ['clog', { id: 'f', kind: 'clog', atMs: 0 }],
     ['corrupt', { id: 'f', kind: 'corrupt', atMs: 0, ppm: 1_000_000 }],
   ];
-  test.each(later)('is hit as well: %s of links to a new node', async (_, fault) => {
+  test.each(later)('also affects links to a new node: %s', async (_, fault) => {
     for (const faults of [[], [fault]]) {
       const world = makeWorld(faults);
       const heard: string[] = [];
@@ -123,7 +123,7 @@ describe('what appears after a fault has begun', () => {
     }
   });
 
-  test('is hit as well: a new life of a slow, drifting node', async () => {
+  test('also affects a slow, drifting node after its restart', async () => {
     const faults: FaultAction[] = [
       { id: 'c', kind: 'crash', node: 'n', atMs: 10, untilMs: 20 },
       { id: 's', kind: 'slow', node: 'n', stepMs: [5, 5], atMs: 1 },
@@ -145,13 +145,13 @@ describe('a call across a link', () => {
   interface Row {
     readonly what: string;
     readonly fault: FaultAction;
-    /** Outcome, ms that it took, and how often the handler ran. */
+    /** The expected outcome, its duration in ms, and how often the handler ran. */
     readonly datagram: readonly unknown[];
     readonly labrpc: readonly unknown[];
   }
   const hit = { id: 'f', atMs: 5 };
   const all = 1_000_000;
-  // A labrpc caller learns of a loss when it happens, of a cut after a while; others time out.
+  // A labrpc caller learns of a loss immediately and of a cut after a delay. Others time out.
   const rows: readonly Row[] = [
     {
       what: 'a lost request',

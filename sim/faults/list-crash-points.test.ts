@@ -3,10 +3,10 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { crashPointsOf, World, type CallRecorder, type CrashPointChoice } from '../index.ts';
 import type { Env, FaultAction, Program } from '../index.ts';
 
-/** A server that counts, durably or so it says, and a client that counts to three. */
+/** How a server handles an increment. It claims to count durably, and a client counts to three. */
 type Add = (env: Env, count: number, keep: () => void) => number;
 
-/** Replies first: what it has acknowledged is not on its disk yet. */
+/** A buggy handler that replies before the count is on disk. */
 const hasty: Add = (env, count, keep) => {
   env.spawn('save', keep);
   return count;
@@ -17,7 +17,7 @@ const careful: Add = (_, count, keep) => {
 };
 
 interface Outcome {
-  /** A count was acknowledged twice, or is not on the disk in the end. */
+  /** True if a count was acknowledged twice, or is missing from the disk at the end. */
   readonly isForgetful: boolean;
   readonly hasEnded: boolean;
   readonly crashes: number;
@@ -70,8 +70,8 @@ const pointsOf = (
 ): ReturnType<typeof crashPointsOf> =>
   crashPointsOf((record) => countToThree(add, [], record), { downMs: 20, ...choice });
 
-describe('the crash points of a protocol that persists', () => {
-  test('find a reply that leaves before what it promises is on the disk', async () => {
+describe('the crash points of a protocol with persistent state', () => {
+  test('expose a reply that is sent before its data is on disk', async () => {
     const broken: string[] = [];
     for (const point of await pointsOf(hasty, { nodes: ['server'] })) {
       if ((await countToThree(hasty, [point])).isForgetful) broken.push(point.id);
@@ -92,11 +92,11 @@ describe('the crash points of a protocol that persists', () => {
         { isForgetful: false, hasEnded: true, crashes: 1, unmatched: 0 },
       ]);
     }
-    // read, serve, and a write and a reply for each of three; a read has no after.
+    // One read, one serve, and three writes and replies. A read has no crash point after it.
     expect(points).toHaveLength(1 + 2 * (1 + 3 * 2));
   });
 
-  test('are chosen by node, call, life and side', async () => {
+  test('can be filtered by node, call, incarnation and before or after', async () => {
     const ids = async (choice: Partial<CrashPointChoice>): Promise<string[]> =>
       (await pointsOf(careful, choice)).map(({ id }) => id);
     expect(await ids({ nodes: ['server'], calls: ['reply'], when: ['before'] })).toEqual([
@@ -112,7 +112,7 @@ describe('the crash points of a protocol that persists', () => {
     expect([...nodes]).toEqual(['server', 'client']);
   });
 
-  test('stay where they are when the code tells more', async () => {
+  test('do not move when the code adds logging or metrics', async () => {
     const telling: Add = (env, count, keep) => {
       env.log(`counts ${count}`);
       env.count('adds');
@@ -123,7 +123,7 @@ describe('the crash points of a protocol that persists', () => {
   });
 });
 
-/** One env call of each name, in one event each. */
+/** Makes every kind of env call once, each in its own event. */
 const everything: Program = async (env) => {
   const channel = env.channel<number>(1);
   const full = env.channel<number>(1);
@@ -162,7 +162,7 @@ const everything: Program = async (env) => {
   env.buggify('b');
 };
 
-test('every env call can be the last one of a life, before and after its effect', async () => {
+test('a node can crash before and after every kind of env call', async () => {
   const run = async (
     faults: readonly FaultAction[],
     recordCalls?: CallRecorder,

@@ -1,31 +1,30 @@
 import type { CallRecorder } from '../node/code-point.ts';
 import type { CrashPoint } from './crash-point.ts';
 
-/** Which crash points of a run are wanted. */
+/** Selects which crash points of a run to list. */
 export interface CrashPointChoice {
-  /** Default: those of all nodes. */
+  /** The nodes to crash. Default: all nodes. */
   readonly nodes?: readonly string[] | undefined;
-  /** Names of env calls: `disk.write`, `send`, `reply`, ... Default: all. */
+  /** Names of the env calls to crash at, such as `disk.write`, `send` or `reply`. Default: all. */
   readonly calls?: readonly string[] | undefined;
-  /** Lives of a node, counted from 1. Default: the first only. */
+  /** The incarnations to crash, starting at 1. Default: only the first. */
   readonly lives?: readonly number[] | undefined;
-  /** Default: both. Calls that only read have no crash point after them. */
+  /** Whether to crash before or after a call. Default: both, but only before a read-only call. */
   readonly when?: readonly ('before' | 'after')[] | undefined;
   /** How long the node stays down, in ms. */
   readonly downMs: number;
 }
 
-/** Calls without an effect: a crash after them is a crash before the next one. */
+/** Calls without side effects. Crashing after one is the same as crashing before the next call. */
 const READ_ONLY_CALLS: ReadonlySet<string> = new Set([
   ...['now', 'monotonic', 'interval', 'channel', 'mutex', 'condition', 'waitGroup'],
   ...['disk.read', 'disk.list', 'disk.exists'],
 ]);
 
 /**
- * The crash points of a small run, as fault actions: run it once more with each of them added to
- * its plan, and every env call of the chosen nodes has been the last one of a life.
- * @param run carries out the run that is to be crashed, in a world with this recorder
- *   ({@link WorldOptions.recordCalls})
+ * Lists the crash points of a small run as fault actions. Rerunning the plan once with each action
+ * crashes the chosen nodes at every one of their env calls.
+ * @param run executes the run in a world that uses the given {@link WorldOptions.recordCalls}
  */
 export async function crashPointsOf(
   run: (recordCalls: CallRecorder) => Promise<unknown>,

@@ -2,12 +2,12 @@ import { ppmProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { describeMessages, happens, onMessages, shaping } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
-/** Messages get lost. With `burstPpm` losses come in bursts, as on a real network. */
+/** Drops messages at random. With `burstPpm`, losses come in bursts, as on a real network. */
 export interface Loss extends FaultBase, Messages {
   readonly kind: 'loss';
-  /** How likely a message is lost, in parts per million. */
+  /** Probability that a message is lost, in parts per million. */
   readonly ppm: number;
-  /** How likely a message shares the fate of the one before it; parts per million. Default: 0. */
+  /** Probability that a message repeats the previous message's outcome, in ppm. Default: 0. */
   readonly burstPpm?: number | undefined;
 }
 

@@ -5,12 +5,12 @@ import type { LinkEffect, LinkRule, MessageType } from '../network/link-rules.ts
 import type { FaultBase, FaultSite, Lift } from './fault-kind.ts';
 import { describeTarget, nodesOf, type Messages, type NodeTarget } from './target.ts';
 
-/** What a fault does to a link that it covers. */
+/** Creates a fault's effect on one link. */
 type EffectOn = (...args: Parameters<LinkRule['effectOn']>) => Omit<LinkEffect, 'types' | 'meets'>;
 
 /**
- * Let a fault act on the messages that it names, also on links that are used later; links of immune
- * nodes are not covered.
+ * Applies a fault to the messages that its action matches, including those on links that are first
+ * used later. Links to and from immune nodes are excluded.
  */
 export function onMessages(
   site: FaultSite,
@@ -28,7 +28,7 @@ export function onMessages(
   });
 }
 
-/** Does a fault that names these messages cover a link? */
+/** Returns a predicate that is true for the links that match `from`, `to` and `between`. */
 export function linksOf({ from, to, between }: Messages): (from: string, to: string) => boolean {
   const isFrom = among(from);
   const isTo = among(to);
@@ -43,8 +43,9 @@ function among(target: NodeTarget | undefined): (id: string) => boolean {
 }
 
 /**
- * An effect that draws for every message, from the stream of this action, link and type. The number
- * of draws a message is fixed, so that none shifts those of others.
+ * Creates an effect that calls `shape` for every message, with a random stream specific to the
+ * action, link and message type. `shape` must make a fixed number of draws per message, so that one
+ * message cannot shift the draws of others.
  */
 export function shaping(
   { streams }: FaultSite,
@@ -66,17 +67,17 @@ export function shaping(
   };
 }
 
-/** True with a probability in parts per million; always one draw. */
+/** Returns true with probability `ppm` per million. Always consumes exactly one draw. */
 export function happens(draws: Random, ppm: number): boolean {
   return scale(draws.uint32(), 1_000_000) < ppm;
 }
 
-/** A time from a range of whole ms, in µs; always one draw. */
+/** Draws a duration from a range of integer ms and returns it in µs. Consumes exactly one draw. */
 export function drawUs(draws: Random, [lo, hi]: readonly [number, number]): number {
   return (lo + scale(draws.uint32(), hi - lo + 1)) * 1000;
 }
 
-/** `get, put of c0 > server`. */
+/** Describes which messages a fault matches, for example `get, put of c0 > server`. */
 export function describeMessages({ from, to, between, types }: Messages): string {
   const what = types === undefined ? '' : `${types.join(', ')} of `;
   if (between === undefined) return `${what}${describeTarget(from)} > ${describeTarget(to)}`;

@@ -3,18 +3,18 @@ import type { DiskEffect } from '../disk/disk-effect.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import { apply, type Files, type Operation } from '../disk/operation.ts';
 import { scale } from '../random/bits.ts';
-import { damageLot, overDisks, type DamageLot, type DiskFault } from './disk-fault.ts';
+import { drawDamage, overDisks, type DamageDecisions, type DiskFault } from './disk-fault.ts';
 import { ppmProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
 /**
- * Some writes land in another existing file: reads give the file that was meant as it was before
- * (empty, if it is new), and the other one with what was not meant for it. When the fault is
- * lifted, every file has the content that was meant for it.
+ * Redirects some writes to another existing file. The intended file keeps its old content (or is
+ * empty if it is new), and the other file receives the data. When the fault ends, every file has
+ * its intended content again.
  */
 export interface MisdirectedWrite extends DiskFault {
   readonly kind: 'misdirected-write';
-  /** How many of the writes, in parts per million. */
+  /** Fraction of writes that are misdirected, in parts per million. */
   readonly ppm: number;
 }
 
@@ -23,18 +23,18 @@ export const misdirectedWrite: FaultKind<MisdirectedWrite> = {
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: ({ node, ppm }) => `misdirected-write ${describeTarget(node)}, ${ppm} ppm of writes`,
   start: (site, action) =>
-    overDisks(site, action, (disk) => new Misdirection(disk, damageLot(site, action, disk))),
+    overDisks(site, action, (disk) => new Misdirection(disk, drawDamage(site, action, disk))),
 };
 
 class Misdirection implements DiskEffect {
   private readonly disk: DiskStore;
-  private readonly lots: DamageLot;
-  /** The disk as it is with every write where it landed. */
+  private readonly damage: DamageDecisions;
+  /** The files as they appear with every write applied to the file where it actually landed. */
   private readonly files: Files;
 
-  constructor(disk: DiskStore, lots: DamageLot) {
+  constructor(disk: DiskStore, damage: DamageDecisions) {
     this.disk = disk;
-    this.lots = lots;
+    this.damage = damage;
     this.files = new Map(disk.durable);
   }
 
@@ -49,8 +49,8 @@ class Misdirection implements DiskEffect {
   }
 
   private landing(op: Operation): Operation {
-    if (!op.isOfData) return op;
-    const lot = this.lots.of(op.file, op.version);
+    if (!op.isDataWrite) return op;
+    const lot = this.damage.of(op.file, op.version);
     if (lot === undefined) return op;
     const others = [...this.files.keys()].filter((file) => file !== op.file).toSorted();
     const other = others[scale(lot, others.length)];

@@ -1,4 +1,4 @@
-/** Faults that meet: two of a kind, a node that dies while it stands still, one that is immune. */
+/** Interactions of faults: two of a kind, a crash during a pause, and immune nodes. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
@@ -7,12 +7,12 @@ function makeWorld(profile: string, faults: readonly FaultAction[]): World {
   return new World('overlap', { host: nodeHost(), plan: { profile, faults } });
 }
 
-describe('a server that dies before it comes to a request', () => {
+describe('a server that crashes before it handles a request', () => {
   const stuck: readonly [string, FaultAction][] = [
     ['paused', { id: 'p', kind: 'pause', node: 'server', atMs: 5 }],
     ['busy', { id: 'p', kind: 'slow', node: 'server', atMs: 5, stepMs: [500, 500] }],
   ];
-  test.each(stuck)('leaves no labrpc caller waiting: it was %s', async (_, fault) => {
+  test.each(stuck)('does not leave a labrpc caller waiting if it was %s', async (_, fault) => {
     const crash: FaultAction = { id: 'x', kind: 'crash', node: 'server', atMs: 250 };
     const world = makeWorld('lab-steady', [fault, crash]);
     const seen: unknown[] = [];
@@ -25,11 +25,11 @@ describe('a server that dies before it comes to a request', () => {
       seen.push(await env.call('server', 'm', {}), env.now());
     });
     await world.run({ untilMs: 10_000 });
-    // The request came at 10 ms; labrpc looks every 100 ms whether the server is there.
+    // The request arrived at 10 ms, and labrpc polls the server every 100 ms.
     expect(seen).toEqual([undefined, 310]);
   });
 
-  test('answers in the end if it does not die, and once', async () => {
+  test('replies exactly once if it does not crash after all', async () => {
     const world = makeWorld('lab-steady', [{ ...stuck[0]![1], untilMs: 250 }]);
     const seen: unknown[] = [];
     let handled = 0;
@@ -44,40 +44,43 @@ describe('a server that dies before it comes to a request', () => {
 });
 
 describe('a labrpc server that crashes right after its reply', () => {
-  test.each(['at once', 'later'])('has answered: handlers that do so %s', async (when) => {
-    const point = when === 'later' ? 3 : 2;
-    const faults: FaultAction[] = [
-      {
-        id: 'x',
-        kind: 'crash-point',
-        node: 'server',
-        atMs: 0,
-        call: point,
-        when: 'after',
-        downMs: 1,
-      },
-    ];
-    const world = makeWorld('lab-steady', faults);
-    const seen: unknown[] = [];
-    world.addNode('server', (env) => {
-      env.serve({
-        m: async () => {
-          await env.sleep(1);
-          env.log('done');
-          return 'reply';
+  test.each(['at once', 'later'])(
+    'still delivers the reply of a handler that replies %s',
+    async (when) => {
+      const point = when === 'later' ? 3 : 2;
+      const faults: FaultAction[] = [
+        {
+          id: 'x',
+          kind: 'crash-point',
+          node: 'server',
+          atMs: 0,
+          call: point,
+          when: 'after',
+          downMs: 1,
         },
-        now: () => 'reply',
+      ];
+      const world = makeWorld('lab-steady', faults);
+      const seen: unknown[] = [];
+      world.addNode('server', (env) => {
+        env.serve({
+          m: async () => {
+            await env.sleep(1);
+            env.log('done');
+            return 'reply';
+          },
+          now: () => 'reply',
+        });
       });
-    });
-    world.addNode('client', async (env) => {
-      await env.sleep(1);
-      seen.push(await env.call('server', when === 'later' ? 'm' : 'now', {}));
-    });
-    await world.run();
-    expect([seen, world.crashes]).toEqual([['reply'], 1]);
-  });
+      world.addNode('client', async (env) => {
+        await env.sleep(1);
+        seen.push(await env.call('server', when === 'later' ? 'm' : 'now', {}));
+      });
+      await world.run();
+      expect([seen, world.crashes]).toEqual([['reply'], 1]);
+    },
+  );
 
-  test('has answered even if the reply takes longer than labrpc looks for the server', async () => {
+  test('still delivers a reply that takes longer than the polling interval', async () => {
     const faults: FaultAction[] = [
       { id: 'x', kind: 'crash-point', node: 'server', atMs: 0, call: 2, when: 'after', downMs: 1 },
       { id: 'd', kind: 'delay', atMs: 0, types: ['m.reply'], extraMs: [300, 300] },
@@ -100,7 +103,7 @@ describe('capacity', () => {
     atMs: 0,
     messages,
   });
-  /** Two bursts of ten messages; gives how many of each arrived. */
+  /** Sends two bursts of ten messages, and returns how many of each arrived. */
   async function bursts(faults: readonly FaultAction[]): Promise<number[]> {
     const world = makeWorld('steady', faults);
     const arrived = [0, 0];
@@ -119,18 +122,18 @@ describe('capacity', () => {
   test.each([
     [3, 7],
     [7, 3],
-  ])('of %d and of %d at once is that of the smaller', async (a, b) => {
+  ])('is the smaller of two simultaneous limits, %d and %d', async (a, b) => {
     expect(await bursts([narrow('a', a), narrow('b', b)])).toEqual([3, 3]);
   });
 
-  test('is not used up by messages that never set out', async () => {
+  test('is not used up by messages that are lost when sent', async () => {
     const loss: FaultAction = { id: 'l', kind: 'loss', atMs: 5, untilMs: 15, ppm: 1_000_000 };
     expect(await bursts([narrow('c', 5), loss])).toEqual([0, 5]);
     const cut: FaultAction = { id: 'l', kind: 'cut', atMs: 5, untilMs: 15 };
     expect(await bursts([narrow('c', 5), cut])).toEqual([0, 5]);
   });
 
-  test('counts a message that comes twice as two', async () => {
+  test('counts a duplicated message as two', async () => {
     const twice: FaultAction = {
       id: 't',
       kind: 'duplicate',
@@ -143,7 +146,7 @@ describe('capacity', () => {
 });
 
 describe('clocks that are slowed down twice', () => {
-  test('run at half their speed, and never stand still', async () => {
+  test('run at half speed and never stop', async () => {
     const slow = (id: string, untilMs: number): FaultAction => ({
       ...{ id, kind: 'clock', node: 'n', atMs: 0, untilMs, driftPpm: -500_000 },
     });
@@ -160,7 +163,7 @@ describe('clocks that are slowed down twice', () => {
   });
 });
 
-test('where code does the unusual on a node is not shifted by what another one does', async () => {
+test('the buggify decisions of one node do not depend on the calls of another', async () => {
   const fired = async (calls: number): Promise<number[]> => {
     const faults: FaultAction[] = [{ id: 'u', kind: 'buggify', atMs: 0 }];
     const world = new World('buggify', { host: nodeHost(), plan: { faults } });
@@ -188,7 +191,7 @@ describe('an immune node', () => {
     { id: 'chosen', kind: 'pause', atMs: 5, node: { select: 'all' } },
     { id: 'buggify', kind: 'buggify', atMs: 0 },
   ];
-  test('is spared by faults of all links, of its label, by selections and by buggify', async () => {
+  test('is exempt from link faults, label targets, selectors and buggify', async () => {
     const selectors = { all: (): string[] => ['tester', 'n'] };
     const plan = { profile: 'steady', faults: everything };
     const world = new World('immune', { host: nodeHost(), plan, selectors });
@@ -214,15 +217,17 @@ describe('an immune node', () => {
     expect(world.faultsStarted.find(({ id }) => id === 'chosen')).toMatchObject({ node: ['n'] });
   });
 
-  test('may not be named', async () => {
+  test('cannot be targeted by name', async () => {
     const world = makeWorld('steady', [{ id: 'x', kind: 'crash', atMs: 0, node: 'tester' }]);
     world.addNode('tester', () => {}, { isImmune: true });
     world.addNode('n', () => {});
-    await expect(world.run()).rejects.toThrow('faults[0].node (x): no node "tester"; there are n');
+    await expect(world.run()).rejects.toThrow(
+      'faults[0].node (x): unknown node "tester"; use one of: n',
+    );
   });
 });
 
-describe('a machine that refuses', () => {
+describe('a machine that refuses a connection', () => {
   async function refusal(faults: readonly FaultAction[], profile = 'steady'): Promise<unknown[]> {
     const world = makeWorld(profile, [
       { id: 'x', kind: 'crash', atMs: 0, node: 'server' },
@@ -238,7 +243,7 @@ describe('a machine that refuses', () => {
     return seen;
   }
 
-  test('does so by a message, which faults hit on its way as any other', async () => {
+  test('sends a message that faults affect like any other', async () => {
     expect(await refusal([])).toEqual([undefined, 11]);
     const clog: FaultAction = { id: 'c', kind: 'clog', atMs: 0, untilMs: 200, from: 'server' };
     expect(await refusal([clog])).toEqual([undefined, 200.001]);
@@ -246,7 +251,7 @@ describe('a machine that refuses', () => {
     expect(await refusal([cut])).toEqual([undefined, 510]);
   });
 
-  test('is as far away as its region, also while it is down', async () => {
+  test("keeps its region's latency while its process is down", async () => {
     const [, tookMs] = await refusal([], 'wan');
     expect(tookMs).toBeGreaterThan(10 + 2 * 45);
   });

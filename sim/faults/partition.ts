@@ -2,14 +2,14 @@ import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { flapping, flapProblem, type FlapMs } from './flapping.ts';
 
 /**
- * Nodes that share no group cannot talk to each other. Nodes in no group keep all their links.
- * Groups may overlap: a node in two groups is a bridge between them; a ring of pairs gives every
- * node another majority.
+ * Partitions the network: two nodes that are in groups but share none cannot communicate. A node
+ * that is in no group keeps all its links. Groups may overlap. A node in two groups is a bridge
+ * between them, and a ring of overlapping pairs gives every node a different majority.
  */
 export interface Partition extends FaultBase {
   readonly kind: 'partition';
   readonly groups: readonly (readonly string[])[];
-  /** Cut for so many ms, open for so many, again and again. Absent = cut all the time. */
+  /** If set, the network alternates between partitioned and connected for these durations. */
   readonly flapMs?: FlapMs | undefined;
 }
 

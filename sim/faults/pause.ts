@@ -2,8 +2,8 @@ import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
 /**
- * Nodes stand still, as in a long garbage collection: their memory stays, messages pile up, and
- * timers that are due meanwhile all go off at the end.
+ * Pauses nodes, as in a long garbage collection. They keep their memory, incoming messages queue
+ * up, and timers that expire during the pause fire when it ends.
  */
 export interface Pause extends FaultBase {
   readonly kind: 'pause';

@@ -4,17 +4,17 @@ import { describeMessages, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /**
- * Links have priorities: messages of each take longer by a time of its own, the same for all of
- * them, drawn once from nothing to `windowMs`. Of what is on its way within the window, messages of
- * one link always arrive before those of another, where chance alone would mix them.
+ * Gives each link a priority in the form of a fixed extra delay, drawn once from 0 to `windowMs`.
+ * Messages on one link then consistently arrive before those on another, whereas independent random
+ * delays would interleave them.
  *
- * This is how a run is scheduled by priorities (Burckhardt and others, "A Randomized Scheduler with
- * Probabilistic Guarantees of Finding Bugs", 2010): at its change points a link falls behind all
- * others (a `delay` of a whole window), or a node stands still for one (a `pause`).
+ * This implements priority scheduling (Burckhardt et al., "A Randomized Scheduler with
+ * Probabilistic Guarantees of Finding Bugs", 2010). At a change point, either a link falls behind
+ * all others (a `delay` of a full window) or a node stops for one window (a `pause`).
  */
 export interface Priorities extends FaultBase, Messages {
   readonly kind: 'priorities';
-  /** How much longer messages of the last link take, in whole ms. */
+  /** Maximum extra delay of a link, in integer ms. */
   readonly windowMs: number;
 }
 

@@ -3,13 +3,13 @@ import { describeMessages, drawUs, happens, onMessages, shaping } from './messag
 import type { Messages } from './target.ts';
 
 /**
- * Messages overtake each other: some wait, so that those sent within the next `windowMs` may arrive
- * first.
+ * Reorders messages by delaying some of them, so that messages sent up to `windowMs` later can
+ * arrive first.
  */
 export interface Reorder extends FaultBase, Messages {
   readonly kind: 'reorder';
   readonly windowMs: number;
-  /** How likely a message has to wait, in parts per million. Default: one in two. */
+  /** Probability that a message is delayed, in parts per million. Default: 500,000. */
   readonly ppm?: number | undefined;
 }
 
@@ -18,7 +18,7 @@ export const reorder: FaultKind<Reorder> = {
   problem({ windowMs, ppm }) {
     const isWindow = Number.isInteger(windowMs) && windowMs >= 1 && windowMs <= 3_600_000;
     if (isWindow) return ppmProblem('ppm', ppm);
-    return { field: 'windowMs', why: `expected whole ms from 1 to 3600000, got ${windowMs}` };
+    return { field: 'windowMs', why: `expected an integer from 1 to 3600000 ms, got ${windowMs}` };
   },
   describe: (action) => `reorder ${describeMessages(action)} within ${action.windowMs} ms`,
   start(site, action) {

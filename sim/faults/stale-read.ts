@@ -2,18 +2,18 @@ import type { Content } from '../disk/content.ts';
 import type { DiskEffect } from '../disk/disk-effect.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import type { Operation } from '../disk/operation.ts';
-import { damageLot, overDisks, type DamageLot, type DiskFault } from './disk-fault.ts';
+import { drawDamage, overDisks, type DamageDecisions, type DiskFault } from './disk-fault.ts';
 import { ppmProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
 /**
- * Reads give what a file durably held before it was changed last, for files that were changed while
- * the fault lasts; a new file is read as it is. Whether a file is stale is decided anew with each
- * change of it.
+ * Makes reads of some files return the previous durable content. Only files that change while the
+ * fault is active are affected, and new files are read correctly. Each change decides again whether
+ * the file is stale.
  */
 export interface StaleRead extends DiskFault {
   readonly kind: 'stale-read';
-  /** How many of the files, in parts per million. */
+  /** Fraction of files that are stale, in parts per million. */
   readonly ppm: number;
 }
 
@@ -22,17 +22,17 @@ export const staleRead: FaultKind<StaleRead> = {
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: ({ node, ppm }) => `stale-read ${describeTarget(node)}, ${ppm} ppm of files`,
   start: (site, action) =>
-    overDisks(site, action, (disk) => new Staleness(disk, damageLot(site, action, disk))),
+    overDisks(site, action, (disk) => new Staleness(disk, drawDamage(site, action, disk))),
 };
 
 class Staleness implements DiskEffect {
   private readonly disk: DiskStore;
-  private readonly lots: DamageLot;
+  private readonly damage: DamageDecisions;
   private readonly previous = new Map<string, Content>();
 
-  constructor(disk: DiskStore, lots: DamageLot) {
+  constructor(disk: DiskStore, damage: DamageDecisions) {
     this.disk = disk;
-    this.lots = lots;
+    this.damage = damage;
   }
 
   flushes(ops: readonly Operation[]): void {
@@ -41,13 +41,13 @@ class Staleness implements DiskEffect {
       if (before === undefined) this.previous.delete(name);
       else this.previous.set(name, before.content);
     }
-    // A file that was renamed or removed has no earlier content to show.
-    for (const op of ops) if (!op.isOfData) this.forget(op, ops);
+    // A renamed or removed file has no previous content that a read could return.
+    for (const op of ops) if (!op.isDataWrite) this.forget(op, ops);
   }
 
   seen(file: string, content: Content, version: number): Content {
     const before = this.previous.get(file);
-    if (before === undefined || this.lots.of(file, version) === undefined) return content;
+    if (before === undefined || this.damage.of(file, version) === undefined) return content;
     return before;
   }
 

@@ -1,8 +1,8 @@
-import { namesProblem, textOf, type Problem } from './fault-kind.ts';
+import { namesProblem, formatValue, type Problem } from './fault-kind.ts';
 
 /**
- * Nodes that a fault hits: by name, by label (`{label: 'zone', is: 'a'}`), or by a function of the
- * scenario (`{select: 'leader'}`), which is asked when the fault starts.
+ * The nodes that a fault targets. They are given by name, by label (`{label: 'zone', is: 'a'}`), or
+ * by one of the scenario's selectors (`{select: 'leader'}`), which is called when the fault starts.
  */
 export type NodeTarget =
   | string
@@ -11,8 +11,8 @@ export type NodeTarget =
   | { readonly select: string };
 
 /**
- * Which messages a fault hits. Absent fields choose all; `between` means both ways: of one target
- * and another, or of one and everybody else.
+ * Selects the messages that a fault affects. An absent field matches everything. `between` matches
+ * both directions between two targets, or between one target and all other nodes.
  */
 export interface Messages {
   readonly from?: NodeTarget | undefined;
@@ -22,7 +22,7 @@ export interface Messages {
   readonly types?: readonly string[] | undefined;
 }
 
-/** The fields in which an action names nodes. */
+/** The fields of an action that hold a single target. */
 const SINGLE = ['node', 'from', 'to'] as const;
 
 interface Targeted {
@@ -33,7 +33,7 @@ interface Targeted {
   readonly groups?: readonly (readonly string[])[] | undefined;
 }
 
-/** What is wrong with the way in which an action names nodes and messages, if anything. */
+/** Validates the shape of an action's targets and message types. Returns undefined if valid. */
 export function namingProblem(action: object): Problem | undefined {
   const { between, groups, types, ...fields } = action as Targeted & Pick<Messages, 'types'>;
   for (const field of SINGLE) {
@@ -41,17 +41,23 @@ export function namingProblem(action: object): Problem | undefined {
     if (target !== undefined && !isTarget(target)) return { field, why: noTarget(target) };
   }
   if (between !== undefined && !isListOf(between, 1, isTarget)) {
-    return { field: 'between', why: `expected one target or two, got ${textOf(between)}` };
+    return {
+      field: 'between',
+      why: `expected a list of one or two targets, got ${formatValue(between)}`,
+    };
   }
   const isNames = (list: unknown): boolean => isListOf(list, 0, isName);
   if (groups !== undefined && !isListOf(groups, 2, isNames)) {
-    return { field: 'groups', why: `expected two lists of nodes or more, got ${textOf(groups)}` };
+    return {
+      field: 'groups',
+      why: `expected at least two lists of nodes, got ${formatValue(groups)}`,
+    };
   }
   return namesProblem('types', types);
 }
 
 function noTarget(got: unknown): string {
-  return `expected a node, a list of nodes, {label, is} or {select}, got ${textOf(got)}`;
+  return `expected a node, a list of nodes, {label, is} or {select}, got ${formatValue(got)}`;
 }
 
 function isTarget(value: unknown): boolean {
@@ -69,7 +75,7 @@ function isName(value: unknown): boolean {
   return typeof value === 'string';
 }
 
-/** Every target of an action, with the field in which it stands. */
+/** Returns every target of an action, with the name of the field that holds it. */
 export function targetsOf(
   action: object,
 ): { readonly field: string; readonly target: NodeTarget }[] {
@@ -85,7 +91,7 @@ export function targetsOf(
   return [...single, ...between, ...groups];
 }
 
-/** The same action with concrete names in place of labels and selections. */
+/** Returns a copy of the action with labels and selectors resolved to node names. */
 export function withTargets<A extends object>(
   action: A,
   resolve: (target: NodeTarget) => readonly string[],
@@ -105,14 +111,14 @@ export function isConcrete(target: NodeTarget): target is string | readonly stri
   return typeof target === 'string' || Array.isArray(target);
 }
 
-/** The names in a concrete target, each once. */
+/** Returns the distinct node names in a resolved target. */
 export function nodesOf(target: NodeTarget): readonly string[] {
   if (typeof target === 'string') return [target];
   if (Array.isArray(target)) return [...new Set(target as readonly string[])];
   throw new Error(`the target ${JSON.stringify(target)} was never resolved`);
 }
 
-/** A target as people read it: `s0`, `s0 s1`, `zone=a`, `the leader`. */
+/** Formats a target for display: `s0`, `s0 s1`, `zone=a` or `the leader`. */
 export function describeTarget(target: NodeTarget | undefined): string {
   if (target === undefined) return 'all';
   if (isConcrete(target)) return nodesOf(target).join(' ') || 'nobody';

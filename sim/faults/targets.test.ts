@@ -10,7 +10,7 @@ import {
 
 const ids = ['a', 'b', 'c'];
 
-/** Three nodes of two zones; which of them crashed. */
+/** Runs three nodes in two zones, and returns the ones that crashed. */
 async function crashed(
   node: NodeTarget,
   options: Partial<WorldOptions> = {},
@@ -26,7 +26,7 @@ async function crashed(
   return { lives, world };
 }
 
-test('whoever is the leader when the fault starts is cut off, and nobody else', async () => {
+test('a selector cuts off only the node that is the leader when the fault starts', async () => {
   const faults: FaultAction[] = [
     { id: 'i', kind: 'cut', atMs: 10, untilMs: 20, between: [{ select: 'leader' }, ids] },
   ];
@@ -64,14 +64,14 @@ describe('a target', () => {
     expect(world.idleFaults).toEqual([]);
     const recorded = world.faultsStarted[0] as { node: string | string[] };
     expect([recorded.node].flat().join('')).toBe(names);
-    // What was recorded is a plan by itself: no selector is needed, and the run is the same.
+    // The recorded plan needs no selector and reproduces the same run.
     const again = await crashed(recorded.node);
     expect(again.world.digest()).toBe(world.digest());
   });
 
   const vain: NodeTarget[] = [[], { label: 'zone', is: 'north' }, { label: 'rack', is: 'west' }];
   test.each([...vain, { select: 'nobody' }])(
-    '%j hits nobody, which is reported',
+    '%j matches no node, which is reported',
     async (target) => {
       const { lives, world } = await crashed(target, { selectors });
       expect([lives, world.idleFaults]).toEqual(['', ['x']]);
@@ -79,7 +79,7 @@ describe('a target', () => {
     },
   );
 
-  test('is chosen when the fault starts, by what is the case then', async () => {
+  test('is resolved when the fault starts', async () => {
     let leader = 'a';
     const chosen: string[] = [];
     const faults: FaultAction[] = [10, 30].map((atMs) => ({
@@ -95,7 +95,7 @@ describe('a target', () => {
     expect(chosen).toEqual(['a', 'b']);
   });
 
-  test('of messages is resolved in every field', async () => {
+  test('is resolved in every field of a message fault', async () => {
     const faults: FaultAction[] = [
       { id: 'f', kind: 'cut', atMs: 0, from: { select: 'leader' }, to: { label: 'zone', is: 'w' } },
       { id: 'b', kind: 'clog', atMs: 0, between: [{ select: 'leader' }, 'b'] },
@@ -110,7 +110,7 @@ describe('a target', () => {
     ]);
   });
 
-  test('that a crash point never reaches is reported', async () => {
+  test('whose crash point is never reached is reported', async () => {
     const point = { kind: 'crash-point', node: 'a', atMs: 0, downMs: 1 } as const;
     const faults: FaultAction[] = [
       { ...point, id: 'never', point: 'nowhere' },
@@ -128,7 +128,7 @@ test.each([
   [['a', 'b', 'c'], 'b'],
   [{ select: 'others' }, 'c'],
 ] satisfies [NodeTarget, string][])(
-  '%j: whoever is first at a crash point crashes',
+  '%j: the first node to reach the crash point crashes',
   async (node, who) => {
     const point = {
       id: 'p',
@@ -150,7 +150,7 @@ test.each([
   },
 );
 
-describe('a refusal names entry and field', () => {
+describe('a validation error names the entry and field', () => {
   const at = { id: 'f', atMs: 1 };
   const bad = (fields: object): FaultAction => ({ ...at, ...fields }) as unknown as FaultAction;
   const ppm = 1_000_001;
@@ -160,31 +160,55 @@ describe('a refusal names entry and field', () => {
     ['ppm', bad({ kind: 'loss', ppm: -1 }), 'expected parts per million'],
     ['burstPpm', bad({ kind: 'loss', ppm: 1, burstPpm: 0.5 }), 'expected parts per million'],
     ['ppm', bad({ kind: 'duplicate', ppm }), 'expected parts per million'],
-    ['laterMs', bad({ kind: 'duplicate', ppm: 1, laterMs: [5, 4] }), 'expected least and most'],
-    ['extraMs', bad({ kind: 'delay', extraMs: [-1, 4] }), 'expected least and most'],
-    ['extraMs', bad({ kind: 'delay', extraMs: [1, Infinity] }), 'expected least and most'],
+    ['laterMs', bad({ kind: 'duplicate', ppm: 1, laterMs: [5, 4] }), 'expected [min, max]'],
+    ['extraMs', bad({ kind: 'delay', extraMs: [-1, 4] }), 'expected [min, max]'],
+    ['extraMs', bad({ kind: 'delay', extraMs: [1, Infinity] }), 'expected [min, max]'],
     ['ppm', bad({ kind: 'delay', extraMs: [1, 2], ppm }), 'expected parts per million'],
-    ['windowMs', bad({ kind: 'reorder', windowMs: 0 }), 'expected whole ms from 1'],
+    ['windowMs', bad({ kind: 'reorder', windowMs: 0 }), 'expected an integer from 1'],
     ['ppm', bad({ kind: 'corrupt', ppm }), 'expected parts per million'],
-    ['flapMs', bad({ kind: 'partition', groups: [['a'], ['b']], flapMs: [0, 1] }), 'two times'],
-    ['flapMs', bad({ kind: 'cut', flapMs: [1, Number.NaN] }), 'expected two times'],
-    ['messages', bad({ kind: 'capacity', messages: 0 }), 'expected a whole number from 1'],
-    ['bytesPerMs', bad({ kind: 'bandwidth', bytesPerMs: 0.5 }), 'expected a whole number'],
-    ['call', bad({ kind: 'crash-point', node: 'a', downMs: 1 }), 'either a call or a point'],
-    ['call', bad({ kind: 'crash-point', node: 'a', downMs: 1, call: 0 }), 'a whole number from 1'],
-    ['nth', bad({ kind: 'crash-point', node: 'a', downMs: 1, point: 'p', nth: 0 }), 'from 1'],
+    [
+      'flapMs',
+      bad({ kind: 'partition', groups: [['a'], ['b']], flapMs: [0, 1] }),
+      '[on, off] durations',
+    ],
+    ['flapMs', bad({ kind: 'cut', flapMs: [1, Number.NaN] }), 'expected [on, off] durations'],
+    ['messages', bad({ kind: 'capacity', messages: 0 }), 'expected a positive integer'],
+    ['bytesPerMs', bad({ kind: 'bandwidth', bytesPerMs: 0.5 }), 'expected a positive integer'],
+    [
+      'call',
+      bad({ kind: 'crash-point', node: 'a', downMs: 1 }),
+      'exactly one of "call" and "point"',
+    ],
+    ['call', bad({ kind: 'crash-point', node: 'a', downMs: 1, call: 0 }), 'a positive integer'],
+    [
+      'nth',
+      bad({ kind: 'crash-point', node: 'a', downMs: 1, point: 'p', nth: 0 }),
+      'a positive integer',
+    ],
     ['downMs', bad({ kind: 'crash-point', node: 'a', downMs: -1, call: 1 }), 'milliseconds'],
-    ['stepMs', bad({ kind: 'slow', node: 'a', stepMs: [0.5, 1] }), 'expected least and most'],
-    ['offsetMs', bad({ kind: 'clock', node: 'a', offsetMs: Number.NaN }), 'expected at most'],
-    ['driftPpm', bad({ kind: 'clock', node: 'a', driftPpm: 500_001 }), 'a whole number of at most'],
+    ['stepMs', bad({ kind: 'slow', node: 'a', stepMs: [0.5, 1] }), 'expected [min, max]'],
+    [
+      'offsetMs',
+      bad({ kind: 'clock', node: 'a', offsetMs: Number.NaN }),
+      'expected an offset from',
+    ],
+    [
+      'driftPpm',
+      bad({ kind: 'clock', node: 'a', driftPpm: 500_001 }),
+      'an integer from -500000 to 500000',
+    ],
     ['atMs', bad({ kind: 'pause', node: 'a', atMs: Number.NaN }), 'got NaN'],
     ['atMs', bad({ kind: 'pause', node: 'a', atMs: -1 }), 'got -1'],
     ['untilMs', bad({ kind: 'pause', node: 'a', untilMs: Infinity }), 'got Infinity'],
     ['untilMs', bad({ kind: 'pause', node: 'a', untilMs: 0.5 }), 'must be later than atMs'],
-    ['node', bad({ kind: 'pause', node: ['a', 'z'] }), 'no node "z"; there are a, b, c'],
-    ['from', bad({ kind: 'cut', from: 'z' }), 'no node "z"'],
-    ['between[1]', bad({ kind: 'clog', between: ['a', 'z'] }), 'no node "z"'],
-    ['node', bad({ kind: 'pause', node: { select: 'king' } }), 'selects no "king"; there are none'],
+    ['node', bad({ kind: 'pause', node: ['a', 'z'] }), 'unknown node "z"; use one of: a, b, c'],
+    ['from', bad({ kind: 'cut', from: 'z' }), 'unknown node "z"'],
+    ['between[1]', bad({ kind: 'clog', between: ['a', 'z'] }), 'unknown node "z"'],
+    [
+      'node',
+      bad({ kind: 'pause', node: { select: 'king' } }),
+      'has no selector "king"; available selectors: none',
+    ],
   ];
   test.each(wrong)('%s of %j', async (field, fault, why) => {
     const good: FaultAction = { id: 'good', kind: 'pause', node: 'a', atMs: 0 };
@@ -195,7 +219,7 @@ describe('a refusal names entry and field', () => {
     expect(refusal).toBeInstanceOf(PlanError);
     expect((refusal as PlanError).message).toContain(`faults[1].${field} (f): `);
     expect((refusal as PlanError).message).toContain(why);
-    // Nothing was begun.
+    // No fault was started.
     expect([world.events, world.faultsBegun]).toEqual([0, 0]);
   });
 });

@@ -13,7 +13,7 @@ const CODE_UNITS = 'a comparison of code units';
 const PLAIN = 'String() or a format of your own';
 const UTC = 'its form in UTC (getUTCHours, toISOString, Date.UTC)';
 
-/** What node code may not touch: its name in the message, what to use instead, and the deed. */
+/** Forbidden host calls: the name in the error, the suggested alternative, and the call itself. */
 const offences: [touched: string, instead: string, touch: () => unknown][] = [
   ['Math.random()', RANDOM, () => Math.random()],
   ['performance.now()', CLOCK, () => performance.now()],
@@ -55,7 +55,7 @@ const offences: [touched: string, instead: string, touch: () => unknown][] = [
   ['process.cpuUsage()', CLOCK, () => process.cpuUsage()],
 ];
 
-/** The guarded globals as they are now, and whether they sit where they did. */
+/** Returns the current values of the guarded globals, and whether each is an own property. */
 function globals(): unknown[] {
   const holders: [object, readonly string[]][] = [
     [Math, ['random']],
@@ -86,44 +86,47 @@ function makeWorld(program: Program, options: Partial<WorldOptions> = {}): World
   return world;
 }
 
-describe('node code that reaches for the host', () => {
-  test.each(offences)('is told so by name and line: %s', async (touched, instead, touch) => {
-    const before = globals();
-    let wentOn = false;
-    const world = makeWorld(async (env) => {
-      await env.sleep(2);
-      touch();
-      wentOn = true;
-    });
-    await world.run();
-    expect(world.failure).toMatchObject({
-      kind: 'crash',
-      rule: 'leak',
-      message:
-        `node n#1 used ${touched} at 0.002000 s, which differs from run to run; ` +
-        `use ${instead} instead`,
-      node: 'n',
-      incarnation: 1,
-      timeUs: 2000,
-    });
-    expect(world.failure?.stack).toMatch(/guard\.test\.ts:\d+/);
-    expect(wentOn).toBe(false);
-    expect(isSame(globals(), before)).toBe(true);
-  });
+describe('node code that uses a host global', () => {
+  test.each(offences)(
+    'fails with the name of the global and the line: %s',
+    async (touched, instead, touch) => {
+      const before = globals();
+      let continued = false;
+      const world = makeWorld(async (env) => {
+        await env.sleep(2);
+        touch();
+        continued = true;
+      });
+      await world.run();
+      expect(world.failure).toMatchObject({
+        kind: 'crash',
+        rule: 'leak',
+        message:
+          `node n#1 used ${touched} at 0.002000 s, which differs from run to run; ` +
+          `use ${instead} instead`,
+        node: 'n',
+        incarnation: 1,
+        timeUs: 2000,
+      });
+      expect(world.failure?.stack).toMatch(/guard\.test\.ts:\d+/);
+      expect(continued).toBe(false);
+      expect(isSame(globals(), before)).toBe(true);
+    },
+  );
 
   test.each(offences)('fails the run even if it catches the error: %s', async (_a, _b, touch) => {
     const world = makeWorld(() => {
       try {
         touch();
       } catch {
-        // Whatever it does now: the run is spoilt.
+        // Swallow the error. The run must fail anyway.
       }
     });
     await world.run();
     expect(world.failure?.rule).toBe('leak');
   });
 
-  test('is left alone where there are no guards', async () => {
+  test('runs normally if guards are off', async () => {
     const seen: unknown[] = [];
     const program: Program = () => void seen.push(typeof Math.random(), typeof Date.now());
     const world = makeWorld(program, { guards: false });
@@ -132,8 +135,8 @@ describe('node code that reaches for the host', () => {
   });
 });
 
-describe('what node code may do with dates', () => {
-  test('is to compute with given times', async () => {
+describe('node code that uses Date', () => {
+  test('may compute with explicit times', async () => {
     const seen: unknown[] = [];
     const world = makeWorld(() => {
       const date = new Date(0);
@@ -149,7 +152,7 @@ describe('what node code may do with dates', () => {
 });
 
 describe('printing', () => {
-  test('is allowed, whatever the console of the host does to print', async () => {
+  test("is allowed even if the host's console uses clocks internally", async () => {
     const printed: unknown[] = [];
     const real = console.log;
     console.log = (...what: unknown[]) => void printed.push(...what, typeof Date.now());
@@ -198,7 +201,7 @@ describe('printing', () => {
 });
 
 describe('the globals', () => {
-  test('are themselves again while the host has its turn, and after the run', async () => {
+  test('are restored while the step loop yields, and after the run', async () => {
     const before = globals();
     const duringYields: boolean[] = [];
     const host = nodeHost();
@@ -224,7 +227,7 @@ describe('the globals', () => {
     expect(isSame(globals(), before)).toBe(true);
   });
 
-  test('are themselves again after an error of the world itself', async () => {
+  test('are restored after an error in the simulator itself', async () => {
     const before = globals();
     const world = makeWorld(() => {});
     world.kernel.schedule('action', undefined, 5, () => {
@@ -234,7 +237,7 @@ describe('the globals', () => {
     expect(isSame(globals(), before)).toBe(true);
   });
 
-  test('serve others while a run goes on', async () => {
+  test('remain usable by host code during a run', async () => {
     const world = makeWorld(async (env) => {
       for (let i = 0; i < 30_000; i++) await env.sleep(1);
     });

@@ -1,18 +1,19 @@
 import { LeakError } from '../kernel/failure.ts';
-import { StandIn, type Callable } from './stand-in.ts';
+import { GlobalProxy, type Callable } from './global-proxy.ts';
 
 /**
- * Catches node code that reaches for the clock, the randomness or the timers of the host. While
- * node code may run, the commonest of these globals are replaced by functions that throw, so that
- * the error carries the file and line of the culprit. Between yields of the step loop they are
- * back.
+ * A host global that would make a run nondeterministic, such as a clock, a timer or a source of
+ * randomness. While node code runs, each of these is replaced by a function that throws, so the
+ * stack trace points at the offending line. The originals are restored when the step loop yields.
  */
 
 interface Guarded {
-  /** Path from globalThis to the object, e.g. `['performance']`; [] = globalThis itself. */
+  /**
+   * Path from globalThis to the owning object, such as `['performance']`. Empty for a plain global.
+   */
   readonly holder: readonly string[];
   readonly name: string;
-  /** What to use instead. */
+  /** The alternative that the error message recommends. */
   readonly instead: string;
 }
 
@@ -24,14 +25,14 @@ const CODE_UNITS = 'a comparison of code units';
 const PLAIN = 'String() or a format of your own';
 const UTC = 'its form in UTC (getUTCHours, toISOString, Date.UTC)';
 
-/** What dates say in the time zone of the machine. */
+/** Date methods that depend on the host's time zone. */
 const LOCAL_TIMES = [
   ...['getFullYear', 'getMonth', 'getDate', 'getDay', 'getHours', 'getMinutes'],
   ...['setFullYear', 'setMonth', 'setDate', 'setHours', 'setMinutes'],
   ...['getTimezoneOffset', 'toString', 'toDateString', 'toTimeString'],
 ];
 
-/** What depends on the language of the machine, apart from the following. */
+/** Intl constructors that depend on the host's locale, in addition to those listed in `GUARDED`. */
 const LOCALES = ['PluralRules', 'RelativeTimeFormat', 'ListFormat', 'Segmenter', 'DisplayNames'];
 
 const GUARDED: readonly Guarded[] = [
@@ -53,7 +54,7 @@ const GUARDED: readonly Guarded[] = [
   { holder: ['process'], name: 'getBuiltinModule', instead: 'env' },
   { holder: ['process'], name: 'binding', instead: 'env' },
   { holder: ['process'], name: 'dlopen', instead: 'env' },
-  // Before its holder, which is replaced in turn.
+  // Must come before `process.hrtime`, which owns it and is also replaced.
   { holder: ['process', 'hrtime'], name: 'bigint', instead: CLOCK },
   { holder: ['process'], name: 'hrtime', instead: CLOCK },
   { holder: ['process'], name: 'uptime', instead: CLOCK },
@@ -76,34 +77,36 @@ const GUARDED: readonly Guarded[] = [
   ...LOCALES.map((name) => ({ holder: ['Intl'], name, instead: PLAIN })),
 ];
 
-/** Node code may print. What these do with clocks and timers inside is the business of the host. */
+/** Console methods that node code may call. They may use host clocks and timers internally. */
 const PRINTING = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'table'];
 
-/** Makes the error for what was touched. */
-type Blame = (touched: string, instead: string) => Error;
+/** Creates the error for a use of a guarded global. */
+type LeakErrorFactory = (touched: string, instead: string) => Error;
 
-/** The guards that are on; the innermost is last. */
+/** The stack of active guards, innermost last. */
 const entered: Guard[] = [];
 
-function refuse(touched: string, instead: string): never {
-  // Without a guard somebody has kept what stood in for a global.
-  throw (entered.at(-1)?.blame ?? blaming('code under test'))(touched, instead);
+function throwLeakError(touched: string, instead: string): never {
+  // If no guard is active, the code saved a reference to a proxy and called it later.
+  throw (entered.at(-1)?.blame ?? leakErrorFactory('code under test'))(touched, instead);
 }
 
-/** `new Date(0)` computes; `new Date()` and `Date.now()` look at the clock. */
+/** Allows `new Date(0)`, but rejects `new Date()` and `Date.now()`, which read the host clock. */
 const date: ProxyHandler<Callable> = {
   construct(target, args, newTarget) {
-    if (args.length === 0) refuse('new Date()', CLOCK);
-    // By the parts of a local time.
-    if (args.length > 1) refuse('new Date(year, month)', UTC);
+    if (args.length === 0) throwLeakError('new Date()', CLOCK);
+    // With several arguments, the result depends on the host's time zone.
+    if (args.length > 1) throwLeakError('new Date(year, month)', UTC);
     return Reflect.construct(target, args, newTarget) as object;
   },
-  apply: () => refuse('Date()', CLOCK),
+  apply: () => throwLeakError('Date()', CLOCK),
   get: (target, name, receiver): unknown =>
-    name === 'now' ? () => refuse('Date.now()', CLOCK) : Reflect.get(target, name, receiver),
+    name === 'now'
+      ? () => throwLeakError('Date.now()', CLOCK)
+      : Reflect.get(target, name, receiver),
 };
 
-/** Printing happens outside of the guards. */
+/** Suspends all guards while a console method runs. */
 const printing: ProxyHandler<Callable> = {
   apply(real, self, args): unknown {
     const guards = [...entered];
@@ -116,28 +119,31 @@ const printing: ProxyHandler<Callable> = {
   },
 };
 
-const STAND_INS: readonly StandIn[] = [
+const PROXIES: readonly GlobalProxy[] = [
   ...GUARDED.map(({ holder, name, instead }) => {
-    const touch = (): never => refuse(`${[...holder, name].join('.')}()`, instead);
-    // `new MessageChannel()` is refused in the same words as a call.
-    return new StandIn(holder, name, { apply: touch, construct: touch });
+    const touch = (): never => throwLeakError(`${[...holder, name].join('.')}()`, instead);
+    // Constructors such as `new MessageChannel()` get the same error as plain calls.
+    return new GlobalProxy(holder, name, { apply: touch, construct: touch });
   }),
-  new StandIn([], 'Date', date),
-  ...PRINTING.map((name) => new StandIn(['console'], name, printing)),
+  new GlobalProxy([], 'Date', date),
+  ...PRINTING.map((name) => new GlobalProxy(['console'], name, printing)),
 ];
 
-/** Replaces the guarded globals and puts them back. `blame` is called with what was touched. */
+/**
+ * Replaces the guarded globals on `enter` and restores them on `leave`. When code uses one, `blame`
+ * creates the error to throw.
+ */
 export class Guard {
-  readonly blame: Blame;
+  readonly blame: LeakErrorFactory;
   private undo: ((() => void) | undefined)[] = [];
 
-  constructor(blame: Blame) {
+  constructor(blame: LeakErrorFactory) {
     this.blame = blame;
   }
 
   enter(): void {
     entered.push(this);
-    this.undo = STAND_INS.map((standIn) => standIn.put());
+    this.undo = PROXIES.map((globalProxy) => globalProxy.install());
   }
 
   leave(): void {
@@ -147,18 +153,18 @@ export class Guard {
   }
 }
 
-function blaming(who: string): Blame {
+function leakErrorFactory(who: string): LeakErrorFactory {
   return (touched, instead) =>
     new LeakError(`${who} used ${touched}, which differs from run to run; use ${instead}`);
 }
 
 /**
- * Do something that belongs to no world under the guards of one: loading a module, drawing a plan,
- * judging a run.
- * @throws LeakError if it looks at the clock, the randomness or the timers of the host
+ * Runs `work` with the guards on, outside any simulation. Used for loading a module, generating a
+ * plan or checking a run.
+ * @throws LeakError if `work` uses the host's clock, randomness or timers
  */
 export function guarded<T>(who: string, work: () => T): T {
-  const guard = new Guard(blaming(who));
+  const guard = new Guard(leakErrorFactory(who));
   guard.enter();
   try {
     return work();

@@ -34,16 +34,16 @@ describe('a node that is declared synchronous', () => {
       expect(await failureOf(true, programs, true)).toMatch(
         /^(n|caller)#1 is declared synchronous, but left a promise or a microtask behind at 0\.00/,
       );
-      // Without it, only code that comes back to its env is.
+      // Without strict mode, only code that later calls its env is detected.
       expect((await failureOf(false, programs, true)) ?? 'outside of any event').toContain(
         'outside of any event',
       );
-      // The same code is welcome where it is waited for.
+      // The same code is valid in an asynchronous node.
       expect(await failureOf(true, programs, false)).toBeUndefined();
     },
   );
 
-  test('passes if it leaves nothing behind, though others do', async () => {
+  test('passes if it creates no promises, even if other nodes do', async () => {
     const world = new World(1, { host: nodeHost(), isStrict: true });
     const seen: unknown[] = [];
     world.addNode(
@@ -72,7 +72,7 @@ describe('a node that is declared synchronous', () => {
   });
 });
 
-describe('a message that its sender changes before it has arrived', () => {
+describe('a message that its sender mutates before it arrives', () => {
   const changing: Record<string, Program> = {
     'a one-way message': (env) => {
       const message = { list: [1] };
@@ -128,7 +128,7 @@ describe('a message that its sender changes before it has arrived', () => {
   });
 });
 
-test('strict mode leaves the run as it is', async () => {
+test('strict mode does not change the run', async () => {
   const digests = await Promise.all(
     [true, false].map(async (isStrict) => {
       const world = new World(7, {

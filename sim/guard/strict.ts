@@ -8,8 +8,8 @@ const globals = globalThis as unknown as Record<string, unknown>;
 const MICROTASK = 'queueMicrotask';
 
 /**
- * Strict mode: checks that a node which is declared synchronous makes no promise and queues no
- * microtask, since the step loop would not wait for them.
+ * Implements strict mode, which checks that a node declared as synchronous creates no promises and
+ * queues no microtasks. The step loop would not wait for them.
  */
 export class Strict implements Watch {
   private readonly kernel: Kernel;
@@ -44,7 +44,7 @@ export class Strict implements Watch {
     this.guards.leave();
   }
 
-  /** Promises that other code has made do not count. */
+  /** Takes a baseline, so that promises created outside this step are not counted. */
   beforeStep(): void {
     this.before = this.made();
   }

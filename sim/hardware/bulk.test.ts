@@ -1,4 +1,4 @@
-/** Sizes without content: counted and moved as one piece, however large. */
+/** Tests simulated bytes without content, which are counted and transferred in one piece. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { bulk, LaterReply, pack, Trace, World, type Env, type WorldPlan } from '../index.ts';
@@ -13,7 +13,7 @@ interface Fetched {
   readonly ms: number;
 }
 
-/** Reducers fetch one part each of what mappers keep, all at once. */
+/** All reducers concurrently fetch one partition from each mapper. */
 async function shuffle(mappers: number, reducers: number, bytes: number): Promise<Fetched> {
   const trace = new Trace();
   const plan: Partial<WorldPlan> = { profile: 'lab-steady', hardware: 'cluster-2004' };
@@ -43,11 +43,11 @@ async function shuffle(mappers: number, reducers: number, bytes: number): Promis
   return { events: world.events - starts, queued, records, bytes: counted, ms: world.now() };
 }
 
-describe('a fetch of a shuffle', () => {
-  test('takes as many events and as much memory for a gigabyte as for nothing', async () => {
+describe('fetches in a MapReduce shuffle', () => {
+  test('need the same events and memory for a gigabyte as for zero bytes', async () => {
     const small = await shuffle(15, 40, 0);
     const large = await shuffle(15, 40, GIGABYTE);
-    // A request, a reply, once more each if they have to queue at a card, and steps that wait.
+    // Each fetch needs a request, a reply, an extra event per queued message, and waiting steps.
     for (const { events, records, queued } of [small, large]) {
       expect(events / (15 * 40)).toBeLessThanOrEqual(6);
       expect(records / (15 * 40)).toBeLessThanOrEqual(10);
@@ -56,17 +56,17 @@ describe('a fetch of a shuffle', () => {
     expect(large.bytes - small.bytes).toBe(15 * 40 * GIGABYTE);
   });
 
-  test('takes as much with many tasks as with few', async () => {
+  test('cost the same per fetch with many tasks as with few', async () => {
     const few = await shuffle(5, 4, GIGABYTE);
     const many = await shuffle(50, 40, GIGABYTE);
     const perFetch = (all: number, fetches: number): number => all / fetches;
     expect(perFetch(many.events, 2000)).toBeLessThanOrEqual(perFetch(few.events, 20) + 1);
   });
 
-  test('all together last as long as their bytes take at the cards where they meet', async () => {
+  test('take as long in total as their bytes need at the shared network cards', async () => {
     const { ms } = await shuffle(3, 12, GIGABYTE);
-    // Each of three cards sends to all in the same order, twelve pieces of eight seconds; the last
-    // three of them meet at the card of the last reducer.
+    // Each of three cards sends twelve 8-second pieces in the same order. The last three pieces
+    // queue at the last reducer's card.
     const pieceMs = GIGABYTE / 125_000;
     expect(ms).toBeGreaterThan((12 + 3 - 1) * pieceMs);
     expect(ms).toBeLessThan((12 + 3 - 1) * pieceMs + 10);
@@ -90,7 +90,7 @@ describe('bytes without content', () => {
     return world;
   };
 
-  test('are counted with messages, requests and replies, however they are given', async () => {
+  test('are counted for messages, requests and all forms of reply', async () => {
     const seen: unknown[] = [];
     const later = new LaterReply();
     const world = await inWorld(
@@ -119,7 +119,7 @@ describe('bytes without content', () => {
     expect(world.network.counters.bytes).toBe(7 * 1000 + carried);
   });
 
-  test('are part of the digest, and stay with copies and damaged messages', async () => {
+  test('are part of the digest, and are kept by duplicated and corrupted messages', async () => {
     const seen: unknown[] = [];
     const run = (bytes: number, ...faults: WorldPlan['faults']): Promise<World> =>
       inWorld(
@@ -136,7 +136,7 @@ describe('bytes without content', () => {
     const all = { atMs: 0, ppm: 1_000_000 };
     await run(998, { ...all, id: 'd', kind: 'duplicate', laterMs: [3, 3] });
     await run(998, { ...all, id: 'k', kind: 'corrupt' });
-    // A thousand bytes at ten a ms; the copy, too, has to come in.
+    // 1,000 bytes at ten per ms. The duplicate must also pass through the network card.
     expect(seen).toEqual([
       [5, 100.5],
       [5, 200.5],
@@ -144,7 +144,7 @@ describe('bytes without content', () => {
     ]);
   });
 
-  test('do not keep strict mode from seeing that a sender changes what it has sent', async () => {
+  test('do not stop strict mode from detecting a mutated message', async () => {
     const honest = (content: { a: number }): Promise<World> =>
       inWorld(
         {},
@@ -159,7 +159,7 @@ describe('bytes without content', () => {
     expect((await honest({ a: 1 })).failure?.message).toContain('a#1 changed what it had sent');
   });
 
-  test('are a whole number, or refused by the call that names them', async () => {
+  test('must be an integer, or the call that passes them throws', async () => {
     const calls: Record<string, (env: Env, bytes: number) => unknown> = {
       send: (env, bytes) => env.send('n', 'm', 0, { bytes }),
       call: (env, bytes) => void env.call('n', 'm', 0, { bytes }),

@@ -1,4 +1,4 @@
-/** Steps and computations of a node against a model that looks for gaps among k cores. */
+/** Compares a node's steps and CPU work with a model that schedules them on k cores. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -6,9 +6,9 @@ import { IDEAL, type HardwareProfile } from './hardware-profile.ts';
 import { World } from '../index.ts';
 
 interface Task {
-  /** When a timer wants a step, in µs. */
+  /** When a timer triggers a step, in µs. */
   readonly at: number;
-  /** What that step gives the CPU to do, in µs; undefined = nothing. */
+  /** The CPU work that the step requests, in µs, if any. */
   readonly us: number | undefined;
 }
 
@@ -32,7 +32,7 @@ const anySetting: fc.Arbitrary<Setting> = fc.record({
   ),
 });
 
-/** What happened when, in µs: `3` for the step of task 3, `3 done` for that after its work. */
+/** Event times in µs. Key `3` is the step of task 3, and `3 done` is the step after its work. */
 type Times = Record<string, number>;
 
 async function run(setting: Setting, isSynchronous: boolean): Promise<Times> {
@@ -51,7 +51,7 @@ async function run(setting: Setting, isSynchronous: boolean): Promise<Times> {
   });
   const times: Times = {};
   const tell = (what: string): void => void (times[what] = Math.round(world.now() * 1000));
-  // The step in which the program starts is over before the first timer is due.
+  // Leave time for the program's first step to finish before the first timer is due.
   const settledUs = 40_000;
   world.addNode(
     'n',
@@ -75,15 +75,15 @@ async function run(setting: Setting, isSynchronous: boolean): Promise<Times> {
 
 interface Job {
   readonly name: string;
-  /** Its place in the line: when it was asked for. */
+  /** When the job was requested, which determines its position in the queue. */
   readonly askedAt: number;
   readonly from: number;
   readonly us: number;
-  /** The work that this step asks for. */
+  /** The CPU work that this step requests. */
   readonly work: number | undefined;
 }
 
-/** One after the other in the order of asking, each in the first gap that is left for it. */
+/** Schedules jobs in request order, each in the first gap where it fits. */
 function model({ cores, stepUs, factor, tasks }: Setting): Times {
   const times: Times = {};
   const taken: { readonly from: number; readonly to: number }[] = [];
@@ -117,12 +117,12 @@ function model({ cores, stepUs, factor, tasks }: Setting): Times {
 }
 
 test.each([true, false])(
-  'k cores do steps and work in the order of asking (synchronous: %s)',
+  'k cores run steps and work in request order (synchronous: %s)',
   async (isSynchronous) => {
     let late = 0;
     await fc.assert(
       fc.asyncProperty(anySetting, async (setting) => {
-        // Two that ask at one instant may come in either order: left to other tests.
+        // Simultaneous requests may run in either order. Other tests cover that case.
         fc.pre(new Set(setting.tasks.map(({ at }) => at)).size === setting.tasks.length);
         const expected = model(setting);
         const seen = await run(setting, isSynchronous);

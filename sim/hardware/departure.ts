@@ -1,15 +1,15 @@
-/** One life of the node that sends. */
+/** The incarnation that sends a message. */
 interface Sender {
-  /** When it died, in µs; Infinity while it lives. */
+  /** Time of its crash in µs, or Infinity while it is alive. */
   readonly diedUs: number;
 }
 
-/** When a message leaves the machine of its sender. A crash before that loses it. */
+/** Records when a message leaves the sender's machine. If the sender crashes first, it is lost. */
 export class Departure {
   private readonly sender: Sender;
-  /** When its last byte leaves, in µs. */
+  /** Time at which the last byte leaves, in µs. */
   readonly atUs: number;
-  /** How long it keeps the sender's network card, in µs. */
+  /** How long the message occupies the sender's network card, in µs. */
   readonly sendingUs: number;
 
   constructor(sender: Sender, atUs: number, sendingUs: number) {
@@ -18,7 +18,7 @@ export class Departure {
     this.sendingUs = sendingUs;
   }
 
-  /** Did its sender crash before it had left? */
+  /** True if the sender crashed before the message had left. */
   get isLost(): boolean {
     return this.sender.diedUs < this.atUs;
   }

@@ -1,4 +1,4 @@
-/** Hardware profiles: what there is, what is refused, and that off is off. */
+/** Tests the built-in hardware profiles, their validation, and that `ideal` has no effect. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { hardwareByName, hardwareProfiles, PlanError, Trace, World } from '../index.ts';
@@ -38,7 +38,7 @@ async function run(
 
 describe('hardware', () => {
   test.each([...hardwareProfiles.keys()])(
-    '%s: is the same run twice, looked at or not',
+    '%s: gives the same run with or without tracing, strict mode and guards',
     async (name) => {
       const first = await run(name);
       for (const options of [{ trace: new Trace() }, { isStrict: true }, { guards: false }]) {
@@ -48,25 +48,25 @@ describe('hardware', () => {
     },
   );
 
-  test('is ideal unless the plan says otherwise, and then nothing but what it says', async () => {
+  test('is ideal by default, and otherwise follows the plan', async () => {
     const [off, ideal, real] = [await run(undefined), await run('ideal'), await run('server')];
     expect(ideal.digest()).toBe(off.digest());
     expect(real.digest()).not.toBe(off.digest());
   });
 
-  test('is that of the node itself, by name or as it is, before that of the plan', async () => {
+  test('of a node, given by name or as a profile, overrides that of the plan', async () => {
     const real = await run('server');
     expect((await run('ideal', { hardware: 'server' })).digest()).toBe(real.digest());
     expect((await run('cluster-2004', { hardware: server })).digest()).toBe(real.digest());
     const off = await run(undefined);
     expect((await run('server', { hardware: 'ideal' })).digest()).toBe(off.digest());
-    // A tester is no machine.
+    // Immune nodes run on ideal hardware.
     expect((await run('server', { isImmune: true })).digest()).toBe(off.digest());
   });
 
-  test('that does not exist is refused, by a plan and by a node', async () => {
-    const there = 'there are ideal, server, cluster-2004';
-    const error = new PlanError(`no hardware profile "fast"; ${there}`);
+  test('with an unknown name is rejected in a plan and in node options', async () => {
+    const there = 'use one of: ideal, server, cluster-2004';
+    const error = new PlanError(`unknown hardware profile "fast"; ${there}`);
     expect(() => new World('x', { host: nodeHost(), plan: { hardware: 'fast' } })).toThrow(error);
     const world = new World('x', { host: nodeHost() });
     expect(() => world.addNode('n', () => {}, { hardware: 'fast' })).toThrow(error);
@@ -79,17 +79,17 @@ describe('hardware', () => {
     ['diskAccessUs', [-1, 0.5], 'from 0 to 1000000000'],
     ['nicOutBytesPerMs', [0, 2.5], 'from 1 to 1000000000'],
     ['nicInBytesPerMs', [0, NaN], 'from 1 to 1000000000'],
-  ] as const)('that no machine can have is refused with its field: %s', (field, values, range) => {
+  ] as const)('with an invalid %s is rejected with the field name', (field, values, range) => {
     const world = new World('x', { host: nodeHost() });
     for (const value of values) {
       const hardware: HardwareProfile = { ...server, name: 'mine', [field]: value };
       expect(() => world.addNode('n', () => {}, { hardware })).toThrow(
-        new PlanError(`hardware mine: ${field}: expected a whole number ${range}, got ${value}`),
+        new PlanError(`hardware mine: ${field}: expected an integer ${range}, got ${value}`),
       );
     }
   });
 
-  test('may be changed by a plan, also where it was without limits', async () => {
+  test('settings can be overridden by a plan, even for the ideal profile', async () => {
     const workedMs = async (plan: object): Promise<number> => {
       const world = new World('settings', { host: nodeHost(), plan });
       world.addNode('n', async (env) => {
@@ -104,11 +104,13 @@ describe('hardware', () => {
     const refused = (machines: object): (() => World) => {
       return () => new World('x', { host: nodeHost(), plan: { machines } });
     };
-    expect(refused({ core: 1 })).toThrow('hardware ideal: no setting "core"; there are cores');
-    expect(refused({ cores: 0 })).toThrow('hardware ideal: cores: expected a whole number');
+    expect(refused({ core: 1 })).toThrow(
+      'hardware ideal: unknown setting "core"; use one of: cores',
+    );
+    expect(refused({ cores: 0 })).toThrow('hardware ideal: cores: expected an integer');
   });
 
-  test('of all profiles that are shipped is possible', () => {
+  test('profiles that are built in are all valid', () => {
     const world = new World('x', { host: nodeHost() });
     for (const hardware of hardwareProfiles.values()) {
       world.addNode(hardware.name, () => {}, { hardware });

@@ -1,28 +1,28 @@
 import { byName } from '../plan/by-name.ts';
 import { PlanError } from '../plan/plan-error.ts';
 
-/** A hardware profile: how fast the parts of a machine work, in whole numbers. */
+/** Describes the speed of a machine's CPU, disk and network card. All values are integers. */
 export interface HardwareProfile {
   readonly name: string;
   readonly description: string;
-  /** Pieces of work that its CPU does at a time. */
+  /** Number of CPU cores. */
   readonly cores: number;
   /** CPU time of each step of the node's code, in µs. */
   readonly stepUs: number;
-  /** What its disk writes, in bytes per ms (of a text, characters). */
+  /** Disk throughput, in bytes (characters for text) per ms. */
   readonly diskBytesPerMs: number;
-  /** Time of an access to the disk before the first byte, in µs. */
+  /** Disk access latency before the first byte, in µs. */
   readonly diskAccessUs: number;
-  /** What its network card sends, in bytes per ms. */
+  /** Outgoing throughput of the network card, in bytes per ms. */
   readonly nicOutBytesPerMs: number;
-  /** What it receives meanwhile. */
+  /** Incoming throughput of the network card, in bytes per ms. */
   readonly nicInBytesPerMs: number;
 }
 
-/** No machine at all: everything is done at once, and nothing waits. */
+/** Disables the hardware model: all work completes instantly and nothing queues. */
 export const IDEAL: HardwareProfile = {
   name: 'ideal',
-  description: 'off: steps, disks and network cards take no time, and nothing queues up',
+  description: 'no hardware model: the CPU, disk and network card take no time and have no queues',
   cores: Infinity,
   stepUs: 0,
   diskBytesPerMs: Infinity,
@@ -33,7 +33,7 @@ export const IDEAL: HardwareProfile = {
 
 const SERVER: HardwareProfile = {
   name: 'server',
-  description: '4 cores, 5 µs a step; SSD of 500 MB/s, 0.1 ms an access; 1 Gbit/s each way',
+  description: '4 cores, 5 µs per step; SSD at 500 MB/s, 0.1 ms per access; 1 Gbit/s each way',
   cores: 4,
   stepUs: 5,
   diskBytesPerMs: 500_000,
@@ -45,7 +45,8 @@ const SERVER: HardwareProfile = {
 /** The machines of the MapReduce paper, §5.1: two 2 GHz Xeons, IDE disks, gigabit Ethernet. */
 const CLUSTER_2004: HardwareProfile = {
   name: 'cluster-2004',
-  description: '2 slow cores, 25 µs a step; IDE disk of 40 MB/s, 9 ms an access; 1 Gbit/s each way',
+  description:
+    '2 slow cores, 25 µs per step; IDE disk at 40 MB/s, 9 ms per access; 1 Gbit/s each way',
   cores: 2,
   stepUs: 25,
   diskBytesPerMs: 40_000,
@@ -59,18 +60,18 @@ export const hardwareProfiles: ReadonlyMap<string, HardwareProfile> = new Map(
   [IDEAL, SERVER, CLUSTER_2004].map((profile) => [profile.name, profile]),
 );
 
-/** @throws PlanError naming the hardware profiles there are */
+/** Looks up a hardware profile. Throws a PlanError that lists the valid names if there is none. */
 export function hardwareByName(name: string): HardwareProfile {
   return byName('hardware', hardwareProfiles, name);
 }
 
-/** What a plan may change of a hardware profile. */
+/** The fields of a hardware profile that a plan can override. */
 export type HardwareSettings = Partial<Omit<HardwareProfile, 'name' | 'description'>>;
 
 /**
- * A profile of somebody's own, or one by its name, with some of its settings changed. Undefined for
- * {@link IDEAL}: nothing to do.
- * @throws PlanError naming the profiles there are, or the setting that does not fit
+ * Resolves a profile or profile name, and applies `settings` on top. Returns undefined for
+ * {@link IDEAL}, which needs no hardware model.
+ * @throws PlanError if the name is unknown or a setting is invalid
  */
 export function hardwareOf(
   choice: string | HardwareProfile,
@@ -78,10 +79,12 @@ export function hardwareOf(
 ): HardwareProfile | undefined {
   const named = typeof choice === 'string' ? hardwareByName(choice) : choice;
   const changed = Object.keys(settings);
-  const odd = changed.find((field) => !(field in LEAST));
-  if (odd !== undefined) {
-    const there = Object.keys(LEAST).join(', ');
-    throw new PlanError(`hardware ${named.name}: no setting "${odd}"; there are ${there}`);
+  const unknownField = changed.find((field) => !(field in MIN_VALUES));
+  if (unknownField !== undefined) {
+    const validFields = Object.keys(MIN_VALUES).join(', ');
+    throw new PlanError(
+      `hardware ${named.name}: unknown setting "${unknownField}"; use one of: ${validFields}`,
+    );
   }
   const profile = changed.length === 0 ? named : { ...named, ...settings };
   if (profile === IDEAL) return undefined;
@@ -89,7 +92,7 @@ export function hardwareOf(
   return profile;
 }
 
-const LEAST = {
+const MIN_VALUES = {
   cores: 1,
   stepUs: 0,
   diskBytesPerMs: 1,
@@ -98,20 +101,20 @@ const LEAST = {
   nicInBytesPerMs: 1,
 } as const;
 
-/** Cores are gone through one by one; times and rates must leave sums exact. */
-const MOST = 1_000_000_000;
-const MOST_CORES = 1024;
+/** Upper limits. Sums of times and rates must stay exact, and cores are scanned linearly. */
+const MAX_VALUE = 1_000_000_000;
+const MAX_CORES = 1024;
 
-/** @throws PlanError naming the field that no machine can have */
+/** Throws a PlanError if a field of the profile is out of range. */
 function checkHardware(profile: HardwareProfile): void {
-  for (const [field, least] of Object.entries(LEAST)) {
-    const value = profile[field as keyof typeof LEAST];
-    const most = field === 'cores' ? MOST_CORES : MOST;
+  for (const [field, least] of Object.entries(MIN_VALUES)) {
+    const value = profile[field as keyof typeof MIN_VALUES];
+    const most = field === 'cores' ? MAX_CORES : MAX_VALUE;
     if (value === Infinity && field.endsWith('BytesPerMs')) continue;
     if (Number.isInteger(value) && value >= least && value <= most) continue;
     throw new PlanError(
-      `hardware ${profile.name}: ${field}: ` +
-        `expected a whole number from ${least} to ${most}, got ${value}`,
+      `hardware ${profile.name}: ${field}: expected an integer from ${least} to ${most}, ` +
+        `got ${value}`,
     );
   }
 }

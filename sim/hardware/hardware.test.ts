@@ -1,4 +1,4 @@
-/** What hardware does to nodes: whatever they do takes its time, one thing after the other. */
+/** Tests how the hardware model delays and serialises a node's work. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import {
@@ -11,7 +11,9 @@ import {
 } from '../index.ts';
 import { transferUs } from './service-queue.ts';
 
-/** Steps are free; the disk does 10 bytes a ms and 1 ms an access, the network card 10 bytes. */
+/**
+ * Steps take no time. The disk and network card move 10 bytes per ms, and a disk access takes 1 ms.
+ */
 const tiny: HardwareProfile = {
   name: 'tiny',
   description: 'small enough to count on fingers',
@@ -23,8 +25,8 @@ const tiny: HardwareProfile = {
   nicInBytesPerMs: 10,
 };
 
-type Say = (what: string) => void;
-type Programs = Readonly<Record<string, (env: Env, say: Say) => void | Promise<void>>>;
+type Log = (what: string) => void;
+type Programs = Readonly<Record<string, (env: Env, log: Log) => void | Promise<void>>>;
 
 interface Setting {
   readonly hardware?: HardwareProfile;
@@ -34,23 +36,23 @@ interface Setting {
   readonly disk?: string;
 }
 
-/** Run nodes; what they say is told with the time. */
-async function tell(programs: Programs, setting: Setting = {}): Promise<string[]> {
+/** Runs nodes, and returns the lines that they logged with timestamps. */
+async function runAndLog(programs: Programs, setting: Setting = {}): Promise<string[]> {
   const { hardware = tiny, faults = [], profile = 'steady', disk = 'perfect', only } = setting;
   const plan = { profile, faults, disk };
   const world = new World('hardware', { host: nodeHost(), plan, isStrict: true });
-  const said: string[] = [];
+  const logged: string[] = [];
   for (const [id, program] of Object.entries(programs)) {
     const own = only?.includes(id) === false ? {} : { hardware };
     world.addNode(
       id,
-      (env) => program(env, (what) => void said.push(`${what} ${world.now()}`)),
+      (env) => program(env, (what) => void logged.push(`${what} ${world.now()}`)),
       own,
     );
   }
   await world.run({ untilMs: 10_000 });
   expect(world.failure).toBeUndefined();
-  return said;
+  return logged;
 }
 
 const crash: FaultAction = { id: 'c', kind: 'crash', node: 'n', atMs: 5, untilMs: 7 };
@@ -58,211 +60,211 @@ const pause: FaultAction = { id: 'p', kind: 'pause', node: 'n', atMs: 5, untilMs
 const times = (text: string, n: number): string => text.repeat(n);
 
 describe('the CPU', () => {
-  const four = (env: Env, say: Say): void => {
-    for (const i of [1, 2, 3, 4]) env.work(10, () => say(`${i}`));
+  const four = (env: Env, log: Log): void => {
+    for (const i of [1, 2, 3, 4]) env.work(10, () => log(`${i}`));
   };
 
-  test('does one thing after the other, as many at a time as it has cores', async () => {
-    expect(await tell({ n: four })).toEqual(['1 10', '2 20', '3 30', '4 40']);
+  test('runs queued work in order, one job per core', async () => {
+    expect(await runAndLog({ n: four })).toEqual(['1 10', '2 20', '3 30', '4 40']);
     const two = { hardware: { ...tiny, cores: 2 } };
-    expect(await tell({ n: four }, two)).toEqual(['1 10', '2 10', '3 20', '4 20']);
+    expect(await runAndLog({ n: four }, two)).toEqual(['1 10', '2 10', '3 20', '4 20']);
   });
 
-  test('has a core for everybody if it is ideal; work takes its time all the same', async () => {
-    const said = await tell({ n: four }, { only: [] });
-    expect(said).toEqual(['1 10', '2 10', '3 10', '4 10']);
+  test('has unlimited cores if it is ideal, but work still takes its time', async () => {
+    const logged = await runAndLog({ n: four }, { only: [] });
+    expect(logged).toEqual(['1 10', '2 10', '3 10', '4 10']);
   });
 
-  test('keeps steps waiting while all its cores are busy, and what they send', async () => {
+  test('delays steps and their messages while all cores are busy', async () => {
     const programs: Programs = {
-      n(env, say) {
-        env.receive({ m: () => (say('taken'), env.send('o', 'm', 1)) });
-        env.work(10, () => say('done'));
+      n(env, log) {
+        env.receive({ m: () => (log('taken'), env.send('o', 'm', 1)) });
+        env.work(10, () => log('done'));
       },
-      o(env, say) {
-        env.receive({ m: () => say('answered') });
+      o(env, log) {
+        env.receive({ m: () => log('answered') });
         env.setTimer(2, () => env.send('n', 'm', 1));
       },
     };
     const setting = { hardware: { ...tiny, stepUs: 1000 }, only: ['n'] };
-    // A step of a ms, ten of work, and the step that follows on the same core.
-    const said = ['done 11', 'taken 12', 'answered 13.7'];
-    expect(await tell(programs, setting)).toEqual(said);
+    // A 1 ms step, 10 ms of work, then the following step on the same core.
+    const logged = ['done 11', 'taken 12', 'answered 13.7'];
+    expect(await runAndLog(programs, setting)).toEqual(logged);
     const two = { ...setting, hardware: { ...setting.hardware, cores: 2 } };
-    expect(await tell(programs, two)).toEqual(['taken 2.7', 'answered 4.4', 'done 11']);
+    expect(await runAndLog(programs, two)).toEqual(['taken 2.7', 'answered 4.4', 'done 11']);
   });
 
-  test('begins a piece of work behind the steps that came before it was asked for', async () => {
-    const program = (env: Env, say: Say): void => {
-      env.setTimer(1, () => env.work(10, () => say('first work')));
-      env.setTimer(2, () => env.work(10, () => say('second work')));
-      for (const i of [3, 4]) env.setTimer(i, () => say(`step ${i}`));
+  test('starts work after the steps that were queued before it was requested', async () => {
+    const program = (env: Env, log: Log): void => {
+      env.setTimer(1, () => env.work(10, () => log('first work')));
+      env.setTimer(2, () => env.work(10, () => log('second work')));
+      for (const i of [3, 4]) env.setTimer(i, () => log(`step ${i}`));
     };
-    expect(await tell({ n: program })).toEqual([
+    expect(await runAndLog({ n: program })).toEqual([
       ...['first work 11', 'step 3 11', 'step 4 11', 'second work 21'],
     ]);
   });
 
-  test('works on while its node is paused; the node hears of it later', async () => {
-    const program = (env: Env, say: Say): void => {
-      env.work(10, () => say('a'));
-      env.work(30, () => env.work(20, () => say('b')));
-      env.setTimer(1, () => env.work(5, () => say('c')));
+  test('keeps working while its node is paused, and the node is notified later', async () => {
+    const program = (env: Env, log: Log): void => {
+      env.work(10, () => log('a'));
+      env.work(30, () => env.work(20, () => log('b')));
+      env.setTimer(1, () => env.work(5, () => log('c')));
     };
-    // The step at 1 comes at 40, behind it b, then c.
-    expect(await tell({ n: program })).toEqual(['a 10', 'b 60', 'c 65']);
-    // All that was asked for is done at 40; the node asks for c and b at 50.
-    expect(await tell({ n: program }, { faults: [pause] })).toEqual(['a 50', 'c 55', 'b 75']);
+    // The step due at 1 ms runs at 40 ms, followed by b and then c.
+    expect(await runAndLog({ n: program })).toEqual(['a 10', 'b 60', 'c 65']);
+    // All requested work is done at 40 ms. The node requests c and b at 50 ms.
+    expect(await runAndLog({ n: program }, { faults: [pause] })).toEqual(['a 50', 'c 55', 'b 75']);
   });
 
-  test('does in a pause what waits behind steps that cannot run', async () => {
-    const program = (env: Env, say: Say): void => {
+  test('starts work that is queued behind blocked steps during a pause', async () => {
+    const program = (env: Env, log: Log): void => {
       env.setTimer(1, () => {});
-      env.setTimer(2, () => env.work(3, () => say('work')));
-      env.setTimer(3, () => say('step'));
+      env.setTimer(2, () => env.work(3, () => log('work')));
+      env.setTimer(3, () => log('step'));
     };
-    // Steps of 5 ms at 6 and 11; the last one would be at 16, and then the work.
+    // The 5 ms steps run at 6 and 11 ms. The last would run at 16 ms, followed by the work.
     const setting = { hardware: { ...tiny, stepUs: 5000 } };
-    expect(await tell({ n: program }, setting)).toEqual(['step 16', 'work 24']);
+    expect(await runAndLog({ n: program }, setting)).toEqual(['step 16', 'work 24']);
     const faults: FaultAction[] = [{ ...pause, atMs: 12 }];
-    expect(await tell({ n: program }, { ...setting, faults })).toEqual(['step 50', 'work 55']);
+    expect(await runAndLog({ n: program }, { ...setting, faults })).toEqual(['step 50', 'work 55']);
   });
 
-  test('forgets what it had to do when its node crashes', async () => {
-    const program = (env: Env, say: Say): void => {
-      env.work(10, () => say(`life ${env.incarnation}`));
+  test('discards its queued work when its node crashes', async () => {
+    const program = (env: Env, log: Log): void => {
+      env.work(10, () => log(`life ${env.incarnation}`));
     };
-    expect(await tell({ n: program }, { faults: [crash] })).toEqual(['life 2 17']);
+    expect(await runAndLog({ n: program }, { faults: [crash] })).toEqual(['life 2 17']);
   });
 
-  test('is no clock: one that runs at half its speed changes nothing', async () => {
-    const program = (env: Env, say: Say): void => env.work(10, () => say('done'));
+  test('is not affected by a clock that runs at half speed', async () => {
+    const program = (env: Env, log: Log): void => env.work(10, () => log('done'));
     const faults: FaultAction[] = [
       { id: 'f', kind: 'clock', atMs: 0, node: 'n', driftPpm: -500_000 },
     ];
-    expect(await tell({ n: program }, { faults })).toEqual(['done 10']);
+    expect(await runAndLog({ n: program }, { faults })).toEqual(['done 10']);
   });
 });
 
 describe('a save', () => {
   const saving: Programs = {
-    n(env, say) {
-      env.receive({ m: () => say('taken') });
+    n(env, log) {
+      env.receive({ m: () => log('taken') });
       env.setTimer(1, () => {
         env.send('o', 'm', 'before');
         env.disk.save('f', times('x', 40));
-        say(`clock ${env.now()}, true time`);
+        log(`clock ${env.now()}, true time`);
         env.send('o', 'm', 'after');
-        env.setTimer(1, () => say('timer'));
-        env.spawn('task', () => say('task'));
+        env.setTimer(1, () => log('timer'));
+        env.spawn('task', () => log('task'));
       });
     },
-    o(env, say) {
-      env.receive({ m: (what: string) => say(what) });
+    o(env, log) {
+      env.receive({ m: (what: string) => log(what) });
       env.setTimer(2, () => env.send('n', 'm', 1));
     },
   };
 
-  test('makes its step last until it is written: what the step does next comes after', async () => {
+  test('blocks its step until it is written, delaying the rest of the step', async () => {
     const hardware = { ...tiny, nicOutBytesPerMs: 1000, nicInBytesPerMs: 1000 };
-    expect(await tell(saving, { hardware, only: ['n'] })).toEqual([
+    expect(await runAndLog(saving, { hardware, only: ['n'] })).toEqual([
       ...['clock 6, true time 1', 'before 1.508', 'taken 6', 'task 6', 'after 6.507', 'timer 7'],
     ]);
   });
 
-  test('in async code, too, and two in one step one after the other', async () => {
-    const program = async (env: Env, say: Say): Promise<void> => {
+  test('also blocks async code, and two saves in one step run in sequence', async () => {
+    const program = async (env: Env, log: Log): Promise<void> => {
       await env.sleep(1);
       env.disk.save('f', times('x', 40));
       env.disk.save('g', times('x', 40));
       await env.sleep(1);
-      say('slept');
+      log('slept');
     };
-    expect(await tell({ n: program })).toEqual(['slept 12']);
+    expect(await runAndLog({ n: program })).toEqual(['slept 12']);
   });
 
-  test('leaves the CPU to work that is there meanwhile', async () => {
-    const program = (env: Env, say: Say): void => {
-      env.work(3, () => say('a'));
-      env.work(4, () => say('b'));
+  test('lets the CPU continue with other work', async () => {
+    const program = (env: Env, log: Log): void => {
+      env.work(3, () => log('a'));
+      env.work(4, () => log('b'));
       env.disk.save('f', times('x', 90));
     };
-    // Done at 3 and at 7, and told when the node moves again.
-    expect(await tell({ n: program })).toEqual(['a 10', 'b 10']);
+    // The work finishes at 3 and 7 ms, and is reported when the node is unblocked.
+    expect(await runAndLog({ n: program })).toEqual(['a 10', 'b 10']);
   });
 
-  test('lets work pass that waits behind steps', async () => {
-    const program = (env: Env, say: Say): void => {
-      env.work(5, () => say('first'));
-      env.setTimer(1, () => env.work(2, () => say('work')));
+  test('lets work overtake blocked steps', async () => {
+    const program = (env: Env, log: Log): void => {
+      env.work(5, () => log('first'));
+      env.setTimer(1, () => env.work(2, () => log('work')));
       env.setTimer(2, () => env.disk.save('f', times('x', 90)));
-      env.setTimer(3, () => say('step'));
+      env.setTimer(3, () => log('step'));
     };
-    // The step comes before the work, but cannot run before 15: the work need not wait for it.
-    expect(await tell({ n: program })).toEqual(['first 5', 'step 15', 'work 15']);
+    // The step was queued first but cannot run before 15 ms, so the work does not wait for it.
+    expect(await runAndLog({ n: program })).toEqual(['first 5', 'step 15', 'work 15']);
   });
 });
 
-describe('faults that meet a save', () => {
-  const saves = (env: Env, say: Say): void => {
-    env.receive({ m: () => say('taken') });
+describe('faults during a save', () => {
+  const saves = (env: Env, log: Log): void => {
+    env.receive({ m: () => log('taken') });
     // 19 ms for the bytes, one for the access.
     env.disk.save('f', times('x', 190));
-    say('saved');
+    log('saved');
   };
   const knocks = (env: Env): void => void env.setTimer(6, () => env.send('n', 'm', 1));
 
-  test('a pause that is over before does not end it', async () => {
+  test('a pause that ends first does not cut the save short', async () => {
     const faults = [{ ...pause, untilMs: 10 }];
-    const said = await tell({ n: saves, o: knocks }, { only: ['n'], faults });
-    expect(said).toEqual(['saved 0', 'taken 20']);
+    const logged = await runAndLog({ n: saves, o: knocks }, { only: ['n'], faults });
+    expect(logged).toEqual(['saved 0', 'taken 20']);
   });
 
-  test('work that would not be done before it ends is behind steps that were there', async () => {
+  test('work that cannot start before the save ends stays behind earlier steps', async () => {
     const faults = [{ ...pause, atMs: 0.1, untilMs: 10 }];
     const programs: Programs = {
-      n(env, say) {
+      n(env, log) {
         env.receive({
           m: (i: number) => {
-            if (i === 2) return say('second');
-            for (const piece of 'abc') env.work(15, () => say(piece));
+            if (i === 2) return log('second');
+            for (const piece of 'abc') env.work(15, () => log(piece));
             return env.disk.save('f', times('x', 190));
           },
         });
       },
       o: (env) => [1, 2].forEach((i) => env.send('n', 'm', i)),
     };
-    // Two of them begin before the end of the save, at 30 ms; c comes after what was there. That a
-    // is done, at 25 ms, can be told behind them all.
-    const said = await tell(programs, { only: ['n'], faults });
-    expect(said).toEqual(['b 40', 'second 40', 'c 55', 'a 55']);
+    // Two jobs start before the save ends at 30 ms, and c waits behind the earlier steps. Job a
+    // finishes at 25 ms, but is only reported after all of them.
+    const logged = await runAndLog(programs, { only: ['n'], faults });
+    expect(logged).toEqual(['b 40', 'second 40', 'c 55', 'a 55']);
   });
 
-  test('a node that is slow is so on real hardware, too: its CPU has time for work', async () => {
+  test('a slow fault also applies with a hardware model, and leaves the CPU free', async () => {
     const slow: FaultAction = { id: 's', kind: 'slow', node: 'n', stepMs: [5, 5], atMs: 0 };
-    const program = (env: Env, say: Say): void => {
-      for (const i of [1, 2, 3]) env.setTimer(1, () => say(`${i}`));
+    const program = (env: Env, log: Log): void => {
+      for (const i of [1, 2, 3]) env.setTimer(1, () => log(`${i}`));
     };
-    expect(await tell({ n: program }, { faults: [slow] })).toEqual(['1 5', '2 10', '3 15']);
+    expect(await runAndLog({ n: program }, { faults: [slow] })).toEqual(['1 5', '2 10', '3 15']);
   });
 });
 
 describe('the disk', () => {
   test('writes a renamed file under its new name, and nothing under the old one', async () => {
-    const said = await tell({
-      n: async ({ disk }, say) => {
+    const logged = await runAndLog({
+      n: async ({ disk }, log) => {
         disk.write('a', times('x', 90));
         disk.rename('a', 'b');
         await disk.fsync('a');
-        say('a');
+        log('a');
         await disk.fsync('b');
-        say('b');
+        log('b');
       },
     });
-    expect(said).toEqual(['a 1.001', 'b 11.002']);
+    expect(logged).toEqual(['a 1.001', 'b 11.002']);
   });
 
-  test('forgets at a crash what its node had not written, and nothing of others', async () => {
+  test('discards the unsynced bytes of a crashed node, but not those of other nodes', async () => {
     const shared = { disk: 'shared', hardware: tiny };
     const world = new World('forget', { host: nodeHost(), plan: { disk: 'lossy' } });
     const took: number[] = [];
@@ -280,14 +282,15 @@ describe('the disk', () => {
     world.addNode('o', other, { ...shared, diskProfile: diskProfiles.get('lossy')! });
     await world.run();
     expect(world.failure).toBeUndefined();
-    // Beside up to 2 ms of the profile: the bytes, and nothing but an access.
+    // In addition to the profile's fsync time of up to 2 ms, one fsync writes the bytes and the
+    // other only pays for an access.
     expect(took[0]).toBeGreaterThanOrEqual(20);
     expect(took[1]).toBeLessThan(4);
   });
 
-  test('writes what is new of a file with each fsync, behind what is queued', async () => {
-    const program = (env: Env, say: Say): void => {
-      const sync = (file: string): void => env.disk.flush(file, () => say(file));
+  test("writes only a file's new bytes on each fsync, after earlier requests", async () => {
+    const program = (env: Env, log: Log): void => {
+      const sync = (file: string): void => env.disk.flush(file, () => log(file));
       env.disk.write('a', times('x', 20));
       env.disk.append('a', times('x', 10));
       env.disk.write('b', times('x', 900));
@@ -298,34 +301,34 @@ describe('the disk', () => {
       sync('b');
       sync('d');
       sync('a');
-      env.disk.move(70, () => say('moved'));
+      env.disk.move(70, () => log('moved'));
     };
     // 1 + 3, 1 + 5, 1 + 3, 1 + 0 and 1 + 7 ms; an fsync of a perfect disk takes a µs more.
-    const said = ['a 4.001', 'b 10.001', 'd 14.001', 'a 15.001', 'moved 23'];
-    expect(await tell({ n: program })).toEqual(said);
-    expect(await tell({ n: program }, { only: [] })).toEqual([
+    const logged = ['a 4.001', 'b 10.001', 'd 14.001', 'a 15.001', 'moved 23'];
+    expect(await runAndLog({ n: program })).toEqual(logged);
+    expect(await runAndLog({ n: program }, { only: [] })).toEqual([
       ...['moved 0', 'a 0.001', 'b 0.001', 'd 0.001', 'a 0.001'],
     ]);
   });
 
-  test('does what it was asked for when its node crashes, and forgets the rest', async () => {
-    const program = (env: Env, say: Say): void => {
+  test('completes queued requests after a crash, and discards unsynced bytes', async () => {
+    const program = (env: Env, log: Log): void => {
       if (env.incarnation === 1) {
-        env.disk.move(190, () => say('never'));
+        env.disk.move(190, () => log('never'));
         env.disk.write('f', times('x', 50));
-      } else env.disk.flush('f', () => say('life 2'));
+      } else env.disk.flush('f', () => log('life 2'));
     };
-    expect(await tell({ n: program }, { faults: [crash] })).toEqual(['life 2 21.001']);
+    expect(await runAndLog({ n: program }, { faults: [crash] })).toEqual(['life 2 21.001']);
   });
 
-  test('takes the time of its profile on top, and only the queue makes others wait', async () => {
-    const program = async (env: Env, say: Say): Promise<void> => {
-      await Promise.all([0, 1].map((i) => env.disk.fsync(`${i}`).then(() => say(''))));
+  test("adds the profile's fsync time, which does not block other requests", async () => {
+    const program = async (env: Env, log: Log): Promise<void> => {
+      await Promise.all([0, 1].map((i) => env.disk.fsync(`${i}`).then(() => log(''))));
     };
-    const ideal = await tell({ n: program }, { disk: 'lossy', only: [] });
-    const real = await tell({ n: program }, { disk: 'lossy' });
+    const ideal = await runAndLog({ n: program }, { disk: 'lossy', only: [] });
+    const real = await runAndLog({ n: program }, { disk: 'lossy' });
     const sum = (all: readonly string[]): number => all.reduce((s, at) => s + Number(at), 0);
-    // The draws are the same.
+    // Both runs draw the same fsync times.
     expect(sum(real) - sum(ideal)).toBeCloseTo(1 + 2, 6);
   });
 });
@@ -336,14 +339,14 @@ test.each([
   [1, 500_000, 1],
   [1001, 1_000_000, 2],
   [1500, 1000, 1500],
-])('%i bytes at %i a ms take %i µs, and never less than they need', (bytes, perMs, us) => {
+])('%i bytes at %i per ms take %i µs, rounded up', (bytes, perMs, us) => {
   expect(transferUs(bytes, perMs)).toBe(us);
 });
 
 describe('the network card', () => {
-  /** A text of so many bytes as a message. */
+  /** Returns a string whose encoded size is `bytes`. */
   const text = (bytes: number): string => times('x', bytes - 2);
-  const receive = (env: Env, say: Say): void => env.receive({ m: (m: string) => say(m.slice(-1)) });
+  const receive = (env: Env, log: Log): void => env.receive({ m: (m: string) => log(m.slice(-1)) });
   const sender =
     (...messages: string[]) =>
     (env: Env): void => {
@@ -352,87 +355,87 @@ describe('the network card', () => {
 
   test('sends one message after the other, at its rate', async () => {
     const programs = { n: sender(`${text(9)}a`, `${text(19)}b`, `${text(29)}c`), o: receive };
-    expect(await tell(programs, { only: ['n'] })).toEqual(['a 1.5', 'b 3.5', 'c 6.5']);
+    expect(await runAndLog(programs, { only: ['n'] })).toEqual(['a 1.5', 'b 3.5', 'c 6.5']);
   });
 
-  test('receives as it was sent, so that two of a speed take their time once', async () => {
+  test('receives while the sender transmits, so the transfer time counts once', async () => {
     const programs = { n: sender(`${text(9)}a`, `${text(19)}b`), o: receive };
-    expect(await tell(programs)).toEqual(['a 1.5', 'b 3.5']);
+    expect(await runAndLog(programs)).toEqual(['a 1.5', 'b 3.5']);
     const slow = { ...tiny, nicInBytesPerMs: 5 };
-    // The first byte comes at 0.5 ms, and then five a ms.
-    expect(await tell(programs, { hardware: slow })).toEqual(['a 2.5', 'b 6.5']);
+    // The first byte arrives at 0.5 ms, followed by five bytes per ms.
+    expect(await runAndLog(programs, { hardware: slow })).toEqual(['a 2.5', 'b 6.5']);
   });
 
-  test('receives from several what one could send: their sum, divided by its rate', async () => {
+  test('shares its incoming rate among several senders', async () => {
     const one = sender(`${text(99)}a`);
-    const said = await tell({ n: one, p: one, q: one, o: receive });
-    expect(said).toEqual(['a 10.5', 'a 20.5', 'a 30.5']);
+    const logged = await runAndLog({ n: one, p: one, q: one, o: receive });
+    expect(logged).toEqual(['a 10.5', 'a 20.5', 'a 30.5']);
   });
 
-  test('forgets what has not left yet when its node crashes, and works on in a pause', async () => {
+  test('drops unsent messages in a crash, and keeps sending during a pause', async () => {
     const send = sender(`${text(39)}a`, `${text(39)}b`);
     const once = (env: Env): void => (env.incarnation === 1 ? send(env) : undefined);
     const programs = { n: once, o: receive };
-    expect(await tell(programs, { only: ['n'] })).toEqual(['a 4.5', 'b 8.5']);
-    expect(await tell(programs, { only: ['n'], faults: [crash] })).toEqual(['a 4.5']);
-    expect(await tell(programs, { only: ['n'], faults: [pause] })).toEqual(['a 4.5', 'b 8.5']);
+    expect(await runAndLog(programs, { only: ['n'] })).toEqual(['a 4.5', 'b 8.5']);
+    expect(await runAndLog(programs, { only: ['n'], faults: [crash] })).toEqual(['a 4.5']);
+    expect(await runAndLog(programs, { only: ['n'], faults: [pause] })).toEqual(['a 4.5', 'b 8.5']);
   });
 
-  test('forgets what has not come in yet when its node crashes', async () => {
+  test('drops messages that are not fully received when its node crashes', async () => {
     const send = sender(`${text(39)}a`, `${text(39)}b`, `${text(39)}c`);
     const faults = [{ ...crash, node: 'o', untilMs: 5.5 }];
     const programs = { n: send, o: receive };
-    // They are at the card at 0.5 ms and come in at 4.5, 8.5 and 12.5.
-    expect(await tell(programs, { only: ['o'] })).toEqual(['a 4.5', 'b 8.5', 'c 12.5']);
-    expect(await tell(programs, { only: ['o'], faults })).toEqual(['a 4.5']);
+    // The messages reach the card at 0.5 ms and are received at 4.5, 8.5 and 12.5 ms.
+    expect(await runAndLog(programs, { only: ['o'] })).toEqual(['a 4.5', 'b 8.5', 'c 12.5']);
+    expect(await runAndLog(programs, { only: ['o'], faults })).toEqual(['a 4.5']);
   });
 
-  test('never sees what a node sends to itself', async () => {
-    const program = (env: Env, say: Say): void => {
-      receive(env, say);
+  test('is bypassed by messages that a node sends to itself', async () => {
+    const program = (env: Env, log: Log): void => {
+      receive(env, log);
       env.send('n', 'm', `${text(999)}a`);
     };
-    expect(await tell({ n: program })).toEqual(['a 0.5']);
+    expect(await runAndLog({ n: program })).toEqual(['a 0.5']);
   });
 
-  test('lets requests and replies queue up; a time-out begins when the call is made', async () => {
+  test('queues requests and replies, and a timeout starts when the call is made', async () => {
     const programs: Programs = {
       o: (env) => env.serve({ get: (n: number) => bulk(n, 10 * n - 2) }),
-      async n(env, say) {
+      async n(env, log) {
         env.disk.save('f', times('x', 20));
         const options = { timeoutMs: 6, bytes: 8 };
         for (const n of [2, 4]) {
-          say(String(await env.call('o', 'get', n, options)));
+          log(String(await env.call('o', 'get', n, options)));
         }
       },
     };
-    // 3 ms of saving, then 1 + 0.5 + 2 + 0.5 ms; the reply to the second would take 6.
+    // 3 ms of saving, then 1 + 0.5 + 2 + 0.5 ms. The second call would take 6 ms.
     for (const profile of ['steady', 'lab-steady']) {
-      expect(await tell(programs, { profile })).toEqual(['2 7', 'undefined 13']);
+      expect(await runAndLog(programs, { profile })).toEqual(['2 7', 'undefined 13']);
     }
   });
 });
 
-describe('a machine that limps', () => {
+describe('a machine with a limp fault', () => {
   const busy: Programs = {
-    n(env, say) {
+    n(env, log) {
       env.setTimer(1, () => {
-        env.work(1, () => say('worked'));
-        env.disk.move(10, () => say('moved'));
+        env.work(1, () => log('worked'));
+        env.disk.move(10, () => log('moved'));
         env.send('o', 'm', times('x', 8));
       });
     },
-    o: (env, say) => env.receive({ m: () => say('came') }),
+    o: (env, log) => env.receive({ m: () => log('came') }),
   };
   const limp: FaultAction = { id: 'l', kind: 'limp', node: 'n', factor: 30, atMs: 0 };
-  /** So that no step has to wait for a core. */
+  /** Use four cores so that no step waits for one. */
   const four = { ...tiny, cores: 4 };
-  const sooner = (said: readonly string[]): string[] => said.toSorted();
+  const sooner = (logged: readonly string[]): string[] => logged.toSorted();
 
-  test('takes thirty times its time, in all its parts or in some', async () => {
+  test('takes thirty times as long in all parts or the selected ones', async () => {
     const only = ['n'];
     const run = async (...faults: FaultAction[]): Promise<string[]> =>
-      sooner(await tell(busy, { only, faults, hardware: four }));
+      sooner(await runAndLog(busy, { only, faults, hardware: four }));
     expect(await run()).toEqual(['came 2.5', 'moved 3', 'worked 2']);
     expect(await run(limp)).toEqual(['came 31.5', 'moved 61', 'worked 31']);
     expect(await run({ ...limp, of: ['disk'] })).toEqual(['came 2.5', 'moved 61', 'worked 2']);
@@ -443,48 +446,48 @@ describe('a machine that limps', () => {
     ]);
   });
 
-  test('limps as much as all its faults together, until they end', async () => {
+  test('is slowed by the product of all active factors', async () => {
     const twice: FaultAction = { ...limp, id: 'm', factor: 2, of: ['cpu'], untilMs: 50 };
     const faults: FaultAction[] = [{ ...limp, factor: 3, untilMs: 90 }, twice];
-    const program = (env: Env, say: Say): void => {
+    const program = (env: Env, log: Log): void => {
       for (const at of [10, 60, 100]) {
         env.setTimer(at, () => {
-          env.work(1, () => say('worked'));
-          env.disk.move(0, () => say('moved'));
+          env.work(1, () => log('worked'));
+          env.disk.move(0, () => log('moved'));
         });
       }
     };
-    expect(await tell({ n: program }, { faults, hardware: four })).toEqual([
+    expect(await runAndLog({ n: program }, { faults, hardware: four })).toEqual([
       ...['moved 13', 'worked 16', 'worked 63', 'moved 63', 'worked 101', 'moved 101'],
     ]);
   });
 
-  test('goes on as slowly as those faults want that are left, whichever ends first', async () => {
+  test('keeps the factors of the remaining faults, whichever ends first', async () => {
     const limp = { kind: 'limp', node: 'n', of: ['cpu'] } as const;
     const faults: FaultAction[] = [
       { ...limp, id: 'l', atMs: 0, untilMs: 20, factor: 7 },
       { ...limp, id: 'm', atMs: 5, untilMs: 100, factor: 3 },
     ];
-    const program = (env: Env, say: Say): void => {
-      for (const at of [1, 30, 120]) env.setTimer(at, () => env.work(1, () => say('')));
+    const program = (env: Env, log: Log): void => {
+      for (const at of [1, 30, 120]) env.setTimer(at, () => env.work(1, () => log('')));
     };
-    expect(await tell({ n: program }, { faults })).toEqual([' 8', ' 33', ' 121']);
+    expect(await runAndLog({ n: program }, { faults })).toEqual([' 8', ' 33', ' 121']);
   });
 
-  test('never takes longer than a million times, however many faults meet', async () => {
+  test('is never slowed by more than a factor of one million', async () => {
     const limp = { kind: 'limp', node: 'n', of: ['cpu'], atMs: 0, factor: 1000 } as const;
     const faults: FaultAction[] = [1, 2, 3, 4, 5].map((i) => ({ ...limp, id: `l${i}` }));
-    const program = (env: Env, say: Say): void => env.work(0.005, () => say(''));
-    expect(await tell({ n: program }, { faults })).toEqual([' 5000']);
+    const program = (env: Env, log: Log): void => env.work(0.005, () => log(''));
+    expect(await runAndLog({ n: program }, { faults })).toEqual([' 5000']);
   });
 
-  test('limps through a crash, and its steps limp, too', async () => {
-    const program = (env: Env, say: Say): void => env.work(0, () => say(`life ${env.incarnation}`));
+  test('stays slow after a restart, including its steps', async () => {
+    const program = (env: Env, log: Log): void => env.work(0, () => log(`life ${env.incarnation}`));
     const setting = { hardware: { ...tiny, stepUs: 100 }, faults: [limp, crash] };
-    expect(await tell({ n: program }, setting)).toEqual(['life 1 3', 'life 2 10']);
+    expect(await runAndLog({ n: program }, setting)).toEqual(['life 1 3', 'life 2 10']);
   });
 
-  test('is none if its hardware is ideal: the entry is said to have found nothing', async () => {
+  test('is unaffected on ideal hardware, and the fault is reported as idle', async () => {
     const world = new World('ideal', { host: nodeHost(), plan: { faults: [limp] } });
     world.addNode('n', (env) => env.compute(3));
     await world.run();

@@ -1,18 +1,20 @@
-/** The parts of a machine that work takes time on. */
+/** The hardware components whose work takes time. */
 export type Part = 'cpu' | 'disk' | 'nic';
 
 export const parts: readonly Part[] = ['cpu', 'disk', 'nic'];
 
-/** Largest factor, however many faults overlap, so that sums of times stay exact. */
-const MOST = 1_000_000;
+/** Cap on the combined slowdown of overlapping faults, so that sums of times stay exact. */
+const MAX_FACTOR = 1_000_000;
 
-/** How many times its time a part takes at present: the product of what faults ask for. */
+/**
+ * The current slowdown of a hardware component: the product of the factors of all active faults.
+ */
 export class Pace {
-  /** 1 = as the profile says. */
+  /** The combined factor. 1 means normal speed. */
   factor = 1;
   private readonly factors: number[] = [];
 
-  /** Take so many times as long from now on. Returns what ends it. */
+  /** Slows the component down by `factor`. Returns a function that removes the slowdown. */
   limp(factor: number): () => void {
     this.factors.push(factor);
     this.multiply();
@@ -23,6 +25,9 @@ export class Pace {
   }
 
   private multiply(): void {
-    this.factor = this.factors.reduce((product, factor) => Math.min(MOST, product * factor), 1);
+    this.factor = this.factors.reduce(
+      (product, factor) => Math.min(MAX_FACTOR, product * factor),
+      1,
+    );
   }
 }

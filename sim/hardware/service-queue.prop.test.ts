@@ -1,9 +1,9 @@
-/** The laws that a queue served in order of arrival obeys, for any arrivals and any servers. */
+/** Properties of a first-come, first-served queue, for any arrivals and number of servers. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ServiceQueue } from './service-queue.ts';
 
-/** Bounds on what must have happened are for each case. */
+/** The coverage thresholds below scale with the number of generated cases. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 interface Piece {
@@ -16,7 +16,7 @@ interface Served extends Piece {
   readonly end: number;
 }
 
-/** Pieces in their order of arrival: crowded, so that most of them have to wait. */
+/** Jobs in arrival order, dense enough that most of them have to wait. */
 const anyPieces: fc.Arbitrary<Piece[]> = fc
   .array(fc.record({ from: fc.nat(200), us: fc.nat(60) }), {
     minLength: 1,
@@ -34,12 +34,12 @@ function serveAll(servers: number, pieces: readonly Piece[]): Served[] {
   });
 }
 
-/** How many are being served at an instant. */
+/** Counts the jobs that are being served at a given time. */
 const servedAt = (all: readonly Served[], at: number): number =>
   all.filter(({ start, end }) => start <= at && at < end).length;
 
 describe('a queue of one server or several', () => {
-  test('serves first who came first, and nobody before it came', () => {
+  test('starts jobs in arrival order, and never before they arrive', () => {
     fc.assert(
       fc.property(anyServers, anyPieces, (servers, pieces) => {
         const served = serveAll(servers, pieces);
@@ -51,7 +51,7 @@ describe('a queue of one server or several', () => {
     );
   });
 
-  test('never serves more than it has servers, and lets none idle while somebody waits', () => {
+  test('never runs more jobs than it has servers, and never idles while a job waits', () => {
     let waited = 0;
     fc.assert(
       fc.property(anyServers, anyPieces, (servers, pieces) => {
@@ -69,7 +69,7 @@ describe('a queue of one server or several', () => {
     expect(waited).toBeGreaterThan(5 * cases);
   });
 
-  test('takes for all that is there at once the sum of it, shared among its servers', () => {
+  test('divides a batch of simultaneous jobs evenly among its servers', () => {
     fc.assert(
       fc.property(
         anyServers,
@@ -84,10 +84,10 @@ describe('a queue of one server or several', () => {
     );
   });
 
-  test('leaves other servers to those who come before work that is known early', () => {
+  test('leaves other servers free for jobs that arrive before one queued in advance', () => {
     const queue = new ServiceQueue(2);
     expect(queue.serve(0, 10)).toBe(10);
-    // Known at 0, there at 10: behind the piece that asked for it.
+    // Queued at 0 and ready at 10, so it follows the job that requested it.
     expect(queue.serve(10, 100)).toBe(110);
     expect(queue.serve(1, 5)).toBe(6);
     expect(queue.serve(6, 5)).toBe(11);

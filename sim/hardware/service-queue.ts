@@ -1,13 +1,13 @@
-/** Told of a piece of work: since when it waits, and from when to when it is done, in µs. */
+/** Receives the times, in µs, at which a piece of work was requested, starts and ends. */
 export type Served = (askedUs: number, fromUs: number, untilUs: number) => void;
 
 /**
- * First come, first served, by one server or by several alike. The end of a piece of work is known
- * when it is queued, so that a queue is one number for each server, and needs neither a list nor
- * events of its own.
+ * A first-come, first-served queue with one or more identical servers. The completion time of a job
+ * is known when it is queued, so the queue only stores one time per server and needs no list of
+ * jobs and no events.
  */
 export class ServiceQueue {
-  /** By server: when it has done all that it was given, in µs. */
+  /** For each server, the time at which it finishes its queued work, in µs. */
   private readonly freeUs: number[];
 
   private readonly served: Served | undefined;
@@ -17,7 +17,7 @@ export class ServiceQueue {
     this.freeUs = Array.from({ length: servers }, () => 0);
   }
 
-  /** When the first server has nothing more to do, in µs. */
+  /** The earliest time at which a server is free, in µs. */
   get readyUs(): number {
     let first = this.freeUs[0] as number;
     for (const at of this.freeUs) if (at < first) first = at;
@@ -25,9 +25,9 @@ export class ServiceQueue {
   }
 
   /**
-   * Put a piece of work of `serviceUs` at the end of the queue, which is there at `fromUs`.
-   * @param askedUs since when it has been waiting for that
-   * @returns when it is done
+   * Queues a job that is ready at `fromUs` and takes `serviceUs`.
+   * @param askedUs when the job was requested, for wait-time metrics
+   * @returns the completion time, in µs
    */
   serve(fromUs: number, serviceUs: number, askedUs: number = fromUs): number {
     const server = this.pick(fromUs);
@@ -38,8 +38,9 @@ export class ServiceQueue {
   }
 
   /**
-   * The server that idled last before `fromUs`, or else the first that is free later. Work that is
-   * known before it is there leaves the others to those who come meanwhile.
+   * Picks the server that became idle last before `fromUs`, or the first to become free if all are
+   * busy. A job that is queued ahead of time thus leaves longer-idle servers to jobs that arrive
+   * sooner.
    */
   private pick(fromUs: number): number {
     const { freeUs } = this;
@@ -52,7 +53,7 @@ export class ServiceQueue {
   }
 }
 
-/** How long so many bytes take, in whole µs. */
+/** Returns the time to transfer `bytes` bytes, rounded up to integer µs. */
 export function transferUs(bytes: number, bytesPerMs: number): number {
   return Math.ceil((bytes * 1000) / bytesPerMs);
 }

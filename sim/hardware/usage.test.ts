@@ -1,4 +1,4 @@
-/** What metrics tell of the queues of machines: how long work waits, and how busy they are. */
+/** Tests the hardware metrics: wait times and utilisation. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type MetricsData,
 } from '../index.ts';
 
-/** The disk does 10 bytes a ms and 1 ms an access, the network card 10 bytes. */
+/** The disk and network card move 10 bytes per ms, and a disk access takes 1 ms. */
 const tiny: HardwareProfile = {
   name: 'tiny',
   description: 'small enough to count on fingers',
@@ -45,7 +45,7 @@ async function measured(programs: Programs, setting: Setting = {}): Promise<Metr
   return metrics.toData();
 }
 
-/** Busy µs and their course; how many waited how long, at most, in all. */
+/** Returns a device's busy time with its series, and the count, maximum and sum of its waits. */
 function usageOf({ counters, measures }: MetricsData, node: string, part: string): unknown {
   const isIt = (row: { readonly node: string; readonly type: string }): boolean =>
     row.node === node && row.type === part;
@@ -65,22 +65,22 @@ const works =
     ms.forEach((each) => env.work(each, () => {}));
 
 describe('metrics of the CPU', () => {
-  test('know how many cores there are, how long they work, and who waits', async () => {
+  test('report the number of cores, the busy time and the waits', async () => {
     const one = await measured({ n: works(10, 10, 10, 10) });
-    // The step that asks for it counts as well: it takes no time, and has not waited.
+    // The requesting step counts too, with no duration and no wait.
     const waits = [5, 30_000, 60_000];
     expect(usageOf(one, 'n', 'cpu')).toEqual({ busy: 40_000, course: [40_000], waits, servers: 1 });
     const two = await measured({ n: works(10, 10, 10, 10) }, { hardware: { cores: 2 } });
     expect(usageOf(two, 'n', 'cpu')).toMatchObject({ waits: [5, 10_000, 20_000], servers: 2 });
   });
 
-  test('are spread over the time in which it works, however late that is', async () => {
+  test('are attributed to the time at which the work runs', async () => {
     const data = await measured({ n: works(250, 20) });
     const course = [100_000, 100_000, 70_000];
     expect(usageOf(data, 'n', 'cpu')).toMatchObject({ busy: 270_000, course });
   });
 
-  test('count no work that the run does not see, and none that a crash takes away', async () => {
+  test('exclude work after the end of the run or lost in a crash', async () => {
     const cut = await measured({ n: works(250, 20) }, { untilMs: 120 });
     expect(usageOf(cut, 'n', 'cpu')).toMatchObject({ busy: 120_000, course: [100_000, 20_000] });
 
@@ -96,7 +96,7 @@ describe('metrics of the CPU', () => {
     });
   });
 
-  test('know how long a step is due before it begins', async () => {
+  test('report how long a step waits before it starts', async () => {
     const data = await measured({
       n(env) {
         env.receive({ m: () => {} });
@@ -106,13 +106,13 @@ describe('metrics of the CPU', () => {
         for (const at of [2, 50]) env.setTimer(at, () => env.send('n', 'm', 1));
       },
     });
-    // The message comes in at 2.7 ms: its two bytes take 0.2 ms to leave, and 0.5 ms on the way.
+    // The message arrives at 2.7 ms: its two bytes take 0.2 ms to send and 0.5 ms in transit.
     const { waits } = usageOf(data, 'n', 'cpu') as { waits: number[] };
-    // The other one comes when nobody is there.
+    // The second message arrives when the CPU is idle.
     expect(waits).toEqual([4, 7300, 7300]);
   });
 
-  test('know how long work waits behind steps that were there', async () => {
+  test('report how long work waits behind earlier steps', async () => {
     const faults: FaultAction[] = [{ id: 'p', kind: 'pause', node: 'n', atMs: 5, untilMs: 20 }];
     const data = await measured(
       {
@@ -123,13 +123,14 @@ describe('metrics of the CPU', () => {
       },
       { faults, hardware: { stepUs: 1000 } },
     );
-    // Timers run from the end of the first step: due at 8 and 9, they begin at 20 and 21. The work
-    // is asked for at 21, and its turn comes at 22. The run ends as its last step begins.
+    // Timers count from the end of the first step. They are due at 8 and 9 ms, and start at 20 and
+    // 21 ms. The work is requested at 21 ms and starts at 22 ms. The run ends as its last step
+    // starts.
     const waits = [4, 12_000, 12_000 + 12_000 + 1000];
     expect(usageOf(data, 'n', 'cpu')).toMatchObject({ busy: 3000 + 3000, waits });
   });
 
-  test('count as waiting, too, when a node stands still', async () => {
+  test('count time spent paused as waiting', async () => {
     const faults: FaultAction[] = [{ id: 'p', kind: 'pause', node: 'n', atMs: 5, untilMs: 50 }];
     const data = await measured({ n: (env) => void env.setTimer(10, () => {}) }, { faults });
     expect(usageOf(data, 'n', 'cpu')).toMatchObject({ waits: [2, 40_000, 40_000] });
@@ -137,7 +138,7 @@ describe('metrics of the CPU', () => {
 });
 
 describe('metrics of disks and network cards', () => {
-  test('know each queue by itself', async () => {
+  test('report each queue separately', async () => {
     const data = await measured({
       n(env) {
         env.send('o', 'm', '', { bytes: 98 });
@@ -147,10 +148,10 @@ describe('metrics of disks and network cards', () => {
       },
       o: (env) => env.receive({ m: () => {} }),
     });
-    // A string without letters takes two bytes.
+    // An empty string takes two bytes.
     const sent = { busy: 20_000, course: [20_000], waits: [2, 10_000, 10_000], servers: 1 };
     expect(usageOf(data, 'n', 'nic out')).toEqual(sent);
-    // It comes in as it goes out, one byte after the other.
+    // The receiver takes in bytes as they are sent, so nothing waits.
     expect(usageOf(data, 'o', 'nic in')).toEqual({ ...sent, waits: [2, 0, 0] });
     const disk = { busy: 15_000, course: [15_000], waits: [2, 10_000, 10_000], servers: 1 };
     expect(usageOf(data, 'n', 'disk')).toEqual(disk);
@@ -160,7 +161,7 @@ describe('metrics of disks and network cards', () => {
     });
   });
 
-  test('a message is received when it has got through the card of its receiver', async () => {
+  test("count a message as received once it has passed the receiver's network card", async () => {
     const sends = (env: Env): void => env.send('o', 'm', '', { bytes: 98 });
     const programs = { n: sends, p: sends, o: (env: Env): void => env.receive({ m: () => {} }) };
     const row = ({ measures }: MetricsData): unknown => {
@@ -168,49 +169,46 @@ describe('metrics of disks and network cards', () => {
       return [found?.count, found?.min, found?.max];
     };
     expect(row(await measured(programs))).toEqual([2, 10_500, 20_500]);
-    // The first is in, the second at the card.
+    // At the crash, the first message has been received and the second is still queued.
     const faults: FaultAction[] = [{ id: 'c', kind: 'crash', node: 'o', atMs: 15 }];
     expect(row(await measured(programs, { faults }))).toEqual([1, 10_500, 10_500]);
   });
 
-  test('have a shared disk under its own name; it goes on when a node crashes', async () => {
+  test('report a shared disk under its own name, and keep counting after a crash', async () => {
     const faults: FaultAction[] = [{ id: 'c', kind: 'crash', node: 'n', atMs: 5 }];
     const programs = { n: (env: Env): void => env.disk.move(90, () => {}), o: works(20) };
     const data = await measured(programs, { faults, disk: 'store' });
     expect(usageOf(data, 'store', 'disk')).toMatchObject({ busy: 10_000, servers: 1 });
   });
 
-  test.each([1, 2, 3])(
-    'never exceed what there is of them, in any stretch of time',
-    async (cores) => {
-      const busy = async (env: Env): Promise<void> => {
-        env.receive({ m: () => env.work(env.random.between(1, 90), () => {}) });
-        for (let i = 0; i < 30; i++) {
-          env.send(env.id === 'n' ? 'o' : 'n', 'm', i, { bytes: env.random.between(1, 900) });
-          env.disk.write('f', 'x'.repeat(env.random.between(1, 900)));
-          env.spawn('sync', () => env.disk.fsync('f'));
-          await env.compute(env.random.between(1, 90));
-        }
-      };
-      const faults: FaultAction[] = [
-        { id: 'c', kind: 'crash', node: 'n', atMs: 333, untilMs: 444 },
-        { id: 'p', kind: 'pause', node: 'o', atMs: 222, untilMs: 555 },
-        { id: 'l', kind: 'limp', node: 'o', atMs: 700, untilMs: 900, factor: 5 },
-      ];
-      const { counters } = await measured({ n: busy, o: busy }, { faults, hardware: { cores } });
-      const rows = counters.filter(({ name }) => name === 'busy');
-      expect(rows.map(({ node, type }) => `${node} ${type}`)).toHaveLength(8);
-      for (const { type, total, series } of rows) {
-        expect(series.values.reduce((sum, value) => sum + value, 0)).toBe(total);
-        const most = Math.max(...series.values);
-        expect(most).toBeLessThanOrEqual((type === 'cpu' ? cores : 1) * series.widthMs * 1000);
-        // Nobody has a rest here.
-        expect(most).toBeGreaterThan(50_000);
+  test.each([1, 2, 3])('never exceed the capacity of a device in any interval', async (cores) => {
+    const busy = async (env: Env): Promise<void> => {
+      env.receive({ m: () => env.work(env.random.between(1, 90), () => {}) });
+      for (let i = 0; i < 30; i++) {
+        env.send(env.id === 'n' ? 'o' : 'n', 'm', i, { bytes: env.random.between(1, 900) });
+        env.disk.write('f', 'x'.repeat(env.random.between(1, 900)));
+        env.spawn('sync', () => env.disk.fsync('f'));
+        await env.compute(env.random.between(1, 90));
       }
-    },
-  );
+    };
+    const faults: FaultAction[] = [
+      { id: 'c', kind: 'crash', node: 'n', atMs: 333, untilMs: 444 },
+      { id: 'p', kind: 'pause', node: 'o', atMs: 222, untilMs: 555 },
+      { id: 'l', kind: 'limp', node: 'o', atMs: 700, untilMs: 900, factor: 5 },
+    ];
+    const { counters } = await measured({ n: busy, o: busy }, { faults, hardware: { cores } });
+    const rows = counters.filter(({ name }) => name === 'busy');
+    expect(rows.map(({ node, type }) => `${node} ${type}`)).toHaveLength(8);
+    for (const { type, total, series } of rows) {
+      expect(series.values.reduce((sum, value) => sum + value, 0)).toBe(total);
+      const most = Math.max(...series.values);
+      expect(most).toBeLessThanOrEqual((type === 'cpu' ? cores : 1) * series.widthMs * 1000);
+      // The devices are busy most of the time.
+      expect(most).toBeGreaterThan(50_000);
+    }
+  });
 
-  test('are not there at all for ideal hardware', async () => {
+  test('are absent for ideal hardware', async () => {
     const metrics = new RunMetrics();
     const world = new World('ideal', { host: nodeHost(), metrics });
     world.addNode('n', async (env) => {

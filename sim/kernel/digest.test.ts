@@ -56,7 +56,7 @@ describe('the digest of a run', () => {
     expect(await digestOf(one)).toBe(await digestOf(one));
   });
 
-  test('differs with who a lost message was for', async () => {
+  test('differs with the destination of a lost message', async () => {
     const cut: FaultAction = { id: 'cut', kind: 'partition', atMs: 0, groups: [['n'], ['a', 'b']] };
     const send = (to: string) => async (env: Env) => {
       await env.sleep(1);
@@ -65,7 +65,7 @@ describe('the digest of a run', () => {
     expect(await digestOf(send('a'), [cut])).not.toBe(await digestOf(send('b'), [cut]));
   });
 
-  test('differs with who a message is for that is still on its way', async () => {
+  test('differs with the destination of a message that is still in flight', async () => {
     const digests = await Promise.all(
       ['a', 'b'].map(async (to) => {
         const world = new World(1, { host: nodeHost() });
@@ -77,7 +77,7 @@ describe('the digest of a run', () => {
     expect(digests[0]).not.toBe(digests[1]);
   });
 
-  test('differs with each part of an event by itself', () => {
+  test('differs with each field of an event', () => {
     const owner = (hash: number): Owner => ({
       id: 'n',
       incarnation: 1,
@@ -120,7 +120,7 @@ describe('the digest of a run', () => {
     expect(new Set(digests).size).toBe(digests.length);
   });
 
-  test('differs with the node that does something, and with its life', async () => {
+  test('differs with the node and incarnation that act', async () => {
     const crash = (node: string, times: number): FaultAction[] =>
       Array.from({ length: times }, (_, i) => ({
         id: 'same',
@@ -138,7 +138,7 @@ describe('the digest of a run', () => {
     expect(new Set(digests).size).toBe(3);
   });
 
-  test('does not differ with words that only people read', async () => {
+  test('is not affected by log lines and probes', async () => {
     const quiet = await digestOf((env) => void env.setTimer(1, () => {}));
     const talking = await digestOf((env) => {
       env.log('x');
@@ -150,7 +150,7 @@ describe('the digest of a run', () => {
 });
 
 describe('a digest', () => {
-  test('is 16 hexadecimal digits, and can be read on the way', () => {
+  test('is 16 hexadecimal digits, and reading it does not change it', () => {
     const [one, other] = [new Digest(), new Digest()];
     for (let i = 0; i < 100; i++) {
       one.event(i * 2 ** 40, 1, 2, 3, 4);
@@ -160,7 +160,7 @@ describe('a digest', () => {
     expect(one.hex()).toBe(other.hex());
   });
 
-  test('never repeats over many words, long or short, in any order', () => {
+  test('has no collisions over many inputs of different lengths and orders', () => {
     const seen = new Set<string>();
     const digest = new Digest();
     for (let i = 0; i < 50_000; i++) {

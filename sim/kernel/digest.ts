@@ -1,23 +1,24 @@
 import { avalanche } from '../random/bits.ts';
 
 /**
- * The digest of a run: 64 bits, folded over every event. Two runs with equal digests did the same;
- * it is always on, so it must cost a few nanoseconds: two 32-bit lanes of multiply and rotate.
+ * A 64-bit running hash of every event in a run. Runs with equal digests behaved identically. The
+ * digest is always computed, so it must cost only a few nanoseconds per event. It uses two 32-bit
+ * lanes of multiply and rotate.
  */
 export class Digest {
   private a: number = 0x9e3779b9 | 0;
   private b: number = 0x85ebca6b | 0;
 
-  /** Fold one 32-bit integer. */
+  /** Adds one 32-bit integer to the digest. */
   mix(word: number): void {
-    // Neither lane waits for the other: that is what makes it fast.
+    // The two lanes are independent, so the CPU can compute them in parallel.
     const a = Math.imul(this.a ^ word, 0xcc9e2d51);
     this.a = (a << 15) | (a >>> 17);
     const b = Math.imul((this.b + word) | 0, 0x1b873593);
     this.b = (b << 13) | (b >>> 19);
   }
 
-  /** Fold an event. The kind shares a word with the high half of the time, which is below 2^21. */
+  /** Adds an event. The kind shares a word with the high bits of the time, which are below 2^21. */
   event(at: number, kind: number, owner: number, label: number, payload: number): void {
     this.mix(at | 0);
     this.mix((at < 0x100000000 ? 0 : ((at / 0x100000000) | 0) << 4) | kind);
@@ -25,7 +26,7 @@ export class Digest {
     this.mix(Math.imul(label, 0x9e3779b1) ^ payload);
   }
 
-  /** 16 hexadecimal digits. Does not end the digest: more can be folded afterwards. */
+  /** Returns the digest as 16 hexadecimal digits. More data can still be added afterwards. */
   hex(): string {
     const x = avalanche(this.a ^ (this.b >>> 16));
     const y = avalanche(this.b ^ x);
@@ -33,7 +34,9 @@ export class Digest {
   }
 }
 
-/** A 32-bit hash of a string, for names that are folded often and hashed once. */
+/**
+ * Returns a 32-bit hash of a string. Names are hashed once, and the hash is reused in the digest.
+ */
 export function hashString(text: string): number {
   let h = 0x811c9dc5 | 0;
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);

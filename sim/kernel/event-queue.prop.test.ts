@@ -8,7 +8,7 @@ interface Entry {
   readonly seq: number;
 }
 
-/** What the queue must do, in the plainest way: an array that is sorted before each look. */
+/** Reference implementation of the queue: an array that is sorted before every access. */
 class Oracle {
   entries: Entry[] = [];
 
@@ -28,7 +28,7 @@ type Step =
   | { readonly do: 'pop'; readonly times: number }
   | { readonly do: 'compact' | 'retime'; readonly every: number; readonly phase: number };
 
-// Few different times and ties, so that all three parts of the key decide.
+// Use few distinct times and tie-breaks, so that all three parts of the sort key matter.
 const anyTime = fc.oneof(fc.nat(5), fc.nat(1000), fc.constantFrom(2 ** 40, 2 ** 52));
 const anyTie = fc.oneof(fc.constant(0), fc.nat(2), fc.constantFrom(2 ** 31, 2 ** 32 - 1));
 const anyStep: fc.Arbitrary<Step> = fc.oneof(
@@ -55,7 +55,7 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-function carryOut(steps: readonly Step[]): void {
+function execute(steps: readonly Step[]): void {
   const queue = new EventQueue<Entry>();
   const oracle = new Oracle();
   let seq = 0;
@@ -92,8 +92,8 @@ function carryOut(steps: readonly Step[]): void {
 }
 
 describe('the event queue', () => {
-  test('keeps the order of time, tie and arrival, whatever is done to it', () => {
-    fc.assert(fc.property(fc.array(anyStep, { maxLength: 60 }), carryOut), { numRuns: 1000 });
+  test('orders by time, tie-break and insertion under any sequence of operations', () => {
+    fc.assert(fc.property(fc.array(anyStep, { maxLength: 60 }), execute), { numRuns: 1000 });
   });
 
   test('keeps its order over thousands of entries with equal keys', () => {

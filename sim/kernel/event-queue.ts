@@ -1,38 +1,40 @@
 import { TieHeap } from './tie-heap.ts';
 
-/** Bucket 0 holds what is due at `last`; bucket b what differs from it in bit b - 1 at most. */
+/**
+ * Bucket 0 holds values due at `last`. Bucket b holds those whose time first differs from `last` in
+ * bit b - 1.
+ */
 const BUCKETS = 54;
 const WORD = 0x100000000;
 const NONE = -1;
 
 /**
- * The event queue: a radix heap, ordered by (time, tie-break, sequence).
+ * The event queue: a radix heap ordered by time, then tie-break, then insertion order.
  *
- * The hottest structure of the simulator. Virtual time never runs back, so that a queue need not
- * keep everything sorted: a value lies in a bucket by the highest bit in which its time differs
- * from the time reached so far, and moves to a lower bucket only when time gets there, at most as
- * often as the difference has bits. There are no comparisons whose branches could be mispredicted,
- * and values of one time stay in the order in which they came. Buckets are lists through typed
- * arrays.
+ * This is the simulator's hottest data structure. Virtual time never goes backwards, so the queue
+ * does not need to be fully sorted. A value's bucket is the highest bit in which its time differs
+ * from the current time. It moves to a lower bucket only when the current time reaches its bucket,
+ * at most once per bit. This avoids comparisons with unpredictable branches, and keeps values with
+ * equal times in insertion order. Buckets are linked lists stored in typed arrays.
  */
 export class EventQueue<T> {
-  // By slot.
+  // Each queued value has a slot, which indexes `times`, `nexts` and `values`.
   private times = new Float64Array(64);
   private nexts = new Int32Array(64);
   private readonly values: (T | undefined)[] = [];
   private readonly freeSlots: number[] = [];
-  // By bucket.
+  // First and last slot of each bucket's linked list.
   private readonly heads = new Int32Array(BUCKETS).fill(NONE);
   private readonly tails = new Int32Array(BUCKETS).fill(NONE);
-  /** Bit b: bucket b + 1 has something in it, for the buckets of the low and of the high word. */
+  /** Bitmaps of the non-empty buckets: `lowMask` for buckets 1 to 32, `highMask` for the rest. */
   private lowMask = 0;
   private highMask = 0;
-  /** The time reached: nothing in the queue is earlier. */
+  /** The queue's current time. No queued value is earlier. */
   private last = 0;
-  /** The first time that differs from it in the high word. */
+  /** The first time whose high 32-bit word differs from that of `last`. */
   private wordEnd = WORD;
   private count = 0;
-  /** Values at `last` by tie-break, once there are tie-breaks. */
+  /** The values due at `last`, ordered by tie-break. Undefined until a tie-break is first used. */
   private ties: TieHeap | undefined = undefined;
 
   /** Number of queued values. */
@@ -40,7 +42,7 @@ export class EventQueue<T> {
     return this.count;
   }
 
-  /** Time of the next value; Infinity when empty. */
+  /** Time of the next value, or Infinity if the queue is empty. */
   get nextTime(): number {
     if (this.count === 0) return Infinity;
     if (this.isNothingDue()) this.advance();
@@ -48,8 +50,8 @@ export class EventQueue<T> {
   }
 
   /**
-   * Queue a value. Values with equal times leave in the order of their tie-breaks (32 bits), those
-   * with equal tie-breaks in the order in which they came. None counts as 0.
+   * Adds a value. Values with equal times are ordered by their 32-bit tie-break, then by insertion
+   * order. An undefined tie-break counts as 0.
    */
   push(time: number, tie: number | undefined, value: T): void {
     if (time < this.last) this.rebase(time);
@@ -57,13 +59,13 @@ export class EventQueue<T> {
     if (slot === this.times.length) this.grow();
     this.values[slot] = value;
     this.times[slot] = time;
-    if (tie !== undefined) (this.ties ??= this.startTies()).name(slot, tie);
-    else this.ties?.name(slot, 0);
+    if (tie !== undefined) (this.ties ??= this.startTies()).setTieBreak(slot, tie);
+    else this.ties?.setTieBreak(slot, 0);
     this.count++;
-    this.file(slot, time);
+    this.addToBucket(slot, time);
   }
 
-  /** Take the first value out. Undefined when empty. */
+  /** Removes and returns the first value, or undefined if the queue is empty. */
   pop(): T | undefined {
     if (this.count === 0) return undefined;
     if (this.isNothingDue()) this.advance();
@@ -75,11 +77,11 @@ export class EventQueue<T> {
     return value;
   }
 
-  /** Drop every value that fails `keep`. Costs O(n); the order of the others does not change. */
+  /** Removes every value for which `keep` returns false, preserving the order of the rest. O(n). */
   compact(keep: (value: T) => boolean): void {
     for (const slot of this.takeAll()) {
       if (keep(this.values[slot] as T)) {
-        this.file(slot, this.times[slot] as number);
+        this.addToBucket(slot, this.times[slot] as number);
         continue;
       }
       this.values[slot] = undefined;
@@ -88,21 +90,21 @@ export class EventQueue<T> {
     }
   }
 
-  /** Give every value a new time, none of them earlier than now. Costs O(n). */
+  /** Assigns each value the time returned by `timeOf`, which must not be in the past. O(n). */
   retime(timeOf: (value: T, time: number) => number): void {
     for (const slot of this.takeAll()) {
       const time = timeOf(this.values[slot] as T, this.times[slot] as number);
       this.times[slot] = time;
       if (time < this.last) this.rebase(time);
-      this.file(slot, time);
+      this.addToBucket(slot, time);
     }
   }
 
-  /** Put a slot at the end of the bucket where its time belongs. */
-  private file(slot: number, time: number): void {
+  /** Appends a slot to the bucket for its time. */
+  private addToBucket(slot: number, time: number): void {
     let bucket: number;
     if (time < this.wordEnd) {
-      // ^ takes the low words of both, which is all in which they differ.
+      // XOR only uses the low 32 bits, which is enough because the high words are equal.
       const difference = time ^ this.last;
       if (difference === 0) {
         if (this.ties !== undefined) return this.ties.push(slot);
@@ -127,7 +129,7 @@ export class EventQueue<T> {
     return this.ties === undefined ? this.heads[0] === NONE : this.ties.size === 0;
   }
 
-  /** Time goes on to the earliest value: those of its bucket move to lower ones. */
+  /** Advances to the earliest queued time and redistributes that bucket into lower buckets. */
   private advance(): void {
     const { times, nexts } = this;
     const bucket = this.firstBucket();
@@ -141,7 +143,7 @@ export class EventQueue<T> {
     this.reach(earliest);
     for (let slot = head; slot !== NONE;) {
       const next = nexts[slot] as number;
-      this.file(slot, times[slot] as number);
+      this.addToBucket(slot, times[slot] as number);
       slot = next;
     }
   }
@@ -167,7 +169,7 @@ export class EventQueue<T> {
     }
   }
 
-  /** Take the first slot out of bucket 0. */
+  /** Removes and returns the first slot of bucket 0. */
   private shift(): number {
     const slot = this.heads[0] as number;
     const next = this.nexts[slot] as number;
@@ -177,16 +179,16 @@ export class EventQueue<T> {
   }
 
   /**
-   * The queue was asked for its next time, and then given something earlier: a run that stopped
-   * before that time goes on. Rare, and O(n).
+   * Moves the queue's current time backwards. This is needed when `nextTime` has advanced the queue
+   * and an earlier value is then pushed, as when a stopped run resumes. Rare, and O(n).
    */
   private rebase(time: number): void {
     const slots = this.takeAll();
     this.reach(time);
-    for (const slot of slots) this.file(slot, this.times[slot] as number);
+    for (const slot of slots) this.addToBucket(slot, this.times[slot] as number);
   }
 
-  /** Empty all buckets. Slots of one time come in their order. */
+  /** Empties all buckets and returns their slots. Slots with equal times keep their order. */
   private takeAll(): number[] {
     const slots = this.ties?.takeAll() ?? [];
     for (let bucket = 0; bucket < BUCKETS; bucket++) {
@@ -202,13 +204,13 @@ export class EventQueue<T> {
     return slots;
   }
 
-  /** The first tie-break: what is queued already has none. */
+  /** Switches to ordering by tie-break. Values that are already queued get tie-break 0. */
   private startTies(): TieHeap {
     const ties = new TieHeap();
     const slots = this.takeAll();
-    for (const slot of slots) ties.name(slot, 0);
+    for (const slot of slots) ties.setTieBreak(slot, 0);
     this.ties = ties;
-    for (const slot of slots) this.file(slot, this.times[slot] as number);
+    for (const slot of slots) this.addToBucket(slot, this.times[slot] as number);
     return ties;
   }
 

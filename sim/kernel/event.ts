@@ -2,8 +2,8 @@ import { hashString } from './digest.ts';
 import type { EventKindName } from '../trace/record.ts';
 
 /**
- * The number of a kind. It is part of the digest: never renumber, only add. A switch, because a
- * look-up by a name that varies costs more, and this runs for every event.
+ * Returns the number of an event kind. The numbers are part of the digest, so never change them.
+ * This runs for every event, and a switch is faster than a lookup with a variable key.
  */
 export function kindNumber(kind: EventKindName): number {
   switch (kind) {
@@ -24,20 +24,20 @@ export function kindNumber(kind: EventKindName): number {
   }
 }
 
-/** A name with its hash, made once: see {@link eventLabel}. */
+/** An event's name and its precomputed hash. Create one with {@link eventLabel}. */
 export interface EventLabel {
   readonly label: string;
   readonly labelHash: number;
-  /** Where an event without an owner happens: the link of a message. */
+  /** For a message event, which has no owner, the name of its link. */
   readonly place?: string;
 }
 
-/** A bound, since labels made from data (a name with a number in it) would fill the memory. */
+/** Limits the label cache, because labels built from data could otherwise exhaust memory. */
 const MAX_KEPT_LABELS = 4096;
 
 const labels = new Map<string, EventLabel>();
 
-/** A label with its hash. Labels are kept, so that each is hashed once. */
+/** Returns the label for a name. Labels are cached, so that each name is hashed only once. */
 export function eventLabel(label: string): EventLabel {
   let known = labels.get(label);
   if (known === undefined) {
@@ -48,67 +48,71 @@ export function eventLabel(label: string): EventLabel {
 }
 
 /**
- * Whose code an event enters: one incarnation of one node, as far as the kernel needs to know it.
- * A restart makes a new owner; events of a dead one are dropped unseen.
+ * The kernel's view of the node incarnation whose code an event runs. A restart creates a new
+ * owner, and the events of a dead owner are silently dropped.
  */
 export interface Owner {
   readonly id: string;
   readonly incarnation: number;
   /** Hash of id and incarnation, for the digest. */
   readonly hash: number;
-  /** Declared synchronous: its code leaves no microtask behind and is never drained. */
+  /** True if its code never queues microtasks, so the step loop can skip draining them. */
   readonly synchronous: boolean;
   alive: boolean;
-  /** Its events in the queue that will still run; lets the kernel see when dead ones fill it. */
+  /** Number of its pending events. Used to count the garbage that a crash leaves in the queue. */
   queued: number;
   /** Number of the event in which it died; -1 while alive. */
   diedIn: number;
-  /** Its events before this time, in µs, have to wait: it is busy, or (Infinity) paused. */
+  /**
+   * Time in µs before which its events must wait because it is busy. Infinity while it is paused.
+   */
   readyAt: number;
-  /** How long the next step keeps it busy, in µs; undefined = no time at all, as usual. */
+  /** Returns how long the next step keeps it busy, in µs. Undefined if steps take no time. */
   stepUs: ((subject: unknown) => number) | undefined;
-  /** Events that wait until it is ready, in the order in which it takes them. */
+  /**
+   * Events that are due but wait for the owner to be ready, in the order in which they will run.
+   */
   readonly parked: SimEvent[];
-  /** Put an event that is due at the end of them. */
+  /** Appends a due event to `parked`. */
   park(event: SimEvent): void;
-  /** Does this event run at once, although others wait? */
+  /** Returns true if the event may run immediately, ahead of the parked events. */
   passes(event: SimEvent): boolean;
-  /** Remove and return the first of them that can run now, if there is one. */
+  /** Removes and returns the first parked event that can run now, if any. */
   nextInLine(): SimEvent | undefined;
-  /** Cancel an event of this owner, called by its own code. */
+  /** Cancels one of this owner's events on behalf of its own code. */
   cancel(event: SimEvent): void;
-  /** Called after each of its events, once the microtasks have run; undefined = not observed. */
+  /** Optional observer, called after each of its events once the microtasks have run. */
   afterwards: (() => void) | undefined;
-  /** Is there an entry in the queue that will let it take the next of the events that wait? */
+  /** True if the event queue has an entry that will run its next parked event. */
   hasTurnQueued: boolean;
   /** If `result` is a promise, report its rejection. */
   watch(result: unknown): void;
   /**
-   * Called with an uncaught error of its code. True = the process has ended by it, and the run goes
-   * on; false or undefined = the run fails.
+   * Called with an uncaught error from its code. Returns true if the error only ended the node's
+   * process and the run continues. Otherwise, or if this is undefined, the run fails.
    */
   endsBy?: ((error: unknown) => boolean) | undefined;
 }
 
-/** The work of an event; node code may answer with a promise. */
+/** The function that an event runs. Node code may return a promise. */
 export type Work<S = undefined> = (subject: S) => unknown;
 
-/** One entry of the event queue. It is also what a program holds as its timer. */
+/** One entry in the event queue. It also serves as the timer handle that node programs receive. */
 export class SimEvent {
   readonly kind: EventKindName;
-  /** Whose code it enters; undefined for what happens to the world itself (a fault). */
+  /** The incarnation whose code the event runs. Undefined for world events, such as faults. */
   readonly owner: Owner | undefined;
-  /** Number of the event that scheduled this one; 0 = the set-up of the world. */
+  /** Number of the event that scheduled this one, or 0 if it was scheduled during setup. */
   readonly cause: number;
-  /** What people read in a trace: a method, a timer's name, a fault's id. */
+  /** The name shown in traces, such as an RPC method, a timer name or a fault id. */
   readonly name: EventLabel;
   /** Hash of the payload, for the digest. */
   readonly payloadHash: number;
-  /** More for the trace: sender, ordinal and payload of a message. */
+  /** Extra trace data for a message: its sender, sequence number and payload. */
   readonly detail: EventDetail | undefined;
-  /** Undefined once it has run or was cancelled. */
+  /** The function to run. Undefined once the event has run or was cancelled. */
   run: Work<unknown> | undefined;
-  /** Handed to the work: cheaper than a closure for every message. */
+  /** The argument for `run`. Passing it is cheaper than allocating a closure per message. */
   readonly subject: unknown;
 
   constructor(
@@ -131,17 +135,17 @@ export class SimEvent {
     this.subject = subject;
   }
 
-  /** Cancel it, if it has not run. */
+  /** Cancels the event if it has not run yet. */
   cancel(): void {
     this.owner?.cancel(this);
   }
 }
 
-/** What a trace says about an event beyond its label. */
+/** Trace data about an event, in addition to its label. */
 export interface EventDetail {
   readonly from?: string;
   readonly to?: string;
-  /** Ordinal of the message among those of its type on its link, from 0. */
+  /** Sequence number of the message among those of its type on its link, starting at 0. */
   readonly n?: number;
   readonly payload?: unknown;
 }

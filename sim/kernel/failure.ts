@@ -1,39 +1,40 @@
 import { formatUs } from './time.ts';
 
 /**
- * What is wrong, in a sentence with the values that matter. Sentences that differ in more than
- * names and numbers count as different failures, unless they are of the same kind.
+ * Describes a violation in one sentence that includes the relevant values. Failures are grouped by
+ * `kind` if it is given, and otherwise by the message with names and numbers removed.
  */
 export type Problem = string | { readonly kind: string; readonly message: string };
 
-/** Why a run ended before its time. */
+/** The failure that ended a run early. */
 export interface Failure {
   /**
-   * `crash`: node code threw or rejected. `violation`: a rule of the world or an invariant broke.
+   * `crash` if node code threw or rejected. `violation` if an invariant or a rule of the simulator
+   * was broken.
    */
   readonly kind: 'crash' | 'violation';
-  /** The rule that broke; groups failures: `uncaught error`, `leak`, `time stands still`, ... */
+  /** Name of the broken rule, used to group failures. For example `uncaught error` or `leak`. */
   readonly rule: string;
   readonly message: string;
-  /** See {@link Problem}. */
+  /** Groups failures whose messages differ. See {@link Problem}. */
   readonly problemKind?: string | undefined;
   /** Node and incarnation whose code was running, if any. */
   readonly node?: string | undefined;
   readonly incarnation?: number | undefined;
   /** Virtual time, in µs. */
   readonly timeUs: number;
-  /** Number of the event in which it was seen. */
+  /** Number of the event in which the failure was detected. */
   readonly event: number;
   readonly stack?: string | undefined;
 }
 
 /**
- * A property that must hold does not. Thrown by assertions of protocol cores and by invariants; the
- * step loop adds node, incarnation, virtual time and event.
+ * Thrown by invariants and by assertions in protocol code when a required property does not hold.
+ * The step loop adds the node, incarnation, virtual time and event number.
  */
 export class InvariantViolation extends Error {
   readonly rule: string;
-  /** See {@link Problem}. */
+  /** Groups failures whose messages differ. See {@link Problem}. */
   readonly kind: string | undefined;
   constructor(rule: string, problem: Problem) {
     super(typeof problem === 'string' ? problem : problem.message);
@@ -43,12 +44,12 @@ export class InvariantViolation extends Error {
   }
 }
 
-/** Throw an {@link InvariantViolation} unless the condition holds. */
+/** Throws an {@link InvariantViolation} if the condition is false. */
 export function invariant(condition: boolean, rule: string, problem: () => Problem): void {
   if (!condition) throw new InvariantViolation(rule, problem());
 }
 
-/** Code of a node used something outside of the simulation, such as the clock of the host. */
+/** Thrown when node code uses something outside the simulation, such as the host's clock. */
 export class LeakError extends Error {
   constructor(message: string) {
     super(message);
@@ -56,13 +57,13 @@ export class LeakError extends Error {
   }
 }
 
-/** Where and when it was seen: `n2#3 at 6.412000 s`. */
+/** Formats the node, incarnation and time of a failure: `n2#3 at 6.412000 s`. */
 export function placeOf({ node, incarnation, timeUs }: Failure): string {
   const who = node === undefined ? '' : `${node}#${incarnation ?? 0} `;
   return `${who}at ${formatUs(timeUs)}`;
 }
 
-/** One line: `n2#3 at 6.412000 s, event 18442: message`. */
+/** Formats a failure as one line: `n2#3 at 6.412000 s, event 18442: message`. */
 export function describeFailure(failure: Failure): string {
   return `${placeOf(failure)}, event ${failure.event}: ${failure.message}`;
 }

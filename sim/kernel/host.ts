@@ -1,40 +1,38 @@
 /**
- * What the simulator needs of the machine it runs on. The host (Node, a worker, a browser) hands it
- * in, so that `sim/` names no timer and no scheduler of any platform.
+ * The scheduling services that the simulator needs from its platform (Node.js, a worker or a
+ * browser). They are injected so that `sim/` does not depend on any platform's timers.
  */
 export interface Host {
   /**
-   * Call `next` once the microtask queue is empty. Used after every event that enters code of a
-   * node that is not synchronous, so that all continuations of its promises have run before the
-   * next event. Must not cost a macrotask.
+   * Calls `next` once the microtask queue is empty. Used after every event of an asynchronous node,
+   * so that all its promise continuations run before the next event. Must not use a macrotask.
    */
   drain(next: () => void): void;
   /**
-   * Call `next` in a new macrotask. The step loop does so every {@link YIELD_EVERY} events, so that
-   * timers, signals and unhandled rejections of the host get their turn. Nothing in a run depends
-   * on where it happens.
+   * Calls `next` in a new macrotask. The step loop yields every {@link YIELD_EVERY} events, so that
+   * the host can process timers, signals and unhandled rejections. Yielding never affects a run.
    */
   yield(next: () => void): void;
   /**
-   * A run wants to start. Resolves when it may: one world runs at a time on a thread, a second one
-   * waits. From then on rejections that nobody handles are handed to `onStrayRejection`.
+   * Resolves when a run may start. Only one world runs at a time on a thread, so a second one
+   * waits. From then on, unhandled rejections are passed to `onStrayRejection`.
    */
   runStarts(onStrayRejection: (reason: unknown) => void): Promise<void>;
-  /** The run is over: the next one may start. */
+  /** Signals that the run has ended, so that the next one may start. */
   runEnds(): void;
   /**
-   * Count the promises that anybody makes from now on. For strict mode. On a host without it,
-   * nobody checks that synchronous nodes make no promises.
+   * Starts counting all promises that are created, for strict mode. If a host lacks this method,
+   * strict mode cannot detect promises created by synchronous nodes.
    */
   countPromises?(): PromiseCount;
 }
 
-/** Promises made since {@link Host.countPromises} was called. */
+/** Counts the promises created since {@link Host.countPromises} was called. */
 export interface PromiseCount {
   readonly made: number;
-  /** No more are counted: counting slows all promises down. */
+  /** Stops counting. Counting slows down all promises, so call this as soon as possible. */
   stop(): void;
 }
 
-/** Events between two macrotask yields. Counted, never timed: a clock would leak into the run. */
+/** Number of events between macrotask yields. A time-based interval would not be deterministic. */
 export const YIELD_EVERY = 8192;

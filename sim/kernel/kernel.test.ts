@@ -22,7 +22,7 @@ const owner = (id: string): Owner => ({
   cancel: () => {},
 });
 
-/** Run all events of a bare kernel, in order, without a host. */
+/** Runs all events of a bare kernel in order, without a host. */
 function drainKernel(kernel: Kernel): void {
   for (;;) {
     const at = kernel.queue.nextTime;
@@ -36,7 +36,7 @@ function drainKernel(kernel: Kernel): void {
 const quietWorld = (): World => new World(1, { host: nodeHost() });
 
 describe('the clock', () => {
-  test('shows each timer the very time it was set for, and loses none', async () => {
+  test('fires every timer at exactly its scheduled time', async () => {
     const world = quietWorld();
     const late: number[] = [];
     let fired = 0;
@@ -67,7 +67,7 @@ describe('the clock', () => {
     expect(seen).toEqual(seen.toSorted(([t, i], [u, j]) => t - u || i - j));
   });
 
-  test('refuses to schedule an event in the past or at no time at all', () => {
+  test('rejects an event in the past or with an invalid time', () => {
     const kernel = new Kernel();
     kernel.now = 10;
     for (const at of [9, -1, Number.NaN, Infinity]) {
@@ -108,7 +108,7 @@ describe('the clock', () => {
 });
 
 describe('cancelling', () => {
-  test('takes back a timer that has not fired, once or twice, and no other', async () => {
+  test('cancels only the given pending timer, and can be repeated', async () => {
     const world = quietWorld();
     const fired: string[] = [];
     world.addNode('n', (env) => {
@@ -124,7 +124,7 @@ describe('cancelling', () => {
     expect(fired).toEqual(['kept']);
   });
 
-  test('keeps the queue small when timers are set and taken back all the time', async () => {
+  test('keeps the queue small when timers are constantly set and cancelled', async () => {
     const world = quietWorld();
     let largest = 0;
     world.addNode('n', async (env) => {
@@ -144,7 +144,7 @@ describe('cancelling', () => {
 });
 
 describe('events of dead nodes', () => {
-  test('leave the queue: it stays small over 10,000 lives with long timers pending', async () => {
+  test('are purged, so the queue stays small over 10,000 restarts', async () => {
     const world = quietWorld();
     let largest = 0;
     world.addNode('victim', (env) => {
@@ -168,7 +168,7 @@ describe('events of dead nodes', () => {
     expect(largest).toBeLessThan(2500);
   });
 
-  test('are counted once, so that the sweep runs no more often than it must', () => {
+  test('are counted as garbage once, so purges are no more frequent than needed', () => {
     const kernel = new Kernel();
     let sweeps = 0;
     const { compact } = kernel.queue;
@@ -183,12 +183,12 @@ describe('events of dead nodes', () => {
       );
       for (const timer of timers.slice(5)) kernel.cancel(timer);
       kernel.bury(node);
-      // Neither taking back a dead timer nor answering a dead caller makes garbage again.
+      // Cancelling a dead owner's timer or replying to a dead caller must not add garbage.
       for (const timer of timers) kernel.cancel(timer);
       kernel.schedule('answer', node, 1e9, () => {});
     }
     expect(kernel.queue.size).toBeLessThan(2500);
-    // 10,000 dead events, swept by the thousand.
+    // 10,000 dead events, purged about a thousand at a time.
     expect(sweeps).toBeLessThanOrEqual(10);
     expect(sweeps).toBeGreaterThan(3);
     drainKernel(kernel);
@@ -203,7 +203,7 @@ describe('events of dead nodes', () => {
     expect([kernel.queue.size, node.queued]).toEqual([0, 0]);
   });
 
-  test('never run, while those of the living are all still there after a sweep', () => {
+  test('never run, and a purge keeps the events of live nodes', () => {
     const kernel = new Kernel();
     const [dead, living] = [owner('dead'), owner('living')];
     const ran: number[] = [];
@@ -218,8 +218,8 @@ describe('events of dead nodes', () => {
   });
 });
 
-describe('a run in pieces', () => {
-  /** Many events at one instant in random order: the order must survive any interruption. */
+describe('a run that is stopped and resumed', () => {
+  /** Runs many simultaneous events in random order. Interruptions must not change that order. */
   async function digestOf(pieces: readonly RunLimits[], ties: 'fifo' | 'random'): Promise<string> {
     const world = new World(1, { host: nodeHost(), plan: { ties } });
     for (const id of ['a', 'b', 'c']) {
@@ -232,15 +232,18 @@ describe('a run in pieces', () => {
     return world.digest();
   }
 
-  test.each(['fifo', 'random'] as const)('is the same run, ties being %s', async (ties) => {
-    const whole = await digestOf([], ties);
-    const byCount = Array.from({ length: 60 }, (_, i) => ({ maxEvents: 3 * i }));
-    const byTime = Array.from({ length: 20 }, (_, i) => ({ untilMs: i / 4 }));
-    expect(await digestOf(byCount, ties)).toBe(whole);
-    expect(await digestOf(byTime, ties)).toBe(whole);
-  });
+  test.each(['fifo', 'random'] as const)(
+    'equals an uninterrupted run, with %s ties',
+    async (ties) => {
+      const whole = await digestOf([], ties);
+      const byCount = Array.from({ length: 60 }, (_, i) => ({ maxEvents: 3 * i }));
+      const byTime = Array.from({ length: 20 }, (_, i) => ({ untilMs: i / 4 }));
+      expect(await digestOf(byCount, ties)).toBe(whole);
+      expect(await digestOf(byTime, ties)).toBe(whole);
+    },
+  );
 
-  test('ends before the first event later than its limit, at the limit', async () => {
+  test('stops at its time limit, before any later event', async () => {
     const world = quietWorld();
     const seen: number[] = [];
     world.addNode('n', async (env) => {
@@ -255,14 +258,14 @@ describe('a run in pieces', () => {
     expect([seen.at(-1), world.now()]).toEqual([40, 45]);
   });
 
-  test('stays at its last event when nothing is left to happen', async () => {
+  test('keeps the time of its last event if the queue is empty', async () => {
     const world = quietWorld();
     world.addNode('n', (env) => env.sleep(3));
     await world.run({ untilMs: 30 });
     expect(world.now()).toBe(3);
   });
 
-  test('executes as many events as it is told, and then goes on', async () => {
+  test('runs exactly maxEvents events, and can then continue', async () => {
     const world = quietWorld();
     world.addNode('n', (env) => {
       for (let i = 0; i < 9; i++) env.setTimer(1, () => {});

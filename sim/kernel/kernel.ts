@@ -14,12 +14,13 @@ import { InvariantViolation, LeakError, type Failure } from './failure.ts';
 import { describeThrown, isA } from './thrown.ts';
 
 /**
- * How events at one instant are ordered: a 32-bit number for an event of this node, link or fault.
- * It must draw from a stream of that name, so that no event shifts the order among others.
+ * Orders simultaneous events by returning a 32-bit number for an event of the given node, link or
+ * fault. It must use a separate stream per `place`, so that events in one place cannot change the
+ * order in another.
  */
 export type TieBreak = (place: string) => number;
 
-/** Told whose code is about to run, so that a watchdog can name the node that never comes back. */
+/** Called before node code runs, so that a watchdog can report which node hangs. */
 export type Monitor = (
   owner: Pick<Owner, 'id' | 'incarnation'>,
   timeUs: number,
@@ -29,7 +30,7 @@ export type Monitor = (
 export interface KernelOptions {
   readonly trace?: TraceSink | undefined;
   readonly meter?: Meter | undefined;
-  /** Default: events at one instant run in the order in which they were scheduled. */
+  /** Orders simultaneous events. By default they run in the order in which they were scheduled. */
   readonly tieBreak?: TieBreak | undefined;
   readonly monitor?: Monitor | undefined;
 }
@@ -37,42 +38,39 @@ export interface KernelOptions {
 const NO_LABEL: EventLabel = { label: '', labelHash: 0 };
 const NO_DETAIL: EventDetail = {};
 
-/**
- * Marks an entry of the queue that is no event: it lets an owner take the next of its events that
- * wait.
- */
+/** Marks a queue entry that is not a real event, but lets an owner run its next parked event. */
 const TURN = (): void => {};
 
-/** Dead or cancelled events are swept from the queue when they outnumber this and the living. */
+/** Dead and cancelled events are purged once there are this many and they fill half the queue. */
 const SWEEP_MINIMUM = 1024;
 
 /**
- * The core of the simulation: the clock, the queue, the digest and the trace. It knows owners, but
- * neither networks nor disks nor protocols.
+ * The core of the simulation: the virtual clock, event queue, digest and trace. It knows about
+ * event owners, but not about networks, disks or protocols.
  */
 export class Kernel {
   /** Virtual time, in µs. */
   now = 0;
-  /** How far the running step has come since it began, in µs: 0 unless hardware takes time. */
+  /** Virtual time consumed by the current step so far, in µs. Always 0 on ideal hardware. */
   spentUs = 0;
-  /** Number of the event that runs, counted from 1; 0 during set-up. */
+  /** Number of the current event, starting at 1. It is 0 during setup. */
   event = 0;
-  /** Whose code the running event entered. */
+  /** The owner whose code the current event is running. */
   current: Owner | undefined = undefined;
-  /** Whose `afterwards` is to be called once the microtasks of the running event are done. */
+  /** The owner whose `afterwards` must be called once the current event's microtasks have run. */
   private observed: Owner | undefined = undefined;
-  /** Whose code an event entered last. */
+  /** The owner whose code ran most recently. */
   lastEntered: Owner | undefined = undefined;
-  /** True from the start of an event to the end of its drain. */
+  /** True from the start of an event until its microtasks have run. */
   inStep = false;
-  /** Set once something went wrong, or the run was told to stop. */
+  /** True once the run has failed or was asked to stop. */
   stopped = false;
   failure: Failure | undefined = undefined;
 
   readonly digest: Digest = new Digest();
   readonly queue: EventQueue<SimEvent> = new EventQueue();
   trace: TraceSink | undefined;
-  /** Receives measurements that are in no trace record. Undefined while metrics are off. */
+  /** Receives measurements that trace records do not contain. Undefined while metrics are off. */
   readonly meter: Meter | undefined;
   private readonly tieBreak: TieBreak | undefined;
   private readonly monitor: Monitor | undefined;
@@ -86,9 +84,9 @@ export class Kernel {
   }
 
   /**
-   * Put an event on the queue. `at` is absolute virtual time in µs. Events of an owner that has
-   * died are dropped.
-   * @throws RangeError if `at` is before now, or no time at all
+   * Schedules an event at the absolute virtual time `at`, in µs. The event is dropped if its owner
+   * is dead.
+   * @throws RangeError if `at` is in the past or is not a finite number
    */
   schedule<S = undefined>(
     kind: EventKindName,
@@ -113,31 +111,31 @@ export class Kernel {
     return event;
   }
 
-  /** The time that the running step has come to: when what it does now takes effect. */
+  /**
+   * The time at which the current step's actions take effect: `now` plus the time it has consumed.
+   */
   get stepNow(): number {
     return this.now + this.spentUs;
   }
 
-  /** Put an event that exists already on the queue; its owner is alive. */
+  /** Queues an existing event. Its owner must be alive. */
   enqueue(event: SimEvent, at: number): void {
     this.queue.push(at, this.tieBreak === undefined ? undefined : this.drawTie(event), event);
   }
 
-  /** Cancel an event that has not run. Cancelling twice, or too late, does nothing. */
+  /** Cancels an event. Does nothing if the event has already run or was already cancelled. */
   cancel(event: SimEvent): void {
     const { owner } = event;
     if (event.run === undefined) return;
     event.run = undefined;
-    // `bury` has counted those of a dead owner.
+    // `bury` has already counted a dead owner's events as garbage.
     if (owner?.alive === false) return;
     if (owner !== undefined) owner.queued--;
     if (owner?.parked.includes(event) === true) owner.parked.splice(owner.parked.indexOf(event), 1);
     else this.discarded(1);
   }
 
-  /**
-   * An owner died: its events will never run. They are removed from the queue once they are many.
-   */
+  /** Marks an owner as dead. Its events will never run, and are purged from the queue lazily. */
   bury(owner: Owner): void {
     owner.alive = false;
     owner.diedIn = this.event;
@@ -147,8 +145,8 @@ export class Kernel {
   }
 
   /**
-   * Run one event: add it to digest and trace, then call its work. Errors that leave the code of a
-   * node become the failure of the run; errors of the world itself are thrown on.
+   * Runs one event, after adding it to the digest and trace. An error from node code becomes the
+   * run's failure. An error from the simulator itself propagates to the caller.
    */
   step(event: SimEvent, at: number): void {
     this.now = at;
@@ -172,12 +170,13 @@ export class Kernel {
       return;
     }
     owner.queued--;
-    this.guarded(owner, run, event.subject);
+    this.runNodeCode(owner, run, event.subject);
   }
 
   /**
-   * Within an event of the world, enter a node: a message finds out only on arrival which
-   * incarnation receives it. One that is busy or paused takes it later, in an event of its own.
+   * Runs node code from within a world event. Messages need this, because the receiving incarnation
+   * is only known on arrival. If the node is busy or paused, the code runs later in a separate
+   * event.
    */
   enter<S>(owner: Owner, name: EventLabel, run: Work<S>, subject: S): void {
     if (owner.readyAt > this.now || owner.hasTurnQueued) {
@@ -187,10 +186,10 @@ export class Kernel {
     this.current = owner;
     this.digest.mix(owner.hash);
     this.trace?.entered(owner.incarnation);
-    this.guarded(owner, run as Work<unknown>, subject);
+    this.runNodeCode(owner, run as Work<unknown>, subject);
   }
 
-  private guarded(owner: Owner, run: Work<unknown>, subject: unknown): void {
+  private runNodeCode(owner: Owner, run: Work<unknown>, subject: unknown): void {
     this.lastEntered = owner;
     this.monitor?.(owner, this.now, this.event);
     if (owner.stepUs !== undefined) {
@@ -201,19 +200,19 @@ export class Kernel {
     try {
       const result = run(subject);
       if (result !== undefined) owner.watch(result);
-      if (owner.afterwards !== undefined) this.lookAfter(owner);
+      if (owner.afterwards !== undefined) this.notifyObserver(owner);
     } catch (error) {
       this.thrown(owner, error);
     }
   }
 
-  /** No event is running. */
+  /** Marks the end of the current event. */
   leave(): void {
     this.inStep = false;
     this.current = undefined;
   }
 
-  /** The microtasks of the last event have run: call `afterwards` of its owner. */
+  /** Calls the last event's `afterwards` observer, now that the event's microtasks have run. */
   drained(): void {
     const owner = this.observed;
     this.observed = undefined;
@@ -225,15 +224,15 @@ export class Kernel {
     }
   }
 
-  /** Synchronous code is done by now; asynchronous code once its microtasks have run. */
-  private lookAfter(owner: Owner): void {
+  /** Calls a synchronous owner's observer now. For other owners, defers it to `drained`. */
+  private notifyObserver(owner: Owner): void {
     if (!owner.synchronous) this.observed = owner;
     else if (owner.alive) owner.afterwards?.();
   }
 
   /**
-   * An event of an owner that is busy or paused, or has others waiting: it queues up behind them.
-   * Returns the one whose turn it is, if the owner is ready.
+   * Parks an event whose owner is busy, paused or has other events waiting. Returns the owner's
+   * next event to run, or undefined if the owner is not ready.
    */
   takeTurn(event: SimEvent, at: number): SimEvent | undefined {
     this.now = at;
@@ -251,7 +250,7 @@ export class Kernel {
     return next;
   }
 
-  /** Queue an entry that lets an owner take its next waiting event as soon as it is ready. */
+  /** Queues an entry that runs the owner's next parked event as soon as the owner is ready. */
   queueTurn(owner: Owner): void {
     if (owner.parked.length === 0 || owner.hasTurnQueued || owner.readyAt === Infinity) return;
     owner.hasTurnQueued = true;
@@ -261,7 +260,7 @@ export class Kernel {
     this.queue.push(at, undefined, call);
   }
 
-  /** The rate of a clock has changed: `convert` what is left of each timer, in µs. */
+  /** Reschedules an owner's timers after a clock rate change. `convert` maps the remaining µs. */
   retime(owner: Owner, convert: (leftUs: number) => number): void {
     const { now } = this;
     this.queue.retime((event, at) =>
@@ -273,20 +272,17 @@ export class Kernel {
     return this.tieBreak?.(owner?.id ?? name.place ?? name.label);
   }
 
-  /** Is this event still to run? */
+  /** Returns true if the event has not run, was not cancelled, and has no dead owner. */
   isLive(event: SimEvent): boolean {
     return event.run !== undefined && (event.owner === undefined || event.owner.alive);
   }
 
-  /** A dead or cancelled event has left the queue. */
+  /** Records that a dead or cancelled event was removed from the queue. */
   dropped(): void {
     this.garbage--;
   }
 
-  /**
-   * Something within the running event that is part of the run's identity: folded into the digest
-   * and, if there is a trace, told there.
-   */
+  /** Records something that happened within the current event, in both the digest and the trace. */
   note(
     kind: TraceRecord['kind'],
     node: string | undefined,
@@ -301,17 +297,17 @@ export class Kernel {
     this.tell({ kind, node, incarnation, label: name.label, from, to, n, payload });
   }
 
-  /** Does anybody keep records? */
+  /** True if trace records are being collected. */
   get isTraced(): boolean {
     return this.trace !== undefined;
   }
 
-  /** A record for the trace alone; never part of the digest. */
+  /** Adds a record to the trace without affecting the digest. */
   tell(record: Omit<TraceRecord, 'event' | 'cause' | 'timeUs'>): void {
     if (this.trace === undefined) return;
     const { event, now } = this;
     const { kind, node, incarnation, label, from, to, n, payload, text } = record;
-    // Field by field, so that all records have one shape: spreading costs more than recording.
+    // List every field so that all records share one object shape. A spread would be much slower.
     this.trace.record({
       event,
       cause: event,
@@ -329,8 +325,8 @@ export class Kernel {
   }
 
   /**
-   * Node code threw or rejected. Errors of a node that has crashed are ignored. Broken invariants
-   * and leaks always end the run; for other errors `endsBy` may end the process only.
+   * Handles an error or rejection from node code. Errors from a crashed node are ignored. Invariant
+   * violations and leaks always fail the run. Other errors fail it unless `endsBy` handles them.
    */
   thrown(owner: Owner | undefined, error: unknown): void {
     if (owner !== undefined && !owner.alive) return;
@@ -339,7 +335,7 @@ export class Kernel {
     else if (owner?.endsBy?.(error) !== true) this.fail('crash', 'uncaught error', error, owner);
   }
 
-  /** End the run with a failure. The first one counts. */
+  /** Ends the run with a failure. Only the first failure is recorded. */
   fail(
     kind: Failure['kind'],
     rule: string,
@@ -391,13 +387,11 @@ export class Kernel {
   }
 }
 
-/**
- * The message of what was thrown, with the name of the error where that tells more than `Error`.
- */
+/** Builds a failure message from a thrown value, prefixed with the error name if it is specific. */
 function messageOf(rule: string, thrown: unknown): string {
   const { name, message } = describeThrown(thrown);
-  const isTheirs = rule === 'uncaught error' || rule === 'stray rejection';
-  if (isTheirs && !isA(thrown, Error)) return `${message} (not an Error: it has no line)`;
+  const isFromUserCode = rule === 'uncaught error' || rule === 'stray rejection';
+  if (isFromUserCode && !isA(thrown, Error)) return `${message} (not an Error: it has no line)`;
   if (rule !== 'uncaught error' || name === 'Error' || name === '') return message;
   return `${name}: ${message}`;
 }

@@ -4,7 +4,7 @@ import { describeFailure, MAX_EVENTS_AT_ONE_INSTANT, World, type Host } from '..
 
 const immediate = setImmediate;
 
-/** A host that takes a macrotask for every drain: slow, and different in every respect. */
+/** A host that uses a macrotask for every drain, unlike the normal host. */
 function slowHost(): Host {
   return { ...nodeHost(), drain: (next) => void immediate(next) };
 }
@@ -20,8 +20,8 @@ function leisurelyHost(): Host {
 
 /** Enough events for several yields, in a mix of synchronous and asynchronous nodes. */
 async function longRun(host: Host): Promise<World> {
-  // No guards: a host that drains in macrotasks lets others run in the middle of a turn, whose use
-  // of timers is no leak.
+  // Turn guards off. This host lets other code run in the middle of a turn, and that code's use of
+  // timers is not a leak.
   const plan = { ties: 'random', profile: 'lab-unreliable' } as const;
   const world = new World('long', { host, plan, guards: false });
   world.addNode(
@@ -55,7 +55,7 @@ async function longRun(host: Host): Promise<World> {
 }
 
 describe('the host', () => {
-  test('may drain and yield as it likes: the run is the same', async () => {
+  test('does not change the run by how it drains and yields', async () => {
     const usual = await longRun(nodeHost());
     expect(usual.failure).toBeUndefined();
     expect(usual.events).toBeGreaterThan(3 * 8192);
@@ -69,7 +69,7 @@ describe('the host', () => {
     }
   });
 
-  test('gets its turn in the middle of a run of synchronous nodes', async () => {
+  test('gets control during a run of synchronous nodes', async () => {
     const world = new World(1, { host: nodeHost(), guards: false });
     let turns = 0;
     let isOver = false;
@@ -96,7 +96,7 @@ describe('the host', () => {
     const make = (name: string): World => {
       const world = new World(1, { host: nodeHost() });
       world.addNode('n', async (env) => {
-        // Long enough for several yields, at which another world could begin.
+        // Long enough for several yields, during which another world could start.
         for (let i = 0; i < 30_000; i++) {
           if (i % 10_000 === 0) order.push(name);
           await env.sleep(1);
@@ -108,7 +108,7 @@ describe('the host', () => {
     expect(order).toEqual(['first', 'second', 'third'].flatMap((name) => [name, name, name]));
   });
 
-  test('is free for the next world even when a run is refused', async () => {
+  test('can run the next world after a run throws', async () => {
     const refused = new World(1, { host: nodeHost() });
     refused.addNode('n', (env) => {
       env.setTimer(1, () => {});
@@ -124,7 +124,7 @@ describe('the host', () => {
     expect(hasRun).toBe(true);
   });
 
-  test('sees every continuation of an event before the next event', async () => {
+  test('runs all continuations of an event before the next event', async () => {
     const world = new World(1, { host: nodeHost() });
     const order: string[] = [];
     world.addNode('a', async () => {
@@ -141,7 +141,7 @@ describe('the host', () => {
 });
 
 describe('time that stands still', () => {
-  test('is a violation that names the node, not a run without end', async () => {
+  test('is a violation that names the node, rather than an endless run', async () => {
     const world = new World(1, { host: nodeHost() });
     world.addNode('bystander', (env) => void env.setTimer(10, () => {}));
     world.addNode(

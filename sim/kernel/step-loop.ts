@@ -3,31 +3,38 @@ import type { Owner } from './event.ts';
 import type { Kernel } from './kernel.ts';
 import { describeThrown, isA } from './thrown.ts';
 
-/** More events than this at one instant end the run: "time stands still". */
+/** A run fails with "time stands still" if more events than this happen at one virtual instant. */
 export const MAX_EVENTS_AT_ONE_INSTANT = 1_000_000;
 
-/** Switched on while node code may run, and off while other code of the host does. */
+/**
+ * Hooks that the step loop enables while node code can run, and disables when it yields to the
+ * host.
+ */
 export interface Watch {
   enter(): void;
   leave(): void;
-  /** Strict mode: an event is about to run; it has entered a synchronous node, and left it. */
+  /** For strict mode: called before each event, and after each event of a synchronous node. */
   beforeStep?(): void;
   afterSynchronous?(owner: Owner): void;
 }
 
-/** When a run ends, besides a failure, {@link Kernel.stopped} and an empty queue. */
+/**
+ * Limits for a run. A run also ends on a failure, on {@link Kernel.stopped} or on an empty queue.
+ */
 export interface Limits {
-  /** Virtual time, in µs: events later than this stay in the queue. */
+  /** Virtual time limit, in µs. Later events stay in the queue. */
   readonly untilUs: number;
-  /** Number of events in all. */
+  /** Maximum total number of events. */
   readonly maxEvents: number;
-  /** Events between two macrotasks of the host; {@link YIELD_EVERY} unless somebody is looking. */
+  /**
+   * Number of events between host macrotasks. Normally {@link YIELD_EVERY}, lower for debugging.
+   */
   readonly yieldEvery: number;
 }
 
 /**
- * Run events one by one until nothing is left or a limit is reached. The loop is synchronous; it
- * hands control to the host only to drain the microtasks of asynchronous node code, and for one
+ * Runs events in order until the queue is empty or a limit is reached. The loop is synchronous. It
+ * returns control to the host only to drain the microtasks of asynchronous nodes, and for one
  * macrotask every `yieldEvery` events.
  */
 export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limits): Promise<void> {
@@ -48,7 +55,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
       turn();
     };
 
-    /** Runs events until one of them needs the host. The previous event is fully drained here. */
+    /** Runs events until the loop needs the host. The previous event's microtasks have all run. */
     const turn = (): void => {
       try {
         kernel.drained();
@@ -62,11 +69,12 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
           }
           const at = kernel.queue.nextTime;
           if (at > limits.untilUs) {
-            // If no event is left, the run has ended before its time limit: the clock stays.
+            // If the queue is empty, the run ended before its time limit, so do not advance the
+            // clock.
             if (at < Infinity) kernel.now = Math.max(kernel.now, limits.untilUs);
             return end();
           }
-          // Looked at before the event leaves the queue: put back, it would lose its place.
+          // Check before popping, because re-queueing the event would change its position.
           if (kernel.event >= limits.maxEvents) return end();
           let event = kernel.queue.pop();
           if (event === undefined) return end();
@@ -100,7 +108,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
   });
 }
 
-/** Is this owner busy or paused, or are there others before? */
+/** Returns true if the owner is busy or paused, or has earlier events waiting. */
 function hasToWait(owner: Owner | undefined, at: number): boolean {
   return owner !== undefined && (owner.readyAt > at || owner.hasTurnQueued);
 }

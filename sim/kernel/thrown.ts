@@ -1,4 +1,4 @@
-/** What can be said of a thrown value. */
+/** The name, message and stack of a thrown value. */
 export interface Thrown {
   readonly name: string;
   readonly message: string;
@@ -6,8 +6,8 @@ export interface Thrown {
 }
 
 /**
- * Describe whatever somebody's code has thrown: that need not be an Error, and even an Error may
- * lie about its fields or throw when one looks at them. Never throws itself.
+ * Safely describes a value thrown by user code. The value may not be an Error, and even an Error
+ * may have fields of the wrong type or getters that throw. This function never throws.
  */
 export function describeThrown(value: unknown): Thrown {
   try {
@@ -29,7 +29,7 @@ export function describeThrown(value: unknown): Thrown {
   }
 }
 
-/** `instanceof`, also for values that throw when they are asked. */
+/** Like `instanceof`, but returns false if the check throws, as it can for a proxy. */
 export function isA<C>(value: unknown, type: abstract new (...args: never[]) => C): value is C {
   try {
     return value instanceof type;

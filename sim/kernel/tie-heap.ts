@@ -1,14 +1,14 @@
-/** Sequence numbers below this fit beside a 32-bit tie-break in the 53 bits of a number. */
+/** 2^21. A smaller sequence number and a 32-bit tie-break fit together in a 53-bit integer. */
 const SEQUENCES = 0x200000;
 
 /**
- * What is due at one instant, ordered by drawn tie-breaks: a binary heap of slots. Equal draws, one
- * in four billion, leave in the order in which they came within two million values, and in the same
- * order in every run in any case.
+ * A binary heap of the slots that are due at one instant, ordered by random tie-breaks. Equal
+ * tie-breaks (one in four billion) fall back to a sequence number that wraps every two million
+ * values, so the order is always deterministic.
  */
 export class TieHeap {
   private readonly slots: number[] = [];
-  /** By slot: tie-break and sequence in one number. */
+  /** The sort key of each slot, which combines its tie-break and sequence number. */
   private readonly orders: number[] = [];
   private sequence = 0;
 
@@ -16,8 +16,8 @@ export class TieHeap {
     return this.slots.length;
   }
 
-  /** Say which tie-break a slot has. */
-  name(slot: number, tie: number): void {
+  /** Sets the tie-break of a slot. */
+  setTieBreak(slot: number, tie: number): void {
     this.orders[slot] = tie * SEQUENCES + (this.sequence++ % SEQUENCES);
   }
 
@@ -34,7 +34,7 @@ export class TieHeap {
     slots[i] = slot;
   }
 
-  /** The slot with the lowest tie-break. There must be one. */
+  /** Removes and returns the slot with the lowest tie-break. The heap must not be empty. */
   pop(): number {
     const { slots } = this;
     const first = slots[0] as number;

@@ -1,9 +1,9 @@
-/** Events at one instant: in the order in which they were scheduled, or by a draw. */
+/** Tests the order of simultaneous events, which is either FIFO or random. */
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World, type Ties } from '../index.ts';
 
-/** Each node has three timers at each of ten instants; gives the order in which they fire. */
+/** Each node sets three timers for each of ten instants. Returns the order in which they fire. */
 async function order(ties: Ties, ids: readonly string[]): Promise<string[]> {
   const world = new World('ties', { host: nodeHost(), plan: { ties } });
   const fired: string[] = [];
@@ -21,19 +21,19 @@ async function order(ties: Ties, ids: readonly string[]): Promise<string[]> {
   return fired;
 }
 
-test('by default they run in the order in which they were scheduled', async () => {
+test('by default, simultaneous events run in the order in which they were scheduled', async () => {
   const fired = await order('fifo', ['a', 'b']);
   expect(fired.slice(0, 6)).toEqual(['1 ax', '1 ay', '1 az', '1 bx', '1 by', '1 bz']);
 });
 
-test('random ties shuffle them, the same way each time', async () => {
+test('random ties shuffle simultaneous events reproducibly', async () => {
   const fired = await order('random', ['a', 'b', 'c']);
   expect(fired).toEqual(await order('random', ['a', 'b', 'c']));
   expect(fired).not.toEqual(await order('fifo', ['a', 'b', 'c']));
   expect(fired.toSorted()).toEqual((await order('fifo', ['a', 'b', 'c'])).toSorted());
 });
 
-test('taking a node away leaves the order of the others as it was', async () => {
+test('removing a node does not change the order of the other events', async () => {
   const all = await order('random', ['a', 'b', 'c']);
   const without = await order('random', ['a', 'c']);
   expect(without).toEqual(all.filter((line) => !line.includes(' b')));

@@ -1,15 +1,15 @@
 /**
- * Virtual time. Inside the simulator it is an integer number of microseconds since the start of the
- * run; the API speaks milliseconds, as JavaScript does.
+ * Virtual time. The simulator counts integer microseconds since the start of the run. The public
+ * API uses milliseconds, as JavaScript does.
  */
 
 /** The longest time the API accepts: about 31 years of virtual time, in ms. */
 export const MAX_MS = 1e12;
 
 /**
- * Milliseconds of the API to whole microseconds of the kernel.
- * @param what names the argument in the error, e.g. `sleep`
- * @throws RangeError if `ms` is negative, NaN or infinite: such a delay is always a slip
+ * Converts API milliseconds to the kernel's integer microseconds.
+ * @param what name of the argument for the error message, such as `sleep`
+ * @throws RangeError if `ms` is negative, NaN or above {@link MAX_MS}
  */
 export function msToUs(ms: number, what: string): number {
   if (!isTime(ms)) {
@@ -18,17 +18,17 @@ export function msToUs(ms: number, what: string): number {
   return Math.round(ms * 1000);
 }
 
-/** A number that is not negative, not NaN and not too large. */
+/** Returns true if `ms` is a number from 0 to {@link MAX_MS}. */
 export function isTime(ms: number): boolean {
   return typeof ms === 'number' && ms >= 0 && ms <= MAX_MS;
 }
 
-/** Microseconds of the kernel to (fractional) milliseconds of the API. */
+/** Converts kernel microseconds to API milliseconds, which may be fractional. */
 export function usToMs(us: number): number {
   return us / 1000;
 }
 
-/** A point of virtual time as people read it: `6.412345 s`. */
+/** Formats a virtual time for display, for example `6.412345 s`. */
 export function formatUs(us: number): string {
   const whole = Math.floor(us / 1_000_000);
   const rest = String(us % 1_000_000).padStart(6, '0');

@@ -13,26 +13,28 @@ import type { Condition, Mutex } from '../node/mutex.ts';
 import type { Timer } from '../node/timer.ts';
 import type { WaitGroup } from '../node/wait-group.ts';
 
-/** A stretch of time in which an instant lies, in ms. */
+/** A time interval that contains the current time, in ms. */
 export interface Interval {
   readonly earliest: number;
   readonly latest: number;
 }
 
-/** A node program: called once for each incarnation, with everything the node may touch. */
+/**
+ * A node's code. It is called once per incarnation, with the node's interface to the simulation.
+ */
 export type Program = (env: Env) => void | Promise<void>;
 
-/** Somebody to call: the labs' ClientEnd. */
+/** A handle for sending RPCs to another node, like the labs' ClientEnd. */
 export interface Peer {
   readonly id: string;
   /**
-   * Send a request and wait for the reply. Undefined = it failed (labrpc's false): the request may
-   * or may not have been executed.
+   * Sends a request and waits for the reply. Resolves with undefined if the call failed (where
+   * labrpc returns false). A failed request may or may not have been executed.
    */
   call(method: string, args: unknown, options?: CallOptions): Promise<unknown>;
   /**
-   * The same for nodes without promises: `done` is called with what {@link call} resolves with, in
-   * an event of its own.
+   * Callback version of {@link call}, for synchronous nodes. `done` receives the reply, or
+   * undefined, in a separate event.
    */
   request(
     method: string,
@@ -42,13 +44,13 @@ export interface Peer {
   ): void;
 }
 
-/** A method of the object that a node serves, as its callers see it. */
+/** The argument and reply types of a served method, as seen by its callers. */
 type Method<Served> = Served extends (args: infer Args, from: string) => infer Reply
   ? { args: Args; reply: Reply extends LaterReply<infer Later> ? Later : Awaited<Reply> }
   : never;
 
 /**
- * A {@link Peer} whose calls are checked: `Served` is the type of the object that it serves.
+ * A {@link Peer} with type-checked calls. `Served` is the type of the peer's handler object.
  * @example
  * interface Store { read(key: string): string }
  * const name: string | undefined = await env.peer<Store>('s0').call('read', 'name');
@@ -69,57 +71,55 @@ export interface TypedPeer<Served> {
 }
 
 /**
- * All that a node program may use. A node that touches clocks, timers or randomness of the host
- * fails with a {@link LeakError}.
+ * A node program's only interface to the outside. A node that uses the host's clocks, timers or
+ * randomness instead fails with a {@link LeakError}.
  *
- * Every call throws the crash signal once this incarnation has crashed, and has no effect.
+ * After this incarnation has crashed, every method throws the crash signal and has no effect.
  */
 export interface Env {
-  /** Name of this node, and which life of it this is (from 1). */
+  /** The node's name. `incarnation` is 1 at first and increases with every restart. */
   readonly id: string;
   readonly incarnation: number;
   /** Labels of the machine: region, zone, rack. */
   readonly labels: Readonly<Record<string, string>>;
-  /** This node's own stream of randomness: `node/<id>/<incarnation>`. */
+  /** This incarnation's random stream, named `node/<id>/<incarnation>`. */
   readonly random: Random;
-  /** The disk: what is saved or synced survives crashes. */
+  /** The node's disk. Saved or synced data survives crashes. */
   readonly disk: Disk;
 
   /**
-   * What this node's own clock shows, in ms: virtual time since the start of the run, unless a
-   * fault has set the clock off.
+   * Returns the time on this node's clock, in ms. This is the virtual time since the start of the
+   * run, plus any error from the clock profile or from faults.
    */
   now(): number;
   /**
-   * Time that has passed on this node's clock since the start of the run, in ms. As with the
-   * monotonic clock of a real machine nothing sets it; it runs too fast or too slow as the clock
-   * does. For deadlines; timers elapse by it.
+   * Returns the time elapsed on this node's clock since the start of the run, in ms. Like a real
+   * monotonic clock, it drifts but never jumps. Timers use this clock, and deadlines should too.
    */
   monotonic(): number;
   /**
-   * Between which times it is now, in ms, by the bound that this node's clock states: TT.now() of
-   * Spanner (OSDI 2012, §3). The true virtual time is in it, both ends included, unless a fault
-   * has broken the bound.
+   * Returns the current time with its error bound, like TT.now() in Spanner (OSDI 2012, §3). The
+   * interval contains the true virtual time, inclusively, unless a fault has broken the bound.
    */
   interval(): Interval;
-  /** Wait, on this node's own clock. Resolves in an event of its own. */
+  /** Waits for `ms` on this node's clock. Resolves in a separate event. */
   sleep(ms: number): Promise<void>;
-  /** Call `fn` in an event of its own, after `ms`. */
+  /** Calls `fn` in a separate event after `ms` on this node's clock. */
   setTimer(ms: number, fn: () => void | Promise<void>): Timer;
   /**
-   * Let the CPU work for so long, behind whatever it has to do already, steps of this node among
-   * it. Resolves in an event of its own. True time: a clock that is wrong does not change it. Under
-   * ideal hardware there is always a core that has nothing else to do.
+   * Simulates `ms` of CPU work, queued behind the node's other work and steps. Resolves in a
+   * separate event. The duration is in true time, so clock drift does not affect it. On ideal
+   * hardware, a core is always free.
    */
   compute(ms: number): Promise<void>;
-  /** The same for nodes without promises. */
+  /** Callback version of {@link compute}, for synchronous nodes. */
   work(ms: number, done: () => void): void;
 
-  /** Send a one-way message. It may be lost. */
+  /** Sends a one-way message, which may be lost. */
   send(to: string, type: string, payload: unknown, options?: SendOptions): void;
-  /** Send a request, wait for the reply; see {@link Peer.call}. */
+  /** Sends a request and waits for the reply. See {@link Peer.call}. */
   call(to: string, method: string, args: unknown, options?: CallOptions): Promise<unknown>;
-  /** The same for nodes without promises; see {@link Peer.request}. */
+  /** Callback version of {@link call}, for synchronous nodes. See {@link Peer.request}. */
   request(
     to: string,
     method: string,
@@ -127,32 +127,36 @@ export interface Env {
     done: (reply: unknown) => void,
     options?: CallOptions,
   ): void;
-  /** The same as an object to hand on; with types, if the calls that it answers are named. */
+  /** Returns a handle for calling another node. Pass a type argument to get type-checked calls. */
   peer(id: string): Peer;
   peer<Served>(id: string): TypedPeer<Served>;
-  /** Answer RPCs. Handlers of one node interleave wherever they await. */
+  /** Registers RPC handlers by method name. A node's handlers can interleave at every `await`. */
   serve(handlers: Readonly<Record<string, CallHandler>>): void;
   /**
-   * Leave the answer to the request that is being handled to another node. Call it in a handler of
-   * {@link serve}, before that waits for anything; what the handler returns then does not count.
-   * Under the labs' network the call still fails if this node dies first.
-   * @returns a token to send along, with which {@link answer} answers the caller
+   * Delegates the reply to the current request to another node. Call it in a {@link serve} handler
+   * before the first `await`. The handler's return value is then ignored. On a lab network, the
+   * call still fails if this node crashes before the reply is sent.
+   * @returns a token that the other node passes to {@link answer}
    * @throws Error if no request is being handled
    */
   passOn(): ReplyToken;
   /**
-   * Answer a request that reached this node by way of another one. The caller takes the first
-   * answer.
+   * Replies to a request that another node delegated with {@link passOn}. The caller uses the first
+   * reply that arrives.
    */
   answer(token: ReplyToken, reply: unknown): void;
-  /** Receive one-way messages. */
+  /** Registers handlers for one-way messages, by message type. */
   receive(handlers: Readonly<Record<string, MessageHandler>>): void;
 
-  /** Start a task of this node (the labs' goroutine). It starts in an event of its own. */
+  /**
+   * Starts a concurrent task on this node, like a goroutine. The task starts in a separate event.
+   */
   spawn(name: string, fn: () => void | Promise<void>): void;
-  /** A channel within this node; capacity 0 = a sender waits for its receiver. */
+  /**
+   * Creates a channel between this node's tasks. With capacity 0, a sender waits for a receiver.
+   */
   channel<T>(capacity?: number): Channel<T>;
-  /** Wait for the first of several channels; `timeoutMs` absent = for ever. */
+  /** Receives from the first channel that is ready. Without `timeoutMs`, waits indefinitely. */
   select<T>(
     channels: readonly Channel<T>[],
     timeoutMs?: number,
@@ -162,36 +166,42 @@ export interface Env {
   waitGroup(): WaitGroup;
 
   /**
-   * Count something for `--metrics`; no effect on the run.
-   * @param by a whole number from 0; default 1
-   * @throws RangeError if it is none
+   * Increments a counter that `--metrics` reports. Does not affect the run.
+   * @param by a non-negative integer; default 1
+   * @throws RangeError if `by` is not a non-negative integer
    */
   count(name: string, by?: number): void;
   /**
-   * Tell `--metrics` how large something is, or how long it took; no effect on the run. Fractions
-   * are rounded: measure in units that are small enough, such as bytes and µs.
-   * @param value from 0
-   * @throws RangeError if it is less, or no number
+   * Records a size or duration that `--metrics` reports. Does not affect the run. The value is
+   * rounded to an integer, so use small units such as bytes or µs.
+   * @param value a non-negative number
+   * @throws RangeError if `value` is negative or not a finite number
    */
   measure(name: string, value: number): void;
   /**
-   * Write a line into the trace; no effect on the run.
-   * @param text a function is called only if there is a trace, and may give several lines or none
+   * Writes a line to the trace. Does not affect the run.
+   * @param text the line, or a function that returns any number of lines and is only called when
+   * tracing is on
    */
   log(text: string | (() => string | readonly string[])): void;
-  /** Count that something noteworthy happened; a scenario may require that it does. */
+  /**
+   * Records that the code reached a notable situation. A scenario can require a probe to be hit.
+   */
   probe(name: string): void;
   /**
-   * Show part of this node's state, under the paper's names: `env.show({ term, role: 'leader' })`.
-   * Fields stay until they are shown with another value, or the node crashes. Traces display them,
-   * and invariants are called when the fields that they watch change.
+   * Publishes part of this node's state, for example `env.show({ term, role: 'leader' })`. A field
+   * keeps its value until it is published again or the node crashes. Traces display the fields, and
+   * invariants run whenever a field that they watch changes.
    */
   show(fields: object): void;
-  /** A place where a plan may crash this node, by name; every env call is one, by ordinal. */
+  /**
+   * Marks a named place where a plan can crash this node. Every env call is also a numbered one.
+   */
   point(name: string): void;
   /**
-   * Shall something unusual, but allowed, happen here? False, unless a fault of kind `buggify` is
-   * in force: then each name is active in one run of four, and fires one time in four.
+   * Returns true if the code should do something unusual but legal here. Always false unless a
+   * `buggify` fault is active. Each name is then enabled in one run in four, and fires on one call
+   * in four.
    */
   buggify(name: string): boolean;
 }

@@ -3,7 +3,7 @@ import { Clock } from '../clocks/clock.ts';
 import type { DiskProfile } from '../disk/disk-profile.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import type { HardwareProfile } from '../hardware/hardware-profile.ts';
-import { NodeHardware } from '../hardware/node-hardware.ts';
+import { NodeHardware } from '../hardware/cpu-and-nic.ts';
 import { Pace } from '../hardware/pace.ts';
 import { eventLabel, type EventLabel } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -13,7 +13,7 @@ import { Incarnation, isPromise } from '../node/incarnation.ts';
 
 const START = eventLabel('start');
 const CRASH = eventLabel('crash');
-/** Begins the label of a process that ends by an error; the name of that follows. */
+/** Prefix of the trace label for a process that exits with an error. The error's name follows. */
 const EXIT = 'exit by ';
 const RESTART = eventLabel('restart');
 const PAUSE = eventLabel('pause');
@@ -21,65 +21,73 @@ const RESUME = eventLabel('resume');
 
 /** Settings of a node. */
 export interface NodeOptions {
-  /** Region, zone, rack: faults can target them. */
+  /** Labels such as region, zone or rack, by which faults can target the node. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** The program leaves no promise behind: it is never drained, which is many times faster. */
+  /**
+   * Declares that the program uses no promises. The simulator then skips draining microtasks, which
+   * is many times faster.
+   */
   readonly isSynchronous?: boolean;
-  /** Faults cannot hit it: for testers and clients. */
+  /** If true, faults do not affect the node. Used for testers and clients. */
   readonly isImmune?: boolean;
-  /** Name of its disk; default: its own. Nodes that name the same disk share it. */
+  /**
+   * Name of the node's disk. Nodes that use the same name share a disk. Default: the node's name.
+   */
   readonly disk?: string;
-  /** How its disk behaves; the first node of a disk decides. Default: what the plan says. */
+  /**
+   * The disk's behaviour. For a shared disk, the first node's option applies. Default: from the
+   * plan.
+   */
   readonly diskProfile?: DiskProfile;
-  /** How wrong its clock is. Default: what the plan's profile of clocks says. */
+  /** The accuracy of the node's clock. Default: the plan's clock profile. */
   readonly clock?: ClockProfile;
   /**
-   * Its hardware, by name or as a profile of its own. Default: that of the plan; `ideal` for a node
-   * that is immune.
+   * The node's hardware profile, or the name of one. Default: the plan's profile, or `ideal` for an
+   * immune node.
    */
   readonly hardware?: string | HardwareProfile;
-  /** It is given messages that were damaged on their way, instead of never seeing them. */
+  /** If true, the node receives corrupted messages. By default they are dropped. */
   readonly takesDamaged?: boolean;
   /**
-   * Which uncaught errors end its process rather than the run: it crashes where it is, as a server
-   * that panics over a failed fsync. Broken invariants, leaks out of the simulation and rejections
-   * that nobody handles always end the run. Default: none.
+   * Returns true for uncaught errors that should crash only this node and not fail the run, like a
+   * server that panics on a failed fsync. Invariant violations, leaks and unhandled rejections
+   * always fail the run. By default, every uncaught error fails the run.
    */
   readonly exitsOn?: (error: unknown) => boolean;
-  /** Called after every such end, for a supervisor that starts the process again. */
+  /** Called after each crash caused by `exitsOn`, so that a supervisor can restart the node. */
   readonly onExit?: (error: unknown) => void;
 }
 
-/** What a machine is made of, beside its program. */
+/** The disk, clock and hardware of a machine. */
 export interface Parts {
   readonly disk: DiskStore;
   readonly clock: Clock;
-  /** Undefined: ideal. */
+  /** Undefined for ideal hardware. */
   readonly hardware: HardwareProfile | undefined;
 }
 
-/** A simulated machine: its program, its disk, and the life it is in. */
+/** A simulated machine, with its program, its disk and its current incarnation. */
 export class Machine {
   readonly id: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly disk: DiskStore;
   readonly isImmune: boolean;
   readonly takesDamaged: boolean;
-  /** See {@link NodeOptions}. */
+  /** How the node handles uncaught errors. See {@link NodeOptions}. */
   readonly exits: Pick<NodeOptions, 'exitsOn' | 'onExit'>;
   readonly clock: Clock;
-  /** How many times its time the CPU takes at present, and the network card. */
+  /** The current slowdown of the CPU. `nicPace` is the slowdown of the network card. */
   readonly cpuPace: Pace = new Pace();
   readonly nicPace: Pace = new Pace();
-  /** Undefined: ideal. */
+  /** Undefined for ideal hardware. */
   readonly hardware: HardwareProfile | undefined;
-  /** See {@link CallRecorder}. */
+  /** Receives every env call, if crash points are being listed. */
   recorder: CallRecorder | undefined = undefined;
-  /** The present life; undefined while the machine is down. */
+  /** The current incarnation. Undefined while the machine is down. */
   life: Incarnation | undefined;
-  /** How many faults hold it down. */
+  /** Number of faults that are keeping the machine down. */
   holds = 0;
-  /** How many lives it has had. */
+  /** Number of incarnations so far. */
   lives = 0;
   private readonly kernel: Kernel;
   private readonly program: Program;
@@ -114,7 +122,7 @@ export class Machine {
     this.makeEnv = (life) => makeEnv(life, this);
   }
 
-  /** Begin a new life: the program starts in an event of its own. */
+  /** Starts a new incarnation, unless one is running. The program starts in a separate event. */
   start(): void {
     if (this.life !== undefined) return;
     const life = new Incarnation(this.kernel, this, ++this.lives, this.isSynchronous);
@@ -122,7 +130,7 @@ export class Machine {
     life.recorder = this.recorder;
     const { hardware } = this;
     if (hardware !== undefined) life.hardware = this.hardwareOf(hardware);
-    this.equip(life);
+    this.applyFaults(life);
     if (this.pauses > 0) life.readyAt = Infinity;
     if (this.lives > 1) this.kernel.note('restart', this.id, this.lives, RESTART, life.hash);
     const env = this.makeEnv(life);
@@ -134,10 +142,10 @@ export class Machine {
     });
   }
 
-  /** Stand still until as many {@link resume} calls: events wait, messages pile up. */
+  /** Pauses the node until a matching {@link resume} call. Its events and messages queue up. */
   pause(): void {
     if (this.pauses++ > 0) return;
-    this.tellLife('pause', PAUSE);
+    this.notePauseChange('pause', PAUSE);
     if (this.life === undefined) return;
     this.life.readyAt = Infinity;
     this.life.letWorkPass(Infinity);
@@ -145,29 +153,29 @@ export class Machine {
 
   resume(): void {
     if (--this.pauses > 0) return;
-    this.tellLife('resume', RESUME);
+    this.notePauseChange('resume', RESUME);
     const { life } = this;
     if (life === undefined) return;
     life.readyAt = life.hardware === undefined ? 0 : Math.max(life.heldUs, life.hardware.readyUs);
     this.kernel.queueTurn(life);
   }
 
-  /** Let every step take time, drawn by `stepUs`, in µs. Returns what ends it. */
+  /** Makes every step take the µs returned by `stepUs`. Returns a function that undoes this. */
   slowDown(stepUs: () => number): () => void {
-    return this.suffer(this.slowness, stepUs);
+    return this.addFault(this.slowness, stepUs);
   }
 
-  /** Let tasks that have waited go on late, by what is drawn, in µs. Returns what ends it. */
+  /** Delays task wake-ups by the µs returned by `lateUs`. Returns a function that undoes this. */
   wakeLate(lateUs: () => number): () => void {
-    return this.suffer(this.lateness, lateUs);
+    return this.addFault(this.lateness, lateUs);
   }
 
-  /** Set a crash point. Returns a function that removes it. */
+  /** Sets a crash point. Returns a function that removes it. */
   setTrap(trap: Trap): () => void {
-    return this.suffer(this.traps, trap);
+    return this.addFault(this.traps, trap);
   }
 
-  /** Let the clock run faster or slower; timers that run go on at the new rate. */
+  /** Changes the clock's drift, and reschedules pending timers for the new rate. */
   drift(byPpm: number): void {
     const { kernel, life } = this;
     const before = this.clock.rate();
@@ -177,8 +185,8 @@ export class Machine {
   }
 
   /**
-   * Lose the memory. The disk stays.
-   * @param error name of the error by which the process ends, if it does so by itself
+   * Ends the current incarnation. Memory is lost, and the disk survives.
+   * @param error name of the uncaught error, if the process exits because of one
    */
   crash(error?: string): void {
     const { life } = this;
@@ -189,24 +197,24 @@ export class Machine {
     life.die();
   }
 
-  /** Call `fn` once the program has returned, in whichever life. */
+  /** Calls `fn` once the program has returned in any incarnation. */
   whenDone(fn: () => void): void {
     if (this.hasExited) fn();
     else this.onExit.push(fn);
   }
 
-  /** Add a fault to those of its kind, for this life and the next ones. Returns what ends it. */
-  private suffer<T>(inForce: T[], fault: T): () => void {
+  /** Adds a fault to a list that applies to this and later incarnations. Returns its remover. */
+  private addFault<T>(inForce: T[], fault: T): () => void {
     inForce.push(fault);
-    if (this.life !== undefined) this.equip(this.life);
+    if (this.life !== undefined) this.applyFaults(this.life);
     return () => {
       inForce.splice(inForce.indexOf(fault), 1);
-      if (this.life !== undefined) this.equip(this.life);
+      if (this.life !== undefined) this.applyFaults(this.life);
     };
   }
 
-  /** Apply the faults in force to a new life. */
-  private equip(life: Incarnation): void {
+  /** Applies the active faults to an incarnation. */
+  private applyFaults(life: Incarnation): void {
     const traps = this.traps.filter((trap) => (trap.life ?? life.incarnation) === life.incarnation);
     life.traps = traps.length === 0 ? undefined : traps;
     const { lateness } = this;
@@ -220,7 +228,7 @@ export class Machine {
     return new NodeHardware(id, profile, cpuPace, nicPace, kernel.meter);
   }
 
-  /** How long a step that begins keeps the node from taking another, in µs. */
+  /** Returns how long the step that is starting keeps the node busy, in µs. */
   private busyUs(life: Incarnation, subject: unknown): number {
     const { kernel } = this;
     const { hardware } = life;
@@ -231,7 +239,7 @@ export class Machine {
     return hardware.readyUs - kernel.now;
   }
 
-  private tellLife(kind: 'pause' | 'resume', label: EventLabel): void {
+  private notePauseChange(kind: 'pause' | 'resume', label: EventLabel): void {
     this.kernel.note(kind, this.id, this.life?.incarnation, label, this.life?.hash ?? 0);
   }
 

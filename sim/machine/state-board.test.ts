@@ -45,7 +45,7 @@ describe('an invariant', () => {
     ]);
   });
 
-  test('that names no fields is called when any of them changes', async () => {
+  test('without a watch list is called when any field changes', async () => {
     const calls: unknown[] = [];
     const world = new World(1, { host: nodeHost() });
     const check: Invariant['check'] = (_state, { fields }) => void calls.push(fields);
@@ -60,7 +60,7 @@ describe('an invariant', () => {
     expect(calls).toEqual([{ role: 'leader', term: 1 }, { log: 3 }]);
   });
 
-  test('that breaks ends the run with its name, node, time and event', async () => {
+  test('that is violated ends the run with its name, node, time and event', async () => {
     const world = new World(1, { host: nodeHost() });
     world.addInvariant(electionSafety);
     world.addNode('a', (env) => at(env, 1, { role: 'leader', term: 1 }));
@@ -90,7 +90,7 @@ describe('an invariant', () => {
       try {
         env.show({ x: 1 });
       } catch {
-        // Whatever comes.
+        // Swallow any error.
       }
     });
     await world.run();
@@ -99,8 +99,8 @@ describe('an invariant', () => {
   });
 });
 
-describe('what a node shows', () => {
-  test('is gone after a crash, and is kept by others', async () => {
+describe('the published state of a node', () => {
+  test('is removed when that node crashes, but not when another does', async () => {
     const faults = [{ id: 'x', kind: 'crash', node: 'a', atMs: 10 }] as const;
     const world = new World(1, { host: nodeHost(), plan: { faults } });
     for (const id of ['a', 'b']) world.addNode(id, (env) => at(env, 1, { term: 3 }));
@@ -111,7 +111,7 @@ describe('what a node shows', () => {
     ]);
   });
 
-  test('is a copy: later changes do not reach it, and count as changes when shown', async () => {
+  test('is a copy, so a mutation only counts when it is published again', async () => {
     const seen: unknown[] = [];
     const world = new World(1, { host: nodeHost() });
     world.addInvariant({
@@ -132,7 +132,7 @@ describe('what a node shows', () => {
     expect(seen).toEqual([[1], [1], [1, 2]]);
   });
 
-  test('stands in the trace, and does not touch the digest', async () => {
+  test('appears in the trace and does not affect the digest', async () => {
     const digests: string[] = [];
     for (const term of [1, 2]) {
       const trace = new Trace();

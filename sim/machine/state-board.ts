@@ -3,12 +3,12 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { pack } from '../network/payload.ts';
 
 /**
- * What nodes show of their state, by node and field: `state.get('s0')?.get('role')`. A node that is
- * down shows nothing. See {@link Env.show}.
+ * The state that nodes have published with {@link Env.show}, by node and field, as in
+ * `state.get('s0')?.get('role')`. A node that is down has no entry.
  */
 export type ShownState = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
 
-/** What a node showed just now. */
+/** A change in one node's published state. */
 export interface StateChange {
   readonly node: string;
   readonly incarnation: number;
@@ -17,22 +17,22 @@ export interface StateChange {
 }
 
 /**
- * A property of the global state. It is checked when one of the fields that it watches changes in
- * some node, and at no other time.
+ * A property of the global state. It is checked exactly when a field that it watches changes on any
+ * node.
  */
 export interface Invariant {
   readonly name: string;
-  /** The fields that it depends on. Default: all. Naming them saves time where much is shown. */
+  /** The fields to watch. Default: all. Listing them saves time if nodes publish many fields. */
   readonly watches?: readonly string[] | undefined;
-  /** What is wrong; undefined = nothing. */
+  /** Returns a description of the violation, or undefined if the invariant holds. */
   check(state: ShownState, change: StateChange): Problem | undefined;
 }
 
-/** Keeps what nodes show of their state, and calls the invariants that watch it. */
+/** Stores the state that nodes publish, and runs the invariants that watch it. */
 export class StateBoard {
   readonly shown: Map<string, Map<string, unknown>> = new Map();
   private readonly kernel: Kernel;
-  /** By field; undefined = by any of them. */
+  /** Invariants by watched field. The key `undefined` holds those that watch every field. */
   private readonly watching = new Map<string | undefined, Invariant[]>();
 
   constructor(kernel: Kernel) {
@@ -45,30 +45,30 @@ export class StateBoard {
     }
   }
 
-  /** A node shows some fields. Those that did not change cost a comparison each. */
+  /** Updates a node's published fields. An unchanged field costs only one comparison. */
   show(node: string, incarnation: number, fields: object): void {
     let shown = this.shown.get(node);
     if (shown === undefined) this.shown.set(node, (shown = new Map()));
-    const isHeard = this.kernel.isTraced || this.watching.size > 0;
+    const isObserved = this.kernel.isTraced || this.watching.size > 0;
     let changed: Record<string, unknown> | undefined;
     for (const field in fields) {
       const value: unknown = fields[field as never];
       if (isSame(shown.get(field), value)) continue;
       const kept = typeof value === 'object' ? pack(value).value : value;
       shown.set(field, kept);
-      if (isHeard) (changed ??= {})[field] = kept;
+      if (isObserved) (changed ??= {})[field] = kept;
     }
     if (changed === undefined) return;
     this.kernel.tell({ kind: 'state', node, incarnation, label: 'state', payload: changed });
-    if (this.watching.size > 0) this.judge({ node, incarnation, fields: changed });
+    if (this.watching.size > 0) this.checkInvariants({ node, incarnation, fields: changed });
   }
 
-  /** A node has crashed: its memory is gone. */
+  /** Removes the published state of a node that crashed. */
   forget(node: string): void {
     this.shown.delete(node);
   }
 
-  private judge(change: StateChange): void {
+  private checkInvariants(change: StateChange): void {
     const called = new Set(this.watching.get(undefined));
     for (const field of Object.keys(change.fields)) {
       for (const invariant of this.watching.get(field) ?? []) called.add(invariant);
@@ -76,14 +76,14 @@ export class StateBoard {
     for (const invariant of called) {
       const problem = invariant.check(this.shown, change);
       if (problem === undefined) continue;
-      // Not thrown: code of the node could catch it.
+      // Fail the run directly, because node code could catch a thrown error.
       const { name } = invariant;
       this.kernel.fail('violation', name, new InvariantViolation(name, problem));
     }
   }
 }
 
-/** Objects are compared by content, since a node may show the same one again after changing it. */
+/** Compares objects by content, because a node may mutate an object and publish it again. */
 function isSame(before: unknown, value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return Object.is(before, value);
   if (typeof before !== 'object' || before === null) return false;

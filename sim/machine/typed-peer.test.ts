@@ -1,4 +1,4 @@
-/** Calls whose types are checked. The compiler is part of these tests: see `npm run check`. */
+/** Tests type-checked calls. The type assertions are verified by `npm run check`. */
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { LaterReply, World } from '../index.ts';
@@ -22,8 +22,8 @@ class Counter {
   }
 }
 
-test('a typed peer answers with what the method returns, now or later', async () => {
-  const told: (string | number | undefined)[] = [];
+test("a typed peer returns the method's result, for immediate and deferred replies", async () => {
+  const reported: (string | number | undefined)[] = [];
   const world = new World('typed', { host: nodeHost() });
   world.addNode('server', (env) => {
     const counter = new Counter();
@@ -31,8 +31,8 @@ test('a typed peer answers with what the method returns, now or later', async ()
   });
   world.addNode('client', async (env) => {
     const server = env.peer<Counter>('server');
-    told.push((await server.call('add', 2))?.count);
-    server.request('later', {}, (reply) => void told.push(reply?.toUpperCase()));
+    reported.push((await server.call('add', 2))?.count);
+    server.request('later', {}, (reply) => void reported.push(reply?.toUpperCase()));
     // @ts-expect-error there is no such method
     void server.call('take', 2);
     // @ts-expect-error it takes a number
@@ -41,10 +41,10 @@ test('a typed peer answers with what the method returns, now or later', async ()
 
   await world.run();
 
-  expect(told).toEqual([2, 'DONE']);
+  expect(reported).toEqual([2, 'DONE']);
 });
 
-test('a node shows an object whose type is an interface', async () => {
+test('env.show accepts an object whose type is an interface', async () => {
   const world = new World('shown', { host: nodeHost() });
   const shown: Shown = { count: 3 };
   world.addNode('node', (env) => env.show(shown));

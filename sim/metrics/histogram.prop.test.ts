@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { bucketOf, highestIn, Histogram } from './histogram.ts';
 
 const MAX = Number.MAX_SAFE_INTEGER;
-/** Of every size: as many small ones as large ones. */
+/** Generates values of every magnitude with equal probability. */
 const value = fc
   .tuple(fc.nat(53), fc.double({ min: 0, max: 1, noNaN: true }))
   .map(([bits, part]) => Math.min(MAX, Math.floor(part * 2 ** bits)));
@@ -16,7 +16,7 @@ function histogramOf(all: readonly number[]): Histogram {
 }
 
 describe('a bucket', () => {
-  test('is no wider than one part in 128 of its numbers, and exact up to 255', () => {
+  test('is no wider than 1/128 of its values, and exact up to 255', () => {
     fc.assert(
       fc.property(value, (one) => {
         const bucket = bucketOf(one);
@@ -31,7 +31,7 @@ describe('a bucket', () => {
   });
 
   test.each([0, 1, 255, 256, 257, 2 ** 32 - 1, 2 ** 32, 2 ** 52, MAX])(
-    'begins where the one before ends, around %d',
+    'starts where the previous one ends, around %d',
     (one) => {
       const bucket = bucketOf(one);
       expect(bucketOf(highestIn(bucket))).toBe(bucket);
@@ -41,21 +41,21 @@ describe('a bucket', () => {
 });
 
 describe('a histogram', () => {
-  test('tells percentiles no smaller than those of the sorted numbers, and within 1/128', () => {
+  test('reports percentiles that are at least the true value and within 1/128 of it', () => {
     fc.assert(
       fc.property(values, fc.integer({ min: 0, max: 1000 }), (all, perMille) => {
         const sorted = all.toSorted((a, b) => a - b);
         const rank = Math.max(1, Math.ceil((all.length * perMille) / 1000));
         const exact = sorted[rank - 1] as number;
-        const told = histogramOf(all).quantile(perMille);
-        expect(told).toBeGreaterThanOrEqual(exact);
-        expect(told - exact).toBeLessThanOrEqual(exact / 128);
+        const reported = histogramOf(all).quantile(perMille);
+        expect(reported).toBeGreaterThanOrEqual(exact);
+        expect(reported - exact).toBeLessThanOrEqual(exact / 128);
       }),
       { numRuns: 500 },
     );
   });
 
-  test('knows count, least, greatest and sum exactly', () => {
+  test('tracks count, min, max and sum exactly', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(1e9), { minLength: 1 }), (all) => {
         const { count, min, max, sum } = histogramOf(all);
@@ -65,7 +65,7 @@ describe('a histogram', () => {
     );
   });
 
-  test('merged with another is that of all their numbers', () => {
+  test('merged with another equals the histogram of all their values', () => {
     fc.assert(
       fc.property(fc.array(value), fc.array(value), (some, others) => {
         const merged = histogramOf(some);
@@ -76,7 +76,7 @@ describe('a histogram', () => {
     );
   });
 
-  test('comes back from its data', () => {
+  test('survives a round trip through plain data', () => {
     fc.assert(
       fc.property(fc.array(value), (all) => {
         const data = histogramOf(all).toData();
@@ -85,18 +85,18 @@ describe('a histogram', () => {
     );
   });
 
-  test('has no percentile beyond its least or greatest number', () => {
+  test('reports no percentile outside its min and max', () => {
     const histogram = new Histogram();
     for (const value of [1000, 1_000_001]) histogram.record(value);
     expect([1, 1000].map((perMille) => histogram.quantile(perMille))).toEqual([1003, 1_000_001]);
     expect(Histogram.from(histogram.toData()).quantile(1000)).toBe(1_000_001);
   });
 
-  test('without numbers has percentiles of 0', () => {
+  test('reports percentiles of 0 when empty', () => {
     expect(new Histogram().quantile(990)).toBe(0);
   });
 
-  test.each([-1, 0.5, NaN, Infinity, 2 ** 53])('refuses %d', (odd) => {
+  test.each([-1, 0.5, NaN, Infinity, 2 ** 53])('rejects %d', (odd) => {
     expect(() => new Histogram().record(odd)).toThrow(RangeError);
   });
 });

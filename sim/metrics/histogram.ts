@@ -1,13 +1,13 @@
 /**
- * Numbers up to this are told apart; above it a bucket holds neighbours that differ by less than
- * one part in {@link PER_OCTAVE}.
+ * Values below this have a bucket each. Larger values share a bucket with neighbours that differ by
+ * less than one part in {@link PER_OCTAVE}.
  */
 const EXACT = 256;
 
-/** Buckets of each octave above: two significant digits. */
+/** Number of buckets per power of two above `EXACT`. This gives two significant digits. */
 const PER_OCTAVE = 128;
 
-/** 2^0 to 2^53. Doubled, since engines need not agree on powers. */
+/** 2^0 to 2^53, computed by doubling because `**` may differ between JavaScript engines. */
 const POWERS: readonly number[] = Array.from({ length: 54 }).reduce<number[]>(
   (powers) => [...powers, 2 * (powers.at(-1) ?? 0.5)],
   [],
@@ -15,13 +15,13 @@ const POWERS: readonly number[] = Array.from({ length: 54 }).reduce<number[]>(
 
 const TWO_TO_32 = 4_294_967_296;
 
-/** One bucket that is not empty: the largest number that falls into it, and how many did. */
+/** A non-empty bucket: its largest possible value, and the number of values in it. */
 export type Bucket = readonly [value: number, count: number];
 
 /** A histogram as plain data. */
 export interface HistogramData {
   readonly count: number;
-  /** 0 if there is none. */
+  /** The smallest recorded value, or 0 if the histogram is empty. */
   readonly min: number;
   readonly max: number;
   readonly sum: number;
@@ -29,33 +29,32 @@ export interface HistogramData {
 }
 
 /**
- * How often which numbers were seen, in buckets that grow with the number, after HdrHistogram: a
- * number comes back exactly up to 255, and beyond that with an error below 1/128 (0.8 %), however
- * large. Whole numbers from 0 to 2^53 - 1. All arithmetic is on integers, and so the same on every
- * engine.
+ * A histogram of integers from 0 to 2^53 - 1 with logarithmic buckets, modelled on HdrHistogram.
+ * Values up to 255 are exact, and larger values have a relative error below 1/128 (0.8%). It only
+ * uses integer arithmetic, so results are the same on every JavaScript engine.
  */
 export class Histogram {
   count = 0;
   min = 0;
   max = 0;
-  /** Of all numbers, exactly, as long as it is a safe integer. */
+  /** The sum of all recorded values. Exact as long as it is a safe integer. */
   sum = 0;
   private counts = new Uint32Array(EXACT);
 
   static from({ min, max, sum, buckets }: HistogramData): Histogram {
     const histogram = new Histogram();
     for (const [value, count] of buckets) histogram.record(value, count);
-    // Buckets would give them less exactly.
+    // Restore the exact values, because those derived from the buckets are approximate.
     histogram.min = min;
     histogram.max = max;
     histogram.sum = sum;
     return histogram;
   }
 
-  /** @throws RangeError if it is no whole number from 0 to 2^53 - 1 */
+  /** Records a value. Throws a RangeError unless it is an integer from 0 to 2^53 - 1. */
   record(value: number, times: number = 1): void {
     if (!Number.isSafeInteger(value) || value < 0) {
-      throw new RangeError(`histogram: expected a whole number from 0, got ${value}`);
+      throw new RangeError(`histogram: expected a non-negative integer, got ${value}`);
     }
     if (times === 0) return;
     const i = bucketOf(value);
@@ -67,7 +66,7 @@ export class Histogram {
     this.sum += value * times;
   }
 
-  /** Take in all that another one has seen. */
+  /** Adds all values of another histogram to this one. */
   merge(other: Histogram): void {
     if (other.count === 0) return;
     if (other.counts.length > this.counts.length) this.grow(other.counts.length);
@@ -79,8 +78,8 @@ export class Histogram {
   }
 
   /**
-   * The smallest number that so many in a thousand do not exceed: 500 is the median. No less than
-   * the true one, and at most 1/128 more. 0 if there is none.
+   * Returns a quantile given in thousandths, so 500 is the median. The result is never below the
+   * true value and at most 1/128 above it. Returns 0 if the histogram is empty.
    */
   quantile(perMille: number): number {
     const rank = Math.max(1, Math.ceil((this.count * perMille) / 1000));
@@ -108,21 +107,21 @@ export class Histogram {
   }
 }
 
-/** Number of the bucket of a number. */
+/** Returns the index of the bucket for a value. */
 export function bucketOf(value: number): number {
   if (value < EXACT) return value;
   const shift = bitsOf(value) - 8;
   return shift * PER_OCTAVE + Math.floor(value / (POWERS[shift] as number));
 }
 
-/** The largest number of a bucket. */
+/** Returns the largest value that falls into a bucket. */
 export function highestIn(bucket: number): number {
   if (bucket < EXACT) return bucket;
   const shift = Math.floor(bucket / PER_OCTAVE) - 1;
   return (bucket - shift * PER_OCTAVE + 1) * (POWERS[shift] as number) - 1;
 }
 
-/** Number of bits of a whole number from 1. */
+/** Returns the bit length of a positive integer. */
 function bitsOf(value: number): number {
   if (value < TWO_TO_32) return 32 - Math.clz32(value);
   return 64 - Math.clz32(Math.floor(value / TWO_TO_32));

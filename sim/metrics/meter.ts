@@ -1,41 +1,41 @@
 /** Where a metric comes from: the simulator, or a node program by `env.count` and `env.measure`. */
 export type MeterSource = 'world' | 'program';
 
-/** Something in a machine for which work queues up. Of each life of a node it is another one. */
+/** A hardware component with a work queue. Each incarnation of a node has its own devices. */
 export interface Device {
-  /** The node; of a disk, its name, which is that of its node unless others share it. */
+  /** The node's name. For a disk, the disk's name, which differs only if the disk is shared. */
   readonly node: string;
   readonly part: 'cpu' | 'disk' | 'nic in' | 'nic out';
-  /** How many pieces of work it does at a time. */
+  /** Number of jobs that the device can process in parallel. */
   readonly servers: number;
 }
 
 /**
- * Receives measurements that are in no trace record. The kernel has none while metrics are off;
- * nothing in a run may depend on it.
+ * Receives measurements that trace records do not contain. The kernel has no meter while metrics
+ * are off, so the behaviour of a run must not depend on it.
  */
 export interface Meter {
   /**
-   * Something happened, `by` times.
-   * @param node at whom; empty = nobody
-   * @param type message type, method, file, device; empty = no such distinction
+   * Increments a counter by `by`.
+   * @param node the node that it applies to, or an empty string
+   * @param type a message type, method, file or device, or an empty string
    */
   count(source: MeterSource, name: string, node: string, type: string, by: number): void;
-  /** Something has a size or took its time: a whole number from 0; times are in µs. */
+  /** Records a size or a duration in µs. The value must be a non-negative integer. */
   measure(source: MeterSource, name: string, node: string, type: string, value: number): void;
   /**
-   * A piece of work has its place in the queue of a device; times are in µs.
-   * @param askedUs since when it waits
-   * @param fromUs when its turn is, known ahead of time
-   * @param untilUs when it is done, unless the device is {@link dropped} before
+   * Records that a job was queued on a device. All times are in µs.
+   * @param askedUs when the job was requested
+   * @param fromUs when the job will start
+   * @param untilUs when the job will finish, unless the device is {@link dropped} first
    */
   served(device: Device, askedUs: number, fromUs: number, untilUs: number): void;
-  /** A device is gone with what it had still to do: its node has crashed. */
+  /** Records that a device and its queued work were lost because its node crashed. */
   dropped(device: Device): void;
-  /** Virtual time has come so far, be there an event or not. */
+  /** Records that virtual time has reached `nowUs`, even if no event happened then. */
   reached(nowUs: number): void;
-  /** The message that this event brings has to wait: another event will bring it. */
+  /** Records that the current event's message has to wait, and a later event will deliver it. */
   postponed(): void;
-  /** The size of the message whose sending was told last. */
+  /** Records the size of the most recently sent message. */
   weighed(bytes: number): void;
 }

@@ -2,29 +2,29 @@ import { Histogram, type HistogramData } from './histogram.ts';
 import type { MeterSource } from './meter.ts';
 import { Series, type SeriesData } from './series.ts';
 
-/** What a figure is about. */
+/** Identifies a metric. */
 export interface MetricKey {
   readonly source: MeterSource;
   readonly name: string;
-  /** Empty: of no node. */
+  /** The node that the metric applies to, or an empty string if there is none. */
   readonly node: string;
-  /** Message type, method, operation, device; empty: no such distinction. */
+  /** A message type, method, operation or device, or an empty string if there is none. */
   readonly type: string;
 }
 
-/** How often something happened. */
+/** A counter, with its total and its time series. */
 export interface CounterRow extends MetricKey {
   readonly total: number;
   readonly series: SeriesData;
 }
 
-/** How large something was, or how long it took. */
+/** A distribution of sizes or durations, with its histogram and its time series. */
 export interface MeasureRow extends MetricKey {
   readonly histogram: HistogramData;
   readonly series: SeriesData;
 }
 
-/** All figures of a run as plain data, in the order in which each was first seen. */
+/** All metrics of a run as plain data, in order of first use. */
 export interface MetricsData {
   readonly counters: readonly CounterRow[];
   readonly measures: readonly MeasureRow[];
@@ -42,10 +42,10 @@ interface Measure {
   readonly series: Series;
 }
 
-/** By source, name, node and type. */
+/** Nested maps keyed by metric name, node and type. */
 type ByName<T> = Map<string, Map<string, Map<string, T>>>;
 
-/** Figures by name, node and type: counters, and histograms, each with its course over time. */
+/** Stores counters and histograms by name, node and type, each with a time series. */
 export class Metrics {
   private readonly counters: Record<MeterSource, ByName<Counter>> = emptyTables();
   private readonly measures: Record<MeterSource, ByName<Measure>> = emptyTables();
@@ -63,7 +63,9 @@ export class Metrics {
     counter.series.add(atUs, by);
   }
 
-  /** Count the µs of a stretch of time, each in its place of the series. */
+  /**
+   * Adds the length of a time range to a counter, spread over the series buckets that it covers.
+   */
   span(
     fromUs: number,
     untilUs: number,
@@ -96,7 +98,7 @@ export class Metrics {
     measure.series.add(atUs, value);
   }
 
-  /** Forget everything: the run begins again. */
+  /** Discards all metrics, for when a run starts over. */
   clear(): void {
     for (const source of ['world', 'program'] as const) {
       this.counters[source].clear();

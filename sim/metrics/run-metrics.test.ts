@@ -12,7 +12,7 @@ import {
 interface Seen {
   readonly world: World;
   readonly metrics: RunMetrics;
-  /** Sum of a counter over all its rows, or those of one node. */
+  /** Sums a counter over all nodes, or for one node. */
   readonly total: (name: string, node?: string) => number;
   readonly measure: (name: string, node?: string, type?: string) => MeasureRow | undefined;
 }
@@ -68,7 +68,7 @@ const lossy: readonly FaultAction[] = [
 ];
 
 describe('the metrics of a run', () => {
-  test('count what the world itself counts', async () => {
+  test("agree with the world's own counters", async () => {
     const { world, total } = await seen({ profile: 'lab-unreliable', faults: lossy });
     const { counters } = world.network;
 
@@ -79,7 +79,7 @@ describe('the metrics of a run', () => {
     expect(total('sent', 'c')).toBe(counters.messages);
   });
 
-  test('know the end of every message: received, lost, or under way', async () => {
+  test('account for every message as received, lost or in flight', async () => {
     const { metrics, total } = await seen({ profile: 'lab-unreliable', faults: lossy });
 
     expect(total('lost')).toBeGreaterThan(3);
@@ -87,7 +87,7 @@ describe('the metrics of a run', () => {
     expect(total('received') + total('lost') + metrics.underWay).toBe(total('sent'));
   });
 
-  test('count each copy of a message that comes twice, and no message that is held', async () => {
+  test('count both copies of a duplicate, and a held message only once', async () => {
     const faults: readonly FaultAction[] = [
       { id: 'd', kind: 'duplicate', ppm: 1_000_000, atMs: 0, untilMs: 5000 },
     ];
@@ -99,11 +99,11 @@ describe('the metrics of a run', () => {
     const held = await seen({ profile: 'lab-steady', faults: [clog] }, 1);
     expect(held.total('held')).toBe(2);
     expect(held.total('received', 's')).toBe(2);
-    // It was held until 50 ms, and counts from its sending.
+    // The message was held until 50 ms, and its latency counts from when it was sent.
     expect(held.measure('message', 's', 'hello')?.histogram.min).toBeGreaterThanOrEqual(50_000);
   });
 
-  test('know the end of both copies, if the node was down for one of them', async () => {
+  test('account for both copies if the receiver was down for one of them', async () => {
     const faults: readonly FaultAction[] = [
       { id: 'd', kind: 'duplicate', ppm: 1_000_000, laterMs: [20, 20], atMs: 0, to: 's' },
       { id: 'c', kind: 'crash', node: 's', atMs: 10, untilMs: 25 },
@@ -128,13 +128,13 @@ describe('the metrics of a run', () => {
     expect(metrics.underWay).toBe(0);
   });
 
-  test('weigh messages as the network does: requests, one-way messages, replies', async () => {
+  test('count the same bytes as the network for every type of message', async () => {
     const { world, total } = await seen({ profile: 'lab-steady' });
     expect(total('sent bytes')).toBe(world.network.counters.bytes);
     expect(total('received bytes')).toBe(total('sent bytes'));
   });
 
-  test('time messages, round trips and fsyncs', async () => {
+  test('measure the duration of messages, round trips and fsyncs', async () => {
     const { measure } = await seen({ profile: 'lab-steady', disk: 'lossy' });
     const of = (row: MeasureRow | undefined): number[] => {
       const { count = 0, min = 0, max = 0 } = row?.histogram ?? {};
@@ -148,7 +148,7 @@ describe('the metrics of a run', () => {
     expect(measure('fsync', 'c')?.histogram.count).toBe(30);
   });
 
-  test('take in what programs count and measure, over time', async () => {
+  test('include the counters and measurements of node programs, with time series', async () => {
     const { metrics, total } = await seen({ profile: 'lab-steady' });
     const { measures, counters } = metrics.toData();
 
@@ -161,12 +161,12 @@ describe('the metrics of a run', () => {
     expect(Math.max(...(rounds?.series.values ?? []))).toBe(29);
   });
 
-  test('know when faults were in force', async () => {
+  test('record when faults were active', async () => {
     const { metrics } = await seen({ profile: 'lab-unreliable', faults: lossy }, 60);
     expect(metrics.faultTimes).toEqual([{ fromUs: 20_000, untilUs: 400_000 }]);
   });
 
-  test('know that a fault lasts though another has ended, and a new network is none', async () => {
+  test('merge overlapping faults, and do not count a profile change as a fault', async () => {
     const metrics = new RunMetrics();
     const plan = { profile: 'lan', faults: [lossy[0]!, { ...lossy[1]!, untilMs: undefined }] };
     const world = new World('last', { host: nodeHost(), plan, metrics });
@@ -175,7 +175,7 @@ describe('the metrics of a run', () => {
     await world.run({ untilMs: 200 });
     expect(metrics.faultTimes).toEqual([{ fromUs: 20_000, untilUs: Infinity }]);
 
-    // What lasts at the end of a run says nothing of the next one.
+    // A fault that is still active at the end of one run must not leak into the next.
     metrics.restart();
     const again = new World('again', {
       host: nodeHost(),
@@ -187,20 +187,20 @@ describe('the metrics of a run', () => {
     expect(metrics.faultTimes).toEqual([{ fromUs: 20_000, untilUs: 400_000 }]);
   });
 
-  test('begin again when the run does', async () => {
+  test('are reset when the run starts over', async () => {
     const { metrics } = await seen({ profile: 'lab-unreliable', faults: lossy });
     metrics.restart();
     expect(metrics.toData()).toEqual({ counters: [], measures: [] });
     expect([metrics.underWay, metrics.faultTimes]).toEqual([0, []]);
 
     const device = { node: 'n', part: 'cpu', servers: 2 } as const;
-    const told = (): unknown => {
+    const reported = (): unknown => {
       metrics.served(device, 0, 0, 0);
       return metrics.toData().counters.map(({ name, total }) => [name, total]);
     };
-    const first = told();
+    const first = reported();
     metrics.restart();
-    expect(told()).toEqual(first);
+    expect(reported()).toEqual(first);
     expect(first).toEqual([['servers', 2]]);
   });
 });
@@ -226,14 +226,11 @@ test.each([
   ['count', 0.5],
   ['measure', -1],
   ['measure', NaN],
-] as const)(
-  'a program that tells %s %d is refused, with metrics and without',
-  async (call, odd) => {
-    for (const metrics of [undefined, new RunMetrics()]) {
-      const world = new World('odd', { host: nodeHost(), metrics });
-      world.addNode('n', (env) => env[call]('x', odd));
-      await world.run();
-      expect(world.failure?.message).toMatch(new RegExp(`^RangeError: ${call} "x": expected a`));
-    }
-  },
-);
+] as const)('a program that calls %s with %d fails, with or without metrics', async (call, odd) => {
+  for (const metrics of [undefined, new RunMetrics()]) {
+    const world = new World('odd', { host: nodeHost(), metrics });
+    world.addNode('n', (env) => env[call]('x', odd));
+    await world.run();
+    expect(world.failure?.message).toMatch(new RegExp(`^RangeError: ${call} "x": expected a`));
+  }
+});

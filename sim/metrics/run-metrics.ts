@@ -3,36 +3,37 @@ import type { Device, Meter, MeterSource } from './meter.ts';
 import { Metrics, type MetricsData } from './metrics.ts';
 import { Usage } from './usage.ts';
 
-/** A message that has been sent and has not come to its end. */
+/** A message that was sent and has neither arrived nor been lost yet. */
 interface Sending {
   readonly sentUs: number;
   readonly from: string;
   readonly to: string;
   bytes: number;
-  /** How many of it are under way: two of one that was duplicated. */
+  /** Number of copies in flight: 2 for a duplicated message. */
   copies: number;
 }
 
-/** A message that an event brings: what is noted in that event decides whether it arrives. */
+/** The message that the current event delivers. Later records of the event may still cancel it. */
 interface Arrival {
   readonly key: string;
   readonly label: string;
   readonly atUs: number;
 }
 
-/** From when to when faults were in force, in µs. */
+/** A period in which at least one fault was active, in µs. */
 export interface FaultTime {
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
 /**
- * The metrics of a run. It receives the trace records of the kernel, and hands them on to the trace
- * if there is one; what is in no record comes through {@link Meter}. It never changes a run.
+ * Collects the metrics of a run. It receives the kernel's trace records and forwards them to the
+ * real trace, if there is one. Other measurements arrive through {@link Meter}. Collecting metrics
+ * never changes a run.
  */
 export class RunMetrics implements TraceSink, Meter {
   readonly metrics: Metrics = new Metrics();
-  /** Where the records go on to; set by the world. */
+  /** The sink that records are forwarded to. Set by the world. */
   next: TraceSink | undefined = undefined;
   private nowUs = 0;
   private readonly usage = new Usage(this.metrics);
@@ -42,13 +43,13 @@ export class RunMetrics implements TraceSink, Meter {
   private readonly inForce = new Set<string>();
   private readonly times: { fromUs: number; untilUs: number }[] = [];
 
-  /** Messages that were sent and have not come to their end, copies counted. */
+  /** Number of messages in flight, including duplicates. */
   get underWay(): number {
     this.settle();
     return [...this.flying.values()].reduce((sum, { copies }) => sum + copies, 0);
   }
 
-  /** When faults were in force, in their order; one that still lasts ends at Infinity. */
+  /** The periods in which faults were active, in order. An ongoing period ends at Infinity. */
   get faultTimes(): readonly FaultTime[] {
     return this.times;
   }
@@ -93,7 +94,7 @@ export class RunMetrics implements TraceSink, Meter {
         this.count('world', kind, node, kind === 'crash' ? '' : label, 1);
         break;
       case 'fault':
-        // A change of the network's profile is told in the same way, but has no end.
+        // A network profile change is also a `fault` record, but has no text and never ends.
         if (record.text !== undefined) this.faultBegins(label);
         break;
       case 'heal':
@@ -171,7 +172,7 @@ export class RunMetrics implements TraceSink, Meter {
   }
 
   private arrives(record: TraceRecord): void {
-    // A call that fails brings nothing.
+    // The event that reports a failed call has no sender and delivers no message.
     if (record.from === undefined) return;
     this.arrival = { key: keyOf(record), label: record.label, atUs: record.timeUs };
   }
@@ -179,14 +180,14 @@ export class RunMetrics implements TraceSink, Meter {
   private lost(record: TraceRecord): void {
     const { from = '', to = '', label } = record;
     const key = keyOf(record);
-    // Of one that is lost as it is sent, no copy sets out.
+    // If a message is lost on arrival, one copy is gone. If it is lost when sent, all copies are.
     if (this.arrival?.key === key) this.landed(key);
     else this.flying.delete(key);
     this.count('world', 'lost', from, label, 1);
     this.count('world', 'missed', to, label, 1);
   }
 
-  /** The event that brought a message is over, and nothing was said against its arrival. */
+  /** Counts the previous event's message as received, since no record marked it as lost or held. */
   private settle(): void {
     const { arrival } = this;
     if (arrival === undefined) return;
@@ -199,7 +200,7 @@ export class RunMetrics implements TraceSink, Meter {
     this.metrics.measure(atUs, 'world', 'message', to, label, atUs - sentUs);
   }
 
-  /** One copy of a message has come to its end. */
+  /** Removes one in-flight copy of a message, and returns the message's entry. */
   private landed(key: string): Sending | undefined {
     this.arrival = undefined;
     const sending = this.flying.get(key);
@@ -219,7 +220,7 @@ export class RunMetrics implements TraceSink, Meter {
   }
 }
 
-/** A message is known by its link, its type and its ordinal among those. */
+/** Identifies a message by its link, type and sequence number. */
 function keyOf({ from, to, label, n }: TraceRecord): string {
   return `${from}>${to} ${n} ${label}`;
 }

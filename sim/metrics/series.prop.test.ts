@@ -4,7 +4,7 @@ import { Series } from './series.ts';
 
 const samples = fc.array(fc.tuple(fc.nat(2 ** 31 - 1), fc.nat(1000)), { maxLength: 100 });
 
-test('a series has at most 512 buckets, of which each has all that fell into it', () => {
+test('a series has at most 512 buckets, each of which combines all of its values', () => {
   fc.assert(
     fc.property(samples, fc.constantFrom('sum' as const, 'max' as const), (all, fold) => {
       const series = new Series(fold);
@@ -22,7 +22,7 @@ test('a series has at most 512 buckets, of which each has all that fell into it'
   );
 });
 
-test('a stretch of time is in each bucket as long as it lies in it', () => {
+test('addSpan adds to each bucket its overlap with the time range', () => {
   const stretch = fc.tuple(fc.nat(2 ** 28), fc.integer({ min: 1, max: 400_000 }));
   fc.assert(
     fc.property(fc.array(stretch, { maxLength: 30 }), (all) => {
@@ -45,7 +45,7 @@ test('a stretch of time is in each bucket as long as it lies in it', () => {
   );
 });
 
-test('buckets that become one have the greatest of their values, or the sum', () => {
+test('merged buckets hold the maximum or the sum of their values', () => {
   const widened = (fold: 'sum' | 'max'): number | undefined => {
     const series = new Series(fold);
     series.add(0, 5);
@@ -56,7 +56,7 @@ test('buckets that become one have the greatest of their values, or the sum', ()
   expect([widened('max'), widened('sum')]).toEqual([7, 12]);
 });
 
-test('buckets last 100 ms, and become no wider than the run demands', () => {
+test('buckets are 100 ms wide, and only widen when the run needs it', () => {
   const widthAt = (atUs: number): number => {
     const series = new Series('sum');
     series.add(atUs, 1);

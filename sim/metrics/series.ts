@@ -1,23 +1,23 @@
-/** How long a bucket is at first, in µs. */
+/** Initial bucket width, in µs. */
 const WIDTH_US = 100_000;
 
-/** A longer run has wider buckets instead of more. */
+/** Maximum number of buckets. Longer runs get wider buckets instead. */
 const MAX_BUCKETS = 512;
 
-/** What becomes of several values in one bucket. */
+/** How several values in one bucket are combined. */
 export type Fold = 'sum' | 'max';
 
 /** A series as plain data: the value of each bucket, from the start of the run. */
 export interface SeriesData {
   readonly fold: Fold;
   readonly widthMs: number;
-  /** Up to the last bucket into which anything fell; 0 where nothing did. */
+  /** One value per bucket up to the last bucket used. Empty buckets are 0. */
   readonly values: readonly number[];
 }
 
 /**
- * Values over virtual time, in buckets of 100 ms. A run too long for 512 of them has buckets twice
- * as wide, and so on: what it costs is bounded.
+ * A time series over virtual time, with 100 ms buckets. Whenever the run outgrows 512 buckets, the
+ * bucket width doubles, so memory use is bounded.
  */
 export class Series {
   readonly fold: Fold;
@@ -33,7 +33,7 @@ export class Series {
     this.values[i] = this.folded(this.values[i] as number, value);
   }
 
-  /** Add each µs of a stretch of time, longer than none, to the bucket in which it lies. */
+  /** Adds to each bucket the number of µs that it overlaps with a non-empty time range. */
   addSpan(fromUs: number, untilUs: number): void {
     const last = this.reach(untilUs - 1);
     const { widthUs, values } = this;
@@ -47,7 +47,7 @@ export class Series {
     return { fold: this.fold, widthMs: this.widthUs / 1000, values: [...this.values] };
   }
 
-  /** The bucket of a time; there is one from now on. */
+  /** Returns the index of the bucket for a time, growing or widening the series if needed. */
   private reach(atUs: number): number {
     while (atUs >= MAX_BUCKETS * this.widthUs) this.widen();
     const i = Math.floor(atUs / this.widthUs);

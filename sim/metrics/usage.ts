@@ -1,19 +1,19 @@
 import type { Device } from './meter.ts';
 import type { Metrics } from './metrics.ts';
 
-/** A stretch of time in which a device works on one piece, in µs. */
-interface Stretch {
+/** The period in which a device works on one job, in µs. */
+interface BusyPeriod {
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
 /**
- * How busy devices are. Their queues say in advance when a piece of work will be done; it is
- * counted when that time has come, since a crash cancels what is left.
+ * Measures how busy devices are. Queues report each job's start and end in advance, but the time is
+ * only counted once it has passed, because a crash cancels the remaining work.
  */
 export class Usage {
   private readonly metrics: Metrics;
-  private readonly ahead = new Map<Device, Stretch[]>();
+  private readonly ahead = new Map<Device, BusyPeriod[]>();
   private readonly known = new Set<string>();
 
   constructor(metrics: Metrics) {
@@ -21,24 +21,24 @@ export class Usage {
   }
 
   add(nowUs: number, device: Device, fromUs: number, untilUs: number): void {
-    let stretches = this.ahead.get(device);
-    if (stretches === undefined) {
-      this.ahead.set(device, (stretches = []));
-      this.introduce(device);
+    let periods = this.ahead.get(device);
+    if (periods === undefined) {
+      this.ahead.set(device, (periods = []));
+      this.recordServers(device);
     }
-    // They end nearly in their order: what is past is counted soon, and few are kept.
-    while ((stretches[0]?.untilUs ?? Infinity) <= nowUs) {
-      this.count(device, stretches.shift() as Stretch);
+    // Jobs finish roughly in order, so counting finished ones from the front keeps the list short.
+    while ((periods[0]?.untilUs ?? Infinity) <= nowUs) {
+      this.count(device, periods.shift() as BusyPeriod);
     }
-    stretches.push({ fromUs, untilUs });
+    periods.push({ fromUs, untilUs });
   }
 
-  /** Count what has been done until now; what is still to be done stays. */
+  /** Counts the busy time up to `nowUs`, and keeps the rest for later. */
   settle(nowUs: number): void {
-    for (const [device, stretches] of this.ahead) {
+    for (const [device, periods] of this.ahead) {
       this.ahead.set(
         device,
-        stretches.flatMap(({ fromUs, untilUs }) => {
+        periods.flatMap(({ fromUs, untilUs }) => {
           const endUs = Math.min(untilUs, nowUs);
           if (endUs > fromUs) this.count(device, { fromUs, untilUs: endUs });
           return untilUs > nowUs ? [{ fromUs: Math.max(fromUs, nowUs), untilUs }] : [];
@@ -47,7 +47,7 @@ export class Usage {
     }
   }
 
-  /** Whatever the device had still to do is gone, and so is the device. */
+  /** Counts a device's busy time up to `nowUs`, then discards the device and its remaining work. */
   drop(nowUs: number, device: Device): void {
     this.settle(nowUs);
     this.ahead.delete(device);
@@ -58,12 +58,12 @@ export class Usage {
     this.known.clear();
   }
 
-  private count({ part, node }: Device, { fromUs, untilUs }: Stretch): void {
+  private count({ part, node }: Device, { fromUs, untilUs }: BusyPeriod): void {
     this.metrics.span(fromUs, untilUs, 'world', 'busy', node, part);
   }
 
-  /** In a new life a node has new queues on the same machine. */
-  private introduce({ part, node, servers }: Device): void {
+  /** Records a device's number of servers once per machine, not once per incarnation. */
+  private recordServers({ part, node, servers }: Device): void {
     const name = `${part} ${node}`;
     if (this.known.has(name)) return;
     this.known.add(name);

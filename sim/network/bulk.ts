@@ -1,6 +1,6 @@
 import { sizeOf } from '../hardware/size.ts';
 
-/** A reply with additional bytes that have no content. */
+/** A reply with extra simulated bytes that have no content. */
 export class BulkReply {
   readonly reply: unknown;
   readonly bytes: number;
@@ -12,10 +12,9 @@ export class BulkReply {
 }
 
 /**
- * What a handler returns whose answer is large: `bytes` without content on top of what `reply`
- * carries. They are counted and take their time on network cards, as one piece; the caller gets
- * `reply`.
- * @throws RangeError if that is no size
+ * Wraps a handler's reply so that it counts as `bytes` larger. The extra bytes appear in byte
+ * counts and take time on network cards. The caller receives only `reply`.
+ * @throws RangeError if `bytes` is not a valid size
  */
 export function bulk(reply: unknown, bytes: number): BulkReply {
   return new BulkReply(reply, sizeOf('bulk', bytes));

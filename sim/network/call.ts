@@ -6,31 +6,31 @@ import { Flight } from './flight.ts';
 import type { Lane, Link } from './link.ts';
 import { repacked, type Payload } from './payload.ts';
 
-/** One call, from its sending to the moment its caller knows the outcome. */
+/** The state of one RPC, from when it is sent until the caller learns the outcome. */
 export class Call {
   readonly caller: Incarnation;
   readonly method: string;
-  /** The way of the request; the reply takes the opposite link. */
+  /** The link that carries the request. The reply uses the reverse link. */
   readonly link: Link;
   readonly lane: Lane;
   readonly n: number;
-  /** Undefined once the caller knows the outcome, or is dead: then nothing holds its memory. */
+  /** Delivers the outcome. Cleared once it was called or the caller died, to free memory. */
   resolve: ((reply: unknown) => void) | undefined = undefined;
   timeOut: SimEvent | undefined = undefined;
-  /** Its caller was told that it failed: a server that handles the request now is late. */
+  /** True once the caller was told that the call failed. Handling it afterwards counts as late. */
   hasFailed = false;
-  /** It was given up after the time-out of the profile, which its caller may not know of. */
+  /** True if the call hit the network profile's default timeout, as opposed to the caller's own. */
   hasTimedOut = false;
-  /** The life of the server that was up when the request was sent. */
+  /** The server incarnation that was running when the request was sent. */
   readonly target: Incarnation | undefined;
-  /** While a handler runs: the server's life, and when it began. It stays set if that life ends. */
+  /** The incarnation that is running the handler, since `servedFromUs`. Stays set if it crashes. */
   server: Incarnation | undefined = undefined;
   servedFromUs = 0;
-  /** Its place among the calls that are being served; -1 = it is none of them. */
+  /** Index in the list of calls being served, or -1 if the call is not in the list. */
   servingAt = -1;
-  /** Number of the token by which another node answers it; -1 = it was not passed on. */
+  /** Number of the reply token if the request was passed on to another node, otherwise -1. */
   token = -1;
-  /** A handler has answered: whatever becomes of its node now, the reply is on its way, or lost. */
+  /** True once a handler has replied. A later crash of the server no longer affects the reply. */
   isAnswered = false;
 
   constructor(
@@ -50,7 +50,7 @@ export class Call {
   }
 }
 
-/** What the RPC layer does at the end of a message's way. */
+/** The callbacks through which the RPC layer learns that a message arrived or was lost. */
 export interface Landing {
   requestLanded(request: Request): void;
   requestLost(call: Call): void;
@@ -59,11 +59,11 @@ export interface Landing {
   refused(call: Call): void;
 }
 
-/** A request under way: nobody's event until it has found its server. */
+/** A request in flight. Its arrival event has no owner, because the server may restart first. */
 export class Request extends Flight {
   readonly receiver: undefined = undefined;
   readonly call: Call;
-  /** Known once it has arrived: the life that takes it, and what handles it there. */
+  /** The incarnation that receives the request. Set on arrival, together with `handler`. */
   server: Incarnation | undefined = undefined;
   handler: CallHandler | undefined = undefined;
   private readonly landing: Landing;
@@ -87,7 +87,7 @@ export class Request extends Flight {
   }
 }
 
-/** What comes back from a server: an event of the caller. */
+/** A message from a server back to the caller. Its arrival event is owned by the caller. */
 abstract class Answer extends Flight {
   readonly receiver: Incarnation;
   protected readonly call: Call;
@@ -109,7 +109,7 @@ abstract class Answer extends Flight {
   }
 }
 
-/** A reply under way. */
+/** A reply in flight. */
 export class Reply extends Answer {
   copy(fate: Fate): Reply {
     const { call, link, lane, n, payload, landing } = this;
@@ -125,7 +125,7 @@ export class Reply extends Answer {
   }
 }
 
-/** What a machine answers whose process is down. */
+/** The "connection refused" message from a machine whose process is down. */
 export class Refusal extends Answer {
   copy(fate: Fate): Refusal {
     const { call, link, lane, n, payload, landing } = this;

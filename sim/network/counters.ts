@@ -1,28 +1,28 @@
-/** Calls and one-way messages of one type. */
+/** Counts the calls and one-way messages of one type. */
 export interface TypeCounter {
   sent: number;
 }
 
-/** What the network carried. One RPC is one `call`; its reply is no message of its own. */
+/** Network traffic counters. An RPC counts once, so its reply is not a separate message. */
 export class Counters {
   /** Calls and one-way messages sent, lost ones included. */
   messages = 0;
   calls = 0;
-  /** Arguments of every call, one-way messages, and the replies that were delivered, in bytes. */
+  /** Total bytes of call arguments, one-way messages and delivered replies. */
   bytes = 0;
   /** Requests, replies and one-way messages that got lost. */
   lost = 0;
   /** Requests that were, or may have been, executed after their caller had given up. */
   late = 0;
-  /** Calls that were answered after they had been given up by the time-out of the profile. */
+  /** Calls whose reply arrived after the network profile's default timeout. */
   answeredLate = 0;
-  /** Messages that arrived, or were to arrive, twice. */
+  /** Messages that were duplicated, whether or not both copies arrived. */
   duplicated = 0;
   /** Messages that a fault held up. */
   held = 0;
-  /** Messages that were damaged on their way. */
+  /** Messages that were corrupted in transit. */
   corrupted = 0;
-  /** Messages without a handler, or that their handler refused ({@link UNKNOWN}). */
+  /** Messages that had no handler, or whose handler returned {@link UNKNOWN}. */
   unknown = 0;
 
   private readonly types = new Map<string, TypeCounter>();
@@ -32,7 +32,7 @@ export class Counters {
     return new Map([...this.types].map(([type, { sent }]) => [type, sent]));
   }
 
-  /** The counter of a type, to be kept: a look-up for every message would cost more. */
+  /** Returns the counter for a type. Callers cache it to avoid a lookup per message. */
   ofType(type: string): TypeCounter {
     let counter = this.types.get(type);
     if (counter === undefined) this.types.set(type, (counter = { sent: 0 }));

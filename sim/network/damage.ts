@@ -1,8 +1,8 @@
 import { pack, weighted, type Payload } from './payload.ts';
 
 /**
- * The message with one wrong value in it. Which one depends on the content alone, so that the same
- * message is always damaged in the same way.
+ * Returns a copy of the payload with one value changed. The choice depends only on the content, so
+ * the same message is always corrupted in the same way.
  */
 export function damaged({ value, bytes, hash }: Payload): Payload {
   const leaves = countLeaves(value);

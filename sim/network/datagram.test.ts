@@ -1,4 +1,6 @@
-/** The `lan` profile: nobody tells a caller anything, except a machine that refuses. */
+/**
+ * Tests the `lan` profile, in which a failure is silent unless a machine refuses the connection.
+ */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
@@ -24,7 +26,7 @@ const slow = (extraMs: number): FaultAction => ({
 });
 
 describe('a call', () => {
-  test('that is answered takes 0.2-1.6 ms, but for one message in a thousand', async () => {
+  test('takes 0.2-1.6 ms, except when one message in a thousand is slow', async () => {
     const world = makeWorld();
     const times: number[] = [];
     world.addNode('server', (env) => env.serve({ m: () => 'reply' }));
@@ -38,14 +40,15 @@ describe('a call', () => {
     await world.run();
     const slowOnes = times.filter((ms) => ms > 1.6);
     expect(times.reduce((a, b) => Math.min(a, b))).toBeGreaterThanOrEqual(0.2);
-    // Two messages a call, each in the tail once in a thousand: 40 calls; four deviations.
+    // Each of a call's two messages is slow once in a thousand, so expect 40 slow calls, within
+    // four standard deviations.
     expect(slowOnes.length).toBeGreaterThan(15);
     expect(slowOnes.length).toBeLessThan(66);
     expect(slowOnes.reduce((a, b) => Math.max(a, b))).toBeGreaterThan(50);
     expect(slowOnes.filter((ms) => ms > 200 && ms !== 1000)).toEqual([]);
   });
 
-  test('across a partition ends by its time-out, 50 ms or its own', async () => {
+  test('across a partition times out after 50 ms, or after its own timeout', async () => {
     const world = makeWorld([cut(0)]);
     const seen: unknown[] = [];
     world.addNode('server', (env) => env.serve({ m: () => 'reply' }));
@@ -75,7 +78,7 @@ describe('a call', () => {
     expect(times.filter((ms) => ms <= 1.6).length).toBeGreaterThanOrEqual(48);
   });
 
-  test('is not refused where only the way back is cut: a reset cannot travel either', async () => {
+  test('is not refused if the return link is cut, because the reset is lost too', async () => {
     const world = makeWorld();
     const seen: unknown[] = [];
     world.addNode('server', () => {});
@@ -91,7 +94,7 @@ describe('a call', () => {
     expect(seen).toEqual([undefined, 50]);
   });
 
-  test('that nobody answers ends by its time-out, with the late answer unseen', async () => {
+  test('to a slow handler times out, and the late reply is ignored', async () => {
     const world = makeWorld();
     const seen: unknown[] = [];
     let handled = 0;
@@ -130,7 +133,7 @@ describe('a message in flight', () => {
     expect(world.network.counters.late).toBe(5);
   });
 
-  test('reaches the new life of a node that was down in between', async () => {
+  test('reaches a node that restarted in the meantime', async () => {
     const world = makeWorld([slow(20)]);
     const lives: number[] = [];
     world.addNode('server', (env) => {
@@ -150,7 +153,7 @@ describe('a message in flight', () => {
     expect(lives).toEqual([2, 2]);
   });
 
-  test('is lost if a partition stands when it arrives, on either way', async () => {
+  test('is lost if a partition is active when it arrives, in either direction', async () => {
     for (const [atMs, handledBefore] of [
       [10, 0],
       [30, 1],
@@ -172,7 +175,7 @@ describe('a message in flight', () => {
     }
   });
 
-  test('passes if the partition is over when it arrives', async () => {
+  test('is delivered if the partition has ended when it arrives', async () => {
     const world = makeWorld([slow(20), cut(5, 15)]);
     const seen: unknown[] = [];
     world.addNode('server', (env) => env.serve({ m: () => 'reply' }));
@@ -186,7 +189,7 @@ describe('a message in flight', () => {
 });
 
 describe('a one-way message', () => {
-  test('is handled under its own type, by who receives it, from whom it says', async () => {
+  test("goes to the receiver's handler for its type, with the sender's name", async () => {
     const world = makeWorld();
     const seen: unknown[] = [];
     world.addNode('server', (env) => {

@@ -1,9 +1,9 @@
 import type { Incarnation } from '../node/incarnation.ts';
 
-/** Handles one RPC method. The reply is copied; a promise or a LaterReply takes its time. */
+/** Handles one RPC method. The reply is copied. Return a promise or a LaterReply to reply later. */
 export type CallHandler = (args: never, from: string) => unknown;
 
-/** Stands for a request that another node answers. Plain data, to be sent along. */
+/** Identifies a request so that another node can reply to it. Can be sent in a message. */
 export interface ReplyToken {
   readonly caller: string;
   readonly request: number;
@@ -14,16 +14,17 @@ export type MessageHandler = (payload: never, from: string) => void | Promise<vo
 
 export interface SendOptions {
   /**
-   * Additional bytes that have no content: they are counted, and take their time on network cards.
-   * Default: 0.
+   * Extra simulated bytes without content. They appear in byte counts and take time on network
+   * cards. Default: 0.
    */
   readonly bytes?: number;
 }
 
 export interface CallOptions extends SendOptions {
   /**
-   * Give up after this many ms and answer undefined. Default: what the network profile says; under
-   * the lab profiles a call waits until the network itself reports success or failure.
+   * The call returns undefined if no reply arrives within this many ms. Default: the network
+   * profile's timeout. With the lab profiles, a call waits until the network reports success or
+   * failure.
    */
   readonly timeoutMs?: number;
 }
@@ -32,7 +33,7 @@ export interface CallOptions extends SendOptions {
 export interface Endpoint {
   readonly id: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** The life that is connected now; undefined while the node is down. */
+  /** The node's current incarnation. Undefined while the node is down. */
   up: Incarnation | undefined;
   calls: Map<string, CallHandler>;
   messages: Map<string, MessageHandler>;

@@ -4,46 +4,46 @@ import type { Random } from '../random/random.ts';
 import type { Streams } from '../random/streams.ts';
 import type { NetworkProfile, Range } from './profile.ts';
 
-/** What becomes of one message: drawn by the network, then shaped by faults and overrides. */
+/** What happens to one message. The network draws it, then faults and overrides may change it. */
 export interface Fate {
   isLost: boolean;
-  /** One-way time in µs; of a lost message: when it is lost. */
+  /** One-way latency in µs. For a lost message, the time until it is lost. */
   delayUs: number;
   copies: 1 | 2;
-  /** Its content was damaged on the way. */
+  /** True if the message is corrupted in transit. */
   isDamaged: boolean;
-  /** Later than the first copy, in µs, of a message that arrives twice. */
+  /** For a duplicated message, the delay between the first and second copy, in µs. */
   copyLaterUs: number;
-  /** When it leaves its sender; undefined = at once. */
+  /** When the message leaves the sender's network card. Undefined if it leaves immediately. */
   departure: Departure | undefined;
 }
 
 /**
- * Draws fates for one message type on one link from its own stream, so that messages of other types
- * and links do not shift when one is added or removed.
+ * Draws the fates of one message type on one link. Each source has its own stream, so adding or
+ * removing a message does not affect other types or links.
  *
- * Each message costs exactly one draw, whatever the profile or the faults; the decisions about it
- * are taken from independent mixtures of this draw, and only as far as they matter.
+ * Each message consumes exactly one draw, regardless of the profile and faults. Individual
+ * decisions use independent hashes of that draw, and are only computed when needed.
  */
 export class FateSource {
   private readonly random: Random;
   private drawn = 0;
-  /** What became of the message before, for profiles under which faults come in bursts. */
+  /** Whether the previous message was lost or duplicated. Used to generate bursts. */
   private wasLost = false;
   private wasTwice = false;
-  /** 0 = there was none. */
+  /** Base latency of the previous message in µs, or 0 before the first message. */
   private baseUs = 0;
 
   constructor(streams: Streams, link: string, type: string) {
     this.random = streams.stream(`net/${link}/${type}`);
   }
 
-  /** Draw for the next message. The other methods interpret this draw. */
+  /** Makes the draw for the next message. The other methods interpret this draw. */
   next(): void {
     this.drawn = this.random.uint32();
   }
 
-  /** Fate of a request or a one-way message. */
+  /** Fills in the fate of a request or a one-way message. */
   request(profile: NetworkProfile, fate: Fate): void {
     const wait = this.range(2, profile.requestDelayMs) * 1000;
     fate.isLost = this.isLost(profile, profile.requestLossPpm);
@@ -61,7 +61,7 @@ export class FateSource {
     fate.delayUs += holdMs * 1000;
   }
 
-  /** labrpc: after how many µs the caller learns that there is no such server. */
+  /** Returns the µs until a labrpc caller learns that the server is unreachable. */
   disconnected(profile: NetworkProfile): number {
     return Math.max(1, this.range(3, profile.disconnectedMs) * 1000);
   }
@@ -71,7 +71,7 @@ export class FateSource {
     return this.wasLost;
   }
 
-  /** The second copy takes a time of its own. */
+  /** Decides whether the message is duplicated, and draws the extra delay of the second copy. */
   private repeat(profile: NetworkProfile, fate: Fate): void {
     if (!this.happens(10, profile.burstPpm)) this.wasTwice = this.happens(7, profile.duplicatePpm);
     if (!this.wasTwice) return;
@@ -92,7 +92,7 @@ export class FateSource {
   }
 
   private range(i: number, range: Range): number {
-    // By index: `[lo, hi]` would run an iterator for every message.
+    // Destructure by index, because `[lo, hi]` would run an iterator for every message.
     const { 0: lo, 1: hi } = range;
     return lo === hi ? lo : lo + scale(this.draw(i), hi - lo + 1);
   }

@@ -6,17 +6,17 @@ import type { Fate } from './fate.ts';
 import type { Lane, Link } from './link.ts';
 import { repacked, type Payload } from './payload.ts';
 
-/** A message under way, and what becomes of it at the end. */
+/** A message in flight. Subclasses define what happens when it arrives or is lost. */
 export abstract class Flight {
   readonly link: Link;
   readonly lane: Lane;
   readonly n: number;
   readonly payload: Payload;
-  /** Whose event the arrival is; undefined = not known before it has arrived. */
+  /** The owner of the arrival event. Undefined if the receiver is only determined on arrival. */
   abstract readonly receiver: Incarnation | undefined;
-  /** When it leaves its sender; undefined = it left at once. */
+  /** When the message leaves the sender's network card. Undefined if it left immediately. */
   readonly departure: Departure | undefined;
-  /** A fault has thrown it out on the way. */
+  /** True if a `capacity` fault dropped the message in transit. */
   isEvicted = false;
 
   constructor(link: Link, lane: Lane, n: number, payload: Payload, fate: Fate) {
@@ -27,20 +27,20 @@ export abstract class Flight {
     this.departure = fate.departure;
   }
 
-  /** Strict mode: what was sent, and by whom, to see whether the sender changes it afterwards. */
+  /** In strict mode, the sender and the original value, to detect mutation after sending. */
   origin: { readonly sender: Incarnation; readonly value: unknown } | undefined = undefined;
 
-  /** The same message once more, with content of its own. */
+  /** Returns a duplicate of the message with its own copy of the payload. */
   abstract copy(fate: Fate): Flight;
   abstract land(): void;
-  /** It got lost on the way. */
+  /** Called when the message is lost in transit. */
   lost(): void {}
 }
 
 /** A one-way message. */
 export class Message extends Flight {
   readonly receiver: undefined = undefined;
-  /** Known once it has arrived. */
+  /** The receiver's handler. Set on arrival. */
   handler: MessageHandler | undefined = undefined;
   private readonly landed: (message: Message) => void;
 

@@ -1,4 +1,4 @@
-/** The network of the labs' tester as a caller sees it. */
+/** Tests the labs' network from the caller's point of view. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import {
@@ -29,7 +29,7 @@ interface Experiment {
   readonly world: World;
 }
 
-/** Clients that call without a pause, and a server that answers at once. */
+/** Runs clients that call in a tight loop against a server that replies immediately. */
 async function manyCalls(profile: string, clients: number, calls: number): Promise<Experiment> {
   const world = makeWorld(profile);
   const outcomes: Outcome[] = [];
@@ -64,7 +64,7 @@ const least = (values: readonly number[]): number => values.reduce((a, b) => Mat
 const most = (values: readonly number[]): number => values.reduce((a, b) => Math.max(a, b));
 
 describe('the reliable network', () => {
-  test('takes 0.1-1 ms each way, and loses and repeats nothing', async () => {
+  test('takes 0.1-1 ms each way, and never loses or duplicates a message', async () => {
     const { outcomes, ran, world } = await manyCalls('lab-reliable', 1, 4000);
     const times = outcomes.map(({ ms }) => ms);
     expect(outcomes.every(({ isOk }) => isOk)).toBe(true);
@@ -92,12 +92,12 @@ describe('the reliable network', () => {
 });
 
 describe('the unreliable network', () => {
-  test('fails 19 % of the calls, of half of which the handler ran, and repeats none', async () => {
+  test('fails 19% of calls, half of them after the handler ran, and duplicates none', async () => {
     const { outcomes, ran, world } = await manyCalls('lab-unreliable', 20, 1000);
     const total = outcomes.length;
     expect(total).toBe(20_000);
     const within = (count: number, p: number, of: number): void => {
-      // Four standard deviations: a good network fails this once in 16,000 changes of its streams.
+      // Four standard deviations: a correct network fails this for one seed in 16,000.
       expect(Math.abs(count - p * of)).toBeLessThan(4 * Math.sqrt(p * (1 - p) * of));
     };
     const failed = outcomes.filter(({ isOk }) => !isOk);
@@ -129,12 +129,12 @@ describe('long reordering', () => {
     expect(most(late)).toBeGreaterThan(1900);
     // 200 ms, two nested uniforms (mean 500), and the usual 14.1 ms.
     expect(Math.abs(mean(late) - 714)).toBeLessThan(4 * (440 / Math.sqrt(late.length)));
-    // Only replies are held up: who learns of a failure learns it soon.
+    // Only replies are delayed. Failures are still reported quickly.
     expect(most(outcomes.filter(({ isOk }) => !isOk).map(({ ms }) => ms))).toBeLessThan(28);
   });
 });
 
-describe('a server that is not there', () => {
+describe('an unreachable server', () => {
   const cut: FaultAction = {
     id: 'cut',
     kind: 'partition',
@@ -166,7 +166,7 @@ describe('a server that is not there', () => {
     expect(world.failure).toBeUndefined();
     expect(handled).toBe(0);
     expect(times).toHaveLength(3000);
-    // Whole milliseconds, except that no answer takes no time at all.
+    // Delays are integer ms, except that a delay of zero becomes 1 µs.
     expect(times.every((ms) => Number.isInteger(ms) || ms === 0.001)).toBe(true);
     expect(most(times)).toBeLessThanOrEqual(mostMs);
     expect(most(times)).toBeGreaterThan(0.98 * mostMs);
@@ -176,7 +176,7 @@ describe('a server that is not there', () => {
   });
 });
 
-/** Handlers that answer `done` after so many ms. */
+/** Handlers that reply `done` after a given number of ms. */
 const SLOW = {
   'a promise': async (env: Env, ms: number, done: () => void) => {
     await env.sleep(ms);
@@ -196,13 +196,15 @@ const SLOW = {
 describe.each(Object.entries(SLOW))('what happens while a handler runs: %s', (_what, slow) => {
   interface Course {
     readonly reply: unknown;
-    /** When the caller knew, in ms since the handler began. */
+    /** When the caller learned the outcome, in ms since the handler started. */
     readonly afterMs: number;
     readonly handled: number;
     readonly late: number;
   }
 
-  /** One call to a handler that takes `handlerMs`; `at` gives the moments since it began. */
+  /**
+   * Makes one call to a handler that takes `handlerMs`. `at` maps ms since its start to actions.
+   */
   async function during(
     handlerMs: number,
     at: Readonly<Record<number, (world: World) => void>>,
@@ -242,17 +244,17 @@ describe.each(Object.entries(SLOW))('what happens while a handler runs: %s', (_w
   const mendAgain = (world: World): void => mend(world);
   const crash = (world: World): void => world.crash('server');
 
-  test('a crash: the caller knows at the next 100 ms, and the handler ends', async () => {
+  test('a crash stops the handler, and the call fails at the next 100 ms poll', async () => {
     const course = await during(1000, { 250: crash });
     expect(course).toEqual({ reply: undefined, afterMs: 300, handled: 0, late: 0 });
   });
 
-  test('a crash and a restart: the call is lost all the same', async () => {
+  test('a crash fails the call even if the server restarts', async () => {
     const course = await during(1000, { 250: crash, 260: (world) => world.restart('server') });
     expect(course).toEqual({ reply: undefined, afterMs: 300, handled: 0, late: 0 });
   });
 
-  test('a partition: the caller knows at the next 100 ms, and the handler goes on', async () => {
+  test('a partition fails the call at the next poll, and the handler continues', async () => {
     const course = await during(1000, { 250: cut });
     expect(course).toEqual({ reply: undefined, afterMs: 300, handled: 1, late: 1 });
   });
@@ -263,7 +265,7 @@ describe.each(Object.entries(SLOW))('what happens while a handler runs: %s', (_w
     expect(course.afterMs).toBe(30.001);
   });
 
-  test('a partition healed before anybody looked does no harm', async () => {
+  test('a partition that heals before the next poll has no effect', async () => {
     const course = await during(250, { 110: cut, 190: mendAgain });
     expect(course).toMatchObject({ reply: 'done', handled: 1, late: 0 });
     expect(course.afterMs).toBeGreaterThan(250);
@@ -274,7 +276,7 @@ describe.each(Object.entries(SLOW))('what happens while a handler runs: %s', (_w
     expect(course).toMatchObject({ reply: undefined, afterMs: 400, handled: 1 });
   });
 
-  test('a partition while the request travels: the handler runs, its reply is lost', async () => {
+  test('a partition after sending lets the handler run, but drops its reply', async () => {
     for (const handlerMs of [0, 1000]) {
       const world = makeWorld('lab-reliable', {
         faults: [{ id: 'cut', kind: 'partition', atMs: 5.05, groups: [['client'], ['server']] }],
@@ -300,9 +302,9 @@ describe.each(Object.entries(SLOW))('what happens while a handler runs: %s', (_w
   });
 });
 
-describe('a server that is started again', () => {
-  test('does not get the requests that were sent to its former life', async () => {
-    // Sent at 0 to the first life; requests take at least 0.1 ms.
+describe('a restarted server', () => {
+  test('does not receive requests that were sent to its previous incarnation', async () => {
+    // The request is sent at time 0 to the first incarnation, and takes at least 0.1 ms.
     const crash: FaultAction = { id: 'x', kind: 'crash', node: 's', atMs: 0.02, untilMs: 0.05 };
     const world = makeWorld('lab-reliable', { faults: [crash] });
     const served: string[] = [];
@@ -318,17 +320,17 @@ describe('a server that is started again', () => {
     await world.run();
     expect(world.failure).toBeUndefined();
     expect(served).toEqual(['second by life 2']);
-    // The caller learns of it at the first poll.
+    // The call fails at the first poll.
     expect(firstMs).toBeGreaterThan(100);
     expect(firstMs).toBeLessThan(101.1);
   });
 });
 
 describe('a change of profile', () => {
-  test('to one of another style is refused: calls in flight would never end', () => {
+  test('to a different style is rejected, because calls in flight would never complete', () => {
     const world = makeWorld('lab-reliable');
     expect(() => world.network.setProfile('lan')).toThrow(
-      'cannot change from lab-reliable to lan: their styles differ',
+      'cannot switch the network profile from lab-reliable to lan, because their styles differ',
     );
     world.network.setProfile('lab-unreliable');
     expect(world.network.profile.name).toBe('lab-unreliable');
@@ -346,7 +348,7 @@ describe('counting', () => {
     expect([...world.network.counters.byType]).toEqual([['m', 2000]]);
   });
 
-  test('counts what nobody handles, and the caller learns of it', async () => {
+  test('counts requests without a handler, and fails their calls', async () => {
     const trace = new Trace();
     const world = new World(1, { host: nodeHost(), plan: { profile: 'lab-reliable' }, trace });
     const seen: unknown[] = [];

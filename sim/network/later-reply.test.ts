@@ -1,14 +1,14 @@
-/** Handlers that answer in a later event, without promises. */
+/** Tests handlers that reply in a later event without using promises. */
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { LaterReply, World, type FaultAction } from '../index.ts';
 
-/** A server that answers after 50 ms, and a client that notes what it is told, and when. */
+/** Runs a server that replies after 50 ms, and a client that logs each outcome with its time. */
 async function ask(
   profile: string,
   faults: readonly FaultAction[] = [],
-): Promise<{ world: World; told: { reply: unknown; ms: number }[] }> {
-  const told: { reply: unknown; ms: number }[] = [];
+): Promise<{ world: World; reported: { reply: unknown; ms: number }[] }> {
+  const reported: { reply: unknown; ms: number }[] = [];
   const world = new World('later', { host: nodeHost(), plan: { profile, faults }, isStrict: true });
   const isSynchronous = true;
   const serve = (method: string, later: (reply: LaterReply) => void) => ({
@@ -29,19 +29,20 @@ async function ask(
   world.addNode(
     'client',
     (env) => {
-      const note = (reply: unknown): void => void told.push({ reply, ms: Math.floor(env.now()) });
+      const note = (reply: unknown): void =>
+        void reported.push({ reply, ms: Math.floor(env.now()) });
       for (const method of ['slow', 'at once']) env.request('server', method, {}, note);
     },
     { isSynchronous },
   );
   await world.run();
-  return { world, told };
+  return { world, reported };
 }
 
-test('the caller has the reply when the handler has given it', async () => {
-  const { world, told } = await ask('lab-reliable');
+test('the caller receives the reply after the handler gives it', async () => {
+  const { world, reported } = await ask('lab-reliable');
   expect(world.failure).toBeUndefined();
-  expect(told).toEqual([
+  expect(reported).toEqual([
     { reply: 'done', ms: 1 },
     { reply: 'done', ms: 51 },
   ]);
@@ -51,28 +52,28 @@ test.each([
   { profile: 'lab-reliable', how: 'at the next poll', knownMs: 100 },
   { profile: 'lan', how: 'by its time-out', knownMs: 50 },
 ])('$profile: after a crash the caller knows $how', async ({ profile, knownMs }) => {
-  const { world, told } = await ask(profile, [
+  const { world, reported } = await ask(profile, [
     { id: 'f', kind: 'crash', atMs: 20, untilMs: 30, node: 'server' },
   ]);
   expect(world.failure).toBeUndefined();
-  expect(told.map(({ reply }) => reply)).toEqual(['done', undefined]);
-  expect(told[1]!.ms).toBe(knownMs);
+  expect(reported.map(({ reply }) => reply)).toEqual(['done', undefined]);
+  expect(reported[1]!.ms).toBe(knownMs);
 });
 
 test.each([
   { when: 'before', reply: undefined },
   { when: 'after', reply: 'done' },
-] as const)('a crash $when the answer leaves the caller with $reply', async ({ when, reply }) => {
-  // Its fifth call: it serves twice, sets a timer, answers at once, and then later.
-  const { world, told } = await ask('lab-reliable', [
+] as const)('a crash $when the reply gives the caller $reply', async ({ when, reply }) => {
+  // The deferred reply is the fifth env call, after two serves, a timer and an immediate reply.
+  const { world, reported } = await ask('lab-reliable', [
     { id: 'f', kind: 'crash-point', atMs: 0, node: 'server', call: 5, when, downMs: 10 },
   ]);
   expect(world.failure).toBeUndefined();
   expect(world.crashes).toBe(1);
-  expect(told.map((each) => each.reply)).toEqual(['done', reply]);
+  expect(reported.map((each) => each.reply)).toEqual(['done', reply]);
 });
 
-test('a request is answered once', () => {
+test('a request can only be answered once', () => {
   const reply = new LaterReply();
   reply.answer(1);
   expect(() => reply.answer(2)).toThrow('this request was answered before');

@@ -1,14 +1,14 @@
 /**
- * What a handler returns that cannot answer yet: the answer follows in a later event of its node.
- * It is what a promise is to `async` handlers, for nodes that are declared synchronous.
+ * Returned by an RPC handler that will reply in a later event. Synchronous nodes use it where an
+ * `async` handler would return a promise.
  */
 export class LaterReply<Reply = unknown> {
   private readonly listeners: ((reply: Reply) => void)[] = [];
   private given: { readonly reply: Reply } | undefined;
 
   /**
-   * Answer the request.
-   * @throws Error if it was answered before
+   * Sends the reply.
+   * @throws Error if the request was already answered
    */
   answer(reply: Reply): void {
     if (this.given !== undefined) throw new Error('this request was answered before');
@@ -16,7 +16,9 @@ export class LaterReply<Reply = unknown> {
     for (const listener of this.listeners) listener(reply);
   }
 
-  /** Be told of the answer, at once if it is there already. */
+  /**
+   * Registers a listener for the reply. It is called immediately if the reply was already given.
+   */
   whenAnswered(listener: (reply: Reply) => void): void {
     if (this.given !== undefined) listener(this.given.reply);
     else this.listeners.push(listener);

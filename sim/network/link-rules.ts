@@ -1,51 +1,51 @@
 import type { Owner } from '../kernel/event.ts';
 import type { Fate } from './fate.ts';
 
-/** Messages of one type on one link. */
+/** Identifies the messages of one type on one link. */
 export interface MessageType {
   readonly type: string;
 }
 
-/** A message under way. */
+/** A fault's view of a message in flight. */
 export interface UnderWay {
-  /** The node that waits for it; undefined = not known before it has arrived. */
+  /** The incarnation that waits for the message. Undefined if it is only determined on arrival. */
   readonly receiver: Owner | undefined;
-  /** Set by a fault that throws it out: it gets lost on arrival. */
+  /** A fault sets this to drop the message when it arrives. */
   isEvicted: boolean;
 }
 
-/** What a fault does to one link while it lasts. Absent parts do nothing. */
+/** The effect of an active fault on one link. All fields are optional. */
 export interface LinkEffect {
-  /** Message types that it concerns; absent = all. */
+  /** The message types that the effect applies to. Default: all types. */
   readonly types?: ReadonlySet<string> | undefined;
-  /** Told of every message that it concerns. */
+  /** Called for every message that the effect applies to. */
   readonly meets?: (() => void) | undefined;
-  /** Nothing gets through, neither at sending nor at arrival. */
+  /** If true, the link drops messages, both when they are sent and when they arrive. */
   readonly isCut?: boolean;
-  /** What arrives is held until the fault ends. */
+  /** If set, arriving messages are held until the fault calls `release`. */
   readonly holds?: (release: () => void) => void;
-  /** Changes the fate of a message at its sending. */
+  /** Changes the fate of a message when it is sent. */
   readonly shape?: (fate: Fate, lane: MessageType, bytes: number) => void;
-  /** Told of messages that set out, not of those that are lost at once. */
+  /** Called for each message that is sent and not lost immediately. */
   readonly sent?: (message: UnderWay) => void;
-  /** Told of their arrival, in whatever state. */
+  /** Called when a message reaches the end of the link, even if it is then dropped. */
   readonly arrived?: (message: UnderWay) => void;
 }
 
-/** A fault in force, as far as links are concerned. */
+/** An active network fault: which links it covers, and what it does to them. */
 export interface LinkRule {
   covers(from: string, to: string): boolean;
-  /** Its effect on a link that it covers; made once for each link, when that is first used. */
+  /** Creates the effect for a covered link. Called once per link, when the link is first used. */
   effectOn(link: { readonly name: string }): LinkEffect;
 }
 
 /**
- * The rules in force. A link looks up which of them cover it when they have changed, and not for
- * every message: what a message costs depends neither on the number of nodes nor on past faults.
+ * The active link rules. A link only recomputes which rules cover it when the set changes, so the
+ * cost of a message does not depend on the number of nodes or on past faults.
  */
 export class LinkRules {
   readonly inForce: LinkRule[] = [];
-  /** Changes whenever a rule comes or goes. */
+  /** Incremented whenever a rule is added or removed. */
   version = 0;
 
   add(rule: LinkRule): () => void {

@@ -7,25 +7,25 @@ import { FateSource, type Fate } from './fate.ts';
 import type { LinkEffect, LinkRule, LinkRules, UnderWay } from './link-rules.ts';
 import type { OverrideFate } from './override.ts';
 
-/** The way of a reply. */
+/** The route of a reply. */
 export interface WayBack {
-  /** The link from the caller to who answers, and the one that the reply takes. */
+  /** The link from the caller to the replying node. `link` is the reverse link. */
   readonly there: Link;
   readonly link: Link;
   readonly lane: Lane;
 }
 
-/** Messages of one type on one link. */
+/** The state shared by all messages of one type on one link. */
 export class Lane {
   readonly type: string;
   readonly label: EventLabel;
   readonly fateSource: FateSource;
   readonly overrides: ReadonlyMap<number, OverrideFate> | undefined;
-  /** Ordinal of the next message. */
+  /** Sequence number of the next message. */
   n = 0;
-  /** Where replies to its requests go; set by the first of them. */
+  /** Cached route for replies to this lane's requests. Set by the first reply. */
   wayBack: WayBack | undefined = undefined;
-  /** Set when the first message is sent; replies are not counted. */
+  /** The counter for this type. Set by the first message, and never for a lane of replies. */
   counter: TypeCounter | undefined = undefined;
 
   constructor(
@@ -41,7 +41,7 @@ export class Lane {
   }
 }
 
-/** The directed way from one node to another, with the effects of the faults that cover it. */
+/** A directed link from one node to another, with the effects of the faults that cover it. */
 export class Link {
   readonly name: string;
   /** Hash of the name, for the digest. */
@@ -49,7 +49,7 @@ export class Link {
   readonly from: string;
   readonly to: string;
   readonly lanes: Map<string, Lane> = new Map();
-  /** Where it ends; undefined as long as there is no such node. */
+  /** Cached destination. Undefined until the destination node exists. */
   endpoint: Endpoint | undefined = undefined;
   private readonly rules: LinkRules;
   private version = 0;
@@ -64,7 +64,7 @@ export class Link {
     this.rules = rules;
   }
 
-  /** Is there a fault that lets no message of this type through? */
+  /** Returns true if a fault blocks messages of this type. */
   isCut(type: string): boolean {
     if (this.isQuiet()) return false;
     for (const effect of this.effects.values()) {
@@ -73,7 +73,7 @@ export class Link {
     return false;
   }
 
-  /** Let the faults in force shape the fate of a message. */
+  /** Lets the active faults change the fate of a message. */
   shape(fate: Fate, lane: Lane, bytes: number): void {
     if (this.isQuiet()) return;
     for (const effect of this.effects.values()) {
@@ -82,7 +82,7 @@ export class Link {
     }
   }
 
-  /** What holds messages of this type on their arrival, if anything does. */
+  /** Returns the function that holds arriving messages of this type, if a fault is holding them. */
   holder(type: string): ((release: () => void) => void) | undefined {
     if (this.isQuiet()) return undefined;
     for (const effect of this.effects.values()) {
@@ -91,7 +91,7 @@ export class Link {
     return undefined;
   }
 
-  /** Tell the faults that count messages under way that one has set out, or has arrived. */
+  /** Notifies the faults that track in-flight messages that one was sent or has arrived. */
   tell(what: 'sent' | 'arrived', type: string, message: UnderWay): void {
     if (this.isQuiet()) return;
     for (const effect of this.effects.values()) {
@@ -99,13 +99,13 @@ export class Link {
     }
   }
 
-  /** No fault covers this link: the usual case, and the hot one. */
+  /** Returns true if no fault covers this link. This is the common case and must be fast. */
   private isQuiet(): boolean {
     if (this.version !== this.rules.version) this.refresh();
     return !this.hasEffects;
   }
 
-  /** Look up which rules cover this link; effects of those still in force keep their state. */
+  /** Recomputes which rules cover this link. Effects of rules that are still active are reused. */
   private refresh(): void {
     this.version = this.rules.version;
     const before = this.effects;
@@ -118,14 +118,14 @@ export class Link {
   }
 }
 
-/** Does an effect concern messages of this type? If so, it has met one. */
+/** Returns true if the effect applies to this message type, and if so calls its `meets` hook. */
 function concerns({ types, meets }: LinkEffect, type: string): boolean {
   if (types !== undefined && !types.has(type)) return false;
   meets?.();
   return true;
 }
 
-/** `from>to`: how plans and streams name a link. */
+/** Returns the name that plans and random streams use for a link: `from>to`. */
 export function linkName(from: string, to: string): string {
   return `${from}>${to}`;
 }

@@ -1,4 +1,4 @@
-/** What the plan can do to single messages, and that messages share no memory. */
+/** Tests per-message overrides, and that messages share no memory. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type MessageOverride, type WorldPlan } from '../index.ts';
@@ -15,7 +15,7 @@ describe('an override', () => {
     readonly ms: number;
   }
 
-  /** Two clients send five messages of two types each; returns who arrived when. */
+  /** Two clients each send five messages of two types. Returns the arrivals with their times. */
   async function arrivals(
     overrides: readonly MessageOverride[],
   ): Promise<{ seen: Arrival[]; unmatched: number; lost: number }> {
@@ -63,7 +63,7 @@ describe('an override', () => {
     );
   });
 
-  test('delays exactly the message that it names, by what it says', async () => {
+  test('delays exactly the message that it names, by the given time', async () => {
     const before = await arrivals([]);
     const after = await arrivals([{ ...target, fate: { delayUs: 123_456 } }]);
     expect(after.seen).toEqual([
@@ -72,12 +72,12 @@ describe('an override', () => {
     ]);
   });
 
-  test('never makes a hop take no time', async () => {
+  test('never reduces a latency to zero', async () => {
     const after = await arrivals([{ ...target, fate: { delayUs: 0 } }]);
     expect(after.seen[0]).toEqual({ n: 3, type: 'a', from: 'c1', ms: 0.001 });
   });
 
-  test('that finds no message is counted', async () => {
+  test('that matches no message is counted', async () => {
     const fate = 'drop';
     const { seen, unmatched } = await arrivals([
       { ...target, fate },
@@ -88,7 +88,7 @@ describe('an override', () => {
     expect([seen.length, unmatched]).toEqual([19, 3]);
   });
 
-  test('can name a reply, and the lab network tells the caller at once', async () => {
+  test('can target a reply, and the lab network reports the loss immediately', async () => {
     const world = makeWorld({
       overrides: [
         { link: 'client>server', type: 'm', n: 1, fate: 'drop' },
@@ -122,14 +122,14 @@ describe('an override', () => {
       [3, false],
       [4, true],
     ]);
-    // Request 1 was lost on its way; reply 1 is that to request 2; request 4 came twice.
+    // Request 1 was lost, so reply 1 belongs to request 2. Request 4 was duplicated.
     expect(handled).toEqual([0, 2, 3, 4, 4]);
     expect(world.network.overrides.unmatched).toBe(0);
   });
 });
 
 describe('a reply that an override duplicates', () => {
-  test('arrives twice; the caller takes the first', async () => {
+  test('arrives twice, and the caller uses the first copy', async () => {
     const trace = new Trace();
     const fate = 'duplicate';
     const overrides: MessageOverride[] = [{ link: 's>c', type: 'm.reply', n: 0, fate }];

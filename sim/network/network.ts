@@ -16,23 +16,23 @@ import { profileByName, type NetworkProfile } from './profile.ts';
 
 const PROFILE = eventLabel('profile');
 
-/** Links between nodes, and one-way messages over them. RPC is a layer on top: {@link Rpc}. */
+/** The simulated network: links between nodes, and one-way messages. {@link Rpc} builds on it. */
 export class Network {
   readonly kernel: Kernel;
   readonly counters: Counters = new Counters();
   readonly overrides: Overrides;
-  /** Look for senders that change a message after they have sent it. */
+  /** If true, detects senders that mutate a message after sending it. */
   isStrict = false;
-  /** Called when a rule comes into force, which may cut links. */
+  /** Called when a link rule becomes active, because the rule may cut links. */
   whenRuled: (rule: LinkRule) => void = () => {};
   profile: NetworkProfile;
-  /** The fate of every message so far, as overrides that would repeat it; kept on request only. */
+  /** If set, collects the fate of every message, as overrides that would reproduce it. */
   fates: MessageOverride[] | undefined = undefined;
   private readonly streams: Streams;
   private readonly rules = new LinkRules();
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly links = new Map<string, Map<string, Link>>();
-  /** Of the message that is being sent. One object for all, since sending never nests. */
+  /** The fate of the message being sent. The object is reused, because sends never nest. */
   private readonly fate: Fate = {
     isLost: false,
     delayUs: 0,
@@ -55,15 +55,16 @@ export class Network {
   }
 
   /**
-   * Change the profile; messages in flight keep their fate.
-   * @throws PlanError if the new one has another style: calls in flight would wait for an answer
-   *   that nobody gives
+   * Switches the network profile. Messages in flight keep their fate.
+   * @throws PlanError if the new profile has a different style, because calls in flight would never
+   * complete
    */
   setProfile(name: string): void {
     const next = profileByName(name);
     if (next.style !== this.profile.style) {
       throw new PlanError(
-        `cannot change from ${this.profile.name} to ${name}: their styles differ`,
+        `cannot switch the network profile from ${this.profile.name} to ${name}, because ` +
+          `their styles differ; choose a profile with style ${this.profile.style}`,
       );
     }
     this.profile = next;
@@ -72,7 +73,7 @@ export class Network {
     });
   }
 
-  /** A node's new life takes over its address; handlers start empty. */
+  /** Connects a node's new incarnation to the network, with no handlers registered. */
   connect(incarnation: Incarnation): void {
     const { id, labels } = incarnation;
     let endpoint = this.endpoints.get(id);
@@ -109,7 +110,7 @@ export class Network {
     return link;
   }
 
-  /** The node at the end of a link, if there is one. */
+  /** Returns the destination of a link, or undefined if that node does not exist. */
   endpointOf(link: Link): Endpoint | undefined {
     return (link.endpoint ??= this.endpoints.get(link.to));
   }
@@ -123,14 +124,14 @@ export class Network {
     return lane;
   }
 
-  /** A fault comes into force. Returns what ends it. */
+  /** Activates a link rule. Returns a function that removes it. */
   addRule(rule: LinkRule): () => void {
     const remove = this.rules.add(rule);
     this.whenRuled(rule);
     return remove;
   }
 
-  /** Send a one-way message. */
+  /** Sends a one-way message. */
   send(from: Incarnation, to: string, type: string, payload: unknown, bytes?: number): void {
     const link = this.link(from.id, to);
     const lane = this.lane(link, type);
@@ -142,16 +143,16 @@ export class Network {
     this.post(new Message(link, lane, n, packed, fate, this.land), fate, from, payload);
   }
 
-  /** Count a call or a one-way message. */
+  /** Counts a call or a one-way message. */
   count(lane: Lane, bytes: number): void {
     lane.counter ??= this.counters.ofType(lane.type);
     this.counters.sent(lane.counter, bytes);
   }
 
   /**
-   * Decide what becomes of a message, and record that it was sent: its lane draws a fate,
-   * faults and overrides may change that. The result is good until the next message.
-   * @param sender whose hardware it leaves; undefined = nobody's
+   * Decides the fate of a message and records that it was sent. The lane draws a fate, which faults
+   * and overrides may then change. The returned object is only valid until the next message.
+   * @param sender the incarnation whose network card sends it, or undefined if no process does
    */
   decideFate(
     link: Link,
@@ -163,19 +164,19 @@ export class Network {
   ): Fate {
     const { label, fateSource } = lane;
     const { profile, kernel, fate } = this;
-    forget(fate);
+    resetFate(fate);
     fateSource.next();
     if (way === 'request') fateSource.request(profile, fate);
     else fateSource.reply(profile, fate);
     if (profile.regionUs !== undefined) fate.delayUs += this.betweenRegions(link, profile.regionUs);
     link.shape(fate, lane, payload.bytes);
-    // A message that gets lost on the way has left its sender.
+    // Even a message that is lost in transit occupies the sender's network card.
     fate.departure = sender?.hardware === undefined ? undefined : depart(sender, link, payload);
     const override = lane.overrides?.get(n);
     if (override !== undefined) this.overrides.apply(override, fate, link.name, lane.type, n);
     const { from, to } = link;
     const hash = payload.hash ^ link.hash ^ n;
-    // Allocated for a trace only: this runs for every message.
+    // This runs for every message, so only allocate the details when tracing.
     const detail =
       kernel.trace === undefined ? undefined : { from, to, n, payload: recorded(payload) };
     kernel.note('send', from, undefined, label, hash, detail);
@@ -183,30 +184,30 @@ export class Network {
     if (fate.copies === 2) this.mark('duplicated', link, lane, n);
     if (fate.isDamaged) {
       this.mark('corrupted', link, lane, n);
-      // Receivers drop damaged messages by their checksum, unless they ask for them.
+      // A corrupted message fails its checksum and is dropped, unless the receiver has opted in.
       fate.isLost ||= this.endpointOf(link)?.up?.takesDamaged !== true;
     }
     this.fates?.push({ link: link.name, type: lane.type, n, fate: toOverride(fate) });
     return fate;
   }
 
-  /** Put a flight on the wire, twice if its fate says so. */
+  /** Puts a message in flight, twice if its fate is to be duplicated. */
   post(flight: Flight, fate: Fate, sender?: Incarnation, value?: unknown): void {
     if (this.isStrict && sender !== undefined && !fate.isDamaged) flight.origin = { sender, value };
     const delayUs = waitUs(fate, this.kernel.now) + fate.delayUs;
-    this.setOut(flight, delayUs);
+    this.launch(flight, delayUs);
     if (fate.copies === 1) return;
     // The payload is damaged already, and the copy must not be damaged again.
     fate.isDamaged = false;
-    this.setOut(flight.copy(fate), delayUs + fate.copyLaterUs);
+    this.launch(flight.copy(fate), delayUs + fate.copyLaterUs);
   }
 
-  /** A message is gone, by chance or by a fault. */
+  /** Records that a message was lost, at random or because of a fault. */
   lose(link: Link, lane: Lane, n: number): void {
     this.mark('lost', link, lane, n);
   }
 
-  /** A message has arrived where nobody handles it. */
+  /** Records and drops a message for which the receiver has no handler. */
   unknown(link: Link, lane: Lane, n: number): void {
     const { from, to } = link;
     this.counters.unknown++;
@@ -214,7 +215,7 @@ export class Network {
     this.lose(link, lane, n);
   }
 
-  private setOut(flight: Flight, delayUs: number): void {
+  private launch(flight: Flight, delayUs: number): void {
     flight.link.tell('sent', flight.lane.type, flight);
     this.schedule(flight, delayUs);
   }
@@ -229,12 +230,12 @@ export class Network {
     const { from, to } = link;
     const detail =
       kernel.trace === undefined ? undefined : { from, to, n, payload: recorded(payload) };
-    // A message is an event of the world until it has found its node.
+    // If the receiving incarnation is not known yet, the arrival is a world event.
     const kind = receiver === undefined ? 'message' : 'answer';
     kernel.schedule(kind, receiver, at, arrive, lane.label, payload.hash, detail, flight);
   }
 
-  /** A one-way message has reached its node, if that is up and knows what to do with it. */
+  /** Delivers a one-way message, or drops it if the node is down or has no handler. */
   private readonly land = (message: Message): void => {
     const { link, lane, n } = message;
     const endpoint = this.endpointOf(link);
@@ -243,10 +244,10 @@ export class Network {
     const handler = endpoint?.messages.get(lane.type);
     if (handler === undefined) return this.unknown(link, lane, n);
     message.handler = handler;
-    this.kernel.enter(up, lane.label, handOver, message);
+    this.kernel.enter(up, lane.label, callHandler, message);
   };
 
-  /** A message has reached the end of its link: it may be held, or lost, or it lands. */
+  /** Handles a message at the end of its link, where it is held, lost or delivered. */
   private readonly arrive = (flight: Flight): void => {
     const { link, lane, n } = flight;
     const hold = link.holder(lane.type);
@@ -261,12 +262,12 @@ export class Network {
       this.lose(link, lane, n);
       flight.lost();
     } else {
-      this.takeIn(flight);
+      this.receiveOnNic(flight);
     }
   };
 
-  /** It lands once it has passed the network card of its receiver. */
-  private takeIn(flight: Flight): void {
+  /** Delivers a message once it has passed through the receiver's network card. */
+  private receiveOnNic(flight: Flight): void {
     const { kernel } = this;
     const { link, payload, departure } = flight;
     const receiver = flight.receiver ?? this.endpointOf(link)?.up;
@@ -275,18 +276,18 @@ export class Network {
     const at = receiver.hardware.receive(kernel.now, bytes, departure?.sendingUs ?? 0);
     if (at <= kernel.now) return flight.land();
     kernel.meter?.postponed();
-    this.scheduleArrival(flight, at, () => this.getThrough(flight, receiver));
+    this.scheduleArrival(flight, at, () => this.deliverFromNic(flight, receiver));
   }
 
-  /** A message that waited at the network card of a node is lost if that has crashed. */
-  private getThrough(flight: Flight, receiver: Incarnation): void {
+  /** Delivers a message that waited at a network card, unless the receiver has since crashed. */
+  private deliverFromNic(flight: Flight, receiver: Incarnation): void {
     const { link, lane, n } = flight;
     if (receiver.alive) return flight.land();
     this.lose(link, lane, n);
     flight.lost();
   }
 
-  /** Strict mode: has the sender changed the message after sending it? */
+  /** Fails the run if the sender mutated the message after sending it (strict mode only). */
   private checkOrigin({ link, lane, n, payload }: Flight, origin: Flight['origin'] & {}): void {
     if (isUnchanged(origin.value, payload)) return;
     const { id, incarnation } = origin.sender;
@@ -315,24 +316,24 @@ export class Network {
   }
 }
 
-/** What a node sends to itself never sees the network. */
+/** Queues a message on the sender's network card. Messages to self bypass the card. */
 function depart(sender: Incarnation, { from, to }: Link, { bytes }: Payload): Fate['departure'] {
   return from === to ? undefined : sender.depart(bytes);
 }
 
-/** How long a message waits until it leaves its sender, in µs. */
+/** Returns how long a message waits before it leaves its sender, in µs. */
 export function waitUs({ departure }: Fate, nowUs: number): number {
   return departure === undefined ? 0 : departure.atUs - nowUs;
 }
 
-/** Reset the fields that few messages need. */
-function forget(fate: Fate): void {
+/** Resets the rarely used fields of the shared fate object. */
+function resetFate(fate: Fate): void {
   fate.copies = 1;
   fate.copyLaterUs = 0;
   fate.isDamaged = false;
 }
 
-function handOver({ handler, payload, link }: Message): unknown {
+function callHandler({ handler, payload, link }: Message): unknown {
   return handler?.(payload.value as never, link.from);
 }
 

@@ -1,27 +1,29 @@
 import type { Fate } from './fate.ts';
 
-/** One message's fate, decided by the plan instead of its stream. */
+/** Fixes the fate of one message in a plan, replacing the random draw. */
 export interface MessageOverride {
-  /** `from>to`. */
+  /** The link's name, in the form `from>to`. */
   readonly link: string;
   /** Message type: a method for requests, `<method>.reply` for replies. */
   readonly type: string;
-  /** Ordinal among the messages of this type on this link, from 0. */
+  /** Sequence number among the messages of this type on this link, starting at 0. */
   readonly n: number;
   readonly fate: OverrideFate;
 }
 
 /**
- * `drop`, `duplicate` (delivered twice), both after the time that the stream says; or a one-way
- * time in µs, of a message that arrives once unless it says otherwise. Overrides win over streams
- * and over faults that delay, lose or duplicate; not over those that cut or hold a link.
+ * The fate that an override forces. `drop` and `duplicate` keep the randomly drawn latency. The
+ * object form sets the latency in µs, and delivers the message once unless `and` is set.
+ *
+ * Overrides take precedence over random draws and over faults that delay, lose or duplicate
+ * messages, but not over faults that cut or clog a link.
  */
 export type OverrideFate =
   | 'drop'
   | 'duplicate'
   | { readonly delayUs: number; readonly and?: 'drop' | 'duplicate' | undefined };
 
-/** The overrides of a plan, looked up by link, type and ordinal. */
+/** The overrides of a plan, indexed by link, message type and sequence number. */
 export class Overrides {
   readonly total: number;
   private readonly lanes = new Map<string, Map<number, OverrideFate>>();
@@ -40,7 +42,7 @@ export class Overrides {
     return this.lanes.get(`${link} ${type}`);
   }
 
-  /** Let the plan decide the fate of a message. */
+  /** Applies an override to a message's fate, and marks the override as used. */
   apply(override: OverrideFate, fate: Fate, link: string, type: string, n: number): void {
     this.used.add(`${link} ${type} ${n}`);
     const word = typeof override === 'string' ? override : override.and;
@@ -53,13 +55,13 @@ export class Overrides {
     if (word === 'duplicate') fate.copies = 2;
   }
 
-  /** Overrides that found no message: the code has changed since they were recorded. */
+  /** Number of overrides that matched no message, usually because the code has changed. */
   get unmatched(): number {
     return this.total - this.used.size;
   }
 }
 
-/** The override that repeats a fate. */
+/** Returns the override that reproduces a fate. */
 export function toOverride({ delayUs, isLost, copies }: Fate): OverrideFate {
   if (isLost) return { delayUs, and: 'drop' };
   return copies === 2 ? { delayUs, and: 'duplicate' } : { delayUs };

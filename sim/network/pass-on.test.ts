@@ -1,4 +1,4 @@
-/** Requests that are answered by another node than the one that was asked. */
+/** Tests requests that are answered by a different node than the one that was called. */
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { type Env, type FaultAction, type ReplyToken, World, type WorldPlan } from '../index.ts';
@@ -8,12 +8,12 @@ interface Told {
   readonly ms: number;
 }
 
-/** The client asks the head, which sends the request along; the tail answers later. */
+/** The client calls the head, which forwards the request to the tail. The tail replies later. */
 async function ask(
   plan: Partial<WorldPlan>,
   { answers = 1, afterMs = 20 }: { answers?: number; afterMs?: number | undefined } = {},
 ): Promise<[World, Told[]]> {
-  const told: Told[] = [];
+  const reported: Told[] = [];
   const world = new World('pass on', { host: nodeHost(), plan, isStrict: true });
   const add = (id: string, program: (env: Env) => void): void =>
     void world.addNode(id, program, { isSynchronous: true });
@@ -31,44 +31,41 @@ async function ask(
     env.serve({ double });
   });
   add('client', (env) => {
-    const note = (reply: unknown): void => void told.push({ reply, ms: Math.floor(env.now()) });
+    const note = (reply: unknown): void => void reported.push({ reply, ms: Math.floor(env.now()) });
     for (const n of [1, 2]) env.request('head', 'double', n, note);
   });
   await world.run();
-  return [world, told];
+  return [world, reported];
 }
 
-test.each(['steady', 'lab-steady'])(
-  '%s: the caller has the answer of the other node',
-  async (p) => {
-    const [world, told] = await ask({ profile: p });
-
-    expect(world.failure).toBeUndefined();
-    expect(told).toEqual([
-      { reply: 2, ms: 21 },
-      { reply: 4, ms: 21 },
-    ]);
-  },
-);
-
-test('the caller takes the first of several answers', async () => {
-  const [world, told] = await ask({ profile: 'steady' }, { answers: 2 });
+test.each(['steady', 'lab-steady'])("%s: the caller receives the other node's reply", async (p) => {
+  const [world, reported] = await ask({ profile: p });
 
   expect(world.failure).toBeUndefined();
-  expect(told.map(({ reply }) => reply)).toEqual([2, 4]);
+  expect(reported).toEqual([
+    { reply: 2, ms: 21 },
+    { reply: 4, ms: 21 },
+  ]);
+});
+
+test('the caller uses the first of several replies', async () => {
+  const [world, reported] = await ask({ profile: 'steady' }, { answers: 2 });
+
+  expect(world.failure).toBeUndefined();
+  expect(reported.map(({ reply }) => reply)).toEqual([2, 4]);
 });
 
 test.each([
   { profile: 'steady', down: 'head', replies: [2, 4] },
   { profile: 'steady', down: 'tail', replies: [undefined, undefined] },
-  // Its caller looks every 100 ms after the node that it has asked.
+  // The caller polls the node that it called every 100 ms.
   { profile: 'lab-steady', down: 'head', afterMs: 150, replies: [undefined, undefined] },
 ])('$profile: $down crashes meanwhile', async ({ profile, down, afterMs, replies }) => {
   const faults: FaultAction[] = [{ id: 'f', kind: 'crash', atMs: 5, node: down }];
-  const [world, told] = await ask({ profile, faults }, { afterMs });
+  const [world, reported] = await ask({ profile, faults }, { afterMs });
 
   expect(world.failure).toBeUndefined();
-  expect(told.map(({ reply }) => reply)).toEqual(replies);
+  expect(reported.map(({ reply }) => reply)).toEqual(replies);
 });
 
 test.each([
@@ -82,7 +79,7 @@ test.each([
   expect(world.failure?.message).toContain(message);
 });
 
-test('replies that come after the time-out of the profile are counted', async () => {
+test("replies that arrive after the profile's default timeout are counted", async () => {
   const late = async (timeoutMs: number | undefined): Promise<number> => {
     const world = new World('late', { host: nodeHost(), plan: { profile: 'steady' } });
     world.addNode('server', (env) => {
@@ -97,7 +94,7 @@ test('replies that come after the time-out of the profile are counted', async ()
   };
 
   expect(await late(undefined)).toBe(3);
-  // Whoever names a time-out knows what it means.
+  // An explicit timeout is the caller's choice, so late replies are not counted.
   expect(await late(50)).toBe(0);
   expect(await late(500)).toBe(0);
 });

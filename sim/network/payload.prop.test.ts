@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { pack } from '../index.ts';
 
-/** Everything that can travel. */
+/** Generates any value that can be sent. */
 const anyMessage: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
   message: fc.oneof(
     { maxDepth: 4 },
@@ -24,7 +24,7 @@ const anyMessage: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
   ),
 })).message;
 
-/** Equal as messages: `Object.is` on the leaves, and the order of keys counts. */
+/** Returns a string that is equal for equal messages: leaves by `Object.is`, keys in order. */
 function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join()}]`;
   if (value instanceof Uint8Array) return `bytes(${value.join()})`;
@@ -36,7 +36,7 @@ function canonical(value: unknown): string {
   return `${typeof value} ${Object.is(value, -0) ? '-0' : JSON.stringify(String(value))}`;
 }
 
-/** Every object and array within, for finding what two values share. */
+/** Returns every nested object and array, to detect memory shared by two values. */
 function partsOf(value: unknown): object[] {
   if (typeof value !== 'object' || value === null) return [];
   if (value instanceof Uint8Array) return [value, value.buffer];
@@ -56,7 +56,7 @@ describe('packing', () => {
     );
   });
 
-  test('hashes equal messages alike, and different ones differently', () => {
+  test('gives equal hashes to equal messages, and different hashes to different ones', () => {
     fc.assert(
       fc.property(anyMessage, anyMessage, (a, b) => {
         expect(pack(a).hash).toBe(pack(structuredClone(a)).hash);
@@ -90,11 +90,11 @@ describe('packing', () => {
     ['empty lists and objects', [], {}],
     ['bytes and numbers', new Uint8Array([1]), [1]],
     ['where text ends', ['ab', 'c'], ['a', 'bc']],
-  ])('tells apart %s', (_, a, b) => {
+  ])('distinguishes %s', (_, a, b) => {
     expect(pack(a).hash).not.toBe(pack(b).hash);
   });
 
-  test('hashes NaN alike, whatever bits a computation left in it', () => {
+  test('gives NaN the same hash regardless of its bit pattern', () => {
     const [bits, zero] = [new Float64Array(1), Number('0')];
     const words = new Uint32Array(bits.buffer);
     words.set([7, 0x7ff80001]);
@@ -104,7 +104,7 @@ describe('packing', () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  test('tells where a record ends', () => {
+  test('includes the end of a record in the hash', () => {
     expect(pack({ a: { b: 1 } }).hash).not.toBe(pack({ a: {}, b: 1 }).hash);
     expect(pack([{ a: 1 }, { b: 1 }]).hash).not.toBe(pack([{ a: 1, b: 1 }, {}]).hash);
   });
@@ -128,15 +128,15 @@ describe('packing', () => {
     [new Uint8Array(10), 11],
     [[], 1],
     [[1, 2], 5],
-    // Begin and end of a record.
+    // One byte each for the start and end of a record.
     [{}, 2],
-    // In between the key (a length byte and one letter) and a number.
+    // The key adds a length byte and one letter, followed by the number.
     [{ a: 1 }, 6],
   ])('counts the bytes of %j as %d', (value, bytes) => {
     expect(pack(value).bytes).toBe(bytes);
   });
 
-  test('gives a Buffer a copy of its memory, too', () => {
+  test('copies the memory of a Buffer', () => {
     const buffer = Buffer.from('text');
     const { value } = pack({ buffer });
     buffer[0] = 0;
@@ -161,10 +161,10 @@ describe('packing', () => {
     ['other typed arrays', new Float64Array(1), 'cannot carry a Float64Array'],
     ['a cycle', cycle, 'nested deeper than 64'],
     ['a key that would set the prototype', JSON.parse('{"__proto__":1}'), 'named __proto__'],
-  ])('refuses %s', (_, value, message) => {
+  ])('rejects %s', (_, value, message) => {
     expect(() => pack(value)).toThrow(TypeError);
     expect(() => pack(value)).toThrow(message);
-    // A refusal leaves no trace in the next message.
+    // A rejected message must not affect the next one.
     expect(pack('abc')).toEqual({ value: 'abc', bytes: 5, hash: pack('abc').hash });
   });
 });

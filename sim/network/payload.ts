@@ -1,6 +1,6 @@
 import { RecordShapes } from './record-shape.ts';
 
-/** A message as it travels: a copy that nothing else refers to, its size and its hash. */
+/** The content of a message in transit: a private copy of the value, with its size and hash. */
 export interface Payload {
   readonly value: unknown;
   /** Size in bytes under the canonical encoding (see {@link pack}). */
@@ -9,25 +9,27 @@ export interface Payload {
   readonly hash: number;
 }
 
-/** Deeper payloads are taken for cycles. */
+/** A payload nested deeper than this is assumed to contain a cycle. */
 const MAX_DEPTH = 64;
 const TOO_DEEP = new Error('too deep');
 
 const float = new Float64Array(1);
 const floatWords = new Uint32Array(float.buffer);
 
-// State of the walk in progress. Packing never re-enters itself and never awaits.
+// Size and hash accumulated by the current `pack` call, which is synchronous and never nests.
 let bytes = 0;
 let hash = 0;
 
 /**
- * Copy a value for sending, and measure and hash it on the same walk, so that a receiver can never
- * see a sender's later change. Canonical encoding: one tag byte, then the content; integers take
- * 1-9 bytes, other numbers 8, strings their UTF-8 length plus a length byte, objects their keys and
+ * Copies a value for sending, so that the receiver cannot see later changes by the sender, and
+ * computes its size and hash in the same pass.
+ *
+ * Sizes follow a canonical encoding of one tag byte plus the content. Integers take 1-9 bytes,
+ * other numbers 8, and strings their UTF-8 length plus a length byte. Objects take their keys and
  * values in insertion order.
  *
- * Written by hand because it runs for every message: structuredClone alone takes six times as long.
- * @throws TypeError on what cannot travel: functions, symbols, class instances, cycles
+ * This runs for every message, and structuredClone alone would take six times as long.
+ * @throws TypeError for values that cannot be sent: functions, symbols, class instances, cycles
  */
 export function pack(value: unknown): Payload {
   bytes = 0;
@@ -36,7 +38,7 @@ export function pack(value: unknown): Payload {
     const copied = copy(value, 0);
     return { value: copied, bytes, hash };
   } catch (error) {
-    // Thrown anew, up here: deep down there is no room on the stack for the line that sends it.
+    // Create the error here, because a stack trace from 64 levels down would not reach the sender.
     if (error === TOO_DEEP)
       throw new TypeError(`a message is nested deeper than ${MAX_DEPTH}`, { cause: error });
     throw error;
@@ -45,18 +47,21 @@ export function pack(value: unknown): Payload {
 
 const copies = new WeakMap<Payload, unknown>();
 
-/** The content for a trace, as it was before its receiver could change it: one copy a message. */
+/**
+ * Returns a copy of the content for the trace, which the receiver cannot mutate. Cached per
+ * message.
+ */
 export function recorded(payload: Payload): unknown {
   if (!copies.has(payload)) copies.set(payload, pack(payload.value).value);
   return copies.get(payload);
 }
 
-/** A copy that shares nothing with a message that travels already. */
+/** Returns an independent copy of a payload, for a duplicated message. */
 export function repacked({ value, bytes: size, hash: known }: Payload): Payload {
   return { value: pack(value).value, bytes: size, hash: known };
 }
 
-/** The message with so many more bytes, which have no content. */
+/** Returns the payload with `extraBytes` of simulated size added. */
 export function weighted(payload: Payload, extraBytes: number): Payload {
   if (extraBytes === 0) return payload;
   const { value, bytes: size, hash: known } = payload;
@@ -65,7 +70,7 @@ export function weighted(payload: Payload, extraBytes: number): Payload {
 
 function copy(value: unknown, depth: number): unknown {
   bytes++;
-  // No switch: that would make the name of the type for each value.
+  // A chain of `typeof` tests is faster than a switch, which would materialise the type name.
   if (typeof value === 'number') copyNumber(value);
   else if (typeof value === 'string') copyString(value);
   else if (value === null) fold(6);
@@ -84,7 +89,9 @@ function fold(word: number): void {
   hash ^= hash >>> 15;
 }
 
-/** Small integers are most of all values: one step, by a multiplier that nothing else uses. */
+/**
+ * Hashes a small integer, the most common value, in one step. Its unique multiplier acts as a tag.
+ */
 function foldSmall(word: number): void {
   hash = Math.imul(hash ^ word, 0x85ebca6b);
   hash ^= hash >>> 15;
@@ -98,7 +105,7 @@ function copyNumber(value: number): void {
     return;
   }
   if (Number.isNaN(value)) {
-    // NaN has many bit patterns, and which one a computation yields depends on the machine.
+    // Hash NaN as a constant, because its bit pattern depends on the platform.
     fold(11);
     bytes += 8;
     return;
@@ -110,14 +117,14 @@ function copyNumber(value: number): void {
   bytes += 8;
 }
 
-/** A text of at least this length often comes again at once: to another peer, or in the reply. */
+/** Strings of at least this length are cached, because they are often sent again right away. */
 const LONG = 256;
-/** The last of them, with what it came to. */
+/** The most recent long string, with its extra UTF-8 bytes and its hash. */
 let longText = '';
 let longWide = 0;
 let longMixed = 0;
 
-/** Size and hash in one pass: most of a message is strings. */
+/** Computes a string's size and hash in one pass. Strings make up most of a typical message. */
 function copyString(value: string): void {
   const { length } = value;
   let wide = 0;
@@ -141,7 +148,9 @@ function copyString(value: string): void {
 const FNV_START = 0x811c9dc5 | 0;
 const FNV_PRIME = 0x01000193;
 
-/** What a UTF-16 unit takes in UTF-8 beyond one byte. Surrogates come in pairs, of four in all. */
+/**
+ * Returns the extra UTF-8 bytes for a non-ASCII code unit. A surrogate pair takes four in total.
+ */
 function extraBytes(code: number): number {
   return code < 0x800 || (code >= 0xd800 && code <= 0xdfff) ? 1 : 2;
 }
@@ -171,10 +180,10 @@ function copyObject(value: object, depth: number): unknown {
     fold(value.length);
     for (let i = 0; i < value.length; i++) fold(value[i] as number);
     bytes += value.length;
-    // Not slice(): that of a Buffer shares its memory.
+    // Do not use slice(), because Buffer.slice() shares memory with the original.
     return new Uint8Array(value);
   }
-  // Plain objects of another realm have a prototype of their own without one.
+  // Accept plain objects from another realm, whose prototype has no prototype itself.
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     const name = (value as { constructor?: { name?: string } }).constructor?.name ?? 'object';
     throw new TypeError(`a message cannot carry a ${name}; send a plain object instead`);
@@ -185,7 +194,7 @@ function copyObject(value: object, depth: number): unknown {
 function copyRecord(value: object, depth: number): Record<string, unknown> {
   const shape = shapes.of(value);
   fold(shape.hash);
-  // The end is a byte of its own.
+  // One extra byte marks the end of the record.
   bytes += shape.bytes + 1;
   return shape.copy(value as Record<string, unknown>, depth + 1);
 }

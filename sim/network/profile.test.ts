@@ -1,4 +1,4 @@
-/** What the profiles promise, counted over many messages of one seed. */
+/** Checks the statistics of each network profile over many messages with one seed. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { profiles, World } from '../index.ts';
@@ -10,13 +10,13 @@ interface Seen {
   readonly times: readonly number[];
   readonly lost: number;
   readonly twice: number;
-  /** How often a message was lost and the one before was not, or the other way round. */
+  /** Number of transitions between a lost and a delivered message. */
   readonly turns: number;
-  /** How often two messages that follow each other took the same time. */
+  /** Number of consecutive messages with equal latency. */
   readonly alike: number;
 }
 
-/** One-way messages between two nodes, or between two regions. */
+/** Sends one-way messages between two nodes, optionally in different regions. */
 async function seen(profile: string, regions: readonly (string | undefined)[] = []): Promise<Seen> {
   const world = new World('profiles', { host: nodeHost(), plan: { profile } });
   const first = new Map<number, number>();
@@ -96,7 +96,7 @@ describe('one way', () => {
     expect([times[0]! >= 0.1, times.at(-1)! <= 27]).toEqual([true, true]);
   });
 
-  test('lan takes 0.1 to 0.8 ms, but for one in a thousand', async () => {
+  test('lan takes 0.1 to 0.8 ms, except for one message in a thousand', async () => {
     const { times, lost } = await seen('lan');
     const tail = times.filter((ms) => ms > 0.8);
     expectShare(tail.length, 0.001);
@@ -108,10 +108,10 @@ describe('one way', () => {
     expect([tail.at(-1)! <= 100, tail.at(-1)! > 50, lost <= 2]).toEqual([true, true, true]);
   });
 
-  test('vopr takes 10 ms and an exponential time, loses and repeats one in ten', async () => {
+  test('vopr takes 10 ms plus an exponential delay, and loses and duplicates 10%', async () => {
     const { times, lost, twice } = await seen('vopr');
     expectShare(lost, 0.1);
-    // What is lost is not seen twice.
+    // A lost message is not duplicated.
     expectShare(twice, 0.09);
     expect(times[0]).toBeGreaterThanOrEqual(10);
     expect(Math.abs(mean(times) - 50)).toBeLessThan(1.3);
@@ -119,13 +119,13 @@ describe('one way', () => {
     expect(Math.abs(share - Math.exp(-3))).toBeLessThan(0.007);
   });
 
-  test('jepsen takes 40-60 ms, and loses and repeats one in five, in bursts', async () => {
+  test('jepsen takes 40-60 ms, and loses and duplicates one in five, in bursts', async () => {
     const { times, lost, twice, turns, alike } = await seen('jepsen');
     expectUniform(times, 40, 60);
-    // Fates that come in bursts vary more: within a few percent of what they are on average.
+    // Bursts increase the variance, so allow a few percent around the mean.
     expect(Math.abs(lost / SENT - 0.2)).toBeLessThan(0.02);
     expect(Math.abs(twice / SENT - 0.16)).toBeLessThan(0.02);
-    // One in four is drawn by itself, and then differs from the one before with 2 x 0.2 x 0.8.
+    // One outcome in four is drawn afresh, and then differs with probability 2 x 0.2 x 0.8.
     expect(Math.abs(turns / SENT - 0.08)).toBeLessThan(0.01);
     expect(Math.abs(alike / SENT - 0.25 * (0.8 - 0.04))).toBeLessThan(0.02);
   });
@@ -147,7 +147,7 @@ describe('one way', () => {
   });
 });
 
-test('every profile has a steady one of its style, in which messages take one time', () => {
+test('every profile has a constant-latency profile of the same style', () => {
   for (const { name, style, steady } of profiles.values()) {
     const { latencyUs, tailPpm, meanExtraUs, ...rest } = profiles.get(steady)!;
     expect([name, rest.style]).toEqual([name, style]);
@@ -176,12 +176,15 @@ describe('settings of a plan', () => {
   });
 
   test.each([
-    [{ latencyUs: [5, 1] }, 'latencyUs: expected least and most in whole numbers, got [5,1]'],
-    [{ requestLossPpm: -1 }, 'requestLossPpm: expected a whole number from 0, got -1'],
+    [
+      { latencyUs: [5, 1] },
+      'latencyUs: expected a [min, max] range of non-negative integers, got [5,1]',
+    ],
+    [{ requestLossPpm: -1 }, 'requestLossPpm: expected a non-negative integer, got -1'],
     [{ isRefusing: 1 }, 'isRefusing: expected true or false, got 1'],
-    [{ regionUs: { 'eu>us': 'far' } }, 'regionUs: expected whole numbers by pairs of regions'],
+    [{ regionUs: { 'eu>us': 'far' } }, 'regionUs: expected an object that maps region pairs'],
     [{ latency: 5 }, 'latency: expected one of latencyUs, requestDelayMs'],
-  ])('that do not fit are refused by their name: %j', (network, message) => {
+  ])('that are invalid are rejected by name: %j', (network, message) => {
     expect(() => worldWith(network)).toThrow(`network: ${message}`);
   });
 });

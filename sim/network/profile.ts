@@ -2,54 +2,56 @@ import { byName } from '../plan/by-name.ts';
 import { PlanError } from '../plan/plan-error.ts';
 
 /**
- * A network profile: how long messages take and how they get lost, as plain data. Probabilities are
- * parts per million, ranges are whole numbers with both ends included.
+ * Describes a network's latency and loss as plain data. Probabilities are in parts per million, and
+ * ranges are inclusive integer ranges.
  */
 export interface NetworkProfile {
   readonly name: string;
   readonly description: string;
   /**
-   * `labrpc`: the network of the labs' tester, called after the course's package. The caller of an
-   * RPC learns of a loss at once, a disconnected server answers "failed" after a while, and a
-   * partition does not hit requests in flight. `datagram`: lost is lost; a caller learns of it by
-   * its own time-out. Partitions are looked up at sending and at delivery.
+   * How the network reports failures:
+   * - `labrpc` behaves like the course's package of that name. A caller learns of a loss
+   *   immediately, a call to a disconnected server fails after a delay, and a partition does not
+   *   affect requests in flight.
+   * - `datagram` loses messages silently, so callers rely on timeouts. Partitions are checked both
+   *   when a message is sent and when it is delivered.
    */
   readonly style: 'labrpc' | 'datagram';
-  /** Latency of every message, one way, in µs. At least 1: no hop takes zero time. */
+  /** One-way base latency of every message, in µs. At least 1, so that every hop takes time. */
   readonly latencyUs: Range;
-  /** Delay of requests and one-way messages on top of it, in ms (whole ms, as in the labs). */
+  /** Extra delay of requests and one-way messages, in integer ms as in the labs. */
   readonly requestDelayMs: Range;
-  /** Loss of requests and one-way messages. */
+  /** Probability that a request or a one-way message is lost. */
   readonly requestLossPpm: number;
   readonly replyLossPpm: number;
   /**
-   * How likely a message shares the fate of the one before it of its type on its link, lost or
-   * arriving twice, rather than meeting one of its own: faults come in bursts.
+   * Probability that a message repeats the loss or duplication outcome of the previous message of
+   * its type on its link. This produces bursts.
    */
   readonly burstPpm: number;
-  /** How likely it takes as long as the one before. */
+  /** Probability that a message has the same base latency as the previous one. */
   readonly sameLatencyPpm: number;
-  /** Replies held up for `200 + U(0 .. U(0 .. 1999))` ms: the labs' long reordering. */
+  /** Probability that a reply is delayed by 200 to 2199 ms, as in the labs' long reordering. */
   readonly longReplyPpm: number;
-  /** Messages whose latency is drawn from `tailUs` instead. */
+  /** Probability that a message's latency is drawn from `tailUs` instead of `latencyUs`. */
   readonly tailPpm: number;
   readonly tailUs: Range;
-  /** An exponentially distributed time of this mean on top of the latency, in µs. */
+  /** Mean of an exponentially distributed delay that is added to the latency, in µs. */
   readonly meanExtraUs: number;
-  /** Messages that arrive twice, the second time later. */
+  /** Probability that a message is delivered twice. */
   readonly duplicatePpm: number;
   /**
-   * One-way time between regions on top of it all, in µs: by the label `region` of sender and
-   * receiver, as `eu>us` in alphabetical order. A node without that label is in `us`.
+   * Extra one-way latency between regions, in µs. Keys are pairs of `region` labels in alphabetical
+   * order, such as `eu>us`. A node without the label is in `us`.
    */
   readonly regionUs?: Readonly<Record<string, number>> | undefined;
-  /** labrpc only: when a caller learns that the server is absent or disconnected, in ms. */
+  /** labrpc only: the time until a call to a down or disconnected server fails, in ms. */
   readonly disconnectedMs: Range;
-  /** datagram only: a machine whose process is down answers at once that it is (a TCP reset). */
+  /** datagram only: if true, a machine whose process is down refuses calls, like a TCP reset. */
   readonly isRefusing: boolean;
-  /** datagram only: time-out of calls that name none, in ms. */
+  /** datagram only: the default timeout of a call, in ms. */
   readonly callTimeoutMs: number;
-  /** Name of the profile of the same style in which every message takes the same time. */
+  /** Name of the profile with the same style and a constant latency. */
   readonly steady: string;
 }
 
@@ -60,8 +62,8 @@ const LAB_RELIABLE: NetworkProfile = {
   name: 'lab-reliable',
   description: "the labs' network: nothing is lost, requests may overtake each other",
   style: 'labrpc',
-  // The course's network has none: but here time passes only while something takes time, and a
-  // client that calls without a pause would keep the clock where it is.
+  // The course's network has no latency. Here virtual time only advances when something takes time,
+  // so a client that calls in a tight loop would otherwise stop the clock.
   latencyUs: [100, 1000],
   requestDelayMs: [0, 0],
   requestLossPpm: 0,
@@ -82,14 +84,15 @@ const LAB_RELIABLE: NetworkProfile = {
 const LAB_STEADY: NetworkProfile = {
   ...LAB_RELIABLE,
   name: 'lab-steady',
-  description: "the labs' network without any noise: every message takes 0.5 ms",
+  description: "the labs' network with a constant latency of 0.5 ms",
   latencyUs: [500, 500],
 };
 
 const LAB_UNRELIABLE: NetworkProfile = {
   ...LAB_RELIABLE,
   name: 'lab-unreliable',
-  description: "the labs' unreliable network: requests wait 0-26 ms, 10 % of each way are lost",
+  description:
+    "the labs' unreliable network: requests are delayed 0-26 ms, 10% loss in each direction",
   requestDelayMs: [0, 26],
   requestLossPpm: 100_000,
   replyLossPpm: 100_000,
@@ -104,7 +107,7 @@ const LAB_LONG_REORDERING: NetworkProfile = {
 
 const LAN: NetworkProfile = {
   name: 'lan',
-  description: '0.1-0.8 ms, one message in a thousand up to 100 ms, rare loss, time-outs',
+  description: '0.1-0.8 ms latency (up to 100 ms for 0.1% of messages), rare loss; calls time out',
   style: 'datagram',
   latencyUs: [100, 800],
   requestDelayMs: [0, 0],
@@ -126,7 +129,7 @@ const LAN: NetworkProfile = {
 const WAN: NetworkProfile = {
   ...LAN,
   name: 'wan',
-  description: 'by the label region (us, eu, ap): 45-110 ms between regions, 0.1 % lost',
+  description: '45-110 ms between regions (node label region: us, eu or ap), 0.1% loss',
   latencyUs: [300, 5000],
   requestLossPpm: 1000,
   replyLossPpm: 1000,
@@ -138,7 +141,7 @@ const WAN: NetworkProfile = {
 const MADSIM: NetworkProfile = {
   ...LAN,
   name: 'madsim',
-  description: 'as MadSim does by default: 1-10 ms, nothing lost, time-outs',
+  description: "like MadSim's default: 1-10 ms latency, no loss; calls time out",
   latencyUs: [1000, 10_000],
   requestLossPpm: 0,
   replyLossPpm: 0,
@@ -148,7 +151,7 @@ const MADSIM: NetworkProfile = {
 const VOPR: NetworkProfile = {
   ...LAN,
   name: 'vopr',
-  description: "in the manner of TigerBeetle's VOPR: 10 ms and more, 10 % lost, 10 % twice",
+  description: "like TigerBeetle's VOPR: at least 10 ms latency, 10% loss, 10% duplication",
   latencyUs: [10_000, 10_000],
   meanExtraUs: 40_000,
   requestLossPpm: 100_000,
@@ -162,7 +165,7 @@ const VOPR: NetworkProfile = {
 const JEPSEN: NetworkProfile = {
   ...LAN,
   name: 'jepsen',
-  description: "in the manner of Jepsen's slow and flaky nets: 40-60 ms, 20 % lost, 20 % twice",
+  description: "like Jepsen's slow and flaky networks: 40-60 ms latency, 20% loss, 20% duplication",
   latencyUs: [40_000, 60_000],
   requestLossPpm: 200_000,
   replyLossPpm: 200_000,
@@ -177,7 +180,7 @@ const JEPSEN: NetworkProfile = {
 const STEADY: NetworkProfile = {
   ...LAN,
   name: 'steady',
-  description: 'no noise at all: every message takes 0.5 ms; time-outs',
+  description: 'constant latency of 0.5 ms, no loss; calls time out',
   latencyUs: [500, 500],
   requestLossPpm: 0,
   replyLossPpm: 0,
@@ -185,8 +188,8 @@ const STEADY: NetworkProfile = {
 };
 
 /**
- * With long delays, which all official Raft tests use, the caller of a disconnected server waits up
- * to seven seconds.
+ * Derives a profile in which a call to a disconnected server takes up to seven seconds to fail, as
+ * in all official Raft tests.
  */
 function withLongDelays(profile: NetworkProfile): NetworkProfile {
   return {
@@ -200,7 +203,7 @@ function withLongDelays(profile: NetworkProfile): NetworkProfile {
 
 const LABS = [LAB_RELIABLE, LAB_UNRELIABLE, LAB_LONG_REORDERING, LAB_STEADY];
 
-/** All profiles by name. */
+/** All network profiles by name. */
 export const profiles: ReadonlyMap<string, NetworkProfile> = new Map(
   [...LABS, ...LABS.map(withLongDelays), LAN, WAN, MADSIM, VOPR, JEPSEN, STEADY].map((profile) => [
     profile.name,
@@ -208,29 +211,29 @@ export const profiles: ReadonlyMap<string, NetworkProfile> = new Map(
   ]),
 );
 
-/** @throws PlanError naming the profiles there are */
+/** Looks up a network profile. Throws a PlanError that lists the valid names if there is none. */
 export function profileByName(name: string): NetworkProfile {
   return byName('network', profiles, name);
 }
 
-/** What a plan may change of a network profile. */
+/** The fields of a network profile that a plan can override. */
 export type NetworkSettings = Partial<
   Omit<NetworkProfile, 'name' | 'description' | 'style' | 'steady'>
 >;
 
-/** What a setting must be, in words, and whether a value is that. */
+/** A description of a setting's valid values, and a predicate that checks them. */
 type Form = readonly [text: string, fits: (value: unknown) => boolean];
 
 const isWhole = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
-const NUMBER: Form = ['a whole number from 0', isWhole];
+const NUMBER: Form = ['a non-negative integer', isWhole];
 const SWITCH: Form = ['true or false', (value) => typeof value === 'boolean'];
 const RANGE: Form = [
-  'least and most in whole numbers',
+  'a [min, max] range of non-negative integers',
   (value) =>
     Array.isArray(value) && value.length === 2 && value.every(isWhole) && value[0] <= value[1],
 ];
 const REGIONS: Form = [
-  'whole numbers by pairs of regions',
+  'an object that maps region pairs to non-negative integers',
   (value) => typeof value === 'object' && value !== null && Object.values(value).every(isWhole),
 ];
 
@@ -249,8 +252,8 @@ function formsOf({
 }
 
 /**
- * The profile of that name, with some of its settings changed.
- * @throws PlanError naming the profiles there are, or the setting that does not fit
+ * Returns the named profile with `settings` applied on top.
+ * @throws PlanError if the name is unknown or a setting is invalid
  */
 export function profileWith(name: string, settings: NetworkSettings = {}): NetworkProfile {
   const profile = profileByName(name);

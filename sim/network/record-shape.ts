@@ -1,33 +1,35 @@
 import { hashString } from '../kernel/digest.ts';
 
-/** Copies a value within a message that is `depth` deep. */
+/** Copies a value at nesting level `depth` within a message. */
 export type Copy = (value: unknown, depth: number) => unknown;
 
-/** The keys of a record in their order: messages of one type have them all alike. */
+/** The ordered keys of an object. Messages of one type usually share a shape. */
 export interface RecordShape {
   readonly keys: readonly string[];
   /** Hash of the keys in their order. */
   readonly hash: number;
-  /** Their size in the canonical encoding. */
+  /** Total size of the keys in the canonical encoding. */
   readonly bytes: number;
   /** Copies a record of this shape, value by value in the order of the keys. */
   copy(record: Readonly<Record<string, unknown>>, depth: number): Record<string, unknown>;
 }
 
-/** Records with more keys, or with ever new ones, are data rather than messages. */
+/**
+ * Limits on the shape cache. Objects with many or ever-changing keys are maps, not worth caching.
+ */
 const MAX_KEYS = 32;
 const MAX_SHAPES = 1024;
 
 /**
- * The shapes of the records that were sent so far. Where it may, it compiles a copier for each: an
- * object literal takes a fifth of the time of a spread, and this runs for every message.
+ * Caches the shapes of the objects sent so far, and compiles a copy function for each if the host
+ * allows it. This runs for every message, and an object literal is five times as fast as a spread.
  */
 export class RecordShapes {
   private readonly copy: Copy;
   private readonly bytesOf: (key: string) => number;
   private readonly byFirstKey = new Map<string, RecordShape[]>();
   private known = 0;
-  /** The last shape: the next record often has the same. */
+  /** The most recently used shape, which the next object often shares. */
   private last: RecordShape | undefined = undefined;
 
   constructor(copy: Copy, bytesOf: (key: string) => number) {
@@ -35,7 +37,7 @@ export class RecordShapes {
     this.bytesOf = bytesOf;
   }
 
-  /** @throws TypeError on a key that no copy could have */
+  /** Returns the shape of an object. Throws a TypeError if it has a key named `__proto__`. */
   of(record: object): RecordShape {
     const keys = Object.keys(record);
     const { last } = this;
@@ -77,7 +79,7 @@ export class RecordShapes {
   }
 }
 
-/** Undefined where the host forbids to compile code at run time, as some pages do. */
+/** Compiles a copy function. Returns undefined if the host forbids that, as some web pages do. */
 function compiled(keys: readonly string[], copy: Copy): RecordShape['copy'] | undefined {
   const fields = keys.map(
     (key) => `${JSON.stringify(key)}: copy(record[${JSON.stringify(key)}], d)`,

@@ -11,31 +11,31 @@ import { waitUs, type Network } from './network.ts';
 import { pack, weighted, type Payload } from './payload.ts';
 import { UNKNOWN } from './unknown.ts';
 
-/** labrpc looks every 100 ms whether the server of a running call is still there. */
+/** labrpc checks every 100 ms whether the server of a running call is still reachable. */
 const POLL_US = 100_000;
 
 const TIME_OUT = eventLabel('time-out');
 
 /**
- * Request and reply. Under a `labrpc` profile a call behaves as on the network of the labs' tester
- * (the course's package `labrpc`): its caller always learns the outcome from the network. Under a
- * `datagram` profile nobody tells the caller anything, and it gives up by time-out.
+ * Implements RPC on top of the network. With a `labrpc` profile, calls behave as in the course's
+ * `labrpc` package: the network always tells the caller the outcome. With a `datagram` profile,
+ * losses are silent and the caller times out.
  */
 export class Rpc implements Landing {
   private readonly network: Network;
-  /** Calls whose handler has not answered yet. */
+  /** Calls whose handler has not replied yet. */
   private readonly serving: Call[] = [];
-  /** The request that a handler was given in this very event. */
+  /** The call whose handler is running in the current event. */
   private handled: Call | undefined;
-  /** What callers wait for that other nodes are to answer, by the number in the token. */
+  /** Calls that were passed on to another node and still await a reply, by token number. */
   private readonly passedOn = new Map<number, Call>();
   private tokens = 0;
-  /** While metrics are on: when each call was sent, in µs. */
+  /** The send time of each call in µs. Only recorded while metrics are on. */
   private readonly sentUs = new WeakMap<Call, number>();
 
   constructor(network: Network) {
     this.network = network;
-    // labrpc: the reply of a handler that runs across a cut link is suppressed.
+    // In labrpc, a call fails if its link is cut while the handler is still running.
     network.whenRuled = (rule) => {
       if (!this.isLabrpc) return;
       for (const call of this.serving) {
@@ -53,8 +53,8 @@ export class Rpc implements Landing {
   }
 
   /**
-   * Send a request.
-   * @param resolve is given the reply, or undefined if the call failed or timed out
+   * Sends a request.
+   * @param resolve receives the reply, or undefined if the call failed or timed out
    */
   call(
     caller: Incarnation,
@@ -96,7 +96,7 @@ export class Rpc implements Landing {
     }
   }
 
-  /** Another node will answer the request that `server` handles just now. */
+  /** Delegates the reply to the request that `server` is handling. Implements `Env.passOn`. */
   passOn(server: Incarnation): ReplyToken {
     const call = this.handled;
     if (call === undefined) {
@@ -105,12 +105,12 @@ export class Rpc implements Landing {
     this.handled = undefined;
     call.token = this.tokens++;
     this.passedOn.set(call.token, call);
-    // Under labrpc the caller watches the server that it has asked.
+    // In labrpc, the call still fails if the original server crashes, so keep tracking it.
     this.startServing(call, server);
     return { caller: call.link.from, request: call.token };
   }
 
-  /** Answer a request that was passed on, unless its caller has the answer already. */
+  /** Replies to a request that was passed on. Does nothing if the caller already has a reply. */
   answer(server: Incarnation, { request }: ReplyToken, answer: unknown): void {
     const call = this.passedOn.get(request);
     if (call !== undefined) {
@@ -122,8 +122,7 @@ export class Rpc implements Landing {
   }
 
   /**
-   * A node has crashed: its own calls are dropped, and the callers that wait for its answers learn
-   * of it.
+   * Handles a node crash: drops the node's own calls, and lets the calls that it was serving fail.
    */
   died(life: Incarnation): void {
     for (const call of this.serving) {
@@ -139,12 +138,12 @@ export class Rpc implements Landing {
   requestLanded(request: Request): void {
     const { network } = this;
     const { call } = request;
-    // Nobody will receive the answer: do not keep the memory of the caller.
+    // The caller is dead, so release its callback for garbage collection.
     if (!call.caller.alive) call.resolve = undefined;
     const { link, lane, n } = call;
     const endpoint = network.endpointOf(link);
     const server = endpoint?.up;
-    // A labrpc request is for the server it was sent to, not for the one that was started since.
+    // A labrpc request only reaches the incarnation that it was sent to, not a restarted server.
     if (server === undefined || (this.isLabrpc && server !== call.target)) {
       network.lose(link, lane, n);
       if (this.isLabrpc) this.failIn(call, POLL_US);
@@ -157,7 +156,7 @@ export class Rpc implements Landing {
       network.counters.late++;
       network.kernel.tell({ kind: 'late', node: link.to, label: call.method, from: link.from, n });
     }
-    // A busy or paused server takes it later, or crashes before: labrpc polls that, too.
+    // A busy or paused server may crash before it gets to the request, so start tracking it now.
     const isBusy = server.readyAt > network.kernel.now || server.hasTurnQueued;
     if (isBusy) this.startServing(call, server);
     request.server = server;
@@ -165,7 +164,7 @@ export class Rpc implements Landing {
     network.kernel.enter(server, lane.label, this.handle, request);
   }
 
-  /** A round trip is over, if its caller still waits for it. */
+  /** Records the round-trip time of a call, if the caller is still waiting for it. */
   private measure(call: Call): void {
     const { meter, now } = this.network.kernel;
     const sentUs = this.sentUs.get(call);
@@ -236,41 +235,41 @@ export class Rpc implements Landing {
       );
     } catch (error) {
       this.handled = undefined;
-      // A server that crashes in its handler, or ends by what is thrown, takes the answer with it.
+      // If the server crashed in the handler or exits because of this error, the call must fail.
       const isWaiting = server.alive && call.server !== undefined;
       if (!call.isAnswered && !isWaiting) this.startServing(call, server);
       throw error;
     }
   };
 
-  /** A handler has answered in an event of its node. */
+  /** Sends the reply that a handler gave through a `LaterReply`. */
   private answered(call: Call, server: Incarnation, value: unknown): void {
-    // This throws the crash signal.
+    // The server is dead, so `enter` throws the crash signal.
     if (!server.alive) return void server.enter('reply');
     this.stopServing(call);
     try {
       this.reply(call, server, value);
     } catch (error) {
-      // A server that crashes as it answers takes the answer with it.
+      // If the server crashed just before replying, the call must fail.
       if (!server.alive && !call.isAnswered) this.startServing(call, server);
       throw error;
     }
   }
 
-  /** An asynchronous handler has answered. Must not throw: no caller would catch it. */
+  /** Sends the reply of an asynchronous handler. Must not throw, because nothing would catch it. */
   private served(call: Call, server: Incarnation, value: unknown): void {
     if (!server.alive) return;
     this.stopServing(call);
     try {
       this.reply(call, server, value);
     } catch (error) {
-      // The reply cannot travel, or the server was to crash just here.
+      // Either the reply cannot be serialised, or a crash point fired here.
       if (!server.alive && !call.isAnswered) this.startServing(call, server);
       server.kernel.thrown(server, error);
     }
   }
 
-  /** The server has no handler for a request, or its handler refuses it. */
+  /** Drops a request that has no handler, or whose handler returned `UNKNOWN`. */
   private unhandled(call: Call): void {
     const { link, lane, n } = call;
     this.network.unknown(link, lane, n);
@@ -299,26 +298,26 @@ export class Rpc implements Landing {
     const payload = weighted(pack(value), isBulk ? answer.bytes : 0);
     const n = lane.n++;
     const fate = network.decideFate(back, lane, n, payload, 'reply', server);
-    // labrpc has one switch for both ways, the caller's; other networks lose what cannot travel.
+    // In labrpc, the caller's link controls both directions. Otherwise the reverse link decides.
     const isCut = this.isLabrpc ? there.isCut(call.method) : back.isCut(lane.type);
     if (fate.isLost || isCut) {
       network.lose(back, lane, n);
       this.replyLost(call);
     } else {
-      // Of a reply that comes twice the caller takes the first.
+      // If the reply is duplicated, the caller uses the first copy.
       network.post(new Reply(call, back, lane, n, payload, fate, this), fate, server, value);
     }
     call.isAnswered = true;
   }
 
-  /** Looked up once for all calls of a method on a link. */
+  /** Finds the route for replies from `server`. The result is cached per method and link. */
   private wayBack({ link: { from }, method }: Call, server: string): WayBack {
     const there = this.network.link(from, server);
     const link = this.network.link(server, from);
     return { there, link, lane: this.network.lane(link, `${method}.reply`) };
   }
 
-  /** The process is down: its machine refuses the call with a message. */
+  /** Sends a "connection refused" message for a call to a machine whose process is down. */
   private refuse(call: Call): void {
     const { network } = this;
     const back = network.link(call.link.to, call.link.from);
@@ -330,7 +329,7 @@ export class Rpc implements Landing {
     network.post(new Refusal(call, back, lane, n, nothing, fate, this), fate);
   }
 
-  /** The caller learns of the failure after `delayUs`. */
+  /** Fails the call after `delayUs`. */
   private failIn(call: Call, delayUs: number): void {
     const { kernel } = this.network;
     const at = kernel.now + delayUs;
@@ -341,7 +340,7 @@ export class Rpc implements Landing {
     if (call.resolve === undefined) return;
     const { id, incarnation } = call.caller;
     const label = call.method;
-    // A handler that still runs may act after its caller has been told of the failure.
+    // A handler that is still running may take effect after the caller has seen the failure.
     if (call.server?.alive === true) this.network.counters.late++;
     call.hasFailed = true;
     this.network.kernel.tell({ kind: 'gave-up', node: id, incarnation, label, n: call.n });
@@ -359,7 +358,7 @@ export class Rpc implements Landing {
   private startServing(call: Call, server: Incarnation): void {
     call.server = server;
     call.servedFromUs = this.network.kernel.now;
-    // A crash or a cut that came before the handler had to wait is noticed all the same.
+    // Also detect a crash or a cut that happened before the handler started to wait.
     if (!server.alive) return this.pollLater(call);
     if (call.link.isCut(call.method)) this.pollLater(call);
     if (call.servingAt < 0) call.servingAt = this.serving.push(call) - 1;
@@ -370,7 +369,10 @@ export class Rpc implements Landing {
     this.remove(call);
   }
 
-  /** The last call takes its place: that is cheaper than a set, and the order does not matter. */
+  /**
+   * Removes a call from `serving` by moving the last one into its place, which is faster than a
+   * Set.
+   */
   private remove(call: Call): void {
     const { serving } = this;
     const at = call.servingAt;
@@ -382,7 +384,7 @@ export class Rpc implements Landing {
     last.servingAt = at;
   }
 
-  /** Under labrpc, look at the server of a running call again at the next poll. */
+  /** For labrpc, schedules a check of the call's server at the next polling time. */
   private pollLater(call: Call): void {
     if (!this.isLabrpc) return;
     const { kernel } = this.network;
@@ -393,7 +395,7 @@ export class Rpc implements Landing {
 
   private poll(call: Call): void {
     const { server } = call;
-    // Answered meanwhile, or cut off between two polls only: the reply counts.
+    // The call survives if it was answered in the meantime, or if the link was restored in time.
     if (server === undefined || (server.alive && !call.link.isCut(call.method))) return;
     this.giveUp(call);
   }

@@ -1,5 +1,5 @@
 /**
- * Answer of a handler that does not know its caller, or cannot make anything of what it was sent:
- * the request counts as one that nobody handles, is dropped, and its call fails.
+ * Returned by a handler that does not recognise the caller or the request. The request is dropped
+ * as if there were no handler, and the call fails.
  */
 export const UNKNOWN: unique symbol = Symbol('unknown');

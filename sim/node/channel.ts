@@ -3,13 +3,13 @@ import type { Incarnation } from './incarnation.ts';
 
 const SELECT = eventLabel('select');
 
-/** What a receive brought. */
+/** The result of receiving from a channel. */
 export type Received<T> =
   | { readonly status: 'value'; readonly value: T }
   | { readonly status: 'closed' }
   | { readonly status: 'timeout' };
 
-/** A task that waits for one of several channels, or for its time-out. */
+/** A task that is waiting to receive from one of several channels, or to time out. */
 export interface Receiver<T> {
   done: boolean;
   deliver(received: Received<T>, channel: Channel<T>): void;
@@ -22,8 +22,8 @@ interface Sender<T> {
 }
 
 /**
- * A channel within one node, after Go's: senders wait while it is full, receivers while it is
- * empty. First come, first served. Waiting tasks resume in events of their own.
+ * A Go-style channel between the tasks of one node. Senders wait while it is full, and receivers
+ * wait while it is empty. Waiting tasks are served in FIFO order and resume in separate events.
  */
 export class Channel<T> {
   private readonly owner: Incarnation;
@@ -33,7 +33,7 @@ export class Channel<T> {
   private receivers: Receiver<T>[] = [];
   private isClosed = false;
 
-  /** Use {@link Env.channel}. */
+  /** Node code should create channels with {@link Env.channel}. */
   constructor(owner: Incarnation, capacity: number) {
     if (!(capacity >= 0)) {
       throw new RangeError(`channel: expected a capacity of at least 0, got ${capacity}`);
@@ -42,10 +42,7 @@ export class Channel<T> {
     this.capacity = capacity;
   }
 
-  /**
-   * Resolves when the value is in the buffer or with a receiver. Sending on a closed channel
-   * throws.
-   */
+  /** Sends a value. Resolves once it is buffered or received. Rejects if the channel is closed. */
   async send(value: T): Promise<void> {
     const call = this.owner.enter('channel.send');
     if (this.offer(value)) return this.owner.exit(call);
@@ -56,7 +53,7 @@ export class Channel<T> {
     await taken;
   }
 
-  /** Send without waiting; false if nobody can take the value now. */
+  /** Sends without waiting. Returns false if the buffer is full and no receiver is waiting. */
   trySend(value: T): boolean {
     const call = this.owner.enter('channel.trySend');
     const isTaken = this.offer(value);
@@ -77,17 +74,19 @@ export class Channel<T> {
     return true;
   }
 
-  /** The next value; `closed` once the channel is closed and empty; `timeout` after `timeoutMs`. */
+  /**
+   * Receives the next value. The status is `closed` if the channel is closed and empty, or
+   * `timeout` after `timeoutMs`.
+   */
   async receive(timeoutMs?: number): Promise<Received<T>> {
-    // The field `channel` is for `select`: here it is known, and would be in the way if the result
-    // is logged or stored.
+    // Drop the `channel` field, which only `select` needs and which would get in the way if the
+    // result is logged or stored.
     const { channel: _, ...received } = await selectFrom(this.owner, [this], timeoutMs);
     return received;
   }
 
   /**
-   * No more values will come. Those in the buffer can still be received; senders that wait are told
-   * that the channel is closed.
+   * Closes the channel. Buffered values can still be received, and waiting senders get an error.
    */
   close(): void {
     const call = this.owner.enter('channel.close');
@@ -103,7 +102,7 @@ export class Channel<T> {
     this.owner.exit(call);
   }
 
-  /** A value that is there now, without waiting. */
+  /** Receives without waiting. Returns undefined if the channel is open and has no value. */
   tryReceive(): Received<T> | undefined {
     const call = this.owner.enter('channel.tryReceive');
     const received = this.take();
@@ -111,7 +110,7 @@ export class Channel<T> {
     return received;
   }
 
-  /** Take out what is there. Part of {@link selectFrom}. */
+  /** Takes an available value without counting as an env call. Used by {@link selectFrom}. */
   take(): Received<T> | undefined {
     if (this.buffer.length > 0) {
       const value = this.buffer.shift() as T;
@@ -130,9 +129,10 @@ export class Channel<T> {
     return this.isClosed ? { status: 'closed' } : undefined;
   }
 
-  /** Queue up behind other receivers. Part of {@link selectFrom}. */
+  /** Adds a receiver to the wait queue. Used by {@link selectFrom}. */
   await(receiver: Receiver<T>): void {
-    // Receivers that were served elsewhere or timed out must not pile up on a quiet channel.
+    // Remove receivers that timed out or were served by another channel, so that they do not pile
+    // up.
     if (this.receivers.length > 16) this.receivers = this.receivers.filter((r) => !r.done);
     this.receivers.push(receiver);
   }
@@ -149,7 +149,7 @@ function closedError(): Error {
   return new Error('send on a closed channel');
 }
 
-/** Wait for the first of several channels that has something to say. Earlier ones win ties. */
+/** Receives from the first channel that has a value or is closed. Earlier channels win ties. */
 export function selectFrom<T>(
   owner: Incarnation,
   channels: readonly Channel<T>[],

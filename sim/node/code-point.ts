@@ -1,22 +1,22 @@
-/** A place in the code of a node that was reached just now. */
+/** A place in a node's code that execution has just reached. */
 export type Reached =
-  /** Its n-th env call of this life, counted from 1. */
+  /** The incarnation's n-th env call, starting at 1. */
   | { readonly call: number; readonly when: 'before' | 'after' }
-  /** A point that the code names itself: {@link Env.point}. */
+  /** A point that the code named with {@link Env.point}. */
   | { readonly point: string };
 
-/** Waits for a life to reach a place in its code, to crash it there. */
+/** A crash point that waits for a node to reach a place in its code. */
 export interface Trap {
-  /** Which life of the node; undefined = any. */
+  /** The incarnation number that the trap applies to, or undefined for any incarnation. */
   readonly life: number | undefined;
-  /** May crash the node, and then does not return. */
+  /** Called at every place. If it crashes the node, it throws the crash signal. */
   reached(place: Reached): void;
 }
 
 /** When an env call was made. */
 export interface CallTime {
   readonly atMs: number;
-  /** How many messages all nodes had sent by then, in a world that keeps their fates. */
+  /** Number of messages that all nodes had sent by then. Always 0 unless `recordFates` is on. */
   readonly sent: number;
 }
 

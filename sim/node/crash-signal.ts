@@ -1,7 +1,7 @@
 /**
- * Thrown by env calls of an incarnation that has crashed, to unwind synchronous code that was
- * running when it died. One instance: a crash is no error and needs no stack. Node code must not
- * catch it; if it does, its next env call throws it again.
+ * Thrown by the env calls of a crashed incarnation, to unwind the code that was running when it
+ * crashed. It is a singleton, because a crash is not an error and needs no stack trace. Node code
+ * must not catch it. If it does, the next env call throws it again.
  */
 export class CrashSignal {
   static readonly instance: CrashSignal = new CrashSignal();

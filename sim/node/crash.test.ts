@@ -4,12 +4,12 @@ import { CrashSignal, World, type Env, type Timer } from '../index.ts';
 
 const makeWorld = (): World => new World(1, { host: nodeHost() });
 
-/** A node that crashes others at set times, as a scenario does. */
+/** Adds a node that crashes other nodes at fixed times, as a scenario does. */
 function reaper(world: World, course: (env: Env) => Promise<void>): void {
   world.addNode('reaper', course);
 }
 
-describe('what a crash leaves undone', () => {
+describe('after a crash', () => {
   test('pending promises never settle, and finally does not run', async () => {
     const world = makeWorld();
     const went: string[] = [];
@@ -65,7 +65,7 @@ describe('what a crash leaves undone', () => {
     expect(went).toEqual(Object.keys(waits).map((name) => `${name} begins`));
   });
 
-  test('what was resumed but has not run yet does not run', async () => {
+  test('a task that was woken but has not run yet never runs', async () => {
     const world = makeWorld();
     let resumed = 0;
     world.addNode('victim', async (env) => {
@@ -74,7 +74,7 @@ describe('what a crash leaves undone', () => {
       await channel.receive();
       resumed++;
     });
-    // The send and the crash are at one instant: the value has a receiver, who is to wake at once.
+    // The send and the crash are simultaneous, so the receiver is about to wake up.
     reaper(world, async (env) => {
       await env.sleep(5);
       world.crash('victim');
@@ -150,7 +150,7 @@ describe('a node that crashes itself', () => {
     expect(world.machine('n').lives).toBe(2);
   });
 
-  test('cannot hold on by catching the signal: every env call throws it again', async () => {
+  test('cannot survive by catching the signal, which every env call throws again', async () => {
     const world = makeWorld();
     const thrown = new Set<unknown>();
     let calls = 0;
@@ -267,7 +267,7 @@ describe('a node that crashes itself', () => {
 });
 
 describe('a dead incarnation', () => {
-  test('that is entered later is reported as a leak, with its life and the time', async () => {
+  test('that is used later is reported as a leak, with its number and the time', async () => {
     const world = makeWorld();
     const envs: Env[] = [];
     world.addNode('n', (env) => void envs.push(env));
@@ -285,7 +285,7 @@ describe('a dead incarnation', () => {
   });
 });
 
-describe('starting and ending', () => {
+describe('starting and stopping nodes', () => {
   test('crashing a node that is down, or restarting one that is up, does nothing', async () => {
     const world = makeWorld();
     let starts = 0;
@@ -311,12 +311,14 @@ describe('starting and ending', () => {
       world.addNode('second', (other) => void seen.push(other.id, other.now(), other.labels), {
         labels: { region: 'eu' },
       });
-      expect(() => world.addNode('second', () => {})).toThrow('there is a node "second" already');
+      expect(() => world.addNode('second', () => {})).toThrow(
+        'a node named "second" already exists',
+      );
     });
     await world.run();
     expect(world.failure).toBeUndefined();
     expect(seen).toEqual(['second', 3, { region: 'eu' }]);
-    expect(() => world.crash('third')).toThrow('no node "third"; there are first, second');
+    expect(() => world.crash('third')).toThrow('unknown node "third"; use one of: first, second');
   });
 
   test('nodes that name one disk share it', async () => {
@@ -332,5 +334,5 @@ describe('starting and ending', () => {
 
 test.each(['', 'a>b'])('a node cannot be called "%s": links are named from>to', (id) => {
   const world = new World(1, { host: nodeHost() });
-  expect(() => world.addNode(id, () => {})).toThrow('is no name for a node');
+  expect(() => world.addNode(id, () => {})).toThrow('invalid node name');
 });

@@ -14,14 +14,14 @@ class Fatal extends Error {
   override readonly name: string = 'Fatal';
 }
 
-/** Two ways to say the same. */
+/** A subclass, so that two fatal errors can differ in name. */
 class Deadly extends Fatal {
   override readonly name = 'Deadly';
 }
 
 const isFatal: NodeOptions = { exitsOn: (error) => error instanceof Fatal };
 
-/** What becomes of a world of one node, which does `work` 5 ms into each of its lives. */
+/** Runs one node that calls `work` 5 ms into each incarnation, and returns the outcome. */
 async function end(
   work: (env: Env) => unknown,
   options: NodeOptions = isFatal,
@@ -49,7 +49,7 @@ const throws = (): never => {
   throw new Fatal('no more');
 };
 
-describe('a process that ends by an error of its own', () => {
+describe('a process that exits with an error accepted by exitsOn', () => {
   const ways: Record<string, (env: Env) => unknown> = {
     'thrown in a callback': throws,
     'of an async callback': async (env) => {
@@ -63,7 +63,7 @@ describe('a process that ends by an error of its own', () => {
         throws();
       }),
   };
-  test.each(Object.keys(ways))('%s: it crashes, and the run goes on', async (name) => {
+  test.each(Object.keys(ways))('%s: the node crashes and the run continues', async (name) => {
     const { world, trace, went } = await end(ways[name]!);
 
     expect(world.failure).toBeUndefined();
@@ -71,11 +71,11 @@ describe('a process that ends by an error of its own', () => {
     expect(crashes(trace)).toEqual(['exit by Fatal']);
   });
 
-  test('stays down until somebody starts it again, and may end once more', async () => {
-    const told: unknown[] = [];
+  test('stays down until it is restarted, and can exit again', async () => {
+    const reported: unknown[] = [];
     const trace = new Trace();
     const world = new World(1, { host: nodeHost(), trace });
-    const onExit = (error: unknown): void => void told.push([error, world.machine('n').life]);
+    const onExit = (error: unknown): void => void reported.push([error, world.machine('n').life]);
     const program = (env: Env): void => void env.setTimer(5, throws);
     world.addNode('n', program, { ...isFatal, onExit });
     world.addNode('supervisor', async (env) => {
@@ -84,14 +84,14 @@ describe('a process that ends by an error of its own', () => {
     });
     await world.run();
 
-    expect(told).toEqual([
+    expect(reported).toEqual([
       [new Fatal('no more'), undefined],
       [new Fatal('no more'), undefined],
     ]);
     expect([world.crashes, world.machine('n').lives, world.now()]).toEqual([2, 2, 15]);
   });
 
-  test('comes back at the end of a fault that held it down, as any other', async () => {
+  test('is restarted at the end of a crash fault, like any other node', async () => {
     const crash = { id: 'c', kind: 'crash', node: 'n', atMs: 8, untilMs: 12 } as const;
     const work = (env: Env): void => void (env.incarnation === 1 && throws());
     const { world, went } = await end(work, isFatal, [crash]);
@@ -100,7 +100,7 @@ describe('a process that ends by an error of its own', () => {
     expect(world.machine('n').lives).toBe(2);
   });
 
-  test('a disk error ends it if it says so', async () => {
+  test('can be one that failed with a disk error', async () => {
     const full = { id: 'f', kind: 'disk-full', node: 'n', atMs: 1 } as const;
     const exitsOn = (error: unknown): boolean => error instanceof DiskError;
     const work = ({ disk }: Env): void => disk.save('file', 'content');
@@ -110,7 +110,7 @@ describe('a process that ends by an error of its own', () => {
     expect(crashes(trace)).toEqual(['exit by DiskError']);
   });
 
-  test('callers learn of it as of any crash', async () => {
+  test('fails its callers like any other crash', async () => {
     const world = new World(1, { host: nodeHost() });
     const answers: unknown[] = [];
     world.addNode('n', (env) => env.serve({ ask: throws, wait: async () => throws() }), isFatal);
@@ -125,7 +125,7 @@ describe('a process that ends by an error of its own', () => {
   });
 });
 
-describe('the run ends all the same', () => {
+describe('the run still fails', () => {
   const others: [string, () => unknown, string][] = [
     ['by another error', () => new TypeError('oh'), 'uncaught error'],
     ['by a broken invariant', () => new InvariantViolation('a rule', 'broken'), 'a rule'],
@@ -142,14 +142,14 @@ describe('the run ends all the same', () => {
     expect(world.failure).toMatchObject({ rule, node: 'n' });
   });
 
-  test('by any error of a node that names none', async () => {
+  test('by any error of a node without exitsOn', async () => {
     const { world } = await end(throws, {});
 
     expect(world.failure).toMatchObject({ kind: 'crash', message: 'Fatal: no more' });
   });
 });
 
-test('the name of the error is part of the identity of a run, and its text is not', async () => {
+test('the name of the error affects the digest, but its message does not', async () => {
   const digestOf = async (error: Error): Promise<string> => {
     const { world } = await end(() => {
       throw error;

@@ -1,7 +1,7 @@
 import type { Clock } from '../clocks/clock.ts';
 import { hashString } from '../kernel/digest.ts';
 import { Departure } from '../hardware/departure.ts';
-import { CpuWork, type NodeHardware } from '../hardware/node-hardware.ts';
+import { CpuWork, type NodeHardware } from '../hardware/cpu-and-nic.ts';
 import { eventLabel, SimEvent, type EventLabel, type Owner } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { LeakError } from '../kernel/failure.ts';
@@ -13,7 +13,7 @@ import type { Timer } from './timer.ts';
 const WAKE = eventLabel('wake');
 const COMPUTE = eventLabel('compute');
 
-/** What all lives of a node have in common. */
+/** The properties that all incarnations of a node share. */
 export interface NodeInfo {
   readonly id: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -21,14 +21,14 @@ export interface NodeInfo {
   readonly clock: Clock;
 }
 
-/** Called when an incarnation dies, so that no reference to it is kept and nobody waits for it. */
+/** Notified when an incarnation dies, so that it can release references and stop waiting for it. */
 export interface CrashListener {
   ownerDied(owner: Incarnation): void;
 }
 
 /**
- * One life of a node: from start to crash. Everything a node program does passes through
- * {@link enter}, which is where a crash takes hold.
+ * One incarnation of a node, from its start to its crash. Every env call goes through
+ * {@link enter}, which is how a crash stops the node's code.
  */
 export class Incarnation implements Owner {
   readonly id: string;
@@ -42,28 +42,28 @@ export class Incarnation implements Owner {
   alive = true;
   queued = 0;
   diedIn = -1;
-  /** When it died, in µs. */
+  /** Time of the crash in µs, or Infinity while the incarnation is alive. */
   diedUs: number = Infinity;
   readyAt = 0;
   stepUs: ((subject: unknown) => number) | undefined = undefined;
-  /** How late a task goes on that has waited, in µs; undefined = at once, the usual case. */
-  lateUs: (() => number) | undefined = undefined;
   /**
-   * Until then, in µs, the running step waits for the disk and no other begins; the CPU goes on.
+   * Returns the delay of a task wake-up, in µs. Undefined unless a `late-wakes` fault is active.
    */
+  lateUs: (() => number) | undefined = undefined;
+  /** Time in µs until which no step can start, as during a disk write. CPU work continues. */
   heldUs = 0;
   readonly parked: SimEvent[] = [];
-  /** Since when each of them is due; kept for metrics only. */
+  /** The time at which each parked event became due. Only recorded for metrics. */
   private readonly dueUs: WeakMap<SimEvent, number> | undefined;
   private waitedUs = 0;
   hasTurnQueued = false;
   afterwards: (() => void) | undefined = undefined;
-  /** What its work takes time on; undefined = ideal hardware. */
+  /** The CPU and network card model. Undefined on ideal hardware. */
   hardware: NodeHardware | undefined = undefined;
   endsBy: ((error: unknown) => boolean) | undefined = undefined;
   /** Called once, at the crash, in order of registration. */
   readonly crashListeners: Set<CrashListener> = new Set();
-  /** Crash points that wait for a place in its code; undefined = none, the usual case. */
+  /** The crash points that are armed for this incarnation. Undefined if there are none. */
   traps: readonly Trap[] | undefined = undefined;
   recorder: CallRecorder | undefined = undefined;
   /** Number of env calls so far. */
@@ -82,18 +82,18 @@ export class Incarnation implements Owner {
   }
 
   /**
-   * Calls that only tell something begin here: if crash points counted them, a line that somebody
-   * adds to find a mistake would move the place where a plan strikes.
-   * @throws CrashSignal, LeakError as {@link enter} does
+   * Like {@link enter}, but does not count as an env call. Logging and metrics use this, so that
+   * adding a log line while debugging does not move a plan's crash point.
+   * @throws CrashSignal or LeakError, as {@link enter} does
    */
   check(call: string): void {
     const { kernel } = this;
-    if (!this.alive || kernel.current !== this || !kernel.inStep) this.refuse(call);
+    if (!this.alive || kernel.current !== this || !kernel.inStep) this.rejectCall(call);
   }
 
   /**
-   * Every env call begins here. Returns the ordinal of the call, for {@link exit}.
-   * @throws CrashSignal if this incarnation is dead, or is to crash here: the call has no effect
+   * Starts an env call. Returns the number of the call, to be passed to {@link exit}.
+   * @throws CrashSignal if this incarnation is dead or crashes here, so the call has no effect
    * @throws LeakError if the call comes from outside the simulation or from another node's event
    */
   enter(call: string): number {
@@ -105,37 +105,37 @@ export class Incarnation implements Owner {
   }
 
   /**
-   * The effect of an env call is done.
-   * @throws CrashSignal if this incarnation is to crash here
+   * Finishes an env call after it has taken effect.
+   * @throws CrashSignal if a crash point fires here
    */
   exit(call: number): void {
     if (this.traps !== undefined) this.reach({ call, when: 'after' });
   }
 
-  /** Its code has come to a place at which a crash point may wait. */
+  /** Tells the armed crash points that the code has reached a place. */
   reach(place: Reached): void {
     for (const trap of this.traps ?? []) trap.reached(place);
   }
 
-  /** Run `work` in an event of its own, at once. */
+  /** Runs `work` in a separate event, with no delay. */
   soon(label: EventLabel, work: () => unknown): SimEvent {
     return this.kernel.schedule('start', this, this.kernel.stepNow, work, label);
   }
 
-  /** Resume a waiting task: the continuation runs in an event of its own. */
+  /** Resumes a waiting task in a separate event. */
   wake(resume: () => void): void {
     const { kernel, lateUs } = this;
     kernel.schedule('wake', this, kernel.stepNow + (lateUs?.() ?? 0), resume, WAKE);
   }
 
-  /** Run `fn` in an event of its own, after `ms` on this node's clock. */
+  /** Runs `fn` in a separate event after `ms` on this node's clock. */
   timer(ms: number, label: EventLabel, fn: () => unknown): Timer {
     const delayUs = this.clock.rate().toTrueUs(msToUs(ms, label.label));
     const { kernel } = this;
     return kernel.schedule('timer', this, kernel.stepNow + delayUs, fn, label);
   }
 
-  /** Run `fn` in an event of its own, once a core has worked on it for `us`. */
+  /** Runs `fn` in a separate event after `us` of CPU work. */
   compute(us: number, fn: () => void): void {
     const { kernel, hardware, parked } = this;
     const at = kernel.stepNow;
@@ -143,14 +143,14 @@ export class Incarnation implements Owner {
     const piece = new CpuWork(us, at);
     const event = new SimEvent('wake', this, kernel.event, COMPUTE, 0, undefined, fn, piece);
     this.queued++;
-    // Steps that wait for the CPU come first; those that wait for the disk do not keep it busy.
+    // Queue behind steps that wait for the CPU, but not behind those that only wait for the disk.
     const isHeldUp = this.heldUs > kernel.now && hardware.readyUs < this.heldUs;
     if (parked.length === 0 || isHeldUp) return this.begin(event, piece);
     parked.push(event);
     kernel.queueTurn(this);
   }
 
-  /** The running step, and with it the node, waits until then for the disk; its CPU goes on. */
+  /** Blocks the current step, and so the node, on the disk until `untilUs`. CPU work continues. */
   waitUntil(untilUs: number): void {
     const { kernel, hardware } = this;
     if (hardware === undefined || untilUs <= kernel.stepNow) return;
@@ -159,13 +159,13 @@ export class Incarnation implements Owner {
     this.letWorkPass(untilUs);
   }
 
-  /** No step begins until then. */
+  /** Prevents any step from starting before `untilUs`. */
   hold(untilUs: number): void {
     this.heldUs = Math.max(this.heldUs, untilUs);
     this.readyAt = Math.max(this.readyAt, untilUs);
   }
 
-  /** No step will run until then, so that CPU work which waits behind steps can begin. */
+  /** Starts CPU work that is parked behind steps, given that no step can run before `untilUs`. */
   letWorkPass(untilUs: number): void {
     const { parked, hardware } = this;
     if (hardware === undefined) return;
@@ -178,7 +178,8 @@ export class Incarnation implements Owner {
   }
 
   /**
-   * The step that follows a piece of CPU work keeps the core of that, unless the node stands still.
+   * Returns true for a step that follows CPU work and still has its core, unless the node is
+   * blocked or paused.
    */
   passes({ subject }: SimEvent): boolean {
     if (!(subject instanceof CpuWork) || !subject.hasCore) return false;
@@ -205,14 +206,16 @@ export class Incarnation implements Owner {
     }
   }
 
-  /** How long the step that now begins has been due, in µs; 0 while metrics are off. */
+  /**
+   * Returns and resets how long the starting step has waited, in µs. Always 0 if metrics are off.
+   */
   takeWaited(): number {
     const { waitedUs } = this;
     this.waitedUs = 0;
     return waitedUs;
   }
 
-  /** Put a message of so many bytes into the queue of the network card. */
+  /** Queues a message on the network card. Returns undefined on ideal hardware. */
   depart(bytes: number): Departure | undefined {
     const { hardware, kernel } = this;
     if (hardware === undefined) return undefined;
@@ -220,7 +223,7 @@ export class Incarnation implements Owner {
     return new Departure(this, hardware.send(kernel.stepNow, sendingUs), sendingUs);
   }
 
-  /** A piece of CPU work begins; its event is due when it ends. */
+  /** Starts a piece of CPU work, and schedules its event for when the work completes. */
   private begin(event: SimEvent, piece: CpuWork): void {
     const { kernel } = this;
     const hardware = this.hardware as NodeHardware;
@@ -228,27 +231,27 @@ export class Incarnation implements Owner {
     this.readyAt = Math.max(this.readyAt, hardware.readyUs);
   }
 
-  /** {@link Timer.cancel} of one of its timers. */
+  /** Implements {@link Timer.cancel} for this incarnation's timers. */
   cancel(event: SimEvent): void {
     const call = this.enter('timer.cancel');
     this.kernel.cancel(event);
     this.exit(call);
   }
 
-  /**
-   * Start a task. Whatever it throws or rejects with ends the run, unless this node has crashed.
-   */
+  /** Starts a task. If it throws or rejects, the run fails, unless the node has already crashed. */
   task(name: string, work: () => unknown): void {
     this.soon(eventLabel(name), work);
   }
 
-  /** Report a rejection of node code with node, incarnation and virtual time. */
+  /** If `result` is a promise, reports its rejection as an error of this incarnation. */
   watch(result: unknown): void {
     if (!isPromise(result)) return;
     result.then(undefined, (error: unknown) => this.kernel.thrown(this, error));
   }
 
-  /** End this life: its events and pending promises are dropped; only the disk survives. */
+  /**
+   * Ends this incarnation. Its events and pending promises are dropped, and only the disk survives.
+   */
   die(): void {
     this.diedUs = this.kernel.now;
     this.kernel.bury(this);
@@ -258,7 +261,7 @@ export class Incarnation implements Owner {
     for (const listener of listeners) listener.ownerDied(this);
   }
 
-  private refuse(call: string): never {
+  private rejectCall(call: string): never {
     const { kernel } = this;
     if (!this.alive) {
       if (kernel.event !== this.diedIn) this.leak(call, 'after its crash: a dead node was entered');

@@ -8,7 +8,7 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => realTimeou
 
 const makeWorld = (): World => new World(1, { host: nodeHost() });
 
-/** Something for the world to do while node code waits for the host. */
+/** Keeps the world busy while node code waits for the host. */
 function addClockwork(world: World): void {
   world.addNode('clockwork', async (env) => {
     for (let i = 0; i < 2_000_000 && world.failure === undefined; i++) await env.sleep(1);
@@ -58,29 +58,32 @@ describe('errors of node code', () => {
     ],
   };
 
-  test.each(Object.keys(programs))('%s end the run with node, life and time', async (name) => {
-    const [program, timeUs] = programs[name]!;
-    const world = makeWorld();
-    let after = 0;
-    world.addNode('n', (env) => (env.incarnation === 1 ? undefined : program(env)));
-    world.addNode('other', async (env) => {
-      world.crash('n');
-      world.restart('n');
-      await env.sleep(5);
-      after++;
-    });
-    await world.run();
-    expect(world.failure).toMatchObject({
-      kind: 'crash',
-      rule: 'uncaught error',
-      message: 'RangeError: out of bounds',
-      node: 'n',
-      incarnation: 2,
-      timeUs,
-    });
-    expect(world.failure?.stack).toContain('leak.test.ts');
-    expect(after).toBe(0);
-  });
+  test.each(Object.keys(programs))(
+    '%s end the run with the node, incarnation and time',
+    async (name) => {
+      const [program, timeUs] = programs[name]!;
+      const world = makeWorld();
+      let after = 0;
+      world.addNode('n', (env) => (env.incarnation === 1 ? undefined : program(env)));
+      world.addNode('other', async (env) => {
+        world.crash('n');
+        world.restart('n');
+        await env.sleep(5);
+        after++;
+      });
+      await world.run();
+      expect(world.failure).toMatchObject({
+        kind: 'crash',
+        rule: 'uncaught error',
+        message: 'RangeError: out of bounds',
+        node: 'n',
+        incarnation: 2,
+        timeUs,
+      });
+      expect(world.failure?.stack).toContain('leak.test.ts');
+      expect(after).toBe(0);
+    },
+  );
 
   const handlers: Record<string, (env: Env) => unknown> = {
     'a handler that throws': () => {
@@ -122,7 +125,7 @@ describe('errors of node code', () => {
     );
   });
 
-  test('that follow the first one do not replace it', async () => {
+  test('after the first one do not replace it', async () => {
     const world = makeWorld();
     world.addNode('n', (env) => {
       env.spawn('t', () => {
@@ -136,7 +139,7 @@ describe('errors of node code', () => {
   });
 });
 
-describe('a rejection that nobody handles', () => {
+describe('an unhandled rejection', () => {
   test('ends the run at the next yield, and harms neither the process nor the test', async () => {
     const seen: unknown[] = [];
     const listener = (reason: unknown): void => void seen.push(reason);
@@ -159,14 +162,14 @@ describe('a rejection that nobody handles', () => {
     expect(seen).toEqual([]);
   });
 
-  test('is seen even in the last event of a run', async () => {
+  test('is detected even in the last event of a run', async () => {
     const world = makeWorld();
     world.addNode('n', () => void Promise.reject(new Error('stray')));
     await world.run();
     expect(world.failure).toMatchObject({ kind: 'crash', rule: 'stray rejection' });
   });
 
-  test('is none if it is the unwinding of a crash', async () => {
+  test('is ignored if it is the crash signal', async () => {
     const world = makeWorld();
     world.addNode('n', (env) => {
       const detached = async (): Promise<void> => {
@@ -188,22 +191,22 @@ describe('node code that awaits the host', () => {
   };
   test.each(Object.keys(waits))('fails at its next env call: %s', async (name) => {
     const world = makeWorld();
-    let wentOn = false;
+    let continued = false;
     world.addNode('n', async (env) => {
       await env.sleep(2);
       await waits[name]!();
       env.log('back');
-      wentOn = true;
+      continued = true;
     });
     addClockwork(world);
     await world.run();
-    expect(wentOn).toBe(false);
+    expect(continued).toBe(false);
     expect(world.failure).toMatchObject({ kind: 'crash', rule: 'leak', node: 'n', incarnation: 1 });
     expect(world.failure?.message).toMatch(/^n#1 called env\.log at .* outside of any event/);
     expect(world.failure?.stack).toContain('leak.test.ts');
   });
 
-  test('is found when it comes back after the run, too', async () => {
+  test('is also detected if it resumes after the run', async () => {
     const world = makeWorld();
     const outcome: unknown[] = [];
     let comeBack = (): void => {};
@@ -221,7 +224,7 @@ describe('node code that awaits the host', () => {
 });
 
 describe("another node's env", () => {
-  test('does nothing but report who called it, and from where', async () => {
+  test('cannot be used, and the failure names both nodes', async () => {
     const world = makeWorld();
     const shared: { env?: Env } = {};
     world.addNode('a', (env) => void (shared.env = env));
@@ -257,7 +260,7 @@ describe("another node's env", () => {
       return () => peer.call('m', {});
     },
   };
-  test.each(Object.keys(objects))('is not to be used through %s either', async (name) => {
+  test.each(Object.keys(objects))('cannot be used through %s either', async (name) => {
     const world = makeWorld();
     let use: () => unknown = () => {};
     world.addNode('a', (env) => void (use = objects[name]!(env)));

@@ -1,4 +1,4 @@
-/** What crashes leave in the memory: nothing that grows. */
+/** Checks that memory use does not grow with the number of crashes. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
@@ -13,7 +13,7 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** Waits in every way there is, with something large in its hands. */
+/** Waits in every possible way while holding a large buffer. */
 function waitsForEver(env: Env): void {
   const held = new Uint8Array(1000).map((_, i) => i);
   const ways: (() => Promise<unknown>)[] = [
@@ -42,7 +42,7 @@ function waitsForEver(env: Env): void {
 test.each(['lab-unreliable', 'lan'])(
   'the heap is flat over 10,000 crashes with calls pending: %s',
   async (profile) => {
-    // Faults as well: they must not keep what they have met with.
+    // Add faults too, which must not retain the messages that they have seen.
     const faults: FaultAction[] = [
       { id: 'capacity', kind: 'capacity', atMs: 0, messages: 5 },
       { id: 'slow', kind: 'slow', node: 'victim', atMs: 0, stepMs: [0, 1] },
@@ -65,7 +65,7 @@ test.each(['lab-unreliable', 'lan'])(
     expect(world.failure).toBeUndefined();
     expect([world.crashes, measured.length]).toEqual([10_000, 5]);
     const [early, , , , late] = measured as [number, number, number, number, number];
-    // 8,000 lives: hardly 250 bytes for each, which compiled code and the like may well take.
+    // 250 bytes for each of 8,000 incarnations, which leaves room for compiled code.
     expect(late - early).toBeLessThan(2_000_000);
   },
 );

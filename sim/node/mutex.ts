@@ -1,12 +1,12 @@
 import type { Incarnation } from './incarnation.ts';
 
-/** Mutual exclusion among the tasks of one node. Not re-entrant; first come, first served. */
+/** A lock for the tasks of one node. It is not re-entrant, and waiters are served in FIFO order. */
 export class Mutex {
   private readonly owner: Incarnation;
   private isLocked = false;
   private readonly waiting: (() => void)[] = [];
 
-  /** Use {@link Env.mutex}. */
+  /** Node code should create mutexes with {@link Env.mutex}. */
   constructor(owner: Incarnation) {
     this.owner = owner;
   }
@@ -14,7 +14,7 @@ export class Mutex {
   async lock(): Promise<void> {
     const { owner } = this;
     const call = owner.enter('mutex.lock');
-    // On a busy machine others may come first, even if nobody has it by now.
+    // Under a `late-wakes` fault, let other tasks overtake this one even if the lock is free.
     if (owner.lateUs !== undefined) await new Promise<void>((resume) => owner.wake(resume));
     if (!this.isLocked) {
       this.isLocked = true;
@@ -25,7 +25,7 @@ export class Mutex {
     await locked;
   }
 
-  /** Hand the lock to the longest waiter, if any. Unlocking an unlocked mutex throws. */
+  /** Releases the lock to the longest-waiting task, if any. Throws if the mutex is not locked. */
   unlock(): void {
     const call = this.owner.enter('mutex.unlock');
     if (!this.isLocked) throw new Error('unlock of an unlocked mutex');
@@ -35,7 +35,7 @@ export class Mutex {
     this.owner.exit(call);
   }
 
-  /** Lock, run, unlock: also when `fn` throws. */
+  /** Runs `fn` while holding the lock, and releases the lock even if `fn` throws. */
   async with<T>(fn: () => T | Promise<T>): Promise<T> {
     await this.lock();
     try {
@@ -46,19 +46,19 @@ export class Mutex {
   }
 }
 
-/** A condition variable: wait for a change of what the mutex protects. Re-test after waking. */
+/** A condition variable for the state that a mutex protects. Recheck the condition after waking. */
 export class Condition {
   private readonly owner: Incarnation;
   private readonly mutex: Mutex;
   private waiting: (() => void)[] = [];
 
-  /** Use {@link Env.condition}. */
+  /** Node code should create condition variables with {@link Env.condition}. */
   constructor(owner: Incarnation, mutex: Mutex) {
     this.owner = owner;
     this.mutex = mutex;
   }
 
-  /** Unlock, wait for a signal, lock again. The mutex must be held. */
+  /** Releases the mutex, waits for a signal and reacquires the mutex. The caller must hold it. */
   async wait(): Promise<void> {
     const call = this.owner.enter('condition.wait');
     this.mutex.unlock();
@@ -68,7 +68,7 @@ export class Condition {
     await this.mutex.lock();
   }
 
-  /** Wake the longest waiter. */
+  /** Wakes the longest-waiting task. */
   signal(): void {
     const call = this.owner.enter('condition.signal');
     const next = this.waiting.shift();
@@ -76,7 +76,7 @@ export class Condition {
     this.owner.exit(call);
   }
 
-  /** Wake all waiters. */
+  /** Wakes all waiting tasks. */
   broadcast(): void {
     const call = this.owner.enter('condition.broadcast');
     const all = this.waiting;

@@ -1,5 +1,5 @@
-/** A timer that has not fired yet. */
+/** A handle for cancelling a timer. */
 export interface Timer {
-  /** Cancel it. Does nothing if it has fired. */
+  /** Cancels the timer. Does nothing if it has already fired. */
   cancel(): void;
 }

@@ -1,4 +1,4 @@
-/** Timers under pauses, slowness and clocks that go wrong: none is lost, early, or out of turn. */
+/** Checks that no timer is lost, early or out of order under pauses, slowness and clock faults. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -27,11 +27,11 @@ const anyFaults = fc
   .array(anyFault, { maxLength: 4 })
   .map((faults) => faults.map((fault, i) => ({ ...fault, id: `f${i}` })));
 
-/** When it is set, on the node's own clock, and for how long, in ms; some are taken back. */
+/** A timer's start time on the node's clock and its duration, in ms. Some timers are cancelled. */
 const anyTimer = fc.record({
   setAt: fc.constantFrom(0, 0, 0, 15, 40),
   ms: fc.oneof(fc.nat(120), fc.constantFrom(0.5, 10, 20)),
-  isTakenBack: fc.constantFrom(false, false, false, true),
+  isCancelled: fc.constantFrom(false, false, false, true),
 });
 type AnyTimer = typeof anyTimer extends fc.Arbitrary<infer T> ? T : never;
 
@@ -41,7 +41,7 @@ interface Fired {
   readonly at: number;
 }
 
-/** A change of rate rounds what is left of a timer to whole µs. */
+/** Tolerance for clock rate changes, which round a timer's remaining time to integer µs. */
 const ROUNDING_MS = 0.5;
 
 async function fire(
@@ -62,7 +62,7 @@ async function fire(
         const taken = env.setTimer(timer.ms, () => {
           fired.push({ timer, due, at: env.now() });
         });
-        if (timer.isTakenBack) env.setTimer(timer.ms / 2, () => taken.cancel());
+        if (timer.isCancelled) env.setTimer(timer.ms / 2, () => taken.cancel());
       };
       for (const timer of timers) {
         if (timer.setAt === 0) set(timer);
@@ -76,7 +76,7 @@ async function fire(
   return { fired, inQueue: world.kernel.queue.size };
 }
 
-test('each timer that is not taken back goes off once, not early, in order', async () => {
+test('each timer that is not cancelled fires once, in order, and not early', async () => {
   let late = 0;
   await fc.assert(
     fc.asyncProperty(
@@ -85,9 +85,9 @@ test('each timer that is not taken back goes off once, not early, in order', asy
       fc.constantFrom('fifo' as const, 'random' as const),
       async (timers, faults, ties) => {
         const { fired, inQueue } = await fire(timers, faults, ties);
-        const kept = timers.filter(({ isTakenBack }) => !isTakenBack);
-        // One that is due at half of its time at the latest may have gone off before.
-        const once = fired.filter(({ timer }) => !timer.isTakenBack);
+        const kept = timers.filter(({ isCancelled }) => !isCancelled);
+        // A cancelled timer may have fired before it was cancelled, so only check the others.
+        const once = fired.filter(({ timer }) => !timer.isCancelled);
         expect(new Set(once.map(({ timer }) => timer)).size).toBe(once.length);
         expect(once).toHaveLength(kept.length);
         expect(inQueue).toBe(0);
@@ -104,7 +104,7 @@ test('each timer that is not taken back goes off once, not early, in order', asy
   expect(late).toBeGreaterThan(200);
 });
 
-test('without faults each goes off at its instant', async () => {
+test('without faults, each timer fires exactly on time', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(anyTimer, { maxLength: 30 }), async (timers) => {
       const { fired } = await fire(timers, [], 'fifo');

@@ -1,12 +1,12 @@
 import type { Incarnation } from './incarnation.ts';
 
-/** Wait for a number of tasks of one node to be done, after Go's sync.WaitGroup. */
+/** Waits for a number of tasks on one node to finish, like Go's sync.WaitGroup. */
 export class WaitGroup {
   private readonly owner: Incarnation;
   private pending = 0;
   private readonly waiting: (() => void)[] = [];
 
-  /** Use {@link Env.waitGroup}. */
+  /** Node code should create wait groups with {@link Env.waitGroup}. */
   constructor(owner: Incarnation) {
     this.owner = owner;
   }

@@ -1,4 +1,4 @@
-/** A plan that cannot be carried out. Names the entry and the field. */
+/** Thrown for an invalid plan. The message names the offending entry and field. */
 export class PlanError extends Error {
   constructor(message: string) {
     super(message);

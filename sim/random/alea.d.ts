@@ -1,10 +1,10 @@
 /**
- * The part of seedrandom that Faultlab uses. The package's main file requires `crypto` and calls
- * Math.random when it is loaded; this one does neither.
+ * Types for the only seedrandom module that Faultlab uses. Unlike the package's main file, it does
+ * not require `crypto` or call Math.random when it is loaded.
  */
 declare module 'seedrandom/lib/alea.js' {
   export interface Alea {
-    /** Uniform in -2^31 .. 2^31 - 1. */
+    /** Returns a uniformly distributed integer from -2^31 to 2^31 - 1. */
     int32(): number;
   }
   export default function alea(seed: string): Alea;

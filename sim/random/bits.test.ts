@@ -10,7 +10,7 @@ describe('the exponential draw', () => {
   test('is within 1e-5 of the logarithm, for every size of draw', () => {
     const MEAN = 1e9;
     let worst = 0;
-    // Every power of two as well: there the halves of the formula meet.
+    // Include every power of two, where the two parts of the formula meet.
     const powers = Array.from({ length: 32 }, (_, k) => [2 ** k - 1, 2 ** k]).flat();
     for (const draw of [...draws, ...powers]) {
       const exact = -Math.log((draw + 1) / 2 ** 32) * MEAN;
@@ -19,14 +19,14 @@ describe('the exponential draw', () => {
     expect(worst).toBeLessThan(1e-5);
   });
 
-  test('is a whole number, and never below 0', () => {
+  test('is a non-negative integer', () => {
     for (const draw of draws) {
       const value = exponential(draw, 40_000);
       expect(Number.isInteger(value) && value >= 0).toBe(true);
     }
   });
 
-  test('has its mean, its median and its tail', () => {
+  test('has the expected mean, median and tail', () => {
     const values = draws.slice(EDGES.length).map((draw) => exponential(draw, 1_000_000));
     const share = (above: number): number =>
       values.filter((value) => value > above * 1_000_000).length / values.length;
@@ -42,7 +42,7 @@ describe('the exponential draw', () => {
     }
   });
 
-  test('shrinks as its draw grows, and so keeps the order of draws', () => {
+  test('decreases monotonically with its draw', () => {
     const values = draws.toSorted((a, b) => a - b).map((draw) => exponential(draw, 1_000_000));
     expect(values).toEqual(values.toSorted((a, b) => b - a));
   });
@@ -55,6 +55,6 @@ test('a scaled draw stays in its range and reaches both ends', () => {
   ]);
 });
 
-test('mixing is one to one on what it was tried with', () => {
+test('avalanche has no collisions on the sampled inputs', () => {
   expect(new Set(draws.map((draw) => avalanche(draw))).size).toBe(new Set(draws).size);
 });

@@ -1,13 +1,13 @@
 /**
- * A number in 0 .. n - 1 from exactly one 32-bit draw. Where the number of draws must not depend on
- * their values (messages), this is used instead of rejection; for n up to 2^20 no result is
- * favoured by more than one part in 4096.
+ * Maps one 32-bit draw to an integer from 0 to n - 1. Used instead of rejection sampling where the
+ * number of draws must be fixed, as for messages. For n up to 2^20, the bias is at most one part in
+ * 4096.
  */
 export function scale(draw: number, n: number): number {
   return Math.floor((draw * n) / 0x100000000);
 }
 
-/** Mix 32 bits so that every bit of the input reaches every bit of the result. */
+/** Scrambles 32 bits so that every input bit affects every output bit. */
 export function avalanche(word: number): number {
   let h = word;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
@@ -16,9 +16,9 @@ export function avalanche(word: number): number {
 }
 
 /**
- * Exponentially distributed with the given mean, as a whole number, from exactly one 32-bit draw.
- * Engines differ in the last bit of Math.log, so the logarithm is made of a power of two and a
- * series in +, -, * and /, which no engine may round in its own way.
+ * Maps one 32-bit draw to an exponentially distributed integer with the given mean. Math.log can
+ * differ in its last bit between engines, so the logarithm is computed from a power of two and a
+ * series that only uses +, -, * and /, which all engines round identically.
  */
 export function exponential(draw: number, mean: number): number {
   // u = (draw + 1) / 2^32 = m / 2^k with m in [1, 2]: -ln(u) = k ln 2 - ln(m).

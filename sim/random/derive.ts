@@ -1,8 +1,8 @@
 import { avalanche } from './bits.ts';
 
 /**
- * A number in 0 .. 2^32 - 1 that depends on a draw and on what it is for, and on nothing else: for
- * decisions that must come out the same however often, and in whatever order, they are asked for.
+ * Derives a 32-bit number from a draw and a list of keys. Used for decisions that must give the
+ * same result however often, and in whatever order, they are requested.
  */
 export function derive(draw: number, ...what: readonly number[]): number {
   let h = draw;

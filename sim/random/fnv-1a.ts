@@ -1,4 +1,4 @@
-/** FNV-1a in 32 bits, over the bytes of the UTF-8 of a text. */
+/** Returns the 32-bit FNV-1a hash of a string's UTF-8 bytes. */
 export function fnv1a(text: string): number {
   let hash = 0x811c9dc5;
   const add = (byte: number): void => void (hash = Math.imul(hash ^ byte, 0x01000193));
@@ -10,7 +10,7 @@ export function fnv1a(text: string): number {
   return hash >>> 0;
 }
 
-/** The bytes of a character beyond ASCII. */
+/** Returns the UTF-8 bytes of a non-ASCII code point. */
 function utf8(point: number): number[] {
   const last = 0x80 | (point & 0x3f);
   if (point < 0x800) return [0xc0 | (point >> 6), last];

@@ -1,33 +1,33 @@
 /**
- * Draws from one named stream. Integers only: a float in a decision is a difference between
- * machines waiting to happen.
+ * A named stream of random numbers. It only provides integers, because floating-point results can
+ * differ between platforms.
  */
 export interface Random {
-  /** Uniform in 0 .. 2^32 - 1. */
+  /** Returns a uniformly distributed integer from 0 to 2^32 - 1. */
   uint32(): number;
-  /** Uniform integer in 0 .. n - 1, by rejection. `n` from 1 to 2^32. */
+  /** Returns a uniformly distributed integer from 0 to n - 1. `n` must be from 1 to 2^32. */
   below(n: number): number;
-  /** Uniform integer in lo .. hi, both included. */
+  /** Returns a uniformly distributed integer from `lo` to `hi`, inclusive. */
   between(lo: number, hi: number): number;
-  /** True with probability numerator/denominator. */
+  /** Returns true with probability numerator/denominator. */
   chance(numerator: number, denominator: number): boolean;
-  /** One element, each as likely. */
+  /** Returns a uniformly chosen element of `items`. */
   pick<T>(items: readonly T[]): T;
-  /** A shuffled copy. */
+  /** Returns a shuffled copy of `items`. */
   shuffle<T>(items: readonly T[]): T[];
-  /** A name of 16 letters, unique for all practical purposes. */
+  /** Returns a random 16-character string, which is unique for all practical purposes. */
   token(): string;
 }
 
 const TOKEN_LETTERS = 'abcdefghijklmnopqrstuvwxyz012345';
 
-/** The generator underneath: seedrandom's alea. */
+/** The underlying generator, which is seedrandom's alea. */
 export interface Int32Source {
-  /** Uniform in -2^31 .. 2^31 - 1. */
+  /** Returns a uniformly distributed integer from -2^31 to 2^31 - 1. */
   int32(): number;
 }
 
-/** {@link Random} over seedrandom's alea. */
+/** Implements {@link Random} with seedrandom's alea. */
 export class AleaRandom implements Random {
   private readonly alea: Int32Source;
 
@@ -43,8 +43,8 @@ export class AleaRandom implements Random {
     if (!Number.isInteger(n) || n < 1 || n > 0x100000000) {
       throw new RangeError(`below: expected an integer from 1 to 2^32, got ${n}`);
     }
-    // The largest multiple of n: draws at or above it would favour small results.
-    // Without `%`, which is slow beyond 31 bits.
+    // Reject draws at or above the largest multiple of n, which would favour small results. Avoid
+    // `%`, which is slow for numbers beyond 31 bits.
     const fair = Math.floor(0x100000000 / n) * n;
     for (;;) {
       const draw = this.uint32();
@@ -75,8 +75,8 @@ export class AleaRandom implements Random {
   }
 
   token(): string {
-    // Joined, not added up: a sum of strings keeps all its parts alive until somebody reads it,
-    // which would blur what a memory test measures.
+    // Use join() rather than `+`. A concatenated string keeps its parts alive until it is read,
+    // which would distort the memory tests.
     return Array.from({ length: 16 }, () => TOKEN_LETTERS.charAt(this.below(32))).join('');
   }
 }

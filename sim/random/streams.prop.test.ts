@@ -1,4 +1,4 @@
-/** Streams are named by path: taking something out of a run leaves all else as it was. */
+/** Checks that removing one thing from a run does not change the draws of anything else. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -16,7 +16,7 @@ interface Message {
   readonly tookUs: number;
 }
 
-/** Clients that send at set times; what became of each message, by link, type and ordinal. */
+/** Clients send at fixed times. Returns each message's fate, by link, type and sequence number. */
 async function messagesOf({ nodes, faults }: Cast, profile: string): Promise<Map<string, Message>> {
   const trace = new Trace();
   const world = new World('streams', { host: nodeHost(), plan: { profile, faults }, trace });
@@ -98,7 +98,7 @@ describe('the fate of a message', () => {
     );
   });
 
-  test('takes as many draws where a partition applies as where none does', async () => {
+  test('consumes the same number of draws with and without a partition', async () => {
     const cut: FaultAction = {
       id: 'cut',
       kind: 'partition',
@@ -136,7 +136,7 @@ describe('a stream', () => {
     );
   });
 
-  test('begins evenly over neighbouring names and seeds, as the first messages of a run do', () => {
+  test('has uniformly distributed first draws across similar names and seeds', () => {
     const buckets = Array.from({ length: 10 }, () => 0);
     let rises = 0;
     let last = 0;
@@ -152,7 +152,7 @@ describe('a stream', () => {
     expect(Math.abs(rises - 10_000)).toBeLessThan(250);
   });
 
-  test('draws what it has always drawn: a seed keeps its meaning', () => {
+  test('produces fixed values, so that seeds stay valid across releases', () => {
     const random = new Streams('1').stream('net/a>b/get');
     expect([random.uint32(), random.below(1000), random.between(-5, 5)]).toMatchInlineSnapshot(`
       [
@@ -188,11 +188,11 @@ describe('a stream', () => {
     expect(random.below(2 ** 32)).toBeLessThan(2 ** 32);
   });
 
-  test.each([0, -1, 1.5, Number.NaN, 2 ** 32 + 1])('refuses to draw below %d', (n) => {
+  test.each([0, -1, 1.5, Number.NaN, 2 ** 32 + 1])('rejects below(%d)', (n) => {
     expect(() => new Streams('1').stream('s').below(n)).toThrow(RangeError);
   });
 
-  test('refuses to pick from nothing', () => {
+  test('rejects picking from an empty list', () => {
     expect(() => new Streams('1').stream('s').pick([])).toThrow('nothing to pick from');
   });
 });

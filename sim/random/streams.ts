@@ -2,13 +2,13 @@ import alea from 'seedrandom/lib/alea.js';
 import { AleaRandom } from './random.ts';
 
 /**
- * All randomness of a run, as streams named by path: `net/s0>s1/get`, `node/s0/2`, `client/c3`.
- * A stream depends on its name and the seed alone, never on the order in which streams are made, so
- * that taking away a node, a client or a fault leaves every other draw as it was.
+ * Provides all randomness of a run as named streams, such as `net/s0>s1/get` or `node/s0/2`. A
+ * stream depends only on its name and the seed, not on the order in which streams are created.
+ * Removing a node, a client or a fault therefore leaves all other draws unchanged.
  */
 export class Streams {
   readonly seed: string;
-  // A new alea costs 1.4 µs, a draw 6-10 ns: keep them.
+  // Streams by name. Creating a generator takes 1.4 µs, compared with 6-10 ns for a draw.
   private readonly cache = new Map<string, AleaRandom>();
 
   constructor(seed: string) {
@@ -24,7 +24,7 @@ export class Streams {
     return random;
   }
 
-  /** A stream for one use, such as a crash that will not come again: it is not kept. */
+  /** Creates a stream without caching it, for one-off uses such as a single crash. */
   once(name: string): AleaRandom {
     return new AleaRandom(alea(`${this.seed}/${name}`));
   }

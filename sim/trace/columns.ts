@@ -1,9 +1,11 @@
 import type { TraceLevel } from './level.ts';
 
-/** Stands for a number that a record does not have. */
+/** Stored in a numeric column when the record has no value for that field. */
 export const ABSENT = -1;
 
-/** The numbers of a trace, a column a field. Strings are ids of a {@link StringTable}. */
+/**
+ * Columnar storage for a trace, one array per field. Strings are stored as {@link StringTable} ids.
+ */
 export interface NumberColumns {
   readonly event: Uint32Array;
   readonly cause: Uint32Array;
@@ -16,16 +18,16 @@ export interface NumberColumns {
   readonly to: Uint32Array;
   readonly n: Int32Array;
   readonly text: Uint32Array;
-  /** Place in {@link TraceColumns.payloads}, from 1; 0 for none. */
+  /** One-based index into {@link TraceColumns.payloads}, or 0 if the record has no payload. */
   readonly payload: Uint32Array;
 }
 
-/** A trace as plain data: it crosses to another thread in a few block copies. */
+/** A trace as plain data, which can be sent to another thread with a few block copies. */
 export interface TraceColumns {
   readonly level: TraceLevel;
   readonly strings: readonly string[];
   readonly numbers: NumberColumns;
-  /** Of the records that have one. */
+  /** The payloads of the records that have one, in order. */
   readonly payloads: readonly unknown[];
 }
 
@@ -46,7 +48,7 @@ export function numberColumns(capacity: number): NumberColumns {
   };
 }
 
-/** A copy with room for `capacity` records; what lies beyond is cut off. */
+/** Returns a copy of the columns with room for `capacity` records, dropping any beyond that. */
 export function resized(columns: NumberColumns, capacity: number): NumberColumns {
   const copy = numberColumns(capacity);
   for (const name of Object.keys(columns) as (keyof NumberColumns)[]) {
@@ -56,7 +58,7 @@ export function resized(columns: NumberColumns, capacity: number): NumberColumns
   return copy;
 }
 
-/** Each string once. Its id is its place, from 1; 0 stands for none. */
+/** Interns strings. A string's id is its one-based index, and id 0 means undefined. */
 export class StringTable {
   readonly strings: string[];
   private readonly ids: Map<string, number>;

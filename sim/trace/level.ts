@@ -1,14 +1,14 @@
 import { topicOf, type Topic } from './topic.ts';
 import type { TraceRecord } from './record.ts';
 
-/** How much of a run its trace keeps; the run itself is the same. */
+/** How much of a run the trace records. The level never affects the run itself. */
 export const traceLevels = ['off', 'summary', 'full'] as const;
 export type TraceLevel = (typeof traceLevels)[number];
 
-/** What a summary keeps: what was done to the nodes and what they came to, not how. */
+/** The topics in a summary trace. It omits messages, timers and disk operations. */
 const SUMMARY: ReadonlySet<Topic> = new Set(['node', 'fault', 'client', 'state', 'log', 'probe']);
 
-/** Does a trace of this level keep records of this kind? */
+/** Returns true if a trace of this level records this kind of record. */
 export function isKept(level: TraceLevel, kind: TraceRecord['kind']): boolean {
   if (level === 'full') return true;
   return level === 'summary' && SUMMARY.has(topicOf(kind));

@@ -1,7 +1,7 @@
-/** What an event is. */
+/** The kinds of event in the event queue. */
 export type EventKindName = 'start' | 'timer' | 'wake' | 'message' | 'answer' | 'invoke' | 'action';
 
-/** What happens within an event and is worth telling: sends, losses, faults, a node's own words. */
+/** The kinds of note that can be recorded during an event, such as sends, losses and log lines. */
 export type NoteKind =
   | 'send'
   | 'lost'
@@ -24,7 +24,7 @@ export type NoteKind =
   | 'invocation'
   | 'completion';
 
-/** One line of a trace: an event, or a note made while an event was running. */
+/** One entry of a trace: either an event, or a note recorded while an event was running. */
 export interface TraceRecord {
   /** Number of the event; notes carry the number of the event they belong to. */
   readonly event: number;
@@ -34,21 +34,21 @@ export interface TraceRecord {
   readonly kind: EventKindName | NoteKind;
   readonly node?: string | undefined;
   readonly incarnation?: number | undefined;
-  /** Method, message type, timer, fault id. */
+  /** The RPC method, message type, timer name or fault id. */
   readonly label: string;
   readonly from?: string | undefined;
   readonly to?: string | undefined;
-  /** Ordinal of a message among those of its type on its link. */
+  /** Sequence number of a message among those of its type on its link. */
   readonly n?: number | undefined;
   readonly payload?: unknown;
   readonly text?: string | undefined;
 }
 
-/** Where trace records go. The kernel has none while the trace is off. */
+/** Receives trace records. The kernel has no sink while tracing is off. */
 export interface TraceSink {
   record(record: TraceRecord): void;
-  /** The event recorded last (a message) has found the life of the node that it enters. */
+  /** Sets the receiving incarnation of the most recently recorded message event. */
   entered(incarnation: number): void;
-  /** The run begins again: forget what was recorded. */
+  /** Discards all records, for when a run starts over. */
   restart?(): void;
 }

@@ -1,6 +1,6 @@
 import type { TraceRecord } from './record.ts';
 
-/** What a record is about. */
+/** The categories of trace records. */
 export const topics = [
   'network',
   'node',
@@ -14,7 +14,7 @@ export const topics = [
 ] as const;
 export type Topic = (typeof topics)[number];
 
-/** Complete by its type: a new kind of record does not compile until it has its topic. */
+/** The topic of each record kind. The type forces every new kind to be added here. */
 const TOPICS: Readonly<Record<TraceRecord['kind'], Topic>> = {
   send: 'network',
   message: 'network',
@@ -30,7 +30,7 @@ const TOPICS: Readonly<Record<TraceRecord['kind'], Topic>> = {
   restart: 'node',
   pause: 'node',
   resume: 'node',
-  // Of a program as of every task that it spawns; most are the latter.
+  // A `start` event starts a program or, more often, a spawned task.
   start: 'timer',
   timer: 'timer',
   wake: 'timer',

@@ -34,7 +34,7 @@ function traceOf(...records: readonly TraceRecord[]): Trace {
 }
 
 describe('a trace', () => {
-  test('gives back what was recorded, with every field and without', () => {
+  test('returns what was recorded, with and without optional fields', () => {
     const trace = traceOf(plain, rich);
     expect(trace.length).toBe(2);
     expect(trace.at(0)).toEqual(plain);
@@ -47,12 +47,12 @@ describe('a trace', () => {
     expect(traceOf(...records).records).toEqual(records);
   });
 
-  test('has no record before the first or after the last', () => {
+  test('rejects an index that is out of range', () => {
     const trace = traceOf(plain);
     for (const i of [-1, 1, NaN]) expect(() => trace.at(i)).toThrow(RangeError);
   });
 
-  test('finds an event with its notes, and nothing for one that has none', () => {
+  test('finds an event with its notes, and nothing for an unrecorded event', () => {
     const of = (event: number): TraceRecord => ({ ...plain, event });
     const trace = traceOf(of(2), of(5), { ...of(5), kind: 'log' }, of(9));
     expect(trace.of(5).map(({ kind }) => kind)).toEqual(['wake', 'log']);
@@ -60,14 +60,14 @@ describe('a trace', () => {
     expect([1, 3, 10].flatMap((event) => trace.of(event))).toEqual([]);
   });
 
-  test('is told which life a message enters, whatever was noted since', () => {
+  test('sets the receiving incarnation on the last message, even after later notes', () => {
     const message: TraceRecord = { ...rich, incarnation: undefined };
     const trace = traceOf(plain, message, { ...plain, kind: 'late' });
     trace.entered(4);
     expect(trace.records.map(({ incarnation }) => incarnation)).toEqual([undefined, 4, undefined]);
   });
 
-  test('begins again', () => {
+  test('can be reset', () => {
     const trace = traceOf(plain, rich);
     trace.restart();
     trace.record(plain);
@@ -76,7 +76,7 @@ describe('a trace', () => {
     expect(trace.records).toEqual([plain, plain]);
   });
 
-  test('crosses to another thread as plain data, and can be read and continued there', () => {
+  test('can be sent to another thread as plain data, and read and extended there', () => {
     const columns = structuredClone(traceOf(plain, rich).toColumns());
     const there = Trace.from(columns);
     there.record({ ...rich, label: 'new' });
@@ -84,7 +84,7 @@ describe('a trace', () => {
     expect(columns.numbers.event).toHaveLength(2);
   });
 
-  test('without records crosses like any other', () => {
+  test('can be sent to another thread when empty', () => {
     const there = Trace.from(structuredClone(new Trace('summary').toColumns()));
     expect([there.level, there.length]).toEqual(['summary', 0]);
     there.record({ ...plain, kind: 'log' });
@@ -92,7 +92,7 @@ describe('a trace', () => {
   });
 });
 
-/** A world in which every topic has something to say. */
+/** Runs a world that produces records of every topic. */
 async function eventfulWorld(trace: Trace | undefined): Promise<World> {
   const faults: FaultAction[] = [{ id: 'f', kind: 'crash', node: 's', atMs: 50, untilMs: 60 }];
   const plan = { profile: 'lab-unreliable', faults };
@@ -119,7 +119,7 @@ describe('the level of a trace', () => {
     }
   });
 
-  test('decides what is kept: a summary is the full trace without its traffic', async () => {
+  test('decides what is recorded: a summary is the full trace without its traffic', async () => {
     const [off, summary, full] = [new Trace('off'), new Trace('summary'), new Trace('full')];
     for (const trace of [off, summary, full]) await eventfulWorld(trace);
     const traffic = new Set(['network', 'timer', 'disk']);
@@ -129,7 +129,7 @@ describe('the level of a trace', () => {
     expect(kinds).toEqual(new Set(['action', 'fault', 'crash', 'heal', 'restart', 'log', 'probe']));
   });
 
-  test('a summary does not take a message that it left out for the one before', () => {
+  test('a summary does not apply the incarnation of an omitted message to another record', () => {
     const trace = new Trace('summary');
     trace.record({ ...plain, kind: 'log' });
     trace.record(rich);

@@ -9,12 +9,12 @@ import {
 import { isKept, type TraceLevel } from './level.ts';
 import type { TraceRecord, TraceSink } from './record.ts';
 
-/** Records that fit once there is one: a trace that is off takes no room. */
+/** Number of records allocated on first use. An unused trace allocates nothing. */
 const INITIAL_CAPACITY = 1024;
 
 /**
- * A trace kept in memory, as columns: a record costs some sixty bytes and no object of its own.
- * Records are made when they are read.
+ * An in-memory trace with columnar storage, which takes about 60 bytes per record. Record objects
+ * are only created when they are read.
  */
 export class Trace implements TraceSink, Iterable<TraceRecord> {
   readonly level: TraceLevel;
@@ -22,10 +22,10 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
   private columns: NumberColumns;
   private readonly payloads: unknown[];
   private count: number;
-  /** Index of the message recorded last; -1 if none was. */
+  /** Index of the most recently recorded message, or -1 if there is none. */
   private message = -1;
 
-  /** @param level what is kept; default: everything */
+  /** @param level how much to record; default: everything */
   constructor(level: TraceLevel = 'full', recorded?: TraceColumns) {
     this.level = level;
     this.strings = new StringTable(recorded?.strings);
@@ -34,7 +34,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     this.count = recorded?.numbers.event.length ?? 0;
   }
 
-  /** The trace that another thread has recorded. */
+  /** Rebuilds a trace from the result of {@link toColumns}, typically from another thread. */
   static from(columns: TraceColumns): Trace {
     return new Trace(columns.level, columns);
   }
@@ -44,7 +44,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     return this.count;
   }
 
-  /** All records, made at once. */
+  /** All records as a newly built array. */
   get records(): TraceRecord[] {
     return [...this];
   }
@@ -82,9 +82,13 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     this.payloads.length = 0;
   }
 
-  /** The record at an index. @throws RangeError if there is none */
+  /**
+   * Returns the record at an index.
+   * @throws RangeError if the index is out of range
+   */
   at(i: number): TraceRecord {
-    if (!(i >= 0 && i < this.count)) throw new RangeError(`no record ${i} of ${this.count}`);
+    if (!(i >= 0 && i < this.count))
+      throw new RangeError(`trace index ${i} is out of range; the trace has ${this.count} records`);
     const { columns, strings } = this;
     const { incarnation, n } = columns;
     return {
@@ -103,7 +107,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     };
   }
 
-  /** The records of an event: the event itself first, then the notes made while it ran. */
+  /** Returns the records of an event: the event itself, then the notes recorded while it ran. */
   of(event: number): TraceRecord[] {
     const records: TraceRecord[] = [];
     for (let i = this.firstOf(event); i < this.count; i++) {
@@ -117,7 +121,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     for (let i = 0; i < this.count; i++) yield this.at(i);
   }
 
-  /** The whole trace as plain data, for another thread: see {@link Trace.from}. */
+  /** Returns the trace as plain data that can be sent to another thread. See {@link Trace.from}. */
   toColumns(): TraceColumns {
     return {
       level: this.level,
@@ -127,7 +131,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     };
   }
 
-  /** Index of the first record of an event, or of the next event that has one. */
+  /** Returns the index of the first record whose event number is at least `event`. */
   private firstOf(event: number): number {
     let low = 0;
     let high = this.count;

@@ -80,7 +80,7 @@ describe.each(both)('$name', ({ scenario }) => {
       { id: 'r', kind: 'bit-rot', atMs: 900, node: ['s0', 's1', 's2'], ppm: 1 },
     ];
     await expect(runScenario(scenario, 1, { faults })).rejects.toThrow(
-      's0 s1 s2 have damaged disks, budget 2',
+      'damages the disks of s0 s1 s2, but the budget allows 2',
     );
     const params = { safetyOnly: true };
     expect((await runScenario(scenario, 1, { faults, params })).result.verdict).toBe('pass');

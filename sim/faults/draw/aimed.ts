@@ -5,36 +5,42 @@ import type { NodeTarget } from '../target.ts';
 import type { Window } from './patterns.ts';
 
 /**
- * What a fault does to the node that it is aimed at. The node is down for a time (`crash`), from
- * some step of its code on (`crash-point`; a plain crash unless the node is named), or stands still
- * (`pause`). It hears nobody (`deaf`), is heard by nobody (`mute`), or both (`off`). What it sends
- * is held up (`clog`); what it sends and gets is late (`delay`) or lost at times (`loss`).
+ * What a targeted fault does to its node:
+ * - `crash`: the node is down for a while.
+ * - `crash-point`: the node crashes at a random env call (a plain crash if it is not given by
+ *   name).
+ * - `pause`: the node is paused.
+ * - `deaf`, `mute`, `off`: its incoming messages, outgoing messages, or both are dropped.
+ * - `clog`: its outgoing messages are held.
+ * - `delay`, `loss`: its messages in both directions are delayed, or randomly lost.
  */
 export type AimedKind =
   'crash' | 'crash-point' | 'pause' | 'deaf' | 'mute' | 'off' | 'clog' | 'delay' | 'loss';
 
-/** Faults aimed at whoever plays a part: the leader, say, or the clients. */
+/** Describes random faults that target a role, such as the leader or the clients. */
 export interface AimedFaults {
-  /** Begins their ids, and names their streams. */
+  /** Prefix of the fault ids and of their random stream names. */
   readonly name: string;
-  /** How many there are in a run: one of these numbers. */
+  /** The number of faults in a run is picked from this list. */
   readonly counts: readonly number[];
-  /** What they do; one that stands there twice is twice as likely. Default: they crash it. */
+  /** The kinds to pick from. Listing a kind twice doubles its probability. Default: `crash`. */
   readonly kinds?: readonly AimedKind[] | undefined;
-  /** Shortest and longest time that one lasts, in ms. Default: 1 and 600. */
+  /** Minimum and maximum duration of a fault, in ms. Default: 1 and 600. */
   readonly lastingMs?: readonly [number, number] | undefined;
-  /** Whom they hit: always the same, or one of these each time. */
+  /** The target of every fault, or a list from which each fault picks one. */
   readonly node: NodeTarget | { readonly oneOf: readonly NodeTarget[] };
-  /** Who is at the other end of links that fail: all of these, or some each time. Default: all. */
+  /**
+   * The other end of affected links: fixed, or a random subset for each fault. Default: all nodes.
+   */
   readonly peers?: NodeTarget | { readonly someOf: readonly string[] } | undefined;
-  /** A `delay` holds messages up by so much at most, in ms: drawn between these. */
+  /** Range from which the maximum delay of a `delay` fault is drawn, in ms. */
   readonly delayMs?: readonly [number, number] | undefined;
   /**
-   * Draw them all from the stream of this name. Default: each has a stream of its own, so that none
-   * depends on another.
+   * If set, all faults are drawn from the stream with this name. By default each fault has its own
+   * stream, so that the faults are independent.
    */
   readonly stream?: string | undefined;
-  /** When the kind is drawn. Default: after the times, before the node. */
+  /** Position of the kind in the order of draws. Default: after the times and before the node. */
   readonly kindDrawn?: 'first' | 'last' | undefined;
 }
 
@@ -42,8 +48,8 @@ const DELAY_MS = [100, 1500] as const;
 const LOSS_PPM = 300_000;
 
 /**
- * Draw the faults that are aimed at one part.
- * @param all the nodes that a node may be cut off from
+ * Generates the random faults that target one role.
+ * @param all the nodes that the target can be cut off from
  */
 export function drawAimed(
   stream: (name: string) => Random,
@@ -61,7 +67,7 @@ export function drawAimed(
     const atMs = random.between(fromMs, Math.max(fromMs, untilMs - 1));
     const times = { atMs, untilMs: atMs + random.between(...lastingMs) };
     const second = kindDrawn === 'second' ? drawKind() : first;
-    // Drawn whatever the kind is, so that the kind shifts nothing.
+    // Drawn for every kind, so that the choice of kind does not shift later draws.
     const point = kinds.includes('crash-point') ? drawCrashPoint(random) : undefined;
     const node = drawNode(random, faults.node);
     const peers = drawPeers(random, faults.peers);

@@ -2,11 +2,11 @@ import type { Random } from '../../random/random.ts';
 import type { FaultAction } from '../kinds.ts';
 import type { Window } from './patterns.ts';
 
-/** Name of a disturbance of a disk: that of its fault. */
+/** The name of a disk fault recipe, which equals the kind of fault that it generates. */
 export type DiskRecipe =
   'disk-slow' | 'disk-error' | 'disk-full' | 'bit-rot' | 'misdirected-write' | 'stale-read';
 
-/** Draw something that befalls the disk of one server, and a crash in the midst of it. */
+/** Generates a disk fault on one server, plus a crash of that server while the fault is active. */
 export function drawDiskFault(
   kind: DiskRecipe,
   id: string,
@@ -17,11 +17,11 @@ export function drawDiskFault(
   const atMs = random.between(fromMs, Math.max(fromMs, untilMs - 1));
   const lasting = { id, atMs, untilMs: atMs + random.between(50, 3000) };
   const node = random.pick(servers);
-  // Few files in a thousand, or every third one.
+  // From 0.1% to 30% of the files or operations.
   const ppm = random.pick([1000, 10_000, 100_000, 300_000]);
   const crashMs = random.between(atMs, lasting.untilMs);
   const times = { atMs: crashMs, untilMs: crashMs + random.between(1, 600) };
-  // What is wrong on a disk shows when a server reads it: when it comes up.
+  // Crash the server too, because servers usually only read their disk when they restart.
   const crash: FaultAction = { id: `${id} crash`, kind: 'crash', ...times, node };
   switch (kind) {
     case 'disk-slow':

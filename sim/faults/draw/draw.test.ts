@@ -24,7 +24,7 @@ const nodes = ['a', 'b', 'c', 'd', 'e'];
 const seeds = fc.nat(1_000_000).map(String);
 const streamOf = (seed: string) => new Streams(seed).stream('draw');
 
-/** Who can talk to whom under these groups. */
+/** Returns the nodes that `from` can reach under these groups. */
 function reach(groups: Groups, from: string): string[] {
   return nodes.filter((to) => groups.some((group) => group.includes(from) && group.includes(to)));
 }
@@ -34,7 +34,7 @@ describe('a partition', () => {
     ['in halves', (seed) => halves(streamOf(seed), nodes), [2, 3]],
     ['of one node', () => isolate('c', nodes), [1, 4]],
   ];
-  test.each(cases)('%s leaves groups of their sizes, and nobody out', (_, draw, sizes) => {
+  test.each(cases)('%s has groups of the expected sizes that cover all nodes', (_, draw, sizes) => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const groups = draw(seed);
@@ -86,7 +86,7 @@ test('a rolling restart takes every node down once, one at a time', () => {
   times.slice(1).forEach(([atMs], i) => expect(atMs).toBeGreaterThanOrEqual(times[i]![1]));
 });
 
-test('a swizzle-clog clogs half of the nodes one by one, and then frees them in some order', () => {
+test('a swizzle-clog clogs half of the nodes one by one, then unclogs them in random order', () => {
   fc.assert(
     fc.property(seeds, (seed) => {
       const actions = swizzleClog(streamOf(seed), 'z', nodes, window);
@@ -101,7 +101,7 @@ test('a swizzle-clog clogs half of the nodes one by one, and then frees them in 
   );
 });
 
-test('an intensity is as likely in one doubling as in the next', () => {
+test('drawIntensity makes every doubling equally likely', () => {
   const random = streamOf('1');
   const drawn = Array.from({ length: 8000 }, () => drawIntensity(random, 1, 256));
   const doublings = Array.from(
@@ -133,12 +133,12 @@ const swarm = (seed: string, changed: Partial<SwarmOptions> = {}): FaultAction[]
   return drawSwarm((name) => streams.stream(name), { ...options, ...changed });
 };
 
-describe('a swarm draw', () => {
+describe('drawSwarm', () => {
   test.each([
     ['many nodes', {}],
     ['two', { servers: ['a'], clients: ['b'] }],
     ['a server without clients', { servers: ['a'], clients: [] }],
-  ])('can be carried out by a world, whatever it draws: %s', (_, changed) => {
+  ])('always generates a valid plan: %s', (_, changed) => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const world = new World(seed, { host: nodeHost() });
@@ -149,7 +149,7 @@ describe('a swarm draw', () => {
     );
   });
 
-  test('begins within its window, and draws every kind in some run', () => {
+  test('starts faults within the window, and generates every kind in some run', () => {
     const all = Array.from({ length: 200 }, (_, seed) => swarm(String(seed))).flat();
 
     for (const { atMs } of all) expect(atMs >= 100 && atMs <= 1100 + 3000).toBe(true);
@@ -158,7 +158,7 @@ describe('a swarm draw', () => {
     }
   });
 
-  test('draws each disturbance by itself: without a kind the others are as they were', () => {
+  test('draws each kind independently, so removing one leaves the others unchanged', () => {
     fc.assert(
       fc.property(seeds, fc.constantFrom(...everything), (seed, gone) => {
         const { [gone]: _, ...kinds } = options.kinds;
@@ -170,20 +170,20 @@ describe('a swarm draw', () => {
     );
   });
 
-  test('leaves every kind out of half of the runs, but those that are always there', () => {
+  test('enables each kind in half of the runs, except those listed in `always`', () => {
     const runs = Array.from({ length: 400 }, (_, seed) =>
       swarm(String(seed), { always: ['loss'] }),
     );
     const having = (name: RecipeName): number =>
       runs.filter((faults) => faults.some(({ id }) => id.startsWith(`${name}0`))).length;
 
-    // A kind that may take part does so in two runs of three: 0, 1 or 2 times.
+    // An enabled kind occurs 0, 1 or 2 times, so it is present in two runs out of three.
     expect(having('loss')).toBeGreaterThan(230);
     expect(having('delay')).toBeLessThan(170);
     expect(having('delay')).toBeGreaterThan(90);
   });
 
-  test('aims faults at those who play a part, within their bounds', () => {
+  test('generates targeted faults within their configured limits', () => {
     const aimed: AimedFaults = {
       name: 'owner',
       node: { oneOf: ['a', { select: 'owner' }] },
@@ -213,7 +213,7 @@ describe('a swarm draw', () => {
     }
   });
 
-  test('keeps to its budget, and without one does not', () => {
+  test('stays within a budget that it would otherwise exceed', () => {
     const budget = { nodes: ['a', 'b', 'c'], most: 1 };
     const runs = Array.from({ length: 100 }, (_, seed) => String(seed));
     const free = runs.map((seed) => swarm(seed).length).reduce((a, b) => a + b);
@@ -228,8 +228,8 @@ describe('a swarm draw', () => {
   });
 });
 
-describe('healing a core', () => {
-  test('lets the core go on, and leaves the others standing still for ever', async () => {
+describe('heal with a core of nodes', () => {
+  test('keeps the core running and pauses the other nodes forever', async () => {
     const faults: FaultAction[] = [
       { id: 'p', kind: 'partition', atMs: 0, groups: [['a', 'b'], ['c']] },
     ];

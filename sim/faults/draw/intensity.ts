@@ -1,8 +1,8 @@
 import type { Random } from '../../random/random.ts';
 
 /**
- * A whole number from `least` to `most`, small ones far likelier than large ones: each doubling is
- * as likely as the next, since bugs hide at any order of magnitude.
+ * Draws an integer from `least` to `most` on a roughly logarithmic scale. Each doubling is equally
+ * likely, because bugs can hide at any order of magnitude.
  */
 export function drawIntensity(random: Random, least: number, most: number): number {
   let top = least;

@@ -13,7 +13,7 @@ const partition = (groups: Groups): DistributiveOmit<FaultAction> => ({
 const oneOrMore = (random: Random, nodes: readonly string[]): readonly string[] =>
   random.shuffle(nodes).slice(0, random.between(1, nodes.length));
 
-/** What Jepsen's nemeses do, as combined packages: partitions, kills, pauses, clocks, files. */
+/** Generators modelled on Jepsen's combined nemeses: partitions, kills, pauses and clock faults. */
 const nemeses: readonly Nemesis[] = [
   (random, nodes) => partition(halves(random, nodes)),
   (random, nodes) => partition(isolate(random.pick(nodes), nodes)),
@@ -21,7 +21,7 @@ const nemeses: readonly Nemesis[] = [
   (random, nodes) => partition(bridge(random, nodes)),
   (random, nodes) => ({ kind: 'crash', node: oneOrMore(random, nodes) }),
   (random, nodes) => ({ kind: 'pause', node: oneOrMore(random, nodes) }),
-  // A bump by anything from milliseconds to minutes, either way.
+  // A clock jump of milliseconds to minutes, in either direction.
   (random, nodes) => ({
     kind: 'clock',
     node: oneOrMore(random, nodes),
@@ -41,9 +41,9 @@ const bitFlips: Nemesis = (random, nodes) => ({
 });
 
 /**
- * A nemesis in the manner of Jepsen: one disturbance after the other, each for some seconds, with
- * some quiet in between; one kind at a time.
- * @param damages bits of files flip as well: 1e-3 to 1e-5 of the files that one node reads
+ * Generates faults in the style of Jepsen: one at a time, each lasting up to a few seconds, with
+ * quiet periods in between.
+ * @param damages if true, also flips bits in 0.001% to 0.1% of one node's files
  */
 export function drawJepsen(
   random: Random,

@@ -2,29 +2,32 @@ import type { Random } from '../../random/random.ts';
 import type { Clog } from '../clog.ts';
 import type { Crash } from '../crash.ts';
 
-/** Groups of a partition: nodes that share none cannot talk to each other. */
+/** The groups of a partition. Two nodes can communicate only if they share a group. */
 export type Groups = readonly (readonly string[])[];
 
-/** Two groups, of equal size as far as possible, drawn. */
+/** Splits the nodes randomly into two groups whose sizes differ by at most one. */
 export function halves(random: Random, nodes: readonly string[]): Groups {
   const shuffled = random.shuffle(nodes);
   const middle = nodes.length >> 1;
   return [shuffled.slice(0, middle), shuffled.slice(middle)];
 }
 
-/** A minority of drawn size against the rest. */
+/** Separates a random minority from the other nodes. */
 export function minority(random: Random, nodes: readonly string[]): Groups {
   const shuffled = random.shuffle(nodes);
   const size = random.between(1, Math.max(1, (nodes.length - 1) >> 1));
   return [shuffled.slice(0, size), shuffled.slice(size)];
 }
 
-/** One node against all others. */
+/** Separates one node from all others. */
 export function isolate(node: string, nodes: readonly string[]): Groups {
   return [[node], nodes.filter((other) => other !== node)];
 }
 
-/** Every node sees a majority, but no two see the same one: each talks to its neighbours only. */
+/**
+ * Arranges the nodes in a ring in which each reaches only its neighbours. Every node sees a
+ * majority, but no two nodes see the same one.
+ */
 export function majoritiesRing(random: Random, nodes: readonly string[]): Groups {
   const ring = random.shuffle(nodes);
   const reach = ring.length >> 1;
@@ -33,7 +36,7 @@ export function majoritiesRing(random: Random, nodes: readonly string[]): Groups
   );
 }
 
-/** Two halves that only one node connects. */
+/** Splits the nodes into two halves that are connected by a single node. */
 export function bridge(random: Random, nodes: readonly string[]): Groups {
   const [between, ...rest] = random.shuffle(nodes) as [string, ...string[]];
   const middle = rest.length >> 1;
@@ -43,13 +46,13 @@ export function bridge(random: Random, nodes: readonly string[]): Groups {
   ];
 }
 
-/** A stretch of virtual time, in ms. */
+/** A range of virtual time, in ms. */
 export interface Window {
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** One node after the other crashes and comes back, as at a deployment. */
+/** Crashes and restarts the nodes one after another, as in a rolling deployment. */
 export function rollingRestart(
   id: string,
   nodes: readonly string[],
@@ -62,7 +65,7 @@ export function rollingRestart(
   });
 }
 
-/** Half of the nodes are clogged one by one, and let go of in another order (FoundationDB). */
+/** Clogs half of the nodes one by one, then unclogs them in random order, as FoundationDB does. */
 export function swizzleClog(
   random: Random,
   id: string,

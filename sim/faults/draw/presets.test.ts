@@ -1,4 +1,4 @@
-/** Generators after those of Jepsen and TigerBeetle, and faults that hit a whole zone. */
+/** Tests the Jepsen and VOPR fault generators, and faults that affect a whole zone. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../../harness/run/node-host.ts';
@@ -21,7 +21,7 @@ describe.each([
   ['jepsen', jepsen],
   ['vopr', vopr],
 ])('%s', (_, draw) => {
-  test('draws what a world can carry out, all of it within the window', () => {
+  test('generates a valid plan that stays within the window', () => {
     fc.assert(
       fc.property(fc.nat(1_000_000).map(String), (seed) => {
         const actions = draw(seed);
@@ -36,7 +36,7 @@ describe.each([
   });
 });
 
-test('Jepsen disturbs one thing after the other, never two at once, and all of its kinds', () => {
+test('the Jepsen generator uses all of its kinds, one fault at a time', () => {
   for (const seed of seeds) {
     const actions = jepsen(seed);
     expect(actions.length).toBeGreaterThan(2);
@@ -48,7 +48,7 @@ test('Jepsen disturbs one thing after the other, never two at once, and all of i
   expect(kindsOf((seed) => jepsen(seed, false))).not.toContain('bit-rot');
 });
 
-test('the VOPR cuts, clogs and crashes in some runs, and never cuts twice at a time', () => {
+test('the VOPR generator cuts, clogs and crashes, with one partition at a time', () => {
   expect(kindsOf(vopr).toSorted()).toEqual([
     ...['capacity', 'clog', 'crash', 'cut', 'disk-error', 'misdirected-write', 'partition'],
   ]);
@@ -56,7 +56,7 @@ test('the VOPR cuts, clogs and crashes in some runs, and never cuts twice at a t
   for (const seed of seeds) {
     const cuts = vopr(seed).filter(({ id }) => id.startsWith('v.partition'));
     cuts.slice(1).forEach(({ atMs }, i) => {
-      // Stable for at least a second, before and after.
+      // The network is stable for at least a second between partitions.
       expect(atMs - cuts[i]!.untilMs!).toBeGreaterThanOrEqual(1000);
     });
   }
@@ -94,7 +94,7 @@ describe('correlated faults', () => {
     expect(zonesHit.size).toBe(3);
   });
 
-  test('cut a zone off, one way or both, or hit nobody where nodes have no labels', () => {
+  test('cut a zone off in one or both directions, and do nothing if nodes have no labels', () => {
     const all = seeds.flatMap((seed) => draw(seed, 'split'));
     expect(all.some((action) => action.kind === 'cut' && action.from !== undefined)).toBe(true);
     expect(all.some((action) => action.kind === 'cut' && action.between !== undefined)).toBe(true);

@@ -11,7 +11,7 @@ const drawn = (seed: string): FaultAction[] => {
   return drawPriorities(new Streams(seed).stream('draw'), 'p', nodes, window);
 };
 
-/** In which order six messages of a and six of b, sent at the same times, reach c. */
+/** Returns the order in which c receives six messages each from a and b, sent at the same times. */
 async function arrivals(seed: string, faults: readonly FaultAction[]): Promise<string> {
   const world = new World(seed, { host: nodeHost(), plan: { profile: 'lan', faults } });
   let order = '';
@@ -27,7 +27,7 @@ async function arrivals(seed: string, faults: readonly FaultAction[]): Promise<s
   return order;
 }
 
-test('a schedule by priorities meets an order that chance hardly ever does', async () => {
+test('a priority schedule finds an order that random delays rarely produce', async () => {
   const hits = { chance: 0, priorities: 0 };
   for (let seed = 0; seed < 200; seed++) {
     const wanted = (order: string): number => Number(order === 'bbbbbbaaaaaa');
@@ -35,12 +35,13 @@ test('a schedule by priorities meets an order that chance hardly ever does', asy
     hits.priorities += wanted(await arrivals(String(seed), drawn(String(seed))));
   }
 
-  // Of 924 orders one; and with priorities one of two, apart from windows that are too short.
+  // By chance this is one order in 924. With priorities it is one in two, unless the window is too
+  // short.
   expect(hits.chance).toBeLessThan(3);
   expect(hits.priorities).toBeGreaterThan(60);
 });
 
-test('at a change point a link falls behind all others, or a node stands still', () => {
+test('each change point either delays a link behind all others or pauses a node', () => {
   fc.assert(
     fc.property(fc.nat(100_000).map(String), (seed) => {
       const [base, ...changes] = drawn(seed);

@@ -5,19 +5,19 @@ import type { Priorities } from '../priorities.ts';
 import { drawIntensity } from './intensity.ts';
 import type { Window } from './patterns.ts';
 
-/** Most change points of a schedule: a bug that takes more orderings at once is rare (PCT, §2). */
-const MOST_CHANGES = 5;
+/** Maximum number of priority change points. Bugs that need more are rare (PCT paper, §2). */
+const MAX_CHANGE_POINTS = 5;
 
-/** Change points of a schedule for a run of which nothing is known lie before this, in ms. */
+/** When the length of a run is unknown, change points are placed before this time, in ms. */
 const EARLY_MS = 10_000;
 
 /**
- * A schedule by priorities for any run, whatever its nodes are called: at each change point the
- * priorities of all links are drawn anew.
+ * Generates a priority schedule that does not depend on node names, so it works for any run. At
+ * each change point, all links get new random priorities.
  */
 export function prioritySchedule(random: Random, id: string): Priorities[] {
   const windowMs = drawIntensity(random, 1, 50);
-  const times = Array.from({ length: random.below(MOST_CHANGES + 1) }, () => {
+  const times = Array.from({ length: random.below(MAX_CHANGE_POINTS + 1) }, () => {
     return random.between(1, EARLY_MS);
   });
   const starts = [...new Set([0, ...times])].toSorted((a, b) => a - b);
@@ -29,11 +29,12 @@ export function prioritySchedule(random: Random, id: string): Priorities[] {
 }
 
 /**
- * A schedule by priorities: every link has one, and at a few drawn moments either a link falls
- * behind all others for good, or a node stands still while the others go on. Most of what goes
- * wrong among messages needs only a few of them in a certain order. With n links, k messages and
- * d of them in that order, the probability to meet it is about 1/(n k^(d-1)) at least (Burckhardt
- * and others 2010).
+ * Generates a priority schedule (PCT, Burckhardt et al. 2010). Every link gets a random priority.
+ * At a few random change points, either one link falls behind all others permanently, or one node
+ * pauses briefly.
+ *
+ * Most ordering bugs need only a few messages in a specific order. With n links, k messages and d
+ * required orderings, a run finds the bug with a probability of roughly 1/(n k^(d-1)) or more.
  */
 export function drawPriorities(
   random: Random,
@@ -43,7 +44,7 @@ export function drawPriorities(
 ): (Priorities | Delay | Pause)[] {
   const windowMs = drawIntensity(random, 1, 200);
   const whole = { atMs: fromMs, untilMs };
-  const changes = Array.from({ length: random.below(MOST_CHANGES + 1) }, (_, n) => {
+  const changes = Array.from({ length: random.below(MAX_CHANGE_POINTS + 1) }, (_, n) => {
     const atMs = random.between(fromMs, Math.max(fromMs, untilMs - 1));
     const [a, b] = random.shuffle(nodes) as [string, string | undefined];
     const change = `${id}.${n}`;

@@ -16,23 +16,25 @@ import {
   type Window,
 } from './patterns.ts';
 
-/** The nodes that a generator may hit, by the part that they play. */
+/** The nodes that generated faults may target, by role. */
 export interface Cast {
   readonly servers: readonly string[];
   readonly clients: readonly string[];
-  /** Values of labels (regions, zones, racks) that servers have, by label: for `outage`. */
+  /**
+   * The values that servers have for each label (region, zone, rack). Used by `outage` and `split`.
+   */
   readonly labels?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /**
- * Draws the actions of one disturbance, from a stream of its own. Times come first: another number
- * of nodes does not change them.
+ * Generates the actions of one fault from its own random stream. Times are drawn first, so that
+ * they do not depend on the number of nodes.
  */
 type Recipe = (id: string, random: Random, cast: Cast, window: Window) => FaultAction[];
 
 const all = ({ servers, clients }: Cast): readonly string[] => [...servers, ...clients];
 
-/** Start and end of an action within a window. */
+/** Draws an action's start time within the window, and its end time from the duration range. */
 function times(
   random: Random,
   { fromMs, untilMs }: Window,
@@ -42,7 +44,7 @@ function times(
   return { atMs, untilMs: atMs + random.between(least, most) };
 }
 
-/** A link between two different nodes, at least one of them a server. */
+/** Picks a directed link between two nodes, at least one of which is a server. */
 function drawLink(random: Random, cast: Cast): { from: string; to: string } {
   const server = random.pick(cast.servers);
   const others = all(cast).filter((id) => id !== server);
@@ -50,7 +52,7 @@ function drawLink(random: Random, cast: Cast): { from: string; to: string } {
   return random.chance(1, 2) ? { from: server, to: other } : { from: other, to: server };
 }
 
-/** The nodes with one label: a zone, say; undefined if nodes have none. */
+/** Picks a target by label, such as one zone. Returns undefined if the nodes have no labels. */
 function drawLabel(random: Random, { labels = {} }: Cast): NodeTarget | undefined {
   const names = Object.keys(labels);
   if (names.length === 0) return undefined;
@@ -58,7 +60,7 @@ function drawLabel(random: Random, { labels = {} }: Cast): NodeTarget | undefine
   return { label, is: random.pick(labels[label]!) };
 }
 
-/** Name of a disturbance. */
+/** The name of a recipe. A recipe generates the actions of one random fault. */
 export type RecipeName =
   | DiskRecipe
   | 'crash'
@@ -95,7 +97,7 @@ function ofDisk(kind: DiskRecipe): Recipe {
   return (id, random, { servers }, window) => drawDiskFault(kind, id, random, servers, window);
 }
 
-/** Disturbances by name. A scenario says which of them, and how many of each at most. */
+/** All recipes by name. A scenario chooses which to use, and the maximum count of each. */
 const recipes: Readonly<Record<RecipeName, Recipe>> = {
   crash: (id, random, { servers }, window) => [
     { id, kind: 'crash', ...times(random, window, [1, 600]), node: random.pick(servers) },
@@ -123,7 +125,7 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
       atMs: fromMs,
       node: random.pick(servers),
       life: 1,
-      // Most points are early ones, but any may be the one.
+      // Favour early calls, but allow any of the first 2,000.
       call: drawIntensity(random, 1, 2000),
       when: random.pick(['before', 'after']),
       downMs: random.between(1, 300),
@@ -167,7 +169,7 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
   ring: (id, random, cast, window) => {
     const lasting = times(random, window, [10, 1500]);
     const groups = majoritiesRing(random, all(cast));
-    // A node by itself has no neighbour to keep.
+    // A single node cannot form a ring.
     return groups.length < 2 ? [] : [{ id, kind: 'partition', ...lasting, groups }];
   },
   bridge: (id, random, cast, window) => [
@@ -215,7 +217,7 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
   ],
   delay: (id, random, cast, window) => {
     const lasting = times(random, window, [50, 1000]);
-    // Often longer than a call's time-out: requests arrive after their sender has given up.
+    // Often longer than the RPC timeout, so that requests arrive after their sender has given up.
     const least = random.between(10, 200);
     const extraMs: [number, number] = [least, least + random.between(0, 400)];
     const { from, to } = drawLink(random, cast);
@@ -254,14 +256,14 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
       driftPpm: random.between(-100_000, 100_000),
     },
   ],
-  // A whole zone goes down: correlated faults, as of a power line.
+  // A correlated failure of a whole zone, as in a power outage.
   outage: (id, random, cast, window) => {
     const lasting = times(random, window, [10, 1500]);
     const node = drawLabel(random, cast);
     const kind = random.pick(['crash', 'pause'] as const);
     return node === undefined ? [] : [{ id, kind, ...lasting, node }];
   },
-  // A whole zone is cut off, from others and from itself, one way or both: as by a switch.
+  // A switch failure: a zone loses its external and internal links, in one direction or both.
   split: (id, random, cast, window) => {
     const lasting = times(random, window, [10, 1500]);
     const node = drawLabel(random, cast);
@@ -279,7 +281,7 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
   buggify: (id, _random, _cast, { fromMs }) => [{ id, kind: 'buggify', atMs: fromMs }],
 };
 
-/** Draw one disturbance. */
+/** Generates the actions of one fault from the named recipe. */
 export function drawRecipe(
   name: RecipeName,
   id: string,

@@ -5,29 +5,30 @@ import { drawAimed, type AimedFaults } from './aimed.ts';
 import type { Window } from './patterns.ts';
 import { drawRecipe, type Cast, type RecipeName } from './recipes.ts';
 
-/** Disturbances, and how many of each there are in a run at most. */
+/** Maps each recipe name to the maximum number of such faults in a run. */
 export type Kinds = Readonly<Partial<Record<RecipeName, number>>>;
 
-/** What a swarm draw may do. */
+/** Options for {@link drawSwarm}. */
 export interface SwarmOptions extends Cast, Window {
-  /** Which disturbances may take part, and how many of each at most. */
+  /** The recipes to use, with the maximum count of each. */
   readonly kinds: Kinds;
   /**
-   * Only these take part in every run, each of the others in half of the runs. Default: all may
-   * take part in every run.
+   * If set, these recipes are enabled in every run, and each other recipe in half of the runs. By
+   * default all recipes are enabled in every run.
    */
   readonly always?: readonly RecipeName[] | undefined;
-  /** Faults aimed at whoever plays a part. */
+  /** Additional faults that target a role, such as the leader. */
   readonly aimed?: readonly AimedFaults[] | undefined;
-  /** Limits on the faults; absent = none, and then only safety can be checked. */
+  /** Limits on the generated faults. Without a budget, a run can only check safety. */
   readonly budget?: FaultBudget | undefined;
 }
 
 /**
- * Draw the faults of a run, after swarm testing: each kind takes part or not, and with its own
- * intensity, because everything at once hides bugs that one kind alone would show. Each action is
- * drawn from streams of its own, so that none depends on another; ids name kind and ordinal.
- * @param stream gives the stream of a name, e.g. `faults/crash`
+ * Generates the faults of a run using swarm testing. Each run enables a random subset of the fault
+ * kinds, each with its own intensity, because enabling everything at once hides bugs that a single
+ * kind would expose. Each action has its own random stream, so actions are independent. An action's
+ * id is its recipe name followed by a number.
+ * @param stream returns the random stream with a given name, such as `faults/crash`
  */
 export function drawSwarm(stream: (name: string) => Random, options: SwarmOptions): FaultAction[] {
   const { always, aimed = [], servers, clients, budget } = options;
@@ -47,7 +48,7 @@ export function drawSwarm(stream: (name: string) => Random, options: SwarmOption
 
 function drawKinds(random: Random, kinds: Kinds, always: readonly RecipeName[]): Kinds {
   const chosen = Object.entries(kinds).filter(([name]) => {
-    // Drawn for each, so that none shifts the others.
+    // Draw for every kind, so that `always` does not shift the draws of other kinds.
     const isIn = random.chance(1, 2);
     return isIn || always.includes(name as RecipeName);
   });

@@ -3,15 +3,15 @@ import type { Random } from '../../random/random.ts';
 import type { FaultAction } from '../kinds.ts';
 import { halves, isolate, type Groups, type Window } from './patterns.ts';
 
-/** The VOPR decides every tick of this many ms whether something begins or ends. */
+/** Length of a VOPR tick, in ms. The VOPR decides on each tick whether a fault starts or ends. */
 const TICK_MS = 10;
 
 /**
- * Faults in the manner of TigerBeetle's simulator, the VOPR: a run draws how likely it is that a
- * partition, a clog or a crash begins at a tick, and ends, and how the network is cut; links carry
- * 2 to 20 messages. With the network profile `vopr`, which loses and repeats messages.
- * @param damages disks fail as well: one of them has up to 10 % of its reads and writes fail, or
- *   written elsewhere
+ * Generates faults in the style of TigerBeetle's simulator, the VOPR. Each run draws the per-tick
+ * probabilities that a partition, clog or crash starts and ends, and the shape of its partitions.
+ * Links hold 2 to 20 messages. Use it with the `vopr` network profile, which loses and duplicates
+ * messages.
+ * @param damages if true, up to 10% of one disk's reads and writes fail or are misdirected
  */
 export function drawVopr(
   random: Random,
@@ -37,53 +37,66 @@ function whole({ fromMs, untilMs }: Window): { atMs: number; untilMs: number } {
   return { atMs: fromMs, untilMs };
 }
 
-/** From time to time one begins, with up to 3 % a tick, and ends with 1 to 10 %; never both. */
+/**
+ * Generates non-overlapping partitions. Per tick, one starts with a probability of up to 3% and
+ * ends with a probability of 1% to 10%.
+ */
 function partitions(random: Random, nodes: readonly string[], window: Window): Body[] {
-  const cut = random.pick([undefined, halves, sizes, one]);
+  const cut = random.pick([undefined, halves, randomSplit, isolateOne]);
   const isSymmetric = random.chance(1, 2);
   const beginPpm = random.below(30_001);
   const endPpm = random.between(10_000, 100_000);
   if (cut === undefined) return [];
-  return spells(random, window, beginPpm, endPpm, random.between(1000, 2000)).map((times) => {
-    const groups = cut(random, nodes);
-    const [from = [], to = []] = groups;
-    if (isSymmetric) return { ...times, kind: 'partition', groups };
-    return { ...times, kind: 'cut', from, to };
-  });
+  return activePeriods(random, window, beginPpm, endPpm, random.between(1000, 2000)).map(
+    (times) => {
+      const groups = cut(random, nodes);
+      const [from = [], to = []] = groups;
+      if (isSymmetric) return { ...times, kind: 'partition', groups };
+      return { ...times, kind: 'cut', from, to };
+    },
+  );
 }
 
-/** A number of nodes that is drawn first: all sizes are as likely. */
-function sizes(random: Random, nodes: readonly string[]): Groups {
+/** Splits the nodes into two groups, with every group size equally likely. */
+function randomSplit(random: Random, nodes: readonly string[]): Groups {
   const size = random.between(1, Math.max(1, nodes.length - 1));
   const shuffled = random.shuffle(nodes);
   return [shuffled.slice(0, size), shuffled.slice(size)];
 }
 
-function one(random: Random, nodes: readonly string[]): Groups {
+function isolateOne(random: Random, nodes: readonly string[]): Groups {
   return isolate(random.pick(nodes), nodes);
 }
 
-/** Of each link: with up to 2 % a tick, for an exponential time of mean up to 5 s. */
+/** Generates clogs that start at random ticks and last for an exponentially distributed time. */
 function clogs(random: Random, nodes: readonly string[], window: Window): Body[] {
   const beginPpm = random.below(20_001);
   const meanMs = random.between(1, 500);
   const links = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to]));
-  // A clog for every link would leave nothing else to see: some of them.
+  // Clog only some links, because clogging all of them would mask every other fault.
   return random
     .shuffle(links)
     .slice(0, nodes.length)
     .flatMap(([from, to]) => {
       const endPpm = Math.max(1, Math.floor((1_000_000 * TICK_MS) / meanMs));
-      return spells(random, window, Math.floor(beginPpm / 4), Math.min(1_000_000, endPpm), 0).map(
-        (times) => ({ ...times, kind: 'clog', from, to }),
-      );
+      return activePeriods(
+        random,
+        window,
+        Math.floor(beginPpm / 4),
+        Math.min(1_000_000, endPpm),
+        0,
+      ).map((times) => ({ ...times, kind: 'clog', from, to }));
     });
 }
 
 function crashes(random: Random, nodes: readonly string[], window: Window): Body[] {
   const beginPpm = random.below(3001);
   return nodes.flatMap((node) =>
-    spells(random, window, beginPpm, 20_000, 0).map((times) => ({ ...times, kind: 'crash', node })),
+    activePeriods(random, window, beginPpm, 20_000, 0).map((times) => ({
+      ...times,
+      kind: 'crash',
+      node,
+    })),
   );
 }
 
@@ -97,10 +110,11 @@ function damagedDisk(random: Random, nodes: readonly string[], window: Window): 
 }
 
 /**
- * When something lasts that begins at a tick with one probability, and ends at a tick with another.
- * @param stableMs shortest time between two changes
+ * Generates the active periods of a fault that starts with probability `beginPpm` per tick and ends
+ * with probability `endPpm` per tick.
+ * @param stableMs minimum time between two state changes
  */
-function spells(
+function activePeriods(
   random: Random,
   { fromMs, untilMs }: Window,
   beginPpm: number,

@@ -1,9 +1,9 @@
-/** Whoever writes plain JavaScript, or edits a plan by hand, can put anything into any field. */
+/** Plans from plain JavaScript or a text editor can have any value in any field. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { faultKinds, PlanError, World, type FaultAction } from '../index.ts';
 
-/** An entry of each kind with every field that it may have. */
+/** One valid entry of each kind, with all optional fields set. */
 const whole: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   loss: { ppm: 5000, burstPpm: 10, from: 'a', to: 'b', types: ['m'] },
   duplicate: { ppm: 5, laterMs: [0, 10], between: ['a', 'b'] },
@@ -32,14 +32,14 @@ const whole: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   buggify: { points: ['x'] },
 };
 
-/** A list of one list: for `between` a target that names nobody. */
+/** A list that contains an empty list. For `between`, this is a target with no nodes. */
 const nobody = [[]];
-/** What no field can be. */
+/** Values that are invalid in every field. */
 const nothing = [Number.NaN, Infinity, -Infinity, null, {}, [Number.NaN], nobody, [null], -0.5];
-/** What none that takes a number can be; and none that takes two, or names. */
+/** Values that are invalid in numeric fields, and those that are invalid in list fields. */
 const noNumber = ['5', '', true, [5], 1e300];
 const noList = [5, 'text', [2, 1, 3], [2, '3'], true];
-/** Clocks may be wrong by fractions, either way; no number of calls is too many. */
+/** Unusual but valid values: fractional or negative offsets, and very large counts. */
 const fine: Readonly<Record<string, readonly unknown[]>> = {
   offsetMs: [-0.5],
   life: [1e300],
@@ -55,28 +55,28 @@ function oddValues(field: string, usual: unknown): readonly unknown[] {
   return [...nothing, ...more].filter((value) => fine[field]?.includes(value) !== true);
 }
 
-async function refusalOf(action: object): Promise<unknown> {
+async function rejectionOf(action: object): Promise<unknown> {
   const plan = { profile: 'lan', faults: [action as FaultAction] };
   const world = new World('odd', { host: nodeHost(), plan });
   for (const id of ['a', 'b']) world.addNode(id, () => {});
   return world.run({ untilMs: 100 }).catch((error: unknown) => error);
 }
 
-test('all kinds are there', () => {
+test('the table covers every fault kind', () => {
   expect(Object.keys(whole)).toEqual(faultKinds);
 });
 
 describe.each(Object.entries(whole))('an entry of kind %s', (kind, fields) => {
   const entry = { id: 'x', atMs: 1, untilMs: 50, kind, ...fields };
 
-  test('is taken as it should be', async () => {
-    expect(await refusalOf(entry)).toBeUndefined();
+  test('is accepted if it is valid', async () => {
+    expect(await rejectionOf(entry)).toBeUndefined();
   });
 
-  test('is refused by the name of any field that makes no sense', async () => {
+  test('is rejected with the name of any invalid field', async () => {
     for (const [field, usual] of Object.entries(entry)) {
       for (const odd of oddValues(field, usual)) {
-        const refusal = await refusalOf({ ...entry, [field]: odd });
+        const refusal = await rejectionOf({ ...entry, [field]: odd });
         expect(refusal, `${field}: ${String(odd)}`).toBeInstanceOf(PlanError);
         expect((refusal as PlanError).message).toContain(`faults[0].${field}`);
       }
@@ -84,7 +84,7 @@ describe.each(Object.entries(whole))('an entry of kind %s', (kind, fields) => {
   });
 });
 
-test('a node that an entry names twice is hit once', async () => {
+test('a node that an entry names twice is affected only once', async () => {
   const faults: FaultAction[] = [
     { id: 'c', kind: 'clock', atMs: 0, node: ['a', 'a'], offsetMs: 100 },
     { id: 'l', kind: 'limp', atMs: 0, node: ['a', 'a'], factor: 10, of: ['cpu'] },
@@ -98,6 +98,6 @@ test('a node that an entry names twice is hit once', async () => {
     seen = [from, env.now()];
   });
   await world.run();
-  // A step takes 0.05 ms, what it asks for ten, and the step that follows 0.05.
+  // The step takes 0.05 ms, its work 10 ms, and the following step 0.05 ms.
   expect(seen).toEqual([100.05, 110.1]);
 });

@@ -2,24 +2,24 @@ type Globals = Record<string, unknown>;
 
 export type Callable = (...args: unknown[]) => unknown;
 
-/** A function of the host where it was found, and the proxy for it. */
-interface Found {
+/** A host function, the object that owns it, and the proxy that replaces it. */
+interface ProxiedFunction {
   readonly object: Globals;
   readonly real: Callable;
   readonly proxy: Callable;
-  /** Undefined if the object inherits it. */
+  /** The original property descriptor. Undefined if the function is inherited. */
   readonly property: PropertyDescriptor | undefined;
 }
 
 /**
- * Puts a proxy in the place of a global function for a while. That happens several times a run, to
- * some seventy functions: the proxy is kept for as long as the host has the same one there.
+ * Temporarily replaces a global function with a proxy. This happens several times per run for about
+ * seventy functions, so the proxy is cached as long as the original function stays the same.
  */
-export class StandIn {
+export class GlobalProxy {
   private readonly holder: readonly string[];
   private readonly name: string;
   private readonly handler: ProxyHandler<Callable>;
-  private found: Found | undefined = undefined;
+  private found: ProxiedFunction | undefined = undefined;
 
   /** @param holder path from globalThis to the object, e.g. `['performance']` */
   constructor(holder: readonly string[], name: string, handler: ProxyHandler<Callable>) {
@@ -28,13 +28,16 @@ export class StandIn {
     this.handler = handler;
   }
 
-  /** @returns what undoes it; undefined if this host has no such function */
-  put(): (() => void) | undefined {
+  /**
+   * Installs the proxy. Returns a function that removes it, or undefined if the host lacks the
+   * global.
+   */
+  install(): (() => void) | undefined {
     const { name } = this;
     const object = resolve(this.holder);
     const there = object?.[name];
     if (object === undefined || typeof there !== 'function') return undefined;
-    // Guards nest.
+    // An outer guard has already installed the proxy.
     if (there === this.found?.proxy) return () => void Reflect.set(object, name, there);
     if (there !== this.found?.real || object !== this.found.object) {
       const real = there as Callable;
@@ -42,8 +45,8 @@ export class StandIn {
       this.found = { object, real, proxy: new Proxy(real, this.handler), property };
     }
     const { proxy, property } = this.found;
-    // An assignment takes a fraction of the time of a definition. Nothing is changed if somebody
-    // has frozen the object: whoever runs others' code has to look for that.
+    // Try assignment first, because it is much faster than defineProperty. Both fail silently on a
+    // frozen object, so a caller that runs user code must check for frozen globals itself.
     const assign = (value: unknown): boolean =>
       property?.writable === true && Reflect.set(object, name, value);
     if (!assign(proxy)) {

@@ -3,13 +3,13 @@ import type { HardwareProfile } from './hardware-profile.ts';
 import type { Pace } from './pace.ts';
 import { ServiceQueue, transferUs } from './service-queue.ts';
 
-/** A work of CPU work; it waits for its turn among the steps of its node. */
+/** A piece of CPU work. It queues for a core together with the steps of its node. */
 export class CpuWork {
   readonly us: number;
-  /** Not before then, in µs: the step that asked for it comes first. */
+  /** Earliest start time in µs. The step that requested the work must finish first. */
   readonly fromUs: number;
   isBegun = false;
-  /** Is its core kept for the step that follows it? */
+  /** True if the work's core is reserved for the step that handles its completion. */
   hasCore = false;
 
   constructor(us: number, fromUs: number) {
@@ -18,7 +18,7 @@ export class CpuWork {
   }
 }
 
-/** CPU and network card of one life of a node: what is in their queues dies with it. */
+/** The CPU and network card queues of one incarnation. Queued work is lost in a crash. */
 export class NodeHardware {
   private readonly profile: HardwareProfile;
   private readonly cpuPace: Pace;
@@ -53,20 +53,20 @@ export class NodeHardware {
     this.in = queue('nic in', 1);
   }
 
-  /** Its node has crashed: nothing that waits will be done. */
+  /** Reports to the metrics that the node crashed and its queued work was discarded. */
   drop(): void {
     for (const device of this.devices) this.meter?.dropped(device);
   }
 
-  /** When the first core has nothing more to do, in µs. */
+  /** The earliest time at which a core is free, in µs. */
   get readyUs(): number {
     return this.cpu.readyUs;
   }
 
   /**
-   * A step begins.
-   * @param waitedUs how long it has been due
-   * @returns how much CPU time it takes, in µs
+   * Starts a step of the node's code.
+   * @param waitedUs how long the step has been waiting to run
+   * @returns the CPU time of the step, in µs
    */
   step(nowUs: number, subject: unknown, waitedUs: number): number {
     const us = this.stepUs;
@@ -80,9 +80,9 @@ export class NodeHardware {
   }
 
   /**
-   * A work of work gets its core, and keeps it for the step that follows: otherwise that would
-   * have to wait for all work that was asked for meanwhile.
-   * @returns when it is done, in µs
+   * Assigns a core to a piece of work. The core stays reserved for the step that handles its
+   * completion, which would otherwise wait behind all work requested in the meantime.
+   * @returns the completion time, in µs
    */
   begin(work: CpuWork, nowUs: number): number {
     work.isBegun = true;
@@ -92,20 +92,21 @@ export class NodeHardware {
     return this.cpu.serve(Math.max(nowUs, work.fromUs), us, work.fromUs) - stepUs;
   }
 
-  /** How long so many bytes keep the network card, on their way out. */
+  /** Returns how long it takes the network card to send `bytes` bytes, in µs. */
   sendingUs(bytes: number): number {
     return transferUs(bytes, this.profile.nicOutBytesPerMs) * this.nicPace.factor;
   }
 
-  /** A message sets out behind those before it. Returns when its last byte has left, in µs. */
+  /** Queues an outgoing message. Returns the time at which its last byte leaves, in µs. */
   send(fromUs: number, sendingUs: number): number {
     return this.out.serve(fromUs, sendingUs);
   }
 
   /**
-   * The last byte of a message is here, if nothing was before it. Returns when it has got through,
-   * in µs. It comes in as it was sent, byte by byte, and not only once all of it is here.
-   * @param sentInUs how long it took to leave
+   * Queues an incoming message whose last byte would arrive at `nowUs` on an idle network card.
+   * Returns the time at which it is fully received, in µs. Receiving overlaps with sending, because
+   * bytes are received as they arrive.
+   * @param sentInUs how long the sender took to transmit the message
    */
   receive(nowUs: number, bytes: number, sentInUs: number): number {
     const us = transferUs(bytes, this.profile.nicInBytesPerMs) * this.nicPace.factor;

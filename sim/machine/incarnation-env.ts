@@ -23,20 +23,22 @@ import { WaitGroup } from '../node/wait-group.ts';
 const SLEEP = eventLabel('sleep');
 const TIMER = eventLabel('timer');
 
-/** What the world gives to the env of a node. */
+/** The world's services that a node's `Env` uses. */
 export interface Surroundings {
   readonly network: Network;
   readonly rpc: Rpc;
   readonly disk: DiskStore;
   readonly random: Random;
   readonly board: StateBoard;
-  /** {@link Env.buggify} of this node. */
+  /** Implements {@link Env.buggify} for this node. */
   buggify(name: string): boolean;
-  /** Called for every probe of a node program. */
+  /** Called whenever the node program hits a probe. */
   probed(name: string): void;
 }
 
-/** {@link Env} of one incarnation. Every method calls {@link Incarnation.enter} first. */
+/**
+ * Implements {@link Env} for one incarnation. Each call first checks that the incarnation is alive.
+ */
 export class NodeEnv implements Env {
   readonly id: string;
   readonly incarnation: number;

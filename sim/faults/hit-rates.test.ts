@@ -1,11 +1,11 @@
-/** How often faults hit that have a probability: counted over many messages of one seed. */
+/** Checks the hit rates of probabilistic faults by counting over many messages with one seed. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
 const SENT = 20_000;
 
-/** For each message the delays in ms with which it arrived. */
+/** Returns, for each message, the delays in ms of the copies that arrived. */
 async function arrivals(fault: FaultAction | undefined): Promise<number[][]> {
   const plan = { profile: 'steady', faults: fault === undefined ? [] : [fault] };
   const world = new World('chances', { host: nodeHost(), plan });
@@ -32,25 +32,25 @@ async function arrivals(fault: FaultAction | undefined): Promise<number[][]> {
 
 const at = { id: 'f', atMs: 0 };
 
-/** Within four standard deviations of `SENT` draws. */
+/** Asserts that `count` is within four standard deviations of the expected share of `SENT`. */
 function expectShare(count: number, share: number): void {
   const deviation = Math.sqrt(SENT * share * (1 - share));
   expect(Math.abs(count - SENT * share)).toBeLessThanOrEqual(4 * deviation);
 }
 
-describe('the share of messages that are hit', () => {
-  test('is nothing without a fault', async () => {
+describe('a probabilistic fault', () => {
+  test('affects no message when it is absent', async () => {
     expect((await arrivals(undefined)).filter((times) => times.length !== 1)).toEqual([]);
   });
 
-  test.each([0, 1000, 250_000, 1_000_000])('loses %d ppm', async (ppm) => {
+  test.each([0, 1000, 250_000, 1_000_000])('loses %d ppm of the messages', async (ppm) => {
     const lost = (await arrivals({ ...at, kind: 'loss', ppm })).filter(
       ({ length }) => length === 0,
     );
     expectShare(lost.length, ppm / 1_000_000);
   });
 
-  test('duplicates as many, each within its range', async () => {
+  test('duplicates the given share, with delays in the given range', async () => {
     const arrived = await arrivals({ ...at, kind: 'duplicate', ppm: 100_000, laterMs: [2, 4] });
     const twice = arrived.filter(({ length }) => length === 2);
     expectShare(twice.length, 0.1);
@@ -58,7 +58,7 @@ describe('the share of messages that are hit', () => {
     expect(later).toEqual(new Set([2, 3, 4]));
   });
 
-  test('delays as many, over the whole range', async () => {
+  test('delays the given share, using the whole range', async () => {
     const arrived = await arrivals({ ...at, kind: 'delay', ppm: 300_000, extraMs: [10, 19] });
     const late = arrived.map(([ms]) => ms!).filter((ms) => ms > 1);
     expectShare(late.length, 0.3);
@@ -67,8 +67,8 @@ describe('the share of messages that are hit', () => {
     }
   });
 
-  test('damages as many', async () => {
-    // A damaged number arrives under another one's name.
+  test('corrupts the given share', async () => {
+    // A corrupted number is counted as the arrival of a different message.
     const arrived = await arrivals({ ...at, kind: 'corrupt', ppm: 50_000 });
     expectShare(arrived.filter(({ length }) => length === 0).length, 0.05 * 0.95);
   });
@@ -90,13 +90,13 @@ describe('losses in bursts', () => {
   const mean = (numbers: readonly number[]): number =>
     numbers.reduce((a, b) => a + b, 0) / numbers.length;
 
-  test('are as frequent as single ones, and come together', async () => {
+  test('have the same overall rate as independent losses, but are clustered', async () => {
     const alone = await arrivals({ ...at, kind: 'loss', ppm: 200_000 });
     const together = await arrivals({ ...at, kind: 'loss', ppm: 200_000, burstPpm: 750_000 });
     const lost = together.filter(({ length }) => length === 0).length;
-    // Neighbours depend on each other: seven times the variance.
+    // Consecutive losses are correlated, which multiplies the variance by seven.
     expect(Math.abs(lost - 4000)).toBeLessThan(4 * Math.sqrt(7 * 3200));
-    // A loss ends with probability 0.8, or 0.25 * 0.8.
+    // A run of losses ends with probability 0.8, or 0.25 * 0.8 with bursts.
     expect(mean(runs(alone))).toBeCloseTo(1.25, 1);
     expect(mean(runs(together))).toBeGreaterThan(4.5);
     expect(mean(runs(together))).toBeLessThan(5.5);

@@ -1,4 +1,6 @@
-/** Faults of every kind that begin and end in the middle of whatever nodes do, on real hardware. */
+/**
+ * Faults of every kind that start and end in the middle of node activity, with a hardware model.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -95,7 +97,7 @@ const anyPlan = fc.record({
 });
 type AnyPlan = typeof anyPlan extends fc.Arbitrary<infer P> ? P : never;
 
-/** Everything that takes its time, again and again; a disk that fails is tried anew. */
+/** Repeats every operation that takes time, and retries after disk errors. */
 function busy(served: Set<string>): (env: Env) => Promise<void> {
   return async (env) => {
     const others = ids.filter((id) => id !== env.id);
@@ -136,7 +138,7 @@ interface Outcome {
   readonly served: readonly string[];
 }
 
-async function carryOut(
+async function execute(
   plan: AnyPlan,
   options: Partial<ConstructorParameters<typeof World>[1]>,
 ): Promise<Outcome> {
@@ -164,7 +166,7 @@ async function carryOut(
   };
 }
 
-/** What metrics count is what the trace has, and what they say of it over time is the same. */
+/** Checks that the metrics agree with the trace, and their time series with their totals. */
 function checkMetrics(metrics: RunMetrics, records: readonly TraceRecord[]): void {
   const { counters, measures } = metrics.toData();
   const total = (name: string): number =>
@@ -177,7 +179,7 @@ function checkMetrics(metrics: RunMetrics, records: readonly TraceRecord[]): voi
   }
   expect(total('sent')).toBe(records.filter(({ kind }) => kind === 'send').length);
   expect(total('missed')).toBe(total('lost'));
-  // A copy of what is lost as it is sent never sets out.
+  // The duplicate of a message that is lost when sent never gets in flight.
   const ends = total('received') + total('lost') + metrics.underWay;
   expect(ends).toBeGreaterThanOrEqual(total('sent'));
   expect(ends).toBeLessThanOrEqual(total('sent') + total('duplicated'));
@@ -189,17 +191,17 @@ function checkMetrics(metrics: RunMetrics, records: readonly TraceRecord[]): voi
   }
 }
 
-test('leave no trace once they are over, whoever looks on', async () => {
+test('have no lasting effect after they end, with or without tracing and metrics', async () => {
   await fc.assert(
     fc.asyncProperty(anyPlan, async (plan) => {
-      const run = await carryOut(plan, {});
+      const run = await execute(plan, {});
       expect(run.failure).toBeUndefined();
-      // Everybody is there, and hears everybody.
+      // Every node is up and receives messages from all others.
       expect(run.served).toEqual(
         ids.flatMap((a) => ids.filter((b) => b !== a).map((b) => `${a}<${b}`)),
       );
       const [trace, metrics] = [new Trace(), new RunMetrics()];
-      expect(await carryOut(plan, { trace, metrics })).toEqual(run);
+      expect(await execute(plan, { trace, metrics })).toEqual(run);
       checkMetrics(metrics, trace.records);
     }),
     { numRuns: 10 },
