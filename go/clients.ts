@@ -6,37 +6,52 @@ import {
   type ShardCtrler,
   type Tried,
 } from '../shardkv/index.ts';
-import type { Env, Peer } from '../sim/index.ts';
+import { invariant, type Env, type Peer } from '../sim/index.ts';
 import { Life, type Start } from './life.ts';
 import type { Bytes } from './node-instance.ts';
 import { textIn, utf8 } from './text.ts';
 
-/** A client: one program in Go, with any number of clerks, locks and controllers. */
+/** The error for a scenario that gives a Go controller a replicated configuration store. */
+export const SINGLE_STORE_ONLY =
+  'controllers in Go store their configurations on a single server. Use --set store=single';
+
+/** Starts the outcome of a put if an older clerk's Put is broken. See shims/versions/clerk.go. */
+const PUT_FAILED = 'failed: ';
+
+/** A client node: one Go program with any number of clerks, locks and controllers. */
 class Client {
+  private readonly env: Env;
   private readonly life: Life;
   private made = 0;
 
   constructor(env: Env, start: Start) {
+    this.env = env;
     this.life = new Life(env, start);
   }
 
-  /** @param servers the names that it is given */
+  /** Creates a clerk. @param servers the names of its servers, separated by spaces */
   clerk(servers: string): KvClerk {
     const id = this.make('clerk', servers);
     return {
       get: async (key) => {
-        const [err, version, value] = split(await this.ask('get', id, key));
+        const [err, version, value] = decodeGetReply(await this.ask('get', id, key));
         return { err: err as 'OK' | 'ErrNoKey', version: Number(version), value };
       },
-      put: async (key, value, version) =>
-        (await this.ask('put', id, key, value, String(version))) as PutOutcome,
+      put: async (key, value, version) => {
+        const outcome = await this.ask('put', id, key, value, String(version));
+        invariant(!outcome.startsWith(PUT_FAILED), 'Put replaces the value', () => {
+          return `${this.env.id} ${outcome.slice(PUT_FAILED.length)}`;
+        });
+        return outcome as PutOutcome;
+      },
     };
   }
 
-  /** A lock on a clerk of ours: the tests watch what it asks. */
+  /** Creates a lock that uses one of Faultlab's clerks, so that its requests can be observed. */
   lock(clerk: KvClerk, name: string): ReturnType<KvLayers['makeLock']> {
     this.life.offer(`clerk ${this.made + 1}`, (method, [key = '', value = ''], version, done) => {
-      if (method === 'get') void clerk.get(textIn(key)).then((reply) => done(utf8(joined(reply))));
+      if (method === 'get')
+        void clerk.get(textIn(key)).then((reply) => done(utf8(encodeGetReply(reply))));
       else void clerk.put(textIn(key), textIn(value), version).then(done);
     });
     const id = this.make('lock', name);
@@ -47,28 +62,39 @@ class Client {
   }
 
   /**
-   * @param store the servers that keep the configurations
+   * Creates a shard controller.
+   * @param store the names of the servers that store the configurations
    * @param choosesOwners see {@link MakeShardCtrler}
    */
   ctrler(store: string, choosesOwners: boolean): ShardCtrler {
     const id = this.make('ctrler', store);
     const query = async (): Promise<ShardConfig> =>
       JSON.parse(await this.ask('query', id)) as ShardConfig;
+    // The course calls InitConfig or InitController on every controller before it makes a change,
+    // and solutions rely on that. Scenarios do not, because the reference controller has no state.
+    let isInitialized = false;
+    const initialize = async (request: string, ...parts: string[]): Promise<void> => {
+      await this.ask(request, id, ...parts);
+      isInitialized = true;
+    };
     return {
       query,
-      initConfig: async (config) => void (await this.ask('initConfig', id, JSON.stringify(config))),
+      initConfig: (config) => initialize('initConfig', JSON.stringify(config)),
       changeConfigTo: async (config) => {
+        if (!isInitialized) await initialize('initController');
         await this.ask('changeConfigTo', id, JSON.stringify(config));
         if (choosesOwners) return { err: 'OK' };
-        // Theirs answer nothing: what came of it can only be seen.
+        // ChangeConfigTo returns nothing, so the outcome is derived from a query.
         const present = await query();
         if (configText(present) === configText(config)) return { err: 'OK', isUntold: true };
+        // A controller that has lost against another one may stay passive. The course replaces it.
+        isInitialized = false;
         if (present.num > config.num) return { err: 'ErrMaybe', isUntold: true };
         return { err: 'ErrTaken', reason: `configuration ${present.num} is the present one` };
       },
       initController: async () => {
         const before = await query();
-        await this.ask('initController', id);
+        await initialize('initController');
         return (await query()).num > before.num;
       },
     };
@@ -89,17 +115,20 @@ class Client {
   }
 }
 
-/** The layers of clients. They never give up, whatever a scenario would have them do. */
+/** Factories for the client layers. Go clerks retry forever, so they take no options. */
 export interface ClientLayers {
   clerk(env: Env, servers: Peer | readonly Peer[]): KvClerk;
   lock(env: Env, clerk: KvClerk, name: string): ReturnType<KvLayers['makeLock']>;
-  /** A clerk of the store of lab 5; the controllers and clerks of this client find it there. */
+  /** Records the servers of lab 5's store for this client's controllers and clerks. */
   store(env: Env, servers: Peer | readonly Peer[]): KvClerk;
   ctrler(env: Env): ShardCtrler;
   shardClerk(env: Env): KvClerk;
 }
 
-/** @param choosesOwners see {@link MakeShardCtrler} */
+/**
+ * Returns the client layers of a Go program. All layers of one node share one process.
+ * @param choosesOwners see {@link MakeShardCtrler}
+ */
 export function clientsOf(start: Start, choosesOwners: boolean = false): ClientLayers {
   const clients = new WeakMap<Env, Client>();
   const stores = new WeakMap<Env, string>();
@@ -111,7 +140,7 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
   const storeOf = (env: Env): string => {
     const store = stores.get(env);
     if (store !== undefined) return store;
-    throw new Error('controllers in Go keep configurations on one server: --set store=single');
+    throw new Error(SINGLE_STORE_ONLY);
   };
   return {
     clerk: (env, servers) => clientOf(env).clerk(namesOf(servers)),
@@ -119,7 +148,7 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
     store: (env, servers) => {
       stores.set(env, namesOf(servers));
       const refuse = (): never => {
-        throw new Error('the store is for the controllers of the solution');
+        throw new Error("only the solution's own controllers can use the configuration store");
       };
       return { get: refuse, put: refuse };
     },
@@ -128,10 +157,10 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
   };
 }
 
-/** Whoever asks again and again lets time go by. */
+/** The delay of {@link silentClerk}. Without it, a retry loop would stop virtual time. */
 const SILENT_MS = 50;
 
-/** Groups that fetch their shards answer the clerks of the same solution alone. */
+/** A group clerk that never gets a reply. Groups of older editions only know their own RPCs. */
 export const silentClerk: MakeGroupClerk = (env) => {
   const ask = async (): Promise<Tried<never>> => {
     await env.sleep(SILENT_MS);
@@ -147,12 +176,21 @@ function namesOf(servers: Peer | readonly Peer[]): string {
     .join(' ');
 }
 
-/** `OK 3 value`, as clerks answer a get over the border. */
-function joined({ err, version, value }: { err: string; version: number; value: string }): Bytes {
+/** Encodes the reply to a get for the Go program, as in `OK 3 value`. */
+function encodeGetReply({
+  err,
+  version,
+  value,
+}: {
+  err: string;
+  version: number;
+  value: string;
+}): Bytes {
   return `${err} ${version} ${value}`;
 }
 
-function split(text: string): readonly [string, string, string] {
+/** Splits the reply to a get into its error, version and value. */
+function decodeGetReply(text: string): readonly [string, string, string] {
   const [err = '', version = ''] = text.split(' ', 2);
   return [err, version, text.slice(err.length + version.length + 2)];
 }

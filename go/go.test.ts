@@ -109,7 +109,7 @@ describe.skipIf(!hasGo)(
 
     test('is told which checks are off if nobody can look into its Raft', async () => {
       const { info } = await open(fixedLeader, 'raft/basic-agree');
-      expect(info.remarks?.join()).toMatch(/agrees on no commands yet/);
+      expect(info.remarks?.join()).toMatch(/are not checked, because in a trial run/);
     });
 
     test('has the same run after prints, maps and a select were added', async () => {
@@ -398,7 +398,10 @@ describe.skipIf(solutions === undefined || !hasGo)(
     test('is understood alike by all who open it at once, as threads do', async () => {
       const copy = edited(right, 'go.mod', 'module 6.5840', `module 6.5840 // ${randomUUID()}`);
       const opened = await Promise.all([open(copy, basic), open(copy, basic)]);
-      expect(opened.map(({ info }) => info.remarks)).toEqual([[], []]);
+      expect(opened.map(({ info }) => info.remarks)).toEqual([
+        ['your code: Raft'],
+        ['your code: Raft'],
+      ]);
     });
 
     test('is understood if its role is atomic, and other fields have such names', async () => {
@@ -411,7 +414,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
         .replace(/rf\.role ([!=]=)/g, 'rf.role.Load() $1')
         .replace('reply.Success = true', '$&; rf.leaderId = 7');
       const target = await open(withFiles(right, { [raft]: text }), basic);
-      expect(target.info.remarks).toEqual([]);
+      expect(target.info.remarks).toEqual(['your code: Raft']);
       const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
       expect(result).toMatchObject({ verdict: 'pass' });
     });
@@ -444,10 +447,11 @@ describe.skipIf(solutions === undefined || !hasGo)(
     test('keeps configurations on one server, unless somebody says otherwise', async () => {
       const { info } = await open(right, 'shardkv/chaos-3');
       expect(info.remarks).toEqual([
+        expect.stringMatching('^your code'),
         expect.stringMatching('^store=single, since controllers in Go'),
       ]);
       const params = { store: 'replicated' };
-      expect((await open(right, 'shardkv/chaos-3', { params })).info.remarks).toEqual([]);
+      expect((await open(right, 'shardkv/chaos-3', { params })).info.remarks).toHaveLength(1);
     });
 
     test.each([

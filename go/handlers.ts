@@ -3,8 +3,8 @@ import { LaterReply } from '../sim/index.ts';
 import { wireName, type Life } from './life.ts';
 
 /**
- * The remote methods of a program.
- * @param service those of this one alone
+ * Returns RPC handlers that forward requests to a Go program.
+ * @param service a prefix such as `Raft.`, to select the methods of one service
  */
 export function handlersOf(life: Life, service: string = ''): Raft['handlers'] {
   const methods = life.methods.filter((method) => method.startsWith(service));

@@ -1,6 +1,6 @@
 import type { Env, Peer, Timer } from '../sim/index.ts';
 import type { Files } from './files.ts';
-import type { Sentry } from './inside.ts';
+import type { LockWatcher } from './raft-view.ts';
 import type { Bytes, FileCall, Frame, Instance, Surroundings } from './node-instance.ts';
 import type { Memory, Shape } from './memory.ts';
 import { beforeEnd, GoPanic, Standstill } from './panic.ts';
@@ -55,15 +55,15 @@ export interface Process {
  * One life of a node as a program in Go. Whatever the program does in an event is carried out at
  * the end of it, in its order: until then all of it is within the program.
  */
-export class Life implements Sentry {
+export class Life implements LockWatcher {
   /** The remote methods of its layers. */
   methods: readonly string[] = [];
   /** What its Raft is like inside; undefined if it has none, or was not made at once. */
   shape: Shape | undefined = undefined;
   /** Called at the end of each entry. */
   looked: (() => void) | undefined = undefined;
-  /** See {@link Sentry}. */
-  changed: Sentry['changed'] = undefined;
+  /** See {@link LockWatcher}. */
+  changed: LockWatcher['changed'] = undefined;
   private readonly env: Env;
   private readonly program: Instance;
   private readonly receiver: Receiver | undefined;

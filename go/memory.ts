@@ -18,6 +18,8 @@ export interface Shape {
   /** What its remote methods begin with: `Raft`. */
   readonly service: string;
   readonly fields: readonly Field[];
+  /** False in the 2020 edition, where students chose their own way to compact the log. */
+  readonly hasSnapshotMethod: boolean;
   /** Of commands: the word that stands for their type. */
   readonly types: Readonly<Record<'int' | 'string' | 'json', number>>;
   /** Fields of the structs that may be commands, or stand in them, by the word for their type. */
@@ -27,6 +29,7 @@ export interface Shape {
 /** Reads the memory of a program, without entering it. */
 export interface Memory {
   readInt32LE(at: number): number;
+  readInt16LE(at: number): number;
   readInt8(at: number): number;
   latin1Slice(from: number, to: number): string;
 }
@@ -50,9 +53,18 @@ export function placeOf(memory: Memory, { at, via }: Field): number {
 }
 
 export function intAt(memory: Memory, field: Field, from: number = 0): number {
-  const at = from + placeOf(memory, field);
-  // Nothing here comes near the half of what fits into four bytes.
-  return field.size === 1 ? memory.readInt8(at) : memory.readInt32LE(at);
+  // Terms and indexes always fit into 31 bits.
+  return lowBitsAt(memory, from + placeOf(memory, field), field.size);
+}
+
+function lowBitsAt(memory: Memory, at: number, size: number): number {
+  if (size === 1) return memory.readInt8(at);
+  return size === 2 ? memory.readInt16LE(at) : memory.readInt32LE(at);
+}
+
+/** Returns how often a lock has been acquired. See shims/locks/locks.go. */
+export function acquisitionsOf(memory: Memory, lock: Field): number {
+  return memory.readInt32LE(placeOf(memory, lock) + lock.size - 4);
 }
 
 /** Is a lock held by somebody who writes? */
@@ -101,6 +113,6 @@ function partAt(memory: Memory, shape: Shape, { kind, size }: Field, at: number)
   if (kind === 'any') return commandAt(memory, shape, at);
   if (kind === 'bool') return memory.readInt8(at) !== 0;
   if (kind !== 'int') return undefined;
-  const low = size === 1 ? memory.readInt8(at) : memory.readInt32LE(at);
+  const low = lowBitsAt(memory, at, size);
   return size < 8 ? low : (low >>> 0) + memory.readInt32LE(at + 4) * 2 ** 32;
 }

@@ -7,6 +7,7 @@ import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { packageOf, withOnly } from './declarations.ts';
 import { cacheFolder, deleteUnused, keep } from './node-cache.ts';
 import { passedVariables } from './node-environment.ts';
+import { idCounterFiles } from './node-counters.ts';
 import { filesOf, sourcesOf, type Lab, type LabModule } from './node-module.ts';
 import { patchedLibrary } from './node-patches.ts';
 import { findToolchain, runGo, type Toolchain } from './node-toolchain.ts';
@@ -57,7 +58,11 @@ interface Recipe {
 /** What the program of a lab is built of. */
 export async function recipeOf(module: LabModule, lab: Lab): Promise<Recipe> {
   const toolchain = await findToolchain(module.root);
-  const files = new Map([...overlayOf(module), ...patchedLibrary(toolchain)]);
+  const files = new Map([
+    ...overlayOf(module),
+    ...idCounterFiles(module),
+    ...patchedLibrary(toolchain),
+  ]);
   const hash = hashOf(module);
   const recipe = createHash('sha256').update(`${hash} ${toolchain.version} ${lab}\n`);
   const tests = new Map(

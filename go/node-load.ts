@@ -1,31 +1,38 @@
-import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+/** Loads a solution written in Go as the layers that the scenarios use. */
+import { createHash } from 'node:crypto';
+import { relative } from 'node:path';
+import type { RunResult } from '../harness/judge/result.ts';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
+import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
 import type { Start } from './life.ts';
 import { buildModule, hashOf } from './node-build.ts';
+import { readConfig, type GoConfig } from './node-config.ts';
+import { describeIdCounter, findIdCounters } from './node-counters.ts';
 import { describeRuntime } from './node-environment.ts';
+import { cachedInference } from './node-field-cache.ts';
+import { inferRaftFields, type Inference } from './node-infer-fields.ts';
 import { Instance, Template } from './node-instance.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from './node-module.ts';
 import { findToolchain } from './node-toolchain.ts';
-import { rehearse, type Findings } from './node-rehearsal.ts';
+import type { WatchInvariants } from './node-trial.ts';
 import { coordinatorOf, workerOf } from './mapreduce.ts';
 import { raftOf } from './raft.ts';
 import {
+  embeddedRaft,
   fetchingGroupOf,
   kvServerOf,
-  raftBelow,
   replicatedKvServerOf,
   rsmOf,
   shardGroupOf,
-  type Program as Servers,
+  type ServerProgram,
 } from './servers.ts';
 
-/** The layers that a lab of a module has, under the names that scenarios know them by. */
-const LAYERS: Readonly<Record<Lab, (program: Servers) => Record<string, unknown>>> = {
+type Layers = Record<string, unknown>;
+
+/** Creates the layers of each lab's program, under the names that the scenarios use. */
+const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) => Layers>> = {
   lab1: ({ start }) => ({ makeCoordinator: coordinatorOf(start), makeWorker: workerOf(start) }),
   lab2: ({ start }) => {
     const { clerk, lock } = clientsOf(start);
@@ -35,11 +42,14 @@ const LAYERS: Readonly<Record<Lab, (program: Servers) => Record<string, unknown>
     makeKvServer: kvServerOf(start),
     makeKvClerk: clientsOf(start).clerk,
   }),
-  lab3: ({ start, meaning }) => ({ makeRaft: raftOf(start, { meaning }) }),
+  lab3: ({ start, fields }, { edition }) => ({
+    // The Raft tests of 2021 never read the persisted snapshot.
+    makeRaft: raftOf(start, { fields, mayWrapSnapshot: edition <= 2021 }),
+  }),
   lab4: (program) => {
     const { clerk, lock } = clientsOf(program.start);
     return {
-      makeRaft: raftBelow,
+      makeRaft: embeddedRaft,
       makeRsm: rsmOf(program),
       makeReplicatedKvServer: replicatedKvServerOf(program),
       makeReplicatedKvClerk: clerk,
@@ -47,15 +57,16 @@ const LAYERS: Readonly<Record<Lab, (program: Servers) => Record<string, unknown>
     };
   },
   'lab4-2024': (program) => ({
-    makeRaft: raftBelow,
+    makeRaft: embeddedRaft,
     makeReplicatedKvServer: replicatedKvServerOf(program),
-    makeReplicatedKvClerk: clientsOf(program.start).clerk,
+    // A versioned put is emulated with an Append and a Get, and two more Gets per 20 versions.
+    makeReplicatedKvClerk: Object.assign(clientsOf(program.start).clerk, { requestsPerPut: 2.1 }),
   }),
   lab5: (program) => {
     const { store, ctrler, shardClerk } = clientsOf(program.start);
     return {
-      makeRaft: raftBelow,
-      // The store itself is ours: those of lab 2 lose the configurations in a crash.
+      makeRaft: embeddedRaft,
+      // The store is Faultlab's, because the server of lab 2 loses its data in a crash.
       makeKvClerk: store,
       makeShardGroup: shardGroupOf(program),
       makeShardCtrler: ctrler,
@@ -65,7 +76,7 @@ const LAYERS: Readonly<Record<Lab, (program: Servers) => Record<string, unknown>
   'lab5-2024': (program) => {
     const { store, ctrler, shardClerk } = clientsOf(program.start, true);
     return {
-      makeRaft: raftBelow,
+      makeRaft: embeddedRaft,
       makeReplicatedKvServer: replicatedKvServerOf(program, 'store'),
       makeReplicatedKvClerk: store,
       makeShardGroup: fetchingGroupOf(program),
@@ -76,30 +87,37 @@ const LAYERS: Readonly<Record<Lab, (program: Servers) => Record<string, unknown>
   },
 };
 
-/** Clerks had no answer that left it open. */
-const UNTIL_2024 = ['a put answered ErrMaybe'];
+/** Until 2024, clerks retried until they knew the outcome of an operation. */
+const MAYBE_PROBES = ['a put answered ErrMaybe'];
 
-/** Requests of a program's own controllers to groups are its own business. */
-const OWN_CTRLERS = ['freezing', 'installing', 'deleting'].map(
+/** Faultlab cannot observe the requests that a controller written in Go sends to the groups. */
+const CTRLER_PROBES = ['freezing', 'installing', 'deleting'].map(
   (step) => `a controller crashed while ${step}`,
 );
 
-/** Probes of scenarios that a program cannot hit. */
+/** The probes that the program of a lab can never hit. */
 const NEVER_HIT: Partial<Readonly<Record<Lab, readonly string[]>>> = {
-  'lab2-2024': UNTIL_2024,
-  'lab4-2024': UNTIL_2024,
-  lab5: OWN_CTRLERS,
+  'lab2-2024': MAYBE_PROBES,
+  'lab4-2024': MAYBE_PROBES,
+  lab5: CTRLER_PROBES,
   'lab5-2024': [
-    ...UNTIL_2024,
-    ...OWN_CTRLERS,
-    // Its changes have no number, and nobody who makes them moves shards.
+    ...MAYBE_PROBES,
+    ...CTRLER_PROBES,
+    // Join and Leave take no configuration number, and their caller does not move shards.
     'a change was refused',
     'a half-done change was finished',
   ],
 };
 
-/** The lab whose program a scenario needs, by a layer that only it and later ones have. */
-const NEEDS: readonly (readonly [layer: string, lab: Lab])[] = [
+/** The parts of a lab that the scenarios do not test. */
+const UNTESTED: Partial<Readonly<Record<Lab, string>>> = {
+  'lab5-2024':
+    "the scenarios use the shard controller's Join, Leave and Query(-1). They do not check Move, " +
+    "old configurations, balance or minimal transfers; the course's own tests do.",
+};
+
+/** Selects a program: the first entry whose layer the scenario uses and whose lab is started. */
+const PROGRAMS: readonly (readonly [layer: string, lab: Lab])[] = [
   ['makeShardGroup', 'lab5'],
   ['makeShardGroup', 'lab5-2024'],
   ['makeRsm', 'lab4'],
@@ -110,23 +128,46 @@ const NEEDS: readonly (readonly [layer: string, lab: Lab])[] = [
   ['makeCoordinator', 'lab1'],
 ];
 
+/** Starts the message of a panic in Faultlab's own Go code. See shims/program/guard.go. */
+const INTERNAL_PANIC = 'panic: faultlab: ';
+
+/** Stands in for a program when only the names of its layers are needed. */
+const NOT_BUILT: ServerProgram = {
+  start: () => {
+    throw new Error('this program was not built');
+  },
+  fields: undefined,
+};
+
+type Loaded = Pick<UserCode, 'remarks' | 'neverHits' | 'origins'> & { readonly layers: Layers };
+
 /**
- * A solution in Go, as it is on disk: its layers are those of a file in TypeScript.
- * @param wanted layers that a scenario knows; absent = only say which there are
- * @throws UserCodeError if it is none, or does not compile
+ * Loads a Go solution from disk.
+ * @param watch Raft's invariants, for {@link inferRaftFields}
+ * @param wanted the layers of the scenario to run. If undefined, nothing is compiled, and the
+ *   result only lists the layers that the solution has.
+ * @throws UserCodeError if there is no solution at `path`, or it does not compile
  */
-export async function loadGo(path: string, wanted?: readonly string[]): Promise<UserCode> {
+export async function loadGo(
+  path: string,
+  watch: WatchInvariants,
+  wanted?: readonly string[],
+): Promise<UserCode> {
   const module = findModule(path);
+  const config = readConfig(module);
   const { version } = await findToolchain(module.root);
-  const { layers, ...said } = await layersOf(module, wanted);
+  const { layers, ...details } =
+    wanted === undefined ? listLayers(module) : await buildLayers(module, config, watch, wanted);
   if (wanted !== undefined && Object.keys(layers).length === 0) {
-    throw new UserCodeError(`${path}: what this scenario tests is not begun: ${aboutOf(module)}`);
+    throw new UserCodeError(
+      `${path}: the lab that this scenario tests is not started. Found ${aboutOf(module)}`,
+    );
   }
   return {
     name: path,
-    hash: hashOf(module),
-    ...said,
-    needs: storeFor(layers),
+    hash: hashWithConfig(module, config),
+    ...details,
+    needs: requiredStore(layers),
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
     runtime: describeRuntime(module, version),
     isSlow: true,
@@ -136,48 +177,93 @@ export async function loadGo(path: string, wanted?: readonly string[]): Promise<
     frameOf: () => undefined,
     variables: () => [],
     refuseChanges: () => {},
+    rejectUnsupported: (result) => rejectInternalPanic(path, result),
   };
 }
 
-/** Where the configurations of lab 5 have to be. */
-function storeFor(layers: Record<string, unknown>): UserCode['needs'] {
+function hashWithConfig(module: LabModule, { file, raftFields }: GoConfig): string {
+  const hash = hashOf(module);
+  if (file === undefined) return hash;
+  const combined = createHash('sha256').update(`${hash} ${JSON.stringify(raftFields)}`);
+  return combined.digest('hex').slice(0, hash.length);
+}
+
+function rejectInternalPanic(path: string, { verdict, reason = '' }: RunResult): void {
+  if (verdict !== 'crash' || !reason.startsWith(INTERNAL_PANIC)) return;
+  throw new UserCodeError(
+    `${path}: Faultlab's own Go code failed while calling this solution, so there is no verdict: ` +
+      `${reason.slice(INTERNAL_PANIC.length)}. If the course's tests compile with this solution, ` +
+      'please report this as a bug in Faultlab.',
+  );
+}
+
+/** Returns the kind of configuration store that the controller of lab 5 works with. */
+function requiredStore(layers: Layers): UserCode['needs'] {
   if (!('makeShardCtrler' in layers)) return undefined;
   return 'makeReplicatedKvServer' in layers
-    ? { param: 'store', value: 'replicated', why: 'a service of its own keeps configurations' }
+    ? { param: 'store', value: 'replicated', why: 'your shard controller is a replicated service' }
     : {
         param: 'store',
         value: 'single',
-        why: 'controllers in Go keep configurations on one server, which is ours',
+        why: 'controllers in Go store their configurations on a single server',
       };
 }
 
-async function layersOf(
+function listLayers(module: LabModule): Loaded {
+  const all = module.labs.map((lab) => LAYERS[lab](NOT_BUILT, module));
+  const origins = layersByLab().flatMap((wanted) => {
+    const lab = selectProgram(module, wanted);
+    const layers = lab === undefined ? {} : startedLayers(module, lab, NOT_BUILT);
+    return layerOrigins(wanted, Object.keys(layers));
+  });
+  return { layers: withoutMissing(module, Object.assign({}, ...all) as Layers), origins };
+}
+
+async function buildLayers(
   module: LabModule,
-  wanted: readonly string[] | undefined,
-): Promise<Pick<UserCode, 'remark' | 'neverHits'> & { readonly layers: Record<string, unknown> }> {
-  const isThere = ([name]: [string, unknown]): boolean => !module.missing.includes(name);
-  const present = (layers: Record<string, unknown>): Record<string, unknown> =>
-    Object.fromEntries(Object.entries(layers).filter(isThere));
-  if (wanted === undefined) {
-    const nothing: Start = () => {
-      throw new Error('this program was not built');
-    };
-    const all = module.labs.map((lab) => LAYERS[lab]({ start: nothing, meaning: undefined }));
-    return { layers: present(Object.assign({}, ...all)) };
-  }
-  // Groups of ours can stand on their Raft, but not on one that has its service above it already.
-  const isBelow = wanted.includes('makeShardGroup') && !module.labs.includes('lab5');
-  const lab = NEEDS.filter(([, of]) => !isBelow || !of.startsWith('lab4')).find(
-    ([layer, of]) => wanted.includes(layer) && module.labs.includes(of),
-  )?.[1];
+  config: GoConfig,
+  watch: WatchInvariants,
+  wanted: readonly string[],
+): Promise<Loaded> {
+  const lab = selectProgram(module, wanted);
   if (lab === undefined) return { layers: {} };
   const start = await startOf(module, lab);
-  // In all labs the Raft is the same.
-  const findings = /^lab[12]/.test(lab) ? undefined : await findingsOn(module);
-  const all = LAYERS[lab]({ start, meaning: findings?.meaning });
-  // What keeps its configurations stands in the place of lab 4, and is there without it.
-  const layers = lab === 'lab5-2024' ? all : present(all);
-  return { layers, remark: findings && remarkOn(findings), neverHits: NEVER_HIT[lab] };
+  const { fields, note }: Inference = /^lab[12]/.test(lab)
+    ? {}
+    : await infer(module, config, watch);
+  const layers = startedLayers(module, lab, { start, fields });
+  const origins = layerOrigins(wanted, Object.keys(layers));
+  const counters = lab === 'lab1' || lab === 'lab3' ? [] : findIdCounters(module);
+  const remarks = [
+    describeOrigins(origins),
+    note,
+    UNTESTED[lab],
+    ...counters.map(describeIdCounter),
+  ];
+  return {
+    layers,
+    origins,
+    remarks: remarks.filter((remark) => remark !== undefined),
+    neverHits: NEVER_HIT[lab],
+  };
+}
+
+function selectProgram({ labs }: LabModule, wanted: readonly string[]): Lab | undefined {
+  // Faultlab's shard groups can run on the user's Raft, but not inside the program of lab 4.
+  const usesReferenceGroups = wanted.includes('makeShardGroup') && !labs.includes('lab5');
+  return PROGRAMS.filter(([, lab]) => !usesReferenceGroups || !lab.startsWith('lab4')).find(
+    ([layer, lab]) => wanted.includes(layer) && labs.includes(lab),
+  )?.[1];
+}
+
+function startedLayers(module: LabModule, lab: Lab, program: ServerProgram): Layers {
+  const layers = LAYERS[lab](program, module);
+  // The old shard controller fills the layers of lab 4, whether or not lab 4 is started.
+  return lab === 'lab5-2024' ? layers : withoutMissing(module, layers);
+}
+
+function withoutMissing({ missing }: LabModule, layers: Layers): Layers {
+  return Object.fromEntries(Object.entries(layers).filter(([name]) => !missing.includes(name)));
 }
 
 async function startOf(module: LabModule, lab: Lab): Promise<Start> {
@@ -185,50 +271,14 @@ async function startOf(module: LabModule, lab: Lab): Promise<Start> {
   return (around) => new Instance(template, around);
 }
 
-/** In ms of real time: who finds out what fields mean has done so by then, or never will. */
-const PATIENCE_MS = 60_000;
-
-/** What the fields of its Raft mean: found out once for each program, and kept beside it. */
-async function findingsOn(module: LabModule): Promise<Findings> {
+/** Infers Raft's fields with the program of lab 3. Labs 4 and 5 use the same Raft. */
+async function infer(
+  module: LabModule,
+  config: GoConfig,
+  watch: WatchInvariants,
+): Promise<Inference> {
   const { folder } = await buildModule(module, 'lab3');
-  const file = join(folder, 'fields.json');
-  if (!existsSync(file) && isFirst(join(folder, 'fields.begun'))) {
-    keep(file, await rehearse(await startOf(module, 'lab3')));
-  }
-  // Several threads ask at once, and all must judge alike.
-  const until = Date.now() + PATIENCE_MS;
-  while (!existsSync(file) && Date.now() < until) await setTimeout(50);
-  // Code that never returns has taken the first one down.
-  if (!existsSync(file)) keep(file, { lacks: [] });
-  return JSON.parse(readFileSync(file, 'utf8')) as Findings;
-}
-
-/** Has nobody made this file before? */
-function isFirst(file: string): boolean {
-  try {
-    writeFileSync(file, '', { flag: 'wx' });
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
-    throw error;
-  }
-}
-
-/** Nobody reads half of it. */
-function keep(file: string, findings: Findings): void {
-  const whole = `${file}.${randomUUID()}`;
-  writeFileSync(whole, JSON.stringify(findings));
-  renameSync(whole, file);
-}
-
-/** Which checks are off, and why; undefined = none are. */
-function remarkOn({ meaning, lacks }: Findings): string | undefined {
-  if (meaning !== undefined) return undefined;
-  if (lacks.length === 0) {
-    return 'its Raft agrees on no commands yet, so nothing is checked inside it (docs/go.md)';
-  }
-  return (
-    `no field of its Raft seems to hold ${lacks.join(', ')}: it is judged from outside alone, ` +
-    'without Log Matching, Leader Completeness, Leader Append-Only and the Commit Rule (docs/go.md)'
+  return await cachedInference(folder, config, async () =>
+    inferRaftFields(await startOf(module, 'lab3'), config, watch),
   );
 }

@@ -1,13 +1,24 @@
 import { existsSync, statSync } from 'node:fs';
 import type { CodeLoader } from '../harness/user-code/node-user-code.ts';
+import type { WatchInvariants } from './node-trial.ts';
 
-/** Takes a folder, or a file in Go, as code under test. */
-export const goLoader: CodeLoader = {
-  takes: (path) =>
-    path.endsWith('.go') || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,
-  // Most runs have none, and it takes a while to load.
-  load: async (path, wanted) => await (await import('./node-load.ts')).loadGo(path, wanted),
-};
+/** Returns true if a path given as code under test is a Go file or a folder. */
+export function isGoCode(path: string): boolean {
+  return path.endsWith('.go') || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+/**
+ * Creates the loader for solutions written in Go.
+ * @param watch Raft's invariants, which validate the fields that are inferred for a solution
+ */
+export function createGoLoader(watch: WatchInvariants): CodeLoader {
+  return {
+    takes: isGoCode,
+    // Imported on demand, because most runs have no Go code and the import is slow.
+    load: async (path, wanted) =>
+      await (await import('./node-load.ts')).loadGo(path, watch, wanted),
+  };
+}
 
 /**
  * Does a folder hold a module in Go, as the course's repository does? Until 2020 that had no

@@ -1,3 +1,4 @@
+/** Adapts a Raft written in Go to the contract of lab 3. */
 import type {
   Apply,
   ApplyMessage,
@@ -7,34 +8,39 @@ import type {
   ServerState,
   StartResult,
 } from '../raft/index.ts';
+import type { Env } from '../sim/index.ts';
 import { handlersOf } from './handlers.ts';
-import { Inside, type Meaning } from './inside.ts';
 import { Life, type Start } from './life.ts';
-import type { Memory, Shape } from './memory.ts';
 import type { Frame } from './node-instance.ts';
-import { saverOf } from './saver.ts';
+import type { RaftFields } from './raft-fields.ts';
+import { GoRaftView, type RaftProgram } from './raft-view.ts';
+import { decodeServiceSnapshot, encodeServiceSnapshot, saverOf } from './saver.ts';
 import { commandIn, commandText, textIn, utf8 } from './text.ts';
 
-/** What is known of the inside of a Raft, or who wants to know. */
-export interface InsideOptions {
-  /** Absent = it shows no view. */
-  readonly meaning?: Meaning | undefined;
-  readonly seen?: (server: { readonly memory: () => Memory; readonly shape: Shape }) => void;
+export interface GoRaftOptions {
+  /** Where the Raft stores its state. If undefined, the servers have no view. */
+  readonly fields?: RaftFields | undefined;
+  /** See {@link MakeRaft.mayWrapSnapshot}. */
+  readonly mayWrapSnapshot?: boolean;
+  /** Called for each server that starts, if its Raft is a struct whose fields can be read. */
+  readonly onStart?: (program: RaftProgram) => void;
 }
 
-/** Layer 3 of a module: its Raft, as the scenarios know one. */
-export function raftOf(start: Start, { meaning, seen }: InsideOptions = {}): MakeRaft {
+/** Returns a factory for Raft servers that run a Go program below one of Faultlab's services. */
+export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
+  const { fields, onStart, mayWrapSnapshot = false } = options;
   const make: MakeRaft = (env, peers, me, persister, apply): Raft => {
     const life = new Life(env, start, {
-      save: saverOf(persister, textIn),
-      apply: (frame) => hand(apply, frame, () => life.ask('taken', 0, [])),
+      save: saverOf(persister, encodeServiceSnapshot),
+      apply: (frame) => deliver(apply, frame, () => life.ask('taken', 0, [])),
     });
     life.reach(peers);
     const ids = peers.map(({ id }) => id).join(' ');
-    life.makeServer('raft', me, ids, persister.readState(), utf8(persister.readSnapshot() ?? ''));
-    const { shape, memory } = life;
-    if (shape !== undefined) seen?.({ memory, shape });
-    const inside = insideOf(life, meaning);
+    const snapshot = decodeServiceSnapshot(persister.readSnapshot() ?? '');
+    life.makeServer('raft', me, ids, persister.readState(), snapshot);
+    const program = raftProgramOf(life, true);
+    if (program !== undefined) onStart?.(program);
+    const view = attachView(env, life, program, fields);
     const startInTime = (command: Command, done: (result: StartResult) => void): void =>
       life.askSoon('start', [utf8(commandText(command))], ({ parts: [numbers] }) => {
         const [index = 0, term = 0, isLeader] = numbers!.split(' ').map(Number);
@@ -43,21 +49,24 @@ export function raftOf(start: Start, { meaning, seen }: InsideOptions = {}): Mak
     return {
       start(command): StartResult {
         let result: StartResult | undefined;
-        startInTime(command, (answer) => void (result = answer));
-        if (result === undefined) throw new Error('Start has to wait: somebody holds the lock');
-        return result;
+        startInTime(command, (returned) => void (result = returned));
+        if (result !== undefined) return result;
+        throw new Error('Start is blocked, because another goroutine holds the lock');
       },
       startInTime,
       getState: stateOf(life),
-      snapshot: (index, content) => life.ask('snapshot', index, [utf8(content)]),
+      snapshot(index, content): void {
+        if (fields?.snapshot === undefined) view?.distrustLog();
+        life.ask('snapshot', index, [utf8(content)]);
+      },
       handlers: handlersOf(life),
-      ...insideView(inside),
+      ...viewMethod(view),
     };
   };
-  return Object.assign(make, { isSynchronous: true });
+  return Object.assign(make, { isSynchronous: true, mayWrapSnapshot });
 }
 
-/** What GetState says; while somebody holds the lock, what it said before. */
+/** Returns a function that calls GetState, or returns its last result while it is blocked. */
 export function stateOf(life: Life): () => ServerState {
   let last: ServerState = { term: 0, isLeader: false };
   return () => {
@@ -70,26 +79,35 @@ export function stateOf(life: Life): () => ServerState {
 }
 
 /**
- * The state of a Raft that runs in a program, looked at after each entry.
- * @param hasService whether its service is in the same program
+ * Returns access to the Raft struct of a running program, or undefined if it has none.
+ * @param isServiceObserved see {@link RaftProgram.isServiceObserved}
  */
-export function insideOf(
-  life: Life,
-  meaning: Meaning | undefined,
-  hasService = false,
-): Inside | undefined {
+export function raftProgramOf(life: Life, isServiceObserved: boolean): RaftProgram | undefined {
   const { shape, memory } = life;
-  if (shape === undefined || meaning === undefined) return undefined;
-  const inside = new Inside(memory, shape, meaning, hasService ? life : undefined);
-  life.looked = () => inside.look();
-  return inside;
+  return shape && { shape, memory, lockWatcher: life, isServiceObserved };
 }
 
-export function insideView(inside: Inside | undefined): Pick<Raft, 'view'> {
-  return inside === undefined ? {} : { view: () => inside };
+/** Creates a view of a program's Raft that is refreshed whenever the program has run. */
+export function attachView(
+  env: Env,
+  life: Life,
+  program: RaftProgram | undefined,
+  fields: RaftFields | undefined,
+): GoRaftView | undefined {
+  if (program === undefined || fields === undefined) return undefined;
+  const view = new GoRaftView(program, fields);
+  if (env.incarnation > 1 && !fields.isValidAfterRestart) view.distrustLog();
+  life.looked = () => view.refresh();
+  return view;
 }
 
-function hand(apply: Apply, { id, n, parts }: Frame, taken: () => void): void {
+/** Returns the optional `view` method of a {@link Raft}, to be spread into it. */
+export function viewMethod(view: GoRaftView | undefined): Pick<Raft, 'view'> {
+  return view === undefined ? {} : { view: () => view };
+}
+
+/** Passes a message from the program's applyCh to the service. */
+function deliver(apply: Apply, { id, n, parts }: Frame, taken: () => void): void {
   const [snapshot, command] = parts;
   const message: ApplyMessage =
     command === undefined

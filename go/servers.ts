@@ -2,21 +2,22 @@ import type { MakeKvServer, MakeReplicatedKvServer } from '../kvsrv/index.ts';
 import type { MakeRaft, MakeRsm, Raft, RsmHost, ServerState, SubmitResult } from '../raft/index.ts';
 import type { MakeShardGroup, ShardGroupHost } from '../shardkv/index.ts';
 import type { Env, Peer } from '../sim/index.ts';
+import { SINGLE_STORE_ONLY } from './clients.ts';
 import { handlersOf } from './handlers.ts';
-import type { Meaning } from './inside.ts';
 import { Life, type Start } from './life.ts';
-import { insideOf, insideView, stateOf } from './raft.ts';
+import type { RaftFields } from './raft-fields.ts';
+import { attachView, raftProgramOf, stateOf, viewMethod } from './raft.ts';
 import { saverOf } from './saver.ts';
 import { commandIn, commandText, storable, textIn, utf8 } from './text.ts';
 
-/** What servers are started from. */
-export interface Program {
+/** The compiled Go program from which the servers of a lab are started. */
+export interface ServerProgram {
   readonly start: Start;
-  /** See {@link Inside}; undefined = nobody looks into their Raft. */
-  readonly meaning: Meaning | undefined;
+  /** Where Raft stores its state. If undefined, Raft is only checked from the outside. */
+  readonly fields: RaftFields | undefined;
 }
 
-/** The key/value server of lab 2. Its data is in memory: a crash loses it, as in the course. */
+/** Returns a factory for lab 2's key/value server. A crash loses its data, as in the course. */
 export function kvServerOf(start: Start): MakeKvServer {
   return (env) => {
     const life = new Life(env, start);
@@ -25,41 +26,41 @@ export function kvServerOf(start: Start): MakeKvServer {
   };
 }
 
-/** A server of lab 4 with all of its layers. */
+/** Returns a factory for servers of lab 4 that run Raft and the service in one Go program. */
 export function replicatedKvServerOf(
-  program: Program,
+  program: ServerProgram,
   layer: string = 'server',
 ): MakeReplicatedKvServer {
   const make: MakeReplicatedKvServer = (env, host) => {
     const { getState, handlers } = replicated(env, program, host, layer, 1);
-    // Until 2024 their names were free: the clerks of the solution know them.
-    return { getState, handlers: { get: refuse, put: refuse, ...(handlers as object) } };
+    // Until 2024, students could name the handlers freely, so `get` and `put` may not exist.
+    return { getState, handlers: { get: rejectCall, put: rejectCall, ...(handlers as object) } };
   };
   return Object.assign(make, { isSynchronous: true });
 }
 
-/** A server of a group of lab 5 with all of its layers. */
-export function shardGroupOf(program: Program): MakeShardGroup {
+/** Returns a factory for servers of a shard group that run all layers in one Go program. */
+export function shardGroupOf(program: ServerProgram): MakeShardGroup {
   const make: MakeShardGroup = (env, host) => replicated(env, program, host, 'group', host.gid);
   return Object.assign(make, { isSynchronous: true });
 }
 
-/** The same until 2024: it fetches its shards, and nobody but its own program asks it for any. */
-export function fetchingGroupOf(program: Program): MakeShardGroup {
+/** Like {@link shardGroupOf} for editions up to 2024, whose groups move shards themselves. */
+export function fetchingGroupOf(program: ServerProgram): MakeShardGroup {
   const own = shardGroupOf(program);
-  const moving = { freezeShard: refuse, installShard: refuse, deleteShard: refuse };
+  const moving = { freezeShard: rejectCall, installShard: rejectCall, deleteShard: rejectCall };
   const make: MakeShardGroup = (env, host) => {
     const { getState, handlers } = own(env, host);
-    const all = { get: refuse, put: refuse, ...moving, ...(handlers as object) };
+    const all = { get: rejectCall, put: rejectCall, ...moving, ...(handlers as object) };
     return { getState, handlers: all };
   };
   return Object.assign(make, { isSynchronous: true });
 }
 
-/** A replicated state machine in Go under a machine of ours. */
-export function rsmOf(program: Program): MakeRsm {
+/** Returns a factory for the solution's replicated state machine, running Faultlab's service. */
+export function rsmOf(program: ServerProgram): MakeRsm {
   const make: MakeRsm = (env, host, machine) => {
-    // Theirs tell no indices: each request that is carried out counts, also in snapshots.
+    // DoOp receives no log index, so requests are counted instead. Snapshots include the count.
     let index = 0;
     const prepare = (life: Life): void =>
       life.offer('machine', (method, [content = ''], _n, done) => {
@@ -78,8 +79,8 @@ export function rsmOf(program: Program): MakeRsm {
     const propose = (request: unknown, done: (result: SubmitResult) => void): void =>
       life.ask('submit', 0, [utf8(commandText(request))], ({ n, parts }) => {
         if (n === 0) return done({ err: 'ErrWrongLeader', isMaybe: true });
-        const carried = commandIn(textIn(parts[0]!)) as { index: number; answer: unknown };
-        return done({ err: 'OK', result: carried.answer, index: carried.index });
+        const applied = commandIn(textIn(parts[0]!)) as { index: number; answer: unknown };
+        return done({ err: 'OK', result: applied.answer, index: applied.index });
       });
     const submit = (request: unknown): Promise<SubmitResult> =>
       new Promise((resolve) => propose(request, resolve));
@@ -90,31 +91,31 @@ export function rsmOf(program: Program): MakeRsm {
 
 interface Replicated {
   readonly life: Life;
-  /** The harness refuses those that lack what their contract names. */
+  /** Typed as `never` to fit every contract. The harness checks the handlers at run time. */
   readonly handlers: never;
   getState(): ServerState;
 }
 
-/** By node: the Raft of the server that runs there, for the layer that scenarios judge. */
-const below = new WeakMap<Env, (peers: readonly Peer[]) => Raft>();
+/** For each node, a function that returns the Raft inside the node's Go server. */
+const embeddedRafts = new WeakMap<Env, (peers: readonly Peer[]) => Raft>();
 
 /**
- * The Raft of servers that have all of their layers in Go: it runs already when it is asked for, so
- * this only shows it.
+ * The Raft layer of servers that run entirely in Go. The Go server has already created its Raft, so
+ * this factory only exposes that Raft to the scenario's checks.
  */
-export const raftBelow: MakeRaft = Object.assign(
+export const embeddedRaft: MakeRaft = Object.assign(
   ((env, peers) => {
-    const show = below.get(env);
-    if (show !== undefined) return show(peers);
-    // A server of ours, in a group that keeps the configurations.
-    throw new Error('controllers in Go keep configurations on one server: --set store=single');
+    const expose = embeddedRafts.get(env);
+    if (expose !== undefined) return expose(peers);
+    // The node is one of Faultlab's servers in a replicated configuration store.
+    throw new Error(SINGLE_STORE_ONLY);
   }) satisfies MakeRaft,
   { isSynchronous: true },
 );
 
 function replicated(
   env: Env,
-  { start, meaning }: Program,
+  { start, fields }: ServerProgram,
   {
     peers,
     me,
@@ -142,18 +143,25 @@ function replicated(
     store.join(' '),
   );
   const getState = stateOf(life);
-  const inside = insideOf(life, meaning, true);
+  const isReadable = fields?.snapshot !== undefined || maxRaftState < 0;
+  const view = attachView(env, life, raftProgramOf(life, false), isReadable ? fields : undefined);
   const handlers = handlersOf(life);
-  below.set(env, (watched) => {
+  embeddedRafts.set(env, (watched) => {
     life.reach(watched);
     const own = handlersOf(life, `${life.shape?.service}.`);
-    return { start: refuse, snapshot: refuse, getState, handlers: own, ...insideView(inside) };
+    return {
+      start: rejectCall,
+      snapshot: rejectCall,
+      getState,
+      handlers: own,
+      ...viewMethod(view),
+    };
   });
-  const raft = makeRaft(env, peers, me, persister, refuse);
+  const raft = makeRaft(env, peers, me, persister, rejectCall);
   return { life, handlers: { ...handlers, ...raft.handlers } as never, getState };
 }
 
-/** The layers above Raft are in Go, and call it there. */
-function refuse(): never {
-  throw new Error('this is for the other layers of the same program');
+/** Fills a method of a contract that is only ever called from within the Go program. */
+function rejectCall(): never {
+  throw new Error('this method can only be called from within the Go program');
 }

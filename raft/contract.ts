@@ -107,6 +107,15 @@ export interface RaftView {
    * the middle of events, before entries go that have come in the same event.
    */
   readonly beforeCuts?: (look: () => void) => void;
+  /** Set if the view is read from the memory of a Go program, and says how far it is reliable. */
+  readonly inspection?: {
+    /** True if the server is in the middle of an update, so that the view shows an older state. */
+    readonly isStale: boolean;
+    /** True if the log and its indexes may be misread. The invariants on logs are then off. */
+    readonly isLogUncertain: boolean;
+    /** True if the service above Raft is one of Faultlab's, which counts snapshots by itself. */
+    readonly isServiceObserved: boolean;
+  };
 }
 
 export type Role = 'follower' | 'candidate' | 'leader';
@@ -115,6 +124,8 @@ export type Role = 'follower' | 'candidate' | 'leader';
 export interface LogView {
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
+  /** True if `snapshotTerm` could not be determined and must be ignored. Default: false. */
+  readonly isSnapshotTermUnknown?: boolean;
   /** `snapshotIndex` if there are no entries after it. */
   readonly lastIndex: number;
   /**
@@ -135,6 +146,11 @@ export interface LogView {
  * @throws DamagedState ours: if what it finds is not what was written
  */
 export interface MakeRaft {
+  /**
+   * True if Raft may persist data of its own around the service's snapshot, as the course allowed
+   * in 2021. Default: false.
+   */
+  readonly mayWrapSnapshot?: boolean;
   (env: Env, peers: readonly Peer[], me: number, persister: Persister, apply: Apply): Raft;
   /** It leaves no promise behind: its nodes need no drains, which is many times faster. */
   readonly isSynchronous?: boolean;

@@ -1,8 +1,9 @@
-import { goLoader } from '../go/node-loader.ts';
+import { createGoLoader } from '../go/node-loader.ts';
 import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
+import { Watch } from './lab3-raft/invariants/watch.ts';
 
 /** Code under test in other languages. */
-export const loaders: readonly CodeLoader[] = [goLoader];
+export const loaders: readonly CodeLoader[] = [createGoLoader((t, ids) => new Watch(t, ids))];
 
 /** What `faultlab/*` means to user code: the copy that runs. */
 export const userModules: UserModules = {

@@ -13,6 +13,7 @@ import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
+import type { LayerOrigin } from '../user-code/node-user-code.ts';
 import type { Picture } from './run-plan.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
 
@@ -56,6 +57,8 @@ export interface CodeInfo {
   readonly about?: string | undefined;
   /** What it exports, by name. */
   readonly exported: readonly string[];
+  /** For a solution in Go: whose code runs as each layer in the scenarios of each lab. */
+  readonly origins?: readonly LayerOrigin[] | undefined;
   /** Variables of its modules that it seems to change. */
   readonly variables: readonly ModuleVariable[];
 }

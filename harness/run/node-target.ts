@@ -36,8 +36,8 @@ export async function inspectCode(
   loaders: readonly CodeLoader[] = [],
 ): Promise<CodeInfo> {
   const code = await loadImplementation(impl, modules, loaders);
-  const { hash, about } = code;
-  return { hash, about, exported: Object.keys(code.load()), variables: code.variables() };
+  const { hash, about, origins } = code;
+  return { hash, about, origins, exported: Object.keys(code.load()), variables: code.variables() };
 }
 
 /** Watches a job from outside; see node-watchdog.ts. */
@@ -114,7 +114,7 @@ export class Target {
         : asImplementation(code, scenario, registry),
       [...packs.map((pack) => pack.code), own, code].filter((item) => item !== undefined),
       [
-        code?.remark,
+        ...(code?.remarks ?? []),
         isChosen ? `${needs.param}=${needs.value}, since ${needs.why}` : undefined,
       ].filter((remark) => remark !== undefined),
     );
@@ -133,6 +133,7 @@ export class Target {
     const implementation = sharesModules ? evaluatedOnce(this.implementation) : this.implementation;
     const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
     const report = await this.runJob(run, plan, job);
+    for (const code of this.code) code.rejectUnsupported?.(report.result);
     // A seed may draw what finds nobody; what somebody wrote was meant to hit.
     const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
     const { idleFaults } = report;

@@ -10,6 +10,7 @@ import { describeThrown, guarded, isA } from '../../sim/index.ts';
 import { PackError } from '../define/pack-error.ts';
 import type { Edit } from '../define/specimen.ts';
 import { isUtf16 } from '../files/node-read-text.ts';
+import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { UserCodeError } from './user-code-error.ts';
@@ -25,7 +26,9 @@ export interface UserCode {
   /** The toolchain and environment variables, if the code is not TypeScript or JavaScript. */
   readonly runtime?: CodeRuntime;
   /** What users should know of its runs: which checks are off, say. */
-  readonly remark?: string | undefined;
+  readonly remarks?: readonly string[] | undefined;
+  /** Which layers are the user's and which are Faultlab's. Set only for solutions in Go. */
+  readonly origins?: readonly LayerOrigin[] | undefined;
   /** Scenarios that have this param run with this value, unless the user sets another. */
   readonly needs?: NeededParam | undefined;
   /** Probes that it cannot hit: no sweep waits for them. */
@@ -50,6 +53,23 @@ export interface UserCode {
    * @throws UserCodeError if it has changed what the language gives to everybody
    */
   refuseChanges(): void;
+  /**
+   * Called with the result of each run.
+   * @throws UserCodeError if the run has failed because Faultlab does not support this code
+   */
+  rejectUnsupported?(result: RunResult): void;
+}
+
+/** Says whose code runs as one layer of a lab. */
+export interface LayerOrigin {
+  /** The number of the lab, as in the current edition of the course. */
+  readonly lab: number;
+  /** The layer's name in messages, such as `Raft`. */
+  readonly name: string;
+  /** The layer's name in scenarios, such as `makeRaft`. */
+  readonly layer: string;
+  /** False if Faultlab's reference implementation runs in place of the user's code. */
+  readonly isUsers: boolean;
 }
 
 interface NeededParam {

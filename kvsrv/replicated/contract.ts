@@ -60,11 +60,14 @@ export interface MakeReplicatedKvServer {
  * A client's way to the servers, in the order in which they name each other. Its gets and puts
  * reject with `CommandTooLarge` if a server says {@link TooLarge}.
  */
-export type MakeReplicatedKvClerk = (
-  env: Env,
-  servers: readonly Peer[],
-  options?: ClerkOptions,
-) => KvClerk;
+export interface MakeReplicatedKvClerk {
+  (env: Env, servers: readonly Peer[], options?: ClerkOptions): KvClerk;
+  /**
+   * The average number of operations that the service executes for one put, if the clerk emulates
+   * versioned puts. The time limits of the official tests are multiplied by it. Default: 1.
+   */
+  readonly requestsPerPut?: number;
+}
 
 /** What `get` and `put` answer over the network. */
 export type ReplicatedGetReply = GetReply | WrongLeader | TooLarge;

@@ -252,7 +252,8 @@ export class Cluster {
     const peers = ids.map((id) => env.peer(id));
     const raft = make(env, peers, ids.indexOf(env.id), persister, this.applierOf(env, make));
     const { chosen, mayRepeat } = this;
-    const service = new Service(t, env.id, { chosen, mayRepeat }, persister.readSnapshot());
+    const options = { chosen, mayRepeat, mayWrapSnapshot: t.layers(env).makeRaft.mayWrapSnapshot };
+    const service = new Service(t, env.id, options, persister.readSnapshot());
     const { id, incarnation } = env;
     this.up.set(id, { id, incarnation, raft, service, persister });
     env.serve(raft.handlers);

@@ -45,6 +45,17 @@ export function shorten(text: string): string {
   return text.length <= 30 ? text : `${text.slice(0, 30)}...`;
 }
 
+/** Matches what {@link Service.snapshot} returns. */
+const SNAPSHOT = /\{"index":(\d+),"hash":"([^"]*)"\}/;
+
+interface ServiceOptions {
+  readonly chosen: Chosen;
+  /** See `ClusterOptions.mayRepeat`. */
+  readonly mayRepeat: boolean;
+  /** See `MakeRaft.mayWrapSnapshot`. */
+  readonly mayWrapSnapshot?: boolean | undefined;
+}
+
 /**
  * The service on a server, until that crashes: it checks what Raft applies, like the applier of the
  * official tester. Its snapshots hold a hash of what was applied.
@@ -56,18 +67,20 @@ export class Service {
   private readonly chosen: Chosen;
   private readonly mayRepeat: boolean;
 
-  /** @param mayRepeat see `ClusterOptions.mayRepeat` */
+  /** @param snapshot the snapshot that Raft has persisted, if any */
   constructor(
     t: Judge,
     id: string,
-    { chosen, mayRepeat }: { readonly chosen: Chosen; readonly mayRepeat: boolean },
+    { chosen, mayRepeat, mayWrapSnapshot = false }: ServiceOptions,
     snapshot: string | undefined,
   ) {
     this.t = t;
     this.id = id;
     this.chosen = chosen;
     this.mayRepeat = mayRepeat;
-    if (snapshot !== undefined) this.restore(snapshot);
+    if (snapshot === undefined) return;
+    const unwrapped = mayWrapSnapshot ? SNAPSHOT.exec(snapshot)?.[0] : undefined;
+    this.restore(unwrapped ?? snapshot, 'persisted');
   }
 
   take(message: ApplyMessage): void {
@@ -95,7 +108,7 @@ export class Service {
     t.expect('apply order', index >= lastApplied, () => {
       return `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`;
     });
-    this.restore(snapshot);
+    this.restore(snapshot, 'delivered');
     t.expect('agreement', this.lastApplied === index, () => {
       return `${id} is given a snapshot of ${this.lastApplied} as one of ${index}`;
     });
@@ -103,9 +116,17 @@ export class Service {
     t.probe('a snapshot was installed');
   }
 
-  private restore(snapshot: string): void {
-    const { index, hash } = JSON.parse(snapshot) as { index: number; hash: string };
+  /** @param source how the snapshot came from Raft, which may have altered its bytes */
+  private restore(snapshot: string, source: 'delivered' | 'persisted'): void {
     const { t, id, chosen } = this;
+    const match = SNAPSHOT.exec(snapshot);
+    t.expect('agreement', match !== null && match[0] === snapshot, () =>
+      snapshot === ''
+        ? `${id} ${source} an empty snapshot`
+        : `${id} ${source} a snapshot that is not what a service passed to Snapshot: ` +
+          shorten(textOf(snapshot)),
+    );
+    const [index, hash] = [Number(match?.[1]), match?.[2]];
     t.expect('agreement', chosen.hashes[index] === hash, () => {
       return `${id} restores a snapshot of ${index} that differs from what was applied`;
     });

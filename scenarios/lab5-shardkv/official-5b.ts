@@ -1,7 +1,7 @@
 import type { Gid } from '../../shardkv/index.ts';
 import { hasCourseRules } from '../../harness/define/rules-field.ts';
 import { FIRST_GID } from './cluster.ts';
-import { addGroup, begin, type ScriptedTest, type ScriptRun } from './scripted.ts';
+import { addGroup, begin, type ScriptedTest, type ScriptRun, TEST_MS } from './scripted.ts';
 import { cutOffInAChange } from './partitioned-ctrler.ts';
 
 /** A change that needs a dead group does not end in so long, in ms. */
@@ -56,8 +56,10 @@ async function waitsFor(
     return `it ended within ${stuckMs} ms, and group ${gid} is down`;
   });
   cluster.group(gid).startAgain();
-  const isDone = await t.inTime(BACK_MS, work);
+  // The tests of the editions up to 2024, whose controllers choose the owners, have no such limit.
+  const backMs = t.declaredLayers().makeShardCtrler.choosesOwners === true ? TEST_MS : BACK_MS;
+  const isDone = await t.inTime(backMs, work);
   t.expectInTime('a change ends when the group is back', isDone, () => {
-    return `${BACK_MS} ms after group ${gid} is back it has not`;
+    return `${backMs} ms after group ${gid} is back it has not`;
   });
 }

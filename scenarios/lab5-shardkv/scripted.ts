@@ -34,7 +34,7 @@ const KEYS = 60;
 export const keys: readonly string[] = Array.from({ length: KEYS }, (_, i) => `k${i}`);
 
 /** What a test of the course may take, in ms. */
-const TEST_MS = 120_000;
+export const TEST_MS = 120_000;
 
 /** Time for a change of configuration without other controllers, in ms. */
 const CHANGE_MS = 20_000;

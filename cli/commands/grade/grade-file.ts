@@ -1,5 +1,5 @@
 import { availableParallelism, loadavg } from 'node:os';
-import { goLoader } from '../../../go/node-loader.ts';
+import { isGoCode } from '../../../go/node-loader.ts';
 import { packs } from '../../packs.ts';
 import { gradedTests, labsOf, layersOf, type GradedTest } from '../../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
@@ -77,7 +77,7 @@ export async function grade(
 function chosenTests({ file, labs }: GradeJob, { exported }: CodeInfo): readonly GradedTest[] {
   const own = labs.length > 0 ? labs : labsOf(packs, exported);
   const all = gradedTests(packs, own, exported);
-  const tests = goLoader.takes(file) ? forGo(all, exported) : all;
+  const tests = isGoCode(file) ? forGo(all, exported) : all;
   if (tests.length > 0) return tests;
   const whose = labs.length === 0 ? 'the labs' : labs.map(titled).join(', ');
   const known = layersOf(packs, labs).join(', ');

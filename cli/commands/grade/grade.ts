@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import pc from 'picocolors';
-import { goLoader } from '../../../go/node-loader.ts';
+import { isGoCode } from '../../../go/node-loader.ts';
 import { ownPacks, packs } from '../../packs.ts';
 import { layersOf } from '../../../harness/grade/grading.ts';
 import { labsAndParts, suiteOf } from '../../../harness/grade/suite.ts';
@@ -64,7 +64,7 @@ export async function gradeCommand(
   const layers = layersOf(packs, labs);
   if (names.length === 1 && isFirstLook && !json) {
     const code = await codeIn(names[0]!, layers);
-    if (goLoader.takes(code)) {
+    if (isGoCode(code)) {
       return await new FirstLook(code, onInterrupt()).run({ labs, onlyFailed });
     }
   }

@@ -7,14 +7,14 @@ import (
 	"unsafe"
 )
 
-// Where the locks that are held have been taken, if there is a trace. Few are ever asked for, and it
-// takes long to find file and line.
+// holders records where each held lock was acquired, in traced runs only. It stores program counters,
+// because resolving them to a file and line is slow and rarely needed.
 var holders = map[interface{}]*[4]uintptr{}
 
 var changed = js.Global().Get("changed")
 
-// Held notes that a lock was taken. If the simulator has to look at what it guards before that goes on,
-// it does so here.
+// Held records that a lock has been acquired. If the integer that the simulator watches has changed,
+// Held lets the simulator read the program's memory before the caller modifies it.
 func Held(lock interface{}) {
 	if Traced {
 		var callers [4]uintptr
@@ -26,9 +26,10 @@ func Held(lock interface{}) {
 	}
 }
 
-// LetGo notes that nobody holds it any more.
-func LetGo(lock interface{}) { delete(holders, lock) }
+// Released records that a lock is no longer held.
+func Released(lock interface{}) { delete(holders, lock) }
 
+// tellHolders prints where each held lock was acquired.
 func tellHolders() {
 	var places []string
 	for _, callers := range holders {

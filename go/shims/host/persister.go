@@ -33,6 +33,7 @@ func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 // Save replaces both. N of the frame: 0 = there is no snapshot, 1 = a new one, 2 = it is as it was,
 // 3 = that, and the record goes behind those that are there.
 func (p *Persister) Save(state, snapshot []byte) {
+	TraceSave(p.snapshot, snapshot)
 	isSame := bytes.Equal(snapshot, p.snapshot)
 	if p.sent == sent && box.outLen > p.start {
 		// Nobody has heard anything since the last save: this one takes its place.

@@ -3,27 +3,28 @@ package host
 import (
 	"encoding/json"
 	"reflect"
+	"unicode"
 	"unsafe"
 
 	"6.5840/faultlab/codec"
 )
 
-// Field is where the simulator finds a field in the memory of this program, without entering it.
+// Field tells the simulator where to find a struct field in this program's memory.
 type Field struct {
 	Name string `json:"name"`
 	Kind string `json:"kind"`
-	// Its address; of fields of an entry, or behind a pointer: from the beginning of that.
+	// The field's address. For a field of a slice element, or behind a pointer, it is an offset.
 	At uintptr `json:"at"`
-	// Pointers to follow: where the first is, and where in what it leads to the next.
+	// The pointers to follow: the address of the first one, then the offset of each next one.
 	Via  []uintptr `json:"via,omitempty"`
 	Size uintptr   `json:"size"`
-	// Of a list: its entries, and whether it holds pointers to them.
+	// For a slice: the fields and size of an element, and whether the elements are pointers.
 	Entry     []Field `json:"entry,omitempty"`
 	EntrySize uintptr `json:"entrySize,omitempty"`
 	HasPtrs   bool    `json:"hasPtrs,omitempty"`
 }
 
-// Shape describes a struct, and the types of commands that the simulator can read.
+// Shape returns the layout of a struct and of the registered command types, as JSON.
 func Shape(service interface{}) []byte {
 	v := reflect.ValueOf(service)
 	if v.Kind() != reflect.Ptr || v.Elem().Kind() != reflect.Struct {
@@ -35,11 +36,13 @@ func Shape(service interface{}) []byte {
 	}
 	structs := map[uintptr][]Field{}
 	for word, t := range codec.Structs() {
-		structs[word] = fieldsOf(t, 0, 2)
+		structs[word] = exported(fieldsOf(t, 0, 2))
+		// The leader may store a pointer to a command that its followers receive as a value.
+		structs[typeWord(reflect.New(t).Interface())] = structs[word]
 	}
 	text, err := json.Marshal(map[string]interface{}{
 		"fields": fieldsOf(v.Elem().Type(), v.Pointer(), 0), "types": types, "structs": structs,
-		"service": v.Elem().Type().Name(),
+		"service": v.Elem().Type().Name(), "hasSnapshotMethod": v.MethodByName("Snapshot").IsValid(),
 	})
 	if err != nil {
 		panic(err)
@@ -47,6 +50,18 @@ func Shape(service interface{}) []byte {
 	return text
 }
 
+// exported drops the fields that are not sent over the network, and so differ between servers.
+func exported(fields []Field) []Field {
+	sent := []Field{}
+	for _, field := range fields {
+		if unicode.IsUpper([]rune(field.Name)[0]) {
+			sent = append(sent, field)
+		}
+	}
+	return sent
+}
+
+// typeWord returns the first word of an interface value, which identifies its dynamic type.
 func typeWord(value interface{}) uintptr { return *(*uintptr)(unsafe.Pointer(&value)) }
 
 func fieldsOf(t reflect.Type, at uintptr, depth int) []Field {
@@ -63,6 +78,7 @@ func fieldsOf(t reflect.Type, at uintptr, depth int) []Field {
 			fields = append(fields, within(f, fieldsOf(f.Type, field.At, depth+1))...)
 		case f.Type.Kind() == reflect.Ptr && kindOf(f.Type.Elem()) == "lock":
 			field.Kind, field.At, field.Via = "lock", 0, []uintptr{field.At}
+			field.Size = f.Type.Elem().Size()
 			fields = append(fields, field)
 		case depth == 0 && isOwn(f.Type, t):
 			for _, field := range within(f, fieldsOf(f.Type.Elem(), 0, 1)) {
@@ -86,7 +102,7 @@ func fieldsOf(t reflect.Type, at uintptr, depth int) []Field {
 	return fields
 }
 
-// within names fields by the one that holds them: a snapshot has a term, too.
+// within prefixes the names of nested fields, so that `snapshot.term` differs from `term`.
 func within(holder reflect.StructField, fields []Field) []Field {
 	for i := range fields {
 		fields[i].Name = holder.Name + "." + fields[i].Name
@@ -94,8 +110,8 @@ func within(holder reflect.StructField, fields []Field) []Field {
 	return fields
 }
 
-// isOwn: a pointer to a struct of the same package, as to the log. Until 2024 the persister, which is
-// ours, stood there, too.
+// isOwn reports whether t points to a struct of the holder's package, such as a log type. It excludes
+// the persister, which was part of the Raft package until 2024.
 func isOwn(t, holder reflect.Type) bool {
 	if t.Kind() != reflect.Ptr || t.Elem().Kind() != reflect.Struct {
 		return false

@@ -3,27 +3,28 @@ package host
 import (
 	"fmt"
 	"reflect"
-	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
 )
 
-// Traced: there is a trace, so it is worth to say what happens.
+// Traced is true if the run records a trace.
 var Traced bool
 
-// Longest content of a message that a trace shows.
-const room = 200
+// maxContent is the number of characters of a message that a trace shows.
+const maxContent = 200
 
-// Tell writes a line into the trace. Not as a frame: the persister looks whether any was sent.
+// Tell writes a line to the trace. It uses standard output instead of a frame, because the persister
+// merges saves between which no frame was sent, and a trace must not change that.
 func Tell(text string) { syscall.Write(1, []byte(text+"\n")) }
 
+// TellCall writes a finished RPC to the trace, with the line that has made the call.
 func TellCall(to, method string, args interface{}, ok bool, reply interface{}) {
-	answer := "is not answered"
+	outcome := "got no reply"
 	if ok {
-		answer = "answers " + content(reply)
+		outcome = "replied " + content(reply)
 	}
-	Tell(to + " " + method + " " + content(args) + " " + answer)
+	Tell(to + " " + method + " " + content(args) + " " + outcome + " (called at " + Place() + ")")
 }
 
 func content(value interface{}) string {
@@ -32,35 +33,36 @@ func content(value interface{}) string {
 		v = v.Elem()
 	}
 	text := fmt.Sprintf("%+v", v.Interface())
-	if len(text) > room {
-		return text[:room] + "..."
+	if len(text) > maxContent {
+		return text[:maxContent] + "..."
 	}
 	return text
 }
 
-// seen is a field of a server, and what it was when somebody looked last.
-type seen struct {
+// watchedField is a field of a server, with the value that the trace has shown last.
+type watchedField struct {
 	name string
 	now  reflect.Value
 	last string
 }
 
-var fields []*seen
+var fields []*watchedField
 
-// Watch lets a trace say what changes in a struct.
+// Watch adds the fields of a struct to those whose changes the trace shows.
 func Watch(service interface{}) {
 	v := reflect.Indirect(reflect.ValueOf(service))
 	if v.Kind() != reflect.Struct {
 		return
 	}
 	for i := 0; i < v.NumField(); i++ {
-		f := &seen{name: v.Type().Field(i).Name, now: v.Field(i)}
+		f := &watchedField{name: v.Type().Field(i).Name, now: v.Field(i)}
 		if f.last = textOf(f.now); f.last != "" {
 			fields = append(fields, f)
 		}
 	}
 }
 
+// textOf formats a field's value. It returns "" for types that the trace does not show.
 func textOf(v reflect.Value) string {
 	switch v.Kind() {
 	case reflect.Int, reflect.Int32, reflect.Int64, reflect.Int8, reflect.Int16:
@@ -82,8 +84,8 @@ func textOf(v reflect.Value) string {
 	return ""
 }
 
-// Look says which fields have changed, and where: in the function that lets go of a lock.
-func Look() {
+// TraceChanges prints the watched fields that have changed, with the line that is releasing a lock.
+func TraceChanges() {
 	var changes []string
 	for _, f := range fields {
 		if now := textOf(f.now); now != f.last {
@@ -96,19 +98,20 @@ func Look() {
 	}
 }
 
-// Place is the line of the solution that runs.
-func Place() string {
-	pcs := make([]uintptr, 16)
-	return placeIn(pcs[:runtime.Callers(2, pcs)])
+// HasSnapshot is true once the service has passed a snapshot to Raft.
+var HasSnapshot bool
+
+// TraceSave writes a line to the trace if a call to the persister discards the snapshot.
+func TraceSave(previous, snapshot []byte) {
+	if Traced && len(snapshot) == 0 && (HasSnapshot || len(previous) > 0) {
+		Tell("at " + Place() + ": saved an empty snapshot")
+	}
 }
 
-func placeIn(callers []uintptr) string {
-	frames := runtime.CallersFrames(callers)
-	for {
-		frame, more := frames.Next()
-		isOurs := strings.Contains(frame.File, "/faultlab/") || !strings.Contains(frame.File, "6.5840/")
-		if !isOurs || !more {
-			return strings.TrimPrefix(frame.File, "6.5840/") + ":" + strconv.Itoa(frame.Line)
-		}
+// TraceDecodeError writes a line to the trace if a call to Decode has failed. It returns err.
+func TraceDecodeError(err error) error {
+	if Traced && err != nil {
+		Tell("at " + Place() + ": Decode failed: " + err.Error())
 	}
+	return err
 }

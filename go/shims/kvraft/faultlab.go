@@ -1,4 +1,4 @@
 package kvraft
 
-// RaftOfFaultlab is the Raft of a server, where the tests of the course find it, too.
+// RaftOfFaultlab returns the server's Raft, from the field that the course's tests also read.
 func (kv *KVServer) RaftOfFaultlab() interface{} { return kv.rf }

@@ -1,4 +1,4 @@
-// Package kvtest is what solutions use of the course's tests of clerks.
+// Package kvtest replaces the parts of the course's package that solutions import.
 package kvtest
 
 import (
@@ -12,7 +12,7 @@ type IKVClerk interface {
 	Put(string, string, rpc.Tversion) rpc.Err
 }
 
-// RandValue is a text of n letters.
+// RandValue returns a random string of n letters.
 func RandValue(n int) string {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	b := make([]byte, n)

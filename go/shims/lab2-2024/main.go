@@ -1,4 +1,4 @@
-// A node of lab 2 as it was in 2024: the key/value server, or a client.
+// This program is the key/value server or a client of lab 2 in the 2024 edition.
 package main
 
 import (

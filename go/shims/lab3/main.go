@@ -1,4 +1,4 @@
-// A node of lab 3: Raft, under a service that the simulator has.
+// This program is a server of lab 3: the solution's Raft, below a service in the simulator.
 package main
 
 import (
@@ -7,19 +7,6 @@ import (
 	"6.5840/faultlab/host"
 	"6.5840/faultlab/program"
 	raft "6.5840/raft1"
-)
-
-// What Raft has in some editions.
-type (
-	starter interface {
-		Start(command interface{}) (int, int, bool)
-	}
-	snapshotter interface {
-		Snapshot(index int, snapshot []byte)
-	}
-	conditional interface {
-		CondInstallSnapshot(term int, index int, snapshot []byte) bool
-	}
 )
 
 func main() {
@@ -36,29 +23,42 @@ func makeRaft(f host.Frame) {
 		}
 	}
 	s.raft = program.Fill(raft.Make, f, s.applyCh.Interface())[0]
+	s.isConditional = isConditional(s.raft)
 	program.Questions["start"] = func(f host.Frame) {
-		index, term, isLeader := s.raft.(starter).Start(host.Command(f.Parts[1]))
+		results := program.Call(s.raft, "Start", host.Command(f.Parts[1]))
+		index, term, isLeader := program.Int(results[0]), program.Int(results[1]), results[2].Bool()
 		host.Send(host.Result, f.Id, 0, host.Numbers(index, term, program.Yes(isLeader)))
 	}
 	program.Questions["snapshot"] = s.snapshot
 	program.Questions["taken"] = func(f host.Frame) { s.messages <- f }
-	go s.read()
+	program.Go(s.read)
 	program.Serve(s.raft)
 }
 
-// service stands for the one above Raft, which the simulator has.
+// isConditional reports whether raft has the CondInstallSnapshot of the 2021 and 2022 editions.
+func isConditional(raft interface{}) bool {
+	if !program.HasMethod(raft, "CondInstallSnapshot") {
+		return false
+	}
+	t := reflect.ValueOf(raft).MethodByName("CondInstallSnapshot").Type()
+	return t.NumIn() >= 3 && t.NumOut() == 1 && t.Out(0).Kind() == reflect.Bool
+}
+
+// service connects Raft to the service above it, which runs in the simulator.
 type service struct {
 	raft    interface{}
 	applyCh reflect.Value
-	// Is a message with the simulator? Its answer, and snapshots that are made of it, come here.
+	// True if the service must call CondInstallSnapshot before it installs a snapshot.
+	isConditional bool
+	// True while the simulator is applying a message. Its acknowledgement, and any snapshot that it
+	// takes in the meantime, then arrive through messages.
 	isTaking    bool
 	messages    chan host.Frame
 	lastApplied int
 }
 
-// read takes the next message when the last is done with, and calls Snapshot in between: with one
-// goroutine for both, a Raft that holds its lock while it sends comes to a standstill, as it does in
-// the course.
+// read receives from applyCh and calls Snapshot in the same goroutine, as the course's tester does.
+// A Raft that holds its lock while it sends on applyCh therefore deadlocks here too.
 func (s *service) read() {
 	for {
 		m, ok := s.applyCh.Recv()
@@ -73,7 +73,7 @@ func (s *service) read() {
 			if f.Text(0) == "taken" {
 				break
 			}
-			s.cover(f)
+			s.compact(f)
 		}
 		s.isTaking = false
 	}
@@ -83,32 +83,32 @@ func (s *service) snapshot(f host.Frame) {
 	if s.isTaking {
 		s.messages <- f
 	} else {
-		s.cover(f)
+		s.compact(f)
 	}
 }
 
-// cover hands over a snapshot; without a method for it, as in 2020, the log stays as it is.
-func (s *service) cover(f host.Frame) {
-	if raft, ok := s.raft.(snapshotter); ok {
-		raft.Snapshot(int(f.N), f.Parts[1])
+// compact passes a snapshot to Raft. The 2020 edition has no method for that, so the log stays.
+func (s *service) compact(f host.Frame) {
+	if program.HasMethod(s.raft, "Snapshot") {
+		host.HasSnapshot = true
+		program.Call(s.raft, "Snapshot", int(f.N), f.Parts[1])
 	}
 }
 
-// apply hands a message to the simulator, unless an older edition's service would drop it.
+// apply sends a message to the simulator. It returns false if the course's tester would ignore it.
 func (s *service) apply(m reflect.Value) bool {
-	asked, mayAsk := s.raft.(conditional)
 	if valid := m.FieldByName("SnapshotValid"); valid.IsValid() && valid.Bool() {
-		index, term := int(m.FieldByName("SnapshotIndex").Int()), int(m.FieldByName("SnapshotTerm").Int())
+		index, term := program.Int(m.FieldByName("SnapshotIndex")), program.Int(m.FieldByName("SnapshotTerm"))
 		snapshot := m.FieldByName("Snapshot").Bytes()
-		if mayAsk && !asked.CondInstallSnapshot(term, index, snapshot) {
+		if s.isConditional && !program.Call(s.raft, "CondInstallSnapshot", term, index, snapshot)[0].Bool() {
 			return false
 		}
 		s.lastApplied = index
 		host.Send(host.Apply, uint32(term), index, snapshot)
 		return true
 	}
-	index := int(m.FieldByName("CommandIndex").Int())
-	if !m.FieldByName("CommandValid").Bool() || mayAsk && index <= s.lastApplied {
+	index := program.Int(m.FieldByName("CommandIndex"))
+	if !m.FieldByName("CommandValid").Bool() || s.isConditional && index <= s.lastApplied {
 		return false
 	}
 	s.lastApplied = index

@@ -1,4 +1,4 @@
-// A node of the key/value service on Raft as it was until 2024: a server, or a client.
+// This program is a server or a client of the replicated key/value service of the editions up to 2024.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// A node of lab 4: a server with its whole stack, a replicated state machine, or a client.
+// This program is a node of lab 4: a key/value server, a replicated state machine, or a client.
 package main
 
 import (

@@ -8,7 +8,7 @@ import (
 	"6.5840/labgob"
 )
 
-// machine is a state machine that the simulator has.
+// machine forwards the calls of the solution's RSM to a state machine in the simulator.
 type machine struct{}
 
 func (machine) DoOp(request interface{}) interface{} {
@@ -20,7 +20,7 @@ func (machine) Snapshot() []byte { return host.Back("machine", "snapshot", 0) }
 func (machine) Restore(snapshot []byte) { host.Back("machine", "restore", 0, snapshot) }
 
 func makeRsm(f host.Frame) {
-	labgob.Register(rsm.Op{}) // The tests of the course do so, too.
+	labgob.Register(rsm.Op{}) // The course's tests register this type too.
 	made := program.Fill(rsm.MakeRSM, f, machine{})[0].(*rsm.RSM)
 	program.Questions["submit"] = func(f host.Frame) {
 		err, result := made.Submit(host.Command(f.Parts[1]))

@@ -9,15 +9,15 @@ import (
 	"6.5840/shardkv"
 )
 
-// place begins the name of a key such that it is in the same shard as in later years.
-func place(key string) string {
+// shardPrefix returns a prefix that puts a key into the shard that it has in the current edition.
+func shardPrefix(key string) string {
 	hash := fnv.New32a()
 	hash.Write([]byte(key))
-	return of(int(hash.Sum32() % ctrler.NShards))
+	return keyInShard(int(hash.Sum32() % ctrler.NShards))
 }
 
-// of is a name of one letter in a shard: that follows from the first byte.
-func of(shard int) string {
+// keyInShard returns a one-letter key in the given shard. The first byte of a key determines its shard.
+func keyInShard(shard int) string {
 	letter := 'a'
 	for int(letter)%ctrler.NShards != shard {
 		letter++
@@ -25,7 +25,7 @@ func of(shard int) string {
 	return string(letter)
 }
 
-// admin lets groups join and leave.
+// admin changes the configuration by calling Join and Leave on the solution's shard controller.
 type admin struct {
 	service   *ctrler.Clerk
 	makeClerk func() *shardkv.Clerk
@@ -50,15 +50,15 @@ func (a admin) changeTo(groups map[int][]string) {
 	if len(leaving) > 0 {
 		a.service.Leave(leaving)
 	}
-	// The service only says who should have the shards. They are there once they are served to a
-	// clerk that does not know who had them before.
+	// Join and Leave return before the shards have moved. The change is complete once a new clerk,
+	// which does not know the previous owners, can read from every shard.
 	clerk := a.makeClerk()
 	for shard := 0; shard < ctrler.NShards; shard++ {
-		clerk.Get(of(shard))
+		clerk.Get(keyInShard(shard))
 	}
 }
 
-func admins() {
+func registerAdmin() {
 	program.Layers["ctrler"] = func(f host.Frame) {
 		service := program.Fill(ctrler.MakeClerk, f)[0].(*ctrler.Clerk)
 		program.MakeObject(f, admin{service, func() *shardkv.Clerk {
@@ -71,7 +71,7 @@ func admins() {
 	}
 	program.Questions["initConfig"] = change
 	program.Questions["changeConfigTo"] = change
-	// Nothing is left half-done: groups fetch what they have been given.
+	// There is nothing to recover, because the groups move the shards by themselves.
 	program.Questions["initController"] = func(f host.Frame) { host.Send(host.Result, f.Id, 0) }
 	program.Questions["query"] = func(f host.Frame) {
 		c := program.Object(f.N).(admin).service.Query(-1)

@@ -1,5 +1,5 @@
-// A node of lab 5 as it was until 2024: a server that keeps the configurations, one of a group that
-// fetches its shards, or a client.
+// This program is a node of the sharded service of the editions up to 2024: a server of the shard
+// controller, a server of a group, or a client.
 package main
 
 import (
@@ -7,7 +7,6 @@ import (
 	"6.5840/faultlab/program"
 	"6.5840/faultlab/versions"
 	"6.5840/labrpc"
-	"6.5840/raft"
 	ctrler "6.5840/shardctrler"
 	"6.5840/shardkv"
 )
@@ -15,18 +14,19 @@ import (
 func main() {
 	program.Layers["store"] = func(f host.Frame) {
 		server := program.Fill(ctrler.StartServer, f)[0]
-		program.Serve(server, server.(interface{ Raft() *raft.Raft }).Raft())
+		program.Serve(server, program.Call(server, "Raft")[0].Interface())
 	}
 	program.Layers["group"] = func(f host.Frame) {
 		server := program.Fill(shardkv.StartServer, f, end)[0].(*shardkv.ShardKV)
 		program.Serve(server, server.RaftOfFaultlab())
 	}
-	versions.Place = place
+	versions.ShardPrefix = shardPrefix
 	versions.Clerk(func(f host.Frame) interface{} { return program.Fill(shardkv.MakeClerk, f, end)[0] })
-	admins()
+	registerAdmin()
 	program.Run()
 }
 
+// end is the make_end function that the course passes to groups and clerks.
 func end(name string) *labrpc.ClientEnd {
 	e := &labrpc.ClientEnd{}
 	e.Connect(name)

@@ -7,6 +7,7 @@ import (
 	tester "6.5840/tester1"
 )
 
+// config converts the configuration in a frame to the course's type.
 func config(f host.Frame) *shardcfg.ShardConfig {
 	given := program.ConfigIn(f)
 	c := shardcfg.MakeShardConfig()
@@ -20,6 +21,7 @@ func config(f host.Frame) *shardcfg.ShardConfig {
 	return c
 }
 
+// text encodes a configuration for the simulator.
 func text(c *shardcfg.ShardConfig) []byte {
 	given := program.Config{Num: int(c.Num), Groups: map[int][]string{}}
 	for _, gid := range c.Shards {

@@ -1,4 +1,4 @@
-// A node of lab 5: a server of a group, or a client.
+// This program is a node of lab 5: a server of a group, or a client.
 package main
 
 import (
@@ -25,18 +25,19 @@ func main() {
 		ctrler := program.Fill(shardctrler.MakeShardCtrler, f)[0]
 		return program.Fill(shardkv.MakeClerk, f, ctrler)[0]
 	})
-	program.Questions["initConfig"] = configured(func(c *shardctrler.ShardCtrler, f host.Frame) { c.InitConfig(config(f)) })
-	program.Questions["changeConfigTo"] = configured(func(c *shardctrler.ShardCtrler, f host.Frame) { c.ChangeConfigTo(config(f)) })
-	program.Questions["initController"] = configured(func(c *shardctrler.ShardCtrler, f host.Frame) { c.InitController() })
+	program.Questions["initConfig"] = withCtrler(func(c *shardctrler.ShardCtrler, f host.Frame) { c.InitConfig(config(f)) })
+	program.Questions["changeConfigTo"] = withCtrler(func(c *shardctrler.ShardCtrler, f host.Frame) { c.ChangeConfigTo(config(f)) })
+	program.Questions["initController"] = withCtrler(func(c *shardctrler.ShardCtrler, f host.Frame) { c.InitController() })
 	program.Questions["query"] = func(f host.Frame) {
 		host.Send(host.Result, f.Id, 0, text(program.Object(f.N).(*shardctrler.ShardCtrler).Query()))
 	}
 	program.Run()
 }
 
-func configured(ask func(*shardctrler.ShardCtrler, host.Frame)) func(host.Frame) {
+// withCtrler returns a handler that runs call on the controller that the frame names.
+func withCtrler(call func(*shardctrler.ShardCtrler, host.Frame)) func(host.Frame) {
 	return func(f host.Frame) {
-		ask(program.Object(f.N).(*shardctrler.ShardCtrler), f)
+		call(program.Object(f.N).(*shardctrler.ShardCtrler), f)
 		host.Send(host.Result, f.Id, 0)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"6.5840/faultlab/codec"
+	"6.5840/faultlab/host"
 )
 
 type LabEncoder struct{ w io.Writer }
@@ -28,7 +29,9 @@ func (e *LabEncoder) Encode(value interface{}) error {
 	return err
 }
 
-func (d *LabDecoder) Decode(value interface{}) error { return codec.Read(d.r, value) }
+func (d *LabDecoder) Decode(value interface{}) error {
+	return host.TraceDecodeError(codec.Read(d.r, value))
+}
 
 func Register(value interface{}) { codec.Register(value) }
 

@@ -1,5 +1,5 @@
-// Package locks stands in for sync in the solution alone: when it lets go of a lock, others may go
-// on, and a trace says what has changed.
+// Package locks replaces package sync in the solution's own files. Releasing one of its locks may
+// switch goroutines, and writes the fields that have changed to the trace.
 package locks
 
 import (
@@ -21,31 +21,46 @@ type (
 
 func NewCond(l Locker) *Cond { return sync.NewCond(l) }
 
-type Mutex struct{ mu sync.Mutex }
+// Mutex is a sync.Mutex that the simulator can observe.
+type Mutex struct {
+	mu sync.Mutex
+	// The simulator reads this count from the last four bytes of the struct.
+	acquisitions uint32
+}
 
 func (m *Mutex) Lock() {
 	m.mu.Lock()
+	m.acquisitions++
 	host.Held(m)
 }
 func (m *Mutex) TryLock() bool { return m.mu.TryLock() }
 func (m *Mutex) Unlock() {
-	look(m)
+	traceRelease(m)
 	m.mu.Unlock()
 	pause()
 }
 
-type RWMutex struct{ mu sync.RWMutex }
+// RWMutex is a sync.RWMutex that the simulator can observe.
+type RWMutex struct {
+	mu sync.RWMutex
+	// The simulator reads this count from the last four bytes of the struct.
+	acquisitions uint32
+}
 
 func (m *RWMutex) Lock() {
 	m.mu.Lock()
+	m.acquisitions++
 	host.Held(m)
 }
-func (m *RWMutex) TryLock() bool   { return m.mu.TryLock() }
-func (m *RWMutex) RLock()          { m.mu.RLock() }
+func (m *RWMutex) TryLock() bool { return m.mu.TryLock() }
+func (m *RWMutex) RLock() {
+	m.mu.RLock()
+	m.acquisitions++
+}
 func (m *RWMutex) TryRLock() bool  { return m.mu.TryRLock() }
 func (m *RWMutex) RLocker() Locker { return m.mu.RLocker() }
 func (m *RWMutex) Unlock() {
-	look(m)
+	traceRelease(m)
 	m.mu.Unlock()
 	pause()
 }
@@ -54,15 +69,15 @@ func (m *RWMutex) RUnlock() {
 	pause()
 }
 
-func look(lock interface{}) {
+func traceRelease(lock interface{}) {
 	if host.Traced {
-		host.Look()
-		host.LetGo(lock)
+		host.TraceChanges()
+		host.Released(lock)
 	}
 }
 
-// pause lets others go on at the moments that the simulator has drawn: those that are ready, or also
-// those who get a message in the meantime.
+// pause yields or sleeps at the points that the simulator has drawn. Yielding runs the goroutines that
+// are ready. Sleeping also lets messages arrive.
 func pause() {
 	host.Unlocked()
 	switch ms := host.Pause(); {

@@ -6,14 +6,14 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// Config says which group has which shard, in the form in which the simulator writes it.
+// Config assigns shards to groups, in the simulator's JSON format.
 type Config struct {
 	Num    int              `json:"num"`
 	Shards []int            `json:"shards"`
 	Groups map[int][]string `json:"groups"`
 }
 
-// ConfigIn reads the configuration that a question brings.
+// ConfigIn decodes the configuration in a request from the simulator.
 func ConfigIn(f host.Frame) Config {
 	var c Config
 	if err := json.Unmarshal(f.Parts[1], &c); err != nil {
@@ -22,7 +22,7 @@ func ConfigIn(f host.Frame) Config {
 	return c
 }
 
-// Text is the configuration as the simulator reads it.
+// Text encodes the configuration for the simulator.
 func (c Config) Text() []byte {
 	text, err := json.Marshal(c)
 	if err != nil {

@@ -7,24 +7,29 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// Parts of a frame that has a server made.
+// Positions of the parts in a frame that creates a server.
 const (
-	Servers = iota + 1 // names, with spaces between them
-	State              // what the persister holds
+	Servers = iota + 1 // names of the peers, separated by spaces
+	State              // the persisted Raft state
 	Snapshot
-	Numbers // group, and largest size of the state
-	Store   // names of the servers that keep configurations
+	Numbers // the group id and maxraftstate
+	Store   // names of the servers that store configurations
 )
 
-// Fill calls a function that makes a layer. Its parameters are found by their types, since they
-// differ from edition to edition; those of the same type as a given value receive that.
+// Fill calls the constructor of a layer and returns its results. Signatures differ between editions,
+// so each argument is chosen by the parameter's type: one of the given values if it converts to that
+// type, and otherwise a value from the frame.
 func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{} {
 	call := reflect.ValueOf(function)
 	t := call.Type()
 	gid, maxState := host.TwoNumbers(f.Text(Numbers))
 	numbers := []int{int(f.N), maxState, gid}
 	lists := []int{Servers, Store}
-	params := make([]reflect.Value, t.NumIn())
+	count := t.NumIn()
+	if t.IsVariadic() {
+		count-- // The course's tests pass nothing for a variadic parameter that a student has added.
+	}
+	params := make([]reflect.Value, count)
 	for i := range params {
 		params[i] = param(t.In(i), f, given, gid, &numbers, &lists)
 	}

@@ -2,8 +2,8 @@ package program
 
 import "6.5840/faultlab/host"
 
-// Objects are what a node has made of its clerks and locks, by their numbers. To make one may take
-// its time.
+// object is a clerk, a lock or a controller. Its constructor may block, so requests for it can arrive
+// before it is ready.
 type object struct {
 	ready chan struct{}
 	value interface{}
@@ -20,14 +20,14 @@ func objectOf(number int32) *object {
 	return o
 }
 
-// MakeObject keeps what a function makes under the number of a frame.
+// MakeObject stores value under the number that the simulator has chosen in the frame.
 func MakeObject(f host.Frame, value interface{}) {
 	o := objectOf(f.N)
 	o.value = value
 	close(o.ready)
 }
 
-// Object waits until there is one of this number.
+// Object returns the object with the given number, and waits until it has been created.
 func Object(number int32) interface{} {
 	o := objectOf(number)
 	<-o.ready

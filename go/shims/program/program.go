@@ -1,34 +1,36 @@
-// Package program runs a life of a node: the simulator has layers made, and calls them.
+// Package program is the main loop of a node. The simulator sends frames that create the layers of
+// the solution and call their methods.
 package program
 
 import "6.5840/faultlab/host"
 
-// How layers are made, and what may be asked of them once they are, by name.
 var (
-	Layers    = map[string]func(f host.Frame){}
+	// Layers holds the functions that create a layer, by the layer's name.
+	Layers = map[string]func(f host.Frame){}
+	// Questions holds the functions that call a method of a layer, by the name of the request.
 	Questions = map[string]func(f host.Frame){}
 )
 
-// Run takes what the simulator sends, for ever.
+// Run handles frames from the simulator. It never returns.
 func Run() {
-	host.Listen(take)
+	host.Listen(dispatch)
 	select {}
 }
 
-func take(f host.Frame) {
+func dispatch(f host.Frame) {
 	switch f.Op {
 	case host.Make:
-		go func() {
+		Go(func() {
 			host.Making++
 			Layers[f.Text(0)](f)
 			host.Making--
-		}()
+		})
 	case host.Request:
 		host.Handle(f)
 	case host.Answer:
 		host.Answered(f)
 	case host.Ask:
-		go Questions[f.Text(0)](f)
+		Go(func() { Questions[f.Text(0)](f) })
 	default:
 		host.Control(f)
 	}

@@ -7,24 +7,32 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// Serve lets other nodes call what a function for a server has returned: one service or several.
+// Serve registers the RPC handlers of the services that a server's constructor has returned, and
+// reports them to the simulator together with the layout of the Raft struct.
 func Serve(made ...interface{}) {
 	var methods []string
 	var shape []byte
 	for _, service := range flat(made) {
 		methods = append(methods, host.Serve(service)...)
 		host.Watch(service)
-		if s, ok := service.(interface{ GetState() (int, bool) }); ok {
+		if isRaft(service) {
+			raft := service
 			shape = host.Shape(service)
 			Questions["state"] = func(f host.Frame) {
-				term, isLeader := s.GetState()
-				host.Send(host.Result, f.Id, 0, host.Numbers(term, Yes(isLeader)))
+				state := Call(raft, "GetState")
+				host.Send(host.Result, f.Id, 0, host.Numbers(Int(state[0]), Yes(state[1].Bool())))
 			}
 		}
 	}
 	host.Send(host.Made, 0, 0, []byte(strings.Join(methods, " ")), shape)
 }
 
+// isRaft reports whether service has the methods by which the course's tests use a Raft.
+func isRaft(service interface{}) bool {
+	return HasMethod(service, "GetState") && HasMethod(service, "Start")
+}
+
+// flat replaces each slice among values with its elements.
 func flat(values []interface{}) []interface{} {
 	var all []interface{}
 	for _, value := range values {
@@ -38,11 +46,4 @@ func flat(values []interface{}) []interface{} {
 		}
 	}
 	return all
-}
-
-func Yes(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
 }

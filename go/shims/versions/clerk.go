@@ -2,23 +2,37 @@ package versions
 
 import (
 	"fmt"
-	"math/rand"
 	"strconv"
 	"sync"
+
+	"6.5840/faultlab/host"
+	"6.5840/faultlab/program"
 )
 
-// clerk makes versioned puts of appends, which are carried out once: each adds a record to the last
-// page of its key, and the first record for a version replaces it. When a page is full, the next one
-// goes on from there.
+// clerk emulates versioned puts with the Append and Get of an older clerk. Each put appends a record
+// to the key's current page, and reads the page back. The first record for a version wins, so a lost
+// or duplicated Append shows as a wrong version. When a page is full, the key continues on a new one.
 type clerk struct {
-	// They take one request at a time.
+	// The course's clerks handle one request at a time.
 	mu    sync.Mutex
 	older interface{}
-	pages map[string]page // by key: the last one that this clerk has seen
+	// The last page of each key that this clerk has seen.
+	pages map[string]page
+	// Record ids consist of this prefix and a sequence number.
+	idPrefix     string
+	records      int
+	isPutChecked bool
 }
 
-// Versions that a page has room for.
-const room = 20
+// versionsPerPage limits the size of the values that Get returns.
+const versionsPerPage = 20
+
+func newClerk(older interface{}) *clerk {
+	// The global generator of math/rand belongs to the solution, which may give it the same seed in
+	// every process.
+	prefix := strconv.FormatUint(host.RandomOffset(48), 36) + "."
+	return &clerk{older: older, pages: map[string]page{}, idPrefix: prefix}
+}
 
 func (ck *clerk) page(key string) page {
 	if p, ok := ck.pages[key]; ok {
@@ -28,14 +42,14 @@ func (ck *clerk) page(key string) page {
 }
 
 func (ck *clerk) read(p page) state {
-	return p.read(ck.older.(interface{ Get(key string) string }).Get(p.name()))
+	return p.read(program.Call(ck.older, "Get", p.name())[0].String())
 }
 
 func (ck *clerk) get(key string) state {
 	for {
 		p := ck.page(key)
 		now := ck.read(p)
-		if now.version < p.version+room {
+		if now.version < p.version+versionsPerPage {
 			return now
 		}
 		ck.pages[key] = page{key, p.number + 1, now.version, now.value}
@@ -43,33 +57,38 @@ func (ck *clerk) get(key string) state {
 }
 
 func (ck *clerk) put(key, value string, version int) string {
+	if version == 0 && !ck.isPutChecked {
+		ck.isPutChecked = true
+		if problem := ck.checkPut(key); problem != "" {
+			return problem
+		}
+	}
 	present := ck.page(key).version
-	if version >= present+room {
+	if version >= present+versionsPerPage {
 		present = ck.get(key).version
 	}
 	p := ck.page(key)
-	if version < p.version || version >= p.version+room {
-		return refusal(present)
+	if version < p.version || version >= p.version+versionsPerPage {
+		return versionError(present)
 	}
-	id := strconv.FormatInt(rand.Int63(), 36)
-	ck.append(p.name(), fmt.Sprintf("%s %d %d %s", id, version, len(value), value))
-	answer, isThere := ck.read(p).answers[id]
-	if !isThere {
-		return "OK" // The clerk has said so. Others will see that it is lost.
+	ck.records++
+	id := ck.idPrefix + strconv.FormatInt(int64(ck.records), 36)
+	program.Call(ck.older, "Append", p.name(), fmt.Sprintf("%s %d %d %s", id, version, len(value), value))
+	outcome, found := ck.read(p).outcomes[id]
+	if !found {
+		return "OK" // Append has returned, so the put counts as done. Later gets show that it is lost.
 	}
-	return answer
+	return outcome
 }
 
-func (ck *clerk) append(key, value string) {
-	type (
-		silent    interface{ Append(key, value string) }
-		answering interface {
-			Append(key, value string) string
-		}
-	)
-	if older, ok := ck.older.(silent); ok {
-		older.Append(key, value)
-	} else {
-		ck.older.(answering).Append(key, value)
+// checkPut tests the older clerk's Put, which the emulation does not need, on a private key in the
+// same shard as key. It returns a description of the failure, or "". See PUT_FAILED in clients.ts.
+func (ck *clerk) checkPut(key string) string {
+	private := ShardPrefix(key) + key + "#" + ck.idPrefix
+	program.Call(ck.older, "Put", private, "first")
+	program.Call(ck.older, "Put", private, "second")
+	if value := program.Call(ck.older, "Get", private)[0].String(); value != "second" {
+		return fmt.Sprintf(`failed: called Put with "first" and then "second", but Get returned %q`, value)
 	}
+	return ""
 }

@@ -5,33 +5,36 @@ import (
 	"strings"
 )
 
-// page is a place for records of a key, and what the key was before the first of them.
+// page is a key of the older service that stores the records of some versions of an emulated key.
+// Its version and value are those of the emulated key before the page's first record.
 type page struct {
 	key             string
 	number, version int
 	value           string
 }
 
-// Place begins the names of all pages of a key: in lab 5 the first letter says in which shard they are.
-var Place = func(key string) string { return "" }
+// ShardPrefix returns the prefix for the names of a key's pages. In lab 5, the first letter of a name
+// determines its shard.
+var ShardPrefix = func(key string) string { return "" }
 
-func (p page) name() string { return Place(p.key) + p.key + "#" + strconv.Itoa(p.number) }
+func (p page) name() string { return ShardPrefix(p.key) + p.key + "#" + strconv.Itoa(p.number) }
 
-// state is what the records of a page come to.
+// state is the result of applying the records of a page.
 type state struct {
 	version int
 	value   string
-	answers map[string]string // to puts, by their ids
+	// The outcome of each put, by the id of its record.
+	outcomes map[string]string
 }
 
-// read takes records one by one: an id, the version that it replaces, the length of a value, and
-// that value.
+// read applies the records in text. A record consists of an id, the version that it replaces, the
+// length of its value, and the value, separated by spaces.
 func (p page) read(text string) state {
-	s := state{version: p.version, value: p.value, answers: map[string]string{}}
+	s := state{version: p.version, value: p.value, outcomes: map[string]string{}}
 	for text != "" {
 		parts := strings.SplitN(text, " ", 4)
 		if len(parts) < 4 || number(parts[2]) > len(parts[3]) {
-			// Nobody has written this: it counts as a value of its own.
+			// No clerk has written this text. Returning it as a new value makes the checks fail.
 			s.version, s.value = s.version+1, text
 			break
 		}
@@ -43,26 +46,26 @@ func (p page) read(text string) state {
 }
 
 func (s *state) add(id string, version int, value string) {
-	_, isAgain := s.answers[id]
+	_, isDuplicate := s.outcomes[id]
 	switch {
-	case isAgain:
-		s.version++ // An append that was carried out twice is to be seen.
+	case isDuplicate:
+		s.version++ // The extra version exposes an Append that was applied twice.
 	case version == s.version:
-		s.version, s.value, s.answers[id] = version+1, value, "OK"
+		s.version, s.value, s.outcomes[id] = version+1, value, "OK"
 	default:
-		s.answers[id] = refusal(s.version)
+		s.outcomes[id] = versionError(s.version)
 	}
 }
 
-// refusal is the answer to a put for another version than the present one.
-func refusal(present int) string {
+// versionError returns the outcome of a put whose version is not the present one.
+func versionError(present int) string {
 	if present == 0 {
 		return "ErrNoKey"
 	}
 	return "ErrVersion"
 }
 
-// number is 0 for what is none.
+// number parses a non-negative integer. It returns 0 if text is not one.
 func number(text string) int {
 	n, err := strconv.ParseUint(text, 10, 31)
 	if err != nil {

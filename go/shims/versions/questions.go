@@ -1,4 +1,5 @@
-// Package versions makes clerks of today's labs of those that could append, until 2024.
+// Package versions adapts the clerks of the editions up to 2024, which have Put, Append and Get, to the
+// versioned Put and Get of the current labs.
 package versions
 
 import (
@@ -8,29 +9,30 @@ import (
 	"6.5840/faultlab/program"
 )
 
-// Clerk lets the simulator make clerks by a function, and ask them.
+// Clerk registers the layer and the requests by which the simulator creates and calls clerks.
 func Clerk(makeClerk func(f host.Frame) interface{}) {
 	program.Layers["clerk"] = func(f host.Frame) {
-		program.MakeObject(f, &clerk{older: makeClerk(f), pages: map[string]page{}})
+		program.MakeObject(f, newClerk(makeClerk(f)))
 	}
-	program.Questions["get"] = answered(func(ck *clerk, f host.Frame) string {
+	program.Questions["get"] = serialized(func(ck *clerk, f host.Frame) string {
 		now, err := ck.get(f.Text(1)), "OK"
 		if now.version == 0 {
 			err = "ErrNoKey"
 		}
 		return err + " " + strconv.Itoa(now.version) + " " + now.value
 	})
-	program.Questions["put"] = answered(func(ck *clerk, f host.Frame) string {
+	program.Questions["put"] = serialized(func(ck *clerk, f host.Frame) string {
 		version, _ := strconv.Atoi(f.Text(3))
 		return ck.put(f.Text(1), f.Text(2), version)
 	})
 }
 
-func answered(ask func(ck *clerk, f host.Frame) string) func(f host.Frame) {
+// serialized returns a handler that runs call while no other request uses the same clerk.
+func serialized(call func(ck *clerk, f host.Frame) string) func(f host.Frame) {
 	return func(f host.Frame) {
 		ck := program.Object(f.N).(*clerk)
 		ck.mu.Lock()
 		defer ck.mu.Unlock()
-		host.Send(host.Result, f.Id, 0, []byte(ask(ck, f)))
+		host.Send(host.Result, f.Id, 0, []byte(call(ck, f)))
 	}
 }

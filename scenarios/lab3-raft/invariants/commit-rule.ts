@@ -23,9 +23,10 @@ export function commitRule(size: number): RaftInvariant {
         `${server.id}, leader of term ${currentTerm}, commits index ${commitIndex}`;
       if (term !== currentTerm) return `${what()} of term ${term} by counting replicas`;
       const hash = server.hash(commitIndex);
-      // One that is down may have it on its disk.
+      // A server that is down may have the entry on its disk, and a stale view may not show it yet.
       const mayHold = (other: ObservedServer): boolean => {
-        return !other.isUp() || holds(other, commitIndex, hash);
+        const isUnknown = !other.isUp() || other.view.inspection?.isStale === true;
+        return isUnknown || holds(other, commitIndex, hash);
       };
       let holders = 0;
       for (const other of all.values()) if (mayHold(other)) holders++;

@@ -23,7 +23,7 @@ export function logMatching(): RaftInvariant {
     look({ server, view, before, newFrom }) {
       const { log } = view;
       const { snapshotIndex, snapshotTerm } = log;
-      if (snapshotIndex !== before?.snapshotIndex) {
+      if (snapshotIndex !== before?.snapshotIndex && log.isSnapshotTermUnknown !== true) {
         // What a snapshot says of its last entry is compared like any entry (§7).
         const hash = server.hash(snapshotIndex);
         let entry = known[snapshotIndex];

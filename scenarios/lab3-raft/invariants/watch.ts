@@ -45,11 +45,14 @@ const COMMAND_ROOM = 80;
 
 /** Watches the servers of a run that show their state, and holds the invariants against them. */
 export class Watch {
+  /**
+   * False once a view's log is unreliable, or entries were committed and discarded before they
+   * could be read. From then on only the invariants on terms and votes are checked.
+   */
+  checksLog = true;
   private readonly t: Judge;
   private readonly ids: readonly string[];
   private readonly servers = new Map<string, ObservedServer>();
-  /** Were entries committed and gone before anybody looked? Then nothing is said of logs. */
-  private hasMissed = false;
   private readonly committed = new Committed();
   private readonly promises = new DurablePromises();
   private readonly elected: ElectedByMajority;
@@ -113,8 +116,11 @@ export class Watch {
 
   private look(server: ObservedServer): void {
     const { view } = server;
-    if (view.beforeCuts !== undefined && view.log.snapshotIndex > this.committed.index) {
-      this.hasMissed = true;
+    const hasMissed =
+      view.beforeCuts !== undefined && view.log.snapshotIndex > this.committed.index;
+    if (this.checksLog && (hasMissed || view.inspection?.isLogUncertain === true)) {
+      this.checksLog = false;
+      this.t.count('Raft groups whose logs could not be checked to the end');
     }
     const look = server.look(this.committed);
     const { spoken } = server;
@@ -151,7 +157,8 @@ export class Watch {
     if (this.isOverwritten(view, before)) this.promises.truncated(server, newFrom);
     if (view.role === 'leader' && before?.role !== 'leader') this.t.count('leaders');
     const isCut = before !== undefined && view.log.snapshotIndex > before.snapshotIndex;
-    if (isCut && view.beforeCuts !== undefined) this.countSnapshot(server);
+    const isHidden = view.beforeCuts !== undefined && view.inspection?.isServiceObserved !== true;
+    if (isCut && isHidden) this.countSnapshot(server);
     this.show(look);
     for (const invariant of this.invariants) {
       const problem = invariant.look(look, this.servers);
@@ -161,7 +168,7 @@ export class Watch {
 
   private broken(name: string, problem: string): void {
     if (this.demanded === 'figure 3' && !FIGURE_3.has(name)) return;
-    if (this.hasMissed && !OF_TERMS.has(name)) return;
+    if (!this.checksLog && !OF_TERMS.has(name)) return;
     this.t.expect(name, false, () => problem);
   }
 

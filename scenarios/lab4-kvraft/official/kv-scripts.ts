@@ -89,7 +89,7 @@ async function speed({ t, addClient }: ScriptRun): Promise<void> {
   }
   const took = t.world.now() - begun;
   await client.check('k', String(SPEED_PUTS - 1));
-  const most = SPEED_PUTS * PUT_MS;
+  const most = timeForPuts(t, SPEED_PUTS * PUT_MS);
   t.expectInTime('puts are fast enough', took <= most, () => {
     return `${SPEED_PUTS} puts took ${Math.round(took)} ms, at most ${Math.round(most)} ms allowed`;
   });
@@ -122,11 +122,17 @@ async function onePartition({ t, replicas, addClient }: ScriptRun): Promise<void
   replicas.heal();
   // The course does not wait for the get.
   const awaited = hasCourseRules(t.params) ? put : Promise.all([put, get]);
-  const isDone = await t.inTime(COMPLETION_MS, awaited);
+  const completionMs = timeForPuts(t, COMPLETION_MS);
+  const isDone = await t.inTime(completionMs, awaited);
   t.expectInTime('completion after healing', isDone, () => {
-    return `a client of the minority has no answer ${COMPLETION_MS} ms after healing`;
+    return `a client of the minority has no answer ${completionMs} ms after healing`;
   });
   await everywhere.check('1', '15');
+}
+
+/** Scales one of the course's time limits for a clerk that needs several operations per put. */
+function timeForPuts(t: ScriptRun['t'], ms: number): number {
+  return Math.round(ms * (t.declaredLayers().makeReplicatedKvClerk.requestsPerPut ?? 1));
 }
 
 async function someLeader({ t, replicas }: Pick<ScriptRun, 't' | 'replicas'>): Promise<number> {

@@ -1,0 +1,261 @@
+/**
+ * Matches the fields of a Raft struct against samples from a trial run. A field is accepted if its
+ * name is plausible, or given by the user, and it holds the expected value in every sample.
+ */
+import { withFirstEntries, type Field, type Shape } from './memory.ts';
+import type { FieldNames } from './node-config.ts';
+import type { FieldValues } from './node-trial.ts';
+import {
+  entryTermField,
+  type IndexField,
+  type RaftFields,
+  type RoleField,
+  type SnapshotFields,
+} from './raft-fields.ts';
+
+/** The fields of all servers at a moment when the cluster is idle, and what they should reflect. */
+export interface Sample {
+  readonly servers: readonly FieldValues[];
+  readonly leader: number;
+  readonly term: number;
+  /** The last index that the services have applied. */
+  readonly applied: number;
+  /** The index of the services' last snapshot, or 0 if they have not taken one. */
+  readonly snapshot: number;
+}
+
+/** Everything that a trial run has observed. */
+export interface Observations {
+  readonly shape: Shape;
+  /** The fields of one server directly after its first start. */
+  readonly initial: FieldValues;
+  /** At least one sample from before the first snapshot. */
+  readonly uncompacted: readonly Sample[];
+  /** Samples from after different snapshots. Empty if the run did not get that far. */
+  readonly compacted: readonly Sample[];
+  readonly usedLocks: ReadonlySet<string>;
+}
+
+/** Thrown if no field matches. The message completes "because ...". */
+export class NoMatchingField extends Error {}
+
+/** The names that solutions commonly use, matched against the last part of a name in lower case. */
+const NAMES: Readonly<Record<keyof FieldNames, RegExp>> = {
+  term: /^(current|cur|curr|my)?_?term(id|num)?$/,
+  votedFor: /^vote(d)?_?(for)?$/,
+  commitIndex: /commit/,
+  lastApplied: /appl/,
+  // `leaderId` and `hasLeader` are excluded: they have the same value in a leader as in a server
+  // that does not know the leader.
+  role: /state|role|status|^(is|am)?_?leader$|identity|type/,
+  log: /./,
+  snapshotIndex: /./,
+  snapshotTerm: /term/,
+  lock: /./,
+};
+
+/** Returns true if the type of `field` is suitable for the given part of Raft's state. */
+export function hasSuitableType(key: keyof FieldNames, field: Field): boolean {
+  const { kind, name } = field;
+  if (key === 'log') return kind === 'list' && entryTermField(field) !== undefined;
+  if (key === 'lock') return kind === 'lock';
+  if (name.includes('[0]') && key !== 'snapshotIndex' && key !== 'snapshotTerm') return false;
+  return kind === 'int' || (key === 'role' && (kind === 'bool' || kind === 'string'));
+}
+
+export class FieldMatcher {
+  private readonly observed: Observations;
+  private readonly names: FieldNames;
+  private readonly fields: readonly Field[];
+  private readonly first: Sample;
+  private readonly log: string;
+  private readonly placeholders: number;
+  /** Number of entries that the leader has added by itself and hidden from the service. */
+  private readonly hidden: number;
+
+  /** @throws NoMatchingField if the log is not found */
+  constructor(observed: Observations, names: FieldNames) {
+    this.observed = observed;
+    this.names = names;
+    // Fields of the Raft struct take precedence over fields of nested structs.
+    this.fields = withFirstEntries(observed.shape.fields).toSorted((a, b) => depth(a) - depth(b));
+    const first = (this.first = observed.uncompacted[0]!);
+    const hiddenIn = (log: string): number =>
+      numberIn(first.servers[0]!, log) - numberIn(observed.initial, log) - first.applied;
+    this.log = this.require('log', `a slice with ${first.applied} entries`, (name) => {
+      const extra = numberIn(observed.initial, name) + hiddenIn(name);
+      const grows = holds(observed.uncompacted, name, ({ applied }) => applied + extra);
+      return grows && hiddenIn(name) >= 0 && numberIn(observed.initial, name) <= 1
+        ? name
+        : undefined;
+    });
+    this.placeholders = numberIn(observed.initial, this.log);
+    this.hidden = hiddenIn(this.log);
+  }
+
+  /**
+   * Returns the mapping for runs without snapshots.
+   * @throws NoMatchingField if a required field is not found
+   */
+  withoutSnapshots(): RaftFields {
+    return this.mapping(undefined);
+  }
+
+  /**
+   * Returns the possible mappings for runs with snapshots, the most likely one first.
+   * @throws NoMatchingField if there is none
+   */
+  withSnapshots(): RaftFields[] {
+    const { compacted, initial, uncompacted } = this.observed;
+    const [sample] = compacted as [Sample];
+    const length = numberIn(sample.servers[0]!, this.log);
+    const placeholders = length - (sample.applied - sample.snapshot);
+    const remaining = ({ applied, snapshot }: Sample): number => applied - snapshot + placeholders;
+    if (![0, 1].includes(placeholders) || !holds(compacted, this.log, remaining)) {
+      throw new NoMatchingField(
+        `${this.log} still had ${length} entries after Snapshot was called with index ` +
+          `${sample.snapshot} of ${sample.applied}`,
+      );
+    }
+    // The first element of a slice can only be read if it always exists.
+    const isReadable = (name: string): boolean =>
+      !name.includes('[0]') || (name.startsWith(`${this.log}[`) && placeholders === 1);
+    const terms = this.candidates('snapshotTerm').filter(
+      (name) =>
+        isReadable(name) &&
+        holds(compacted.slice(-1), name, ({ term }) => term) &&
+        !holds(uncompacted, name, ({ term }) => term),
+    );
+    const layouts = this.candidates('snapshotIndex').flatMap((index): SnapshotFields[] => {
+      const start = numberIn(initial, index);
+      const offset = sample.snapshot + this.hidden - numberIn(sample.servers[0]!, index);
+      const fits =
+        isReadable(index) &&
+        (!index.includes('[0]') || this.placeholders === 1) &&
+        Math.abs(offset) <= 1 + this.hidden &&
+        holds(uncompacted, index, () => start) &&
+        holds(compacted, index, ({ snapshot }) => snapshot + this.hidden - offset);
+      return fits ? [{ index, offset, initial: start, placeholders, terms }] : [];
+    });
+    if (layouts.length === 0) {
+      throw this.noMatch('snapshotIndex', `the snapshot's last index, ${sample.snapshot}`, sample);
+    }
+    return layouts.map((layout) => this.mapping(layout));
+  }
+
+  private mapping(snapshot: SnapshotFields | undefined): RaftFields {
+    const { first, observed } = this;
+    const index = (name: string): IndexField | undefined => this.matchIndex(name, snapshot);
+    const locks = this.candidates('lock');
+    // A mutex that the API never acquires, such as one around applyCh, protects something else.
+    const usedLocks = locks.filter((name) => observed.usedLocks.has(name));
+    return {
+      term: this.require('term', `the current term, ${first.term}`, (name) =>
+        holds(observed.uncompacted, name, ({ term }) => term) ? name : undefined,
+      ),
+      role: this.require('role', 'a value that distinguishes the leader', (name) =>
+        this.matchRole(name),
+      ),
+      commitIndex: this.require('commitIndex', `the commit index, ${first.applied}`, index),
+      lastApplied: this.find('lastApplied', index),
+      votedFor: this.find('votedFor', (name) =>
+        first.servers[first.leader]!.get(name) === first.leader ? name : undefined,
+      ),
+      log: this.log,
+      placeholders: this.placeholders,
+      snapshot,
+      locks: usedLocks.length > 0 ? usedLocks : locks,
+      isValidAfterRestart: true,
+    };
+  }
+
+  private matchRole(name: string): RoleField | undefined {
+    const { servers, leader: at } = this.first;
+    const leader = servers[at]!.get(name)!;
+    const follower = servers[(at + 1) % servers.length]!.get(name)!;
+    const fits = this.observed.uncompacted.every((sample) =>
+      sample.servers.every(
+        (values, i) => values.get(name) === (i === sample.leader ? leader : follower),
+      ),
+    );
+    return fits && leader !== follower ? { name, leader, follower } : undefined;
+  }
+
+  /** Matches a field that should point to the last entry, as an index or as a slice position. */
+  private matchIndex(name: string, layout: SnapshotFields | undefined): IndexField | undefined {
+    const { uncompacted, compacted } = this.observed;
+    const samples = layout === undefined ? uncompacted : [...uncompacted, ...compacted];
+    const firstIndex = ({ snapshot }: Sample): number =>
+      snapshot === 0 ? 1 - this.placeholders : snapshot + this.hidden + 1 - layout!.placeholders;
+    for (const isRelative of [false, true]) {
+      const last = (sample: Sample): number =>
+        sample.applied + this.hidden - (isRelative ? firstIndex(sample) : 0);
+      const offset = last(this.first) - numberIn(this.first.servers[0]!, name);
+      if (Math.abs(offset) <= 1 && holds(samples, name, (sample) => last(sample) - offset)) {
+        return { name, offset, isRelative };
+      }
+    }
+    return undefined;
+  }
+
+  private candidates(key: keyof FieldNames): string[] {
+    const given = this.names[key];
+    if (given !== undefined) return given === false ? [] : [given];
+    const isPlausible = ({ name, kind }: Field): boolean => {
+      const ownName = name.slice(name.lastIndexOf('.') + 1).toLowerCase();
+      // An integer called `leader` identifies the leader, and is not a role.
+      return (
+        NAMES[key].test(ownName) && (key !== 'role' || ownName !== 'leader' || kind === 'bool')
+      );
+    };
+    return this.fields
+      .filter((field) => hasSuitableType(key, field) && isPlausible(field))
+      .map(({ name }) => name);
+  }
+
+  private find<T>(key: keyof FieldNames, match: (name: string) => T | undefined): T | undefined {
+    return this.candidates(key)
+      .map(match)
+      .find((matched) => matched !== undefined);
+  }
+
+  private require<T>(
+    key: keyof FieldNames,
+    expected: string,
+    match: (name: string) => T | undefined,
+  ): T {
+    const matched = this.find(key, match);
+    if (matched === undefined) throw this.noMatch(key, expected, this.first);
+    return matched;
+  }
+
+  private noMatch(key: keyof FieldNames, expected: string, sample: Sample): NoMatchingField {
+    const rejected = this.candidates(key)
+      .filter((name) => key !== 'snapshotIndex' || name === this.names[key] || SNAPSHOT.test(name))
+      .slice(0, 3)
+      .map((name) => `${name} was ${sample.servers[sample.leader]!.get(name)}`);
+    const values = rejected.length === 0 ? '' : `; ${rejected.join(', ')}`;
+    return new NoMatchingField(`no field matched "${key}" (expected ${expected}${values})`);
+  }
+}
+
+/** Names that are worth showing to the user if no field holds the snapshot's index. */
+const SNAPSHOT = /(snap|includ|base|first|offset)(?!.*term)/i;
+
+function holds(
+  samples: readonly Sample[],
+  name: string,
+  expected: (sample: Sample) => number,
+): boolean {
+  return samples.every((sample) =>
+    sample.servers.every((values) => values.get(name) === expected(sample)),
+  );
+}
+
+function numberIn(values: FieldValues, name: string): number {
+  return Number(values.get(name));
+}
+
+function depth({ name }: Field): number {
+  return name.split('.').length;
+}

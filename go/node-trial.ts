@@ -1,0 +1,230 @@
+import type { Tester } from '../harness/define/tester.ts';
+import { nodeHost } from '../harness/run/node-host.ts';
+import { applier, diskPersister, type Raft, type RaftView } from '../raft/index.ts';
+import { InvariantViolation, World, type Env } from '../sim/index.ts';
+import type { Start } from './life.ts';
+import { acquisitionsOf, lengthOf, rawAt, withFirstEntries, type Shape } from './memory.ts';
+import type { RaftFields } from './raft-fields.ts';
+import type { RaftProgram } from './raft-view.ts';
+import { raftOf } from './raft.ts';
+
+/** Creates the checker of Raft's invariants for a cluster. The scenarios of lab 3 provide it. */
+export type WatchInvariants = (
+  t: Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe' | 'reveal' | 'world'>,
+  ids: readonly string[],
+) => InvariantWatch;
+
+interface InvariantWatch {
+  /** False once the watch has turned off its checks on the log. */
+  readonly checksLog: boolean;
+  began(id: string, view: RaftView): void;
+}
+
+/** The values of a server's fields by name. The value of a slice is its length. */
+export type FieldValues = ReadonlyMap<string, number | string>;
+
+/** Thrown when a trial run cannot continue. The message completes "because ...". */
+export class TrialFailure extends Error {}
+
+const SERVERS = ['s0', 's1', 's2'];
+
+/** Commands differ from their indexes, so that a field cannot match by coincidence. */
+const FIRST_COMMAND = 1001;
+
+const POLL_MS = 50;
+/** Time for the commit index to reach all followers. */
+const SETTLE_MS = 300;
+/** Time after which commands that have not been applied are submitted again. */
+const RETRY_MS = 2000;
+const TIMEOUT_MS = 8000;
+const MAX_EVENTS = 100_000;
+
+interface Server {
+  readonly raft: Raft;
+  readonly program: RaftProgram | undefined;
+  /** The index and the command that the service has applied last. */
+  readonly applied: { index: number; command: unknown };
+}
+
+/**
+ * A short run of three Raft servers on a perfect network. Trial runs are used first to find out
+ * what the fields of a Raft mean, and then to validate the result.
+ */
+export class Trial {
+  /** The values of each server's fields directly after its first start. */
+  readonly initialValues: FieldValues[] = [];
+  /** The locks that were acquired during calls to GetState, Start and Snapshot. */
+  readonly usedLocks: Set<string> = new Set();
+  /** The service takes a snapshot at each index that is a multiple of this. 0 means never. */
+  snapshotEvery = 0;
+  /** The server that has most recently claimed to be the leader. */
+  leader = -1;
+  private readonly world = new World('trial', { host: nodeHost() });
+  private readonly servers = new Map<number, Server>();
+  private readonly watch: InvariantWatch | undefined;
+  private nextCommand = FIRST_COMMAND;
+  private unsubmitted: number[] = [];
+  private nowMs = 0;
+
+  /** @param validation the mapping to validate, and the invariants to validate it with */
+  constructor(start: Start, validation?: { fields: RaftFields; watch: WatchInvariants }) {
+    const { world } = this;
+    this.watch = validation?.watch(
+      { world, expect, count: skip, probe: skip, reveal: skip },
+      SERVERS,
+    );
+    for (const [me, id] of SERVERS.entries()) {
+      const boot = (env: Env): void => this.boot(env, me, start, validation?.fields);
+      world.addNode(id, boot, { isSynchronous: true });
+    }
+  }
+
+  /** The layout of the Raft struct. Undefined if Make has not returned a pointer to a struct. */
+  get shape(): Shape | undefined {
+    return this.servers.get(0)?.program?.shape;
+  }
+
+  /** The index that the leader's service has applied last. */
+  get appliedIndex(): number {
+    return this.servers.get(this.leader)!.applied.index;
+  }
+
+  /** The term that the leader's GetState has returned last. */
+  leaderTerm = 0;
+
+  /** Returns the current values of the fields of all servers. */
+  values(): FieldValues[] {
+    return SERVERS.map((_, me) => readValues(this.servers.get(me)!.program!));
+  }
+
+  /**
+   * Submits commands, and runs until all running servers have applied them.
+   * @throws TrialFailure if that takes too long, a server crashes or an invariant fails
+   */
+  async commit(count: number): Promise<void> {
+    const commands = Array.from({ length: count }, () => this.nextCommand++);
+    const isDone = (): boolean =>
+      this.servers.size > 0 &&
+      [...this.servers.values()].every(({ applied }) => applied.command === commands.at(-1));
+    for (let waitedMs = 0; !isDone(); waitedMs += POLL_MS) {
+      if (waitedMs >= TIMEOUT_MS) {
+        throw new TrialFailure(`the servers did not agree on a command in ${TIMEOUT_MS / 1000} s`);
+      }
+      if (waitedMs % RETRY_MS === 0) this.unsubmitted = [...commands];
+      await this.advance(POLL_MS);
+    }
+    this.unsubmitted = [];
+    await this.advance(SETTLE_MS);
+    if (this.watch !== undefined) this.compareViews(this.watch);
+  }
+
+  /** Crashes a server. It stays down until {@link restart} is called. */
+  crash(me: number): void {
+    this.world.holdDown(SERVERS[me]!);
+    this.servers.delete(me);
+  }
+
+  /** Restarts the given servers after a {@link crash}. */
+  async restart(...servers: number[]): Promise<void> {
+    for (const me of servers) this.world.letUp(SERVERS[me]!);
+    await this.advance(POLL_MS);
+  }
+
+  private async advance(ms: number): Promise<void> {
+    const { world } = this;
+    this.nowMs += ms;
+    await world.run({ untilMs: this.nowMs, maxEvents: MAX_EVENTS });
+    const { failure } = world;
+    if (failure === undefined) return;
+    throw new TrialFailure(
+      failure.kind === 'violation'
+        ? `${failure.rule} failed (${failure.message})`
+        : `a server crashed (${failure.message})`,
+    );
+  }
+
+  /** Checks that the views of an idle cluster agree with what the services have applied. */
+  private compareViews(watch: InvariantWatch): void {
+    if (!watch.checksLog) {
+      throw new TrialFailure('entries were committed and discarded before they could be read');
+    }
+    for (const [me, { raft, applied }] of this.servers) {
+      const { log, commitIndex, inspection } = raft.view!();
+      if (inspection?.isStale === true) continue;
+      const uncompacted = commitIndex - log.snapshotIndex;
+      const commands = Array.from({ length: uncompacted }, (_, i) => log.command(commitIndex - i));
+      // A leader may add entries without a command, and some logs store commands in another form.
+      const last = commands.find(
+        (command) => typeof command === 'number' && command >= FIRST_COMMAND,
+      );
+      if (commitIndex < applied.index || (last !== undefined && last !== applied.command)) {
+        throw new TrialFailure(
+          `s${me} applied index ${applied.index}, but its commit index reads as ${commitIndex}`,
+        );
+      }
+    }
+  }
+
+  private boot(env: Env, me: number, start: Start, fields: RaftFields | undefined): void {
+    let program: RaftProgram | undefined;
+    const applied: Server['applied'] = { index: 0, command: undefined };
+    const apply = applier(
+      env,
+      (message) => {
+        const { index } = message;
+        if (index <= applied.index) return;
+        applied.index = index;
+        applied.command = message.kind === 'command' ? message.command : Number(message.snapshot);
+        if (message.kind === 'command' && index % this.snapshotEvery === 0) {
+          this.recordLocks(program, () => raft.snapshot(index, String(message.command)));
+        }
+      },
+      { isSynchronous: true },
+    );
+    const make = raftOf(start, { fields, onStart: (started) => void (program = started) });
+    const peers = SERVERS.map((id) => env.peer(id));
+    const raft = make(env, peers, me, diskPersister(env), apply);
+    this.servers.set(me, { raft, program, applied });
+    if (program !== undefined) this.initialValues[me] ??= readValues(program);
+    this.watch?.began(env.id, raft.view!());
+    env.serve(raft.handlers);
+    const poll = (): void => {
+      this.recordLocks(program, () => this.submitIfLeader(me, raft));
+      env.setTimer(POLL_MS, poll);
+    };
+    env.setTimer(POLL_MS, poll);
+  }
+
+  private submitIfLeader(me: number, raft: Raft): void {
+    const { term, isLeader } = raft.getState();
+    if (!isLeader) return;
+    this.leader = me;
+    this.leaderTerm = term;
+    for (const command of this.unsubmitted.splice(0)) raft.startInTime!(command, skip);
+  }
+
+  private recordLocks(program: RaftProgram | undefined, call: () => void): void {
+    const locks = program?.shape.fields.filter(({ kind }) => kind === 'lock') ?? [];
+    const count = (): number[] => locks.map((lock) => acquisitionsOf(program!.memory(), lock));
+    const before = count();
+    call();
+    for (const [i, after] of count().entries()) {
+      if (after !== before[i]) this.usedLocks.add(locks[i]!.name);
+    }
+  }
+}
+
+function readValues({ memory, shape }: RaftProgram): FieldValues {
+  return new Map(
+    withFirstEntries(shape.fields).map((field) => [
+      field.name,
+      field.kind === 'list' ? lengthOf(memory(), field) : rawAt(memory(), field),
+    ]),
+  );
+}
+
+const expect: Tester<unknown, unknown>['expect'] = (check, holds, problem) => {
+  if (!holds) throw new InvariantViolation(check, problem());
+};
+
+function skip(): void {}

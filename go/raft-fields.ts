@@ -1,0 +1,60 @@
+import type { Field } from './memory.ts';
+
+/**
+ * Describes where a Raft written in Go stores the state of Figure 2. Fields are identified by name,
+ * because their addresses differ between servers and between incarnations.
+ */
+export interface RaftFields {
+  readonly term: string;
+  readonly role: RoleField;
+  readonly votedFor?: string | undefined;
+  readonly commitIndex: IndexField;
+  readonly lastApplied?: IndexField | undefined;
+  readonly log: string;
+  /** Number of placeholder entries at the start of the log before the first snapshot. */
+  readonly placeholders: number;
+  /** Undefined if the layout of the log after a snapshot is unknown. */
+  readonly snapshot?: SnapshotFields | undefined;
+  /** The mutexes that protect these fields. The fields are not read while one of them is held. */
+  readonly locks: readonly string[];
+  /**
+   * False if the fields could not be validated across a restart. The checks on the log then stop at
+   * the first restart of a run.
+   */
+  readonly isValidAfterRestart: boolean;
+}
+
+/** The field that holds a server's role, and its values for two of the three roles. */
+export interface RoleField {
+  readonly name: string;
+  readonly leader: number | string;
+  readonly follower: number | string;
+}
+
+/** A field that holds a log index. */
+export interface IndexField {
+  readonly name: string;
+  /** Added to the field's value to get the 1-based index. It is 1 if the solution counts from 0. */
+  readonly offset: number;
+  /** True if the value is a position in the log's slice, so that it shrinks with every snapshot. */
+  readonly isRelative: boolean;
+}
+
+/** Describes where the log starts once it has been compacted. */
+export interface SnapshotFields {
+  /** The field from which the last index of the snapshot is derived. */
+  readonly index: string;
+  /** Added to the value of `index` to get the last index of the snapshot. */
+  readonly offset: number;
+  /** The value of `index` before the first snapshot, typically 0 or -1. */
+  readonly initial: number;
+  /** Number of placeholder entries at the start of the log after a snapshot. */
+  readonly placeholders: number;
+  /** All fields that store the term of the snapshot's last entry. May be empty. */
+  readonly terms: readonly string[];
+}
+
+/** Returns the field of a log entry that holds its term, or undefined if `list` is not a log. */
+export function entryTermField({ entry = [] }: Field): Field | undefined {
+  return entry.find(({ kind, name }) => kind === 'int' && /term/i.test(name));
+}

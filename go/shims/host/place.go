@@ -1,0 +1,52 @@
+package host
+
+import (
+	"runtime"
+	"strconv"
+	"strings"
+)
+
+// modulePrefix starts the path of every file in the solution's module. The build replaces it with
+// the module's real name.
+const modulePrefix = "6.5840/"
+
+// shimFolders are the folders of the module whose code is Faultlab's.
+var shimFolders = []string{"faultlab/", "labrpc/", "labgob/", "tester1/", "kvtest1/", "raft/persister"}
+
+// Place returns the file and line of the solution's innermost function on the current stack.
+func Place() string {
+	callers := make([]uintptr, 32)
+	return placeIn(callers[:runtime.Callers(2, callers)])
+}
+
+// IsInSolution reports whether one of the solution's functions is on the current stack.
+func IsInSolution() bool {
+	callers := make([]uintptr, 256)
+	_, found := solutionFrame(callers[:runtime.Callers(2, callers)])
+	return found
+}
+
+func placeIn(callers []uintptr) string {
+	frame, _ := solutionFrame(callers)
+	return strings.TrimPrefix(frame.File, modulePrefix) + ":" + strconv.Itoa(frame.Line)
+}
+
+// solutionFrame returns the solution's innermost frame, or the outermost frame if there is none.
+func solutionFrame(callers []uintptr) (runtime.Frame, bool) {
+	frames := runtime.CallersFrames(callers)
+	for {
+		frame, more := frames.Next()
+		if found := isSolutionFile(frame.File); found || !more {
+			return frame, found
+		}
+	}
+}
+
+func isSolutionFile(file string) bool {
+	for _, folder := range shimFolders {
+		if strings.HasPrefix(file, modulePrefix+folder) {
+			return false
+		}
+	}
+	return strings.HasPrefix(file, modulePrefix)
+}
