@@ -9,6 +9,7 @@ import {
 import { invariant, type Env, type Peer } from '../sim/index.ts';
 import { Life, type Start } from './life.ts';
 import type { Bytes } from './node-instance.ts';
+import { watchRetries } from './retry-watch.ts';
 import { textIn, utf8 } from './text.ts';
 
 /** The error for a scenario that gives a Go controller a replicated configuration store. */
@@ -27,6 +28,16 @@ class Client {
   constructor(env: Env, start: Start) {
     this.env = env;
     this.life = new Life(env, start);
+  }
+
+  /** Ends the run if this client keeps calling only one of these servers without a reply. */
+  watch(servers: readonly Peer[]): void {
+    this.life.reach(
+      watchRetries(
+        this.env,
+        servers.map(({ id }) => this.env.peer(id)),
+      ),
+    );
   }
 
   /** Creates a clerk. @param servers the names of its servers, separated by spaces */
@@ -143,7 +154,10 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
     throw new Error(SINGLE_STORE_ONLY);
   };
   return {
-    clerk: (env, servers) => clientOf(env).clerk(namesOf(servers)),
+    clerk: (env, servers) => {
+      clientOf(env).watch([servers].flat());
+      return clientOf(env).clerk(namesOf(servers));
+    },
     lock: (env, clerk, name) => clientOf(env).lock(clerk, name),
     store: (env, servers) => {
       stores.set(env, namesOf(servers));

@@ -4,11 +4,13 @@ import type {
   ApplyMessage,
   Command,
   MakeRaft,
+  Persister,
   Raft,
   ServerState,
   StartResult,
 } from '../raft/index.ts';
 import type { Env } from '../sim/index.ts';
+import { STARTS_FROM_SNAPSHOT } from './diagnosis.ts';
 import { handlersOf } from './handlers.ts';
 import { Life, type Start } from './life.ts';
 import type { Frame } from './node-instance.ts';
@@ -36,6 +38,7 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
     });
     life.reach(peers);
     const ids = peers.map(({ id }) => id).join(' ');
+    traceSnapshot(env, persister);
     const snapshot = decodeServiceSnapshot(persister.readSnapshot() ?? '');
     life.makeServer('raft', me, ids, persister.readState(), snapshot);
     const program = raftProgramOf(life, true);
@@ -64,6 +67,11 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
     };
   };
   return Object.assign(make, { isSynchronous: true, mayWrapSnapshot });
+}
+
+/** Writes to the trace that a server starts from a snapshot, if it does. */
+export function traceSnapshot(env: Env, persister: Persister): void {
+  if (persister.readSnapshot() !== undefined) env.log(() => STARTS_FROM_SNAPSHOT);
 }
 
 /** Returns a function that calls GetState, or returns its last result while it is blocked. */

@@ -6,7 +6,7 @@ import { SINGLE_STORE_ONLY } from './clients.ts';
 import { handlersOf } from './handlers.ts';
 import { Life, type Start } from './life.ts';
 import type { RaftFields } from './raft-fields.ts';
-import { attachView, raftProgramOf, stateOf, viewMethod } from './raft.ts';
+import { attachView, raftProgramOf, stateOf, traceSnapshot, viewMethod } from './raft.ts';
 import { saverOf } from './saver.ts';
 import { commandIn, commandText, storable, textIn, utf8 } from './text.ts';
 
@@ -131,6 +131,7 @@ function replicated(
   const life = new Life(env, start, { save: saverOf(persister, storable) });
   life.reach(peers);
   prepare?.(life);
+  traceSnapshot(env, persister);
   const ids = peers.map(({ id }) => id).join(' ');
   const numbers = `${gid} ${maxRaftState}`;
   life.makeServer(

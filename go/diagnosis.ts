@@ -1,0 +1,241 @@
+/**
+ * Explains a failed run of a Go solution from its trace. The Go programs write the lines that this
+ * file parses; see shims/host/tell.go.
+ */
+import type { RunResult } from '../harness/judge/result.ts';
+import type { JobReport } from '../harness/run/job.ts';
+import { TESTER } from '../harness/run/scenario-tester.ts';
+import { Trace, type TraceRecord } from '../sim/index.ts';
+
+/** The trace line of a server that finds a snapshot in its persister when it starts. */
+export const STARTS_FROM_SNAPSHOT = 'starts from a persisted snapshot';
+
+/** The maximum number of source lines that a diagnosis shows. */
+const MAX_SOURCE_LINES = 4;
+
+/** A call counts as repeated if one operation has made it at least this often. */
+const MIN_REPEATS = 10;
+
+/** Checks on Raft itself, which a service's Snapshot and Restore cannot cause to fail. */
+const RAFT_CHECK = /^(Election|Leader|Log|State Machine|Commit|Monotone|one leader|apply order)/;
+
+/** Matches a finished RPC: its target, method, reply (if any) and call site. */
+const CALL = /^(\S+) (\S+) .*? (?:got no reply|replied (.*)) \(called at (\S+)\)$/s;
+
+/** A line that a node has written to the trace. */
+interface Line {
+  readonly node: string;
+  readonly text: string;
+  readonly event: number;
+  readonly timeUs: number;
+}
+
+/** The parts of a report that {@link diagnose} reads. */
+export type FailedRun = Pick<JobReport, 'trace' | 'result' | 'history'>;
+
+/**
+ * Returns a few lines that help a student find the cause of a failure: first the lines of their
+ * code that led to it, then context such as a failed Decode. The result may be empty.
+ * @param run a failed run that was traced at the default level
+ */
+export function diagnose(run: FailedRun): string[] {
+  const { result } = run;
+  const trace = Trace.from(run.trace);
+  const lines = [...trace]
+    .filter(({ event }) => event <= (result.event ?? Infinity))
+    .flatMap(lineOf);
+  const isTimeout = result.class === 'liveness';
+  const chain = isTimeout ? [] : causalLines(trace, failingEvent(run));
+  const named = namedNodes(result, lines);
+  const involved = new Set([...named, ...chain.map(({ node }) => node)]);
+  const blocked = lines.filter(({ text }) => /^at \S+: .* has not returned for /.test(text));
+  const repeated = isTimeout || result.verdict === 'crash' ? repeatedCalls(run, lines) : [];
+  // If nothing happened in time, there is no chain of causes. The last changes are the best lead.
+  const needsFallback = isTimeout && blocked.length + repeated.length === 0;
+  const causes = needsFallback
+    ? lastChanges(lines, named)
+    : sourceLines(result, chain, named, lines);
+  return [
+    ...[...blocked.slice(0, 1), ...causes].map(format),
+    ...repeated,
+    ...persistenceProblems(result, lines),
+    ...snapshotRestart(result, lines, involved),
+  ];
+}
+
+function lineOf({ kind, node, text, event, timeUs }: TraceRecord): Line[] {
+  return kind === 'log' && node !== undefined && text !== undefined
+    ? [{ node, text, event, timeUs }]
+    : [];
+}
+
+/** Returns the event at which the failure happened, which may be before it was detected. */
+function failingEvent({ result, history }: FailedRun): number {
+  const culprit = result.story?.findLast(({ isCulprit }) => isCulprit === true);
+  const operation = history.find(
+    ({ client, invokedUs, completedUs = Infinity }) =>
+      client === culprit?.who && invokedUs <= culprit.timeUs && culprit.timeUs < completedUs,
+  );
+  return operation?.event ?? result.event ?? 0;
+}
+
+/** Returns the lines of an event and of its causes, oldest first. */
+function causalLines(trace: Trace, event: number): Line[] {
+  const chain: TraceRecord[][] = [];
+  // The chain reaches back to the start of the run. Only its end is related to the failure.
+  for (let number = event; number > 0 && chain.length < 12;) {
+    const records = trace.of(number);
+    const cause = records[0]?.cause ?? 0;
+    chain.push(records);
+    if (cause >= number || records.some(({ kind }) => kind === 'invocation')) break;
+    number = cause;
+  }
+  return chain.toReversed().flat().flatMap(lineOf);
+}
+
+/** Returns the nodes that the failure names, by themselves (`s1`) or by their group (`group 2`). */
+function namedNodes({ reason = '', where = '' }: RunResult, lines: readonly Line[]): string[] {
+  const words = new Set(`${reason} ${where}`.split(/[^\w.+]+/));
+  const groups = [...reason.matchAll(/\bgroup (\d+)/g)].map(([, gid]) => `g${gid}`);
+  return [...new Set(lines.map(({ node }) => node))].filter(
+    (node) => node !== TESTER && (words.has(node) || groups.includes(groupOf(node))),
+  );
+}
+
+/**
+ * Selects the last changes on the causal chain. A named server that is not on the chain adds its
+ * last change of the state that the check is about, such as the other of two leaders taking office.
+ */
+function sourceLines(
+  { check = '' }: RunResult,
+  chain: readonly Line[],
+  named: readonly string[],
+  lines: readonly Line[],
+): Line[] {
+  if (chain.length === 0) return [];
+  const topic = /Election|leader a term/.test(check) ? /role|state|leader/i : /log|entries|commit/i;
+  const isOnTopic = (line: Line): boolean => isChange(line) && topic.test(changeIn(line));
+  const others = named
+    .filter((node) => !chain.some((line) => line.node === node && isOnTopic(line)))
+    .flatMap((node) => lines.findLast((line) => line.node === node && isOnTopic(line)) ?? [])
+    .slice(0, RAFT_CHECK.test(check) ? 2 : 0);
+  // For a wrong result, the reply that the clerk got says more than Raft's bookkeeping before it.
+  const reply = RAFT_CHECK.test(check) ? undefined : chain.findLast(({ text }) => CALL.test(text));
+  const extra = reply === undefined ? others : [reply];
+  const changes = chain.filter(isChange).slice(extra.length - MAX_SOURCE_LINES);
+  const selected = new Set([...changes, ...extra]);
+  return [...selected].toSorted((a, b) => a.event - b.event);
+}
+
+/** Returns the last change at each of the last few source lines, on the named servers if any. */
+function lastChanges(lines: readonly Line[], named: readonly string[]): Line[] {
+  const changes = lines.filter(isChange);
+  const onNamed = changes.filter(({ node }) => named.includes(node));
+  const byPlace = new Map<string, Line>();
+  for (const line of onNamed.length > 0 ? onNamed : changes) {
+    byPlace.delete(placeIn(line));
+    byPlace.set(placeIn(line), line);
+  }
+  return [...byPlace.values()].slice(1 - MAX_SOURCE_LINES);
+}
+
+/** Describes the call that the oldest pending operation has repeated most recently. */
+function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[] {
+  for (const { status, client, invokedUs, input } of history) {
+    if (status !== 'pending') continue;
+    const calls = lines
+      .filter(({ node, timeUs }) => node === client && timeUs >= invokedUs)
+      .map(({ text }) => CALL.exec(text))
+      .filter((call) => call !== null);
+    // A sharded clerk alternates between several calls. The most frequent one is its retry loop.
+    const counts = new Map<string, number>();
+    for (const call of calls) counts.set(call[4]!, (counts.get(call[4]!) ?? 0) + 1);
+    const [place, count = 0] = [...counts].toSorted((a, b) => b[1] - a[1])[0] ?? [];
+    if (count < MIN_REPEATS) continue;
+    const own = calls.filter((call) => call[4] === place);
+    const targets = [...new Set(own.map(([, target]) => target!))].toSorted();
+    const reply = own.findLast((call) => call[3] !== undefined)?.[3];
+    const outcome = reply === undefined ? 'without a reply' : `and the last reply was ${reply}`;
+    const { op = 'operation', key } = (input ?? {}) as { op?: string; key?: string };
+    return [
+      `${client} is stuck in its ${op}${key === undefined ? '' : ` of "${key}"`}: at ${place} it ` +
+        `has called ${own[0]![2]} on ${targets.join(', ')} ${count} times, ${outcome}`,
+    ];
+  }
+  return [];
+}
+
+function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[]): string[] {
+  // Solutions commonly decode an empty snapshot at the first start, and ignore the error.
+  const decode = lines.findLast(({ text }) => /^at \S+: Decode failed: (?!EOF$)/.test(text));
+  const emptied = lines.find(({ text }) => /^at \S+: saved an empty snapshot$/.test(text));
+  const isAboutSnapshots = /snapshot/i.test(reason) || lines.some(isRestartedLater(emptied));
+  return [
+    ...(decode === undefined ? [] : [`${format(decode)}; check that it mirrors Encode`]),
+    ...(emptied === undefined || !isAboutSnapshots
+      ? []
+      : [`${format(emptied)}; every Save must pass the current snapshot`]),
+  ];
+}
+
+function isRestartedLater(save: Line | undefined): (line: Line) => boolean {
+  return ({ node, event, text }) =>
+    node === save?.node && event > save.event && text.includes('program in Go');
+}
+
+/** Points to Snapshot and Restore if a server that is involved has restarted from a snapshot. */
+function snapshotRestart(
+  { check = '', simMs, class: kind }: RunResult,
+  lines: readonly Line[],
+  involved: ReadonlySet<string>,
+): string[] {
+  if (kind === 'performance') return [];
+  const restarts = lines.filter(({ text }) => text === STARTS_FROM_SNAPSHOT);
+  const groups = new Set([...involved].map(groupOf));
+  const restart =
+    restarts.findLast(({ node }) => involved.has(node)) ??
+    restarts.findLast(({ node }) => groups.has(groupOf(node))) ??
+    // A clerk that is stuck has no causal chain, so any group may be the cause.
+    (kind === 'liveness' ? restarts.at(-1) : undefined);
+  if (restart === undefined) return [];
+  const gid = /^g(\d+)/.exec(restart.node)?.[1];
+  const who = gid === undefined ? restart.node : `${restart.node} of group ${gid}`;
+  const endUs = lines.at(-1)?.timeUs ?? simMs * 1000;
+  const hasService = lines.some(({ text }) => /^\S+ (?!Raft\.)\S+ .*\(called at /s.test(text));
+  const advice =
+    hasService && !RAFT_CHECK.test(check)
+      ? 'check that Snapshot and Restore cover all of the state'
+      : 'check what Make restores from the persister';
+  return [
+    `${who} restarted from a snapshot ${seconds(endUs - restart.timeUs)} before the run ended; ` +
+      advice,
+  ];
+}
+
+function isChange({ text }: Line): boolean {
+  return /^at \S+: .* -> /.test(text);
+}
+
+function placeIn({ text }: Line): string {
+  return text.slice(0, text.indexOf(': '));
+}
+
+function changeIn({ text }: Line): string {
+  return text.slice(text.indexOf(': '));
+}
+
+/** Returns `g2` for `g2.s0`, and an empty string for a node outside the shard groups. */
+function groupOf(node: string): string {
+  return /^g\d+/.exec(node)?.[0] ?? '';
+}
+
+function format({ node, text, timeUs }: Line): string {
+  const [, target, method, reply, place] = CALL.exec(text) ?? [];
+  const outcome = reply === undefined ? 'got no reply' : `returned ${reply}`;
+  const what = place === undefined ? text : `at ${place}: ${method} on ${target} ${outcome}`;
+  return `${seconds(timeUs)} ${node} ${what}`;
+}
+
+function seconds(us: number): string {
+  return `${(us / 1e6).toFixed(3)} s`;
+}
