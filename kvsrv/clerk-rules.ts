@@ -1,22 +1,22 @@
 import type { PutErr, PutOutcome } from './contract.ts';
 
-/** How a put has gone so far. */
+/** Counts the attempts of one put. */
 export interface PutAttempts {
-  /** Requests sent. */
+  /** Number of requests sent. */
   readonly sent: number;
-  /** Requests that were answered by nobody: lost on the way there, or on the way back. */
+  /** Number of requests that got no reply, because either the request or the reply was lost. */
   readonly failed: number;
 }
 
-/** The decisions of the clerk. */
+/** The clerk's decisions. A known bug can replace any of them. */
 export interface ClerkRules {
-  /** What the client is told when the server has answered. */
+  /** Maps the server's reply to the result that the clerk returns to the client. */
   outcome(err: PutErr, attempts: PutAttempts): PutOutcome;
 }
 
 export const clerkRules: ClerkRules = {
-  // The server refused *this* request. An earlier one whose answer was lost may have been executed,
-  // and may itself be the reason why the version does not match any more. (Even after ErrNoKey: it
-  // may still be on its way, and find the key at its version.)
+  // An error only says that the server rejected the latest request. An earlier request whose reply
+  // was lost may have been executed, and may even be why the version no longer matches. This also
+  // applies to ErrNoKey, because the earlier request may still be in flight and match later.
   outcome: (err, { failed }) => (err !== 'OK' && failed > 0 ? 'ErrMaybe' : err),
 };

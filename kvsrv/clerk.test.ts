@@ -4,26 +4,26 @@ import { World, type Peer } from '../sim/index.ts';
 import { clerkRules } from './clerk-rules.ts';
 import { makeKvClerk, type ClerkOptions, type KvClerk, type PutErr } from './index.ts';
 
-/** How often a request is lost before it is answered, and with what. */
+/** How many requests are lost before one gets a reply, and what that reply is. */
 interface Script {
   readonly losses: number;
   readonly reply: unknown;
 }
 
-interface Course {
+interface TestRun {
   readonly result: unknown;
   readonly requests: [method: string, args: unknown, atMs: number][];
   readonly endMs: number;
 }
 
-/** A clerk whose server answers by a script. Each request takes 2 ms. */
-async function course(
+/** Runs a clerk against a scripted server. Each request takes 2 ms. */
+async function runScript(
   script: Script,
   work: (clerk: KvClerk) => Promise<unknown>,
   options?: ClerkOptions,
-): Promise<Course> {
+): Promise<TestRun> {
   const world = new World(1, { host: nodeHost() });
-  const requests: Course['requests'] = [];
+  const requests: TestRun['requests'] = [];
   let result: unknown = 'not finished';
   let endMs = -1;
   world.addNode('client', async (env) => {
@@ -52,55 +52,55 @@ describe('a put', () => {
     [0, 'OK', 'OK'],
     [0, 'ErrVersion', 'ErrVersion'],
     [0, 'ErrNoKey', 'ErrNoKey'],
-    // Whoever asked before may have been heard.
+    // After a loss, an earlier request may have been executed.
     [1, 'OK', 'OK'],
     [1, 'ErrVersion', 'ErrMaybe'],
     [1, 'ErrNoKey', 'ErrMaybe'],
     [5, 'OK', 'OK'],
     [5, 'ErrVersion', 'ErrMaybe'],
   ];
-  test.each(table)('after %d losses, answered %s, says %s', async (losses, err, outcome) => {
-    const { result, requests } = await course({ losses, reply: { err } }, put);
+  test.each(table)('after %d losses and the reply %s returns %s', async (losses, err, outcome) => {
+    const { result, requests } = await runScript({ losses, reply: { err } }, put);
     expect(result).toBe(outcome);
     expect(requests).toHaveLength(losses + 1);
     expect(clerkRules.outcome(err, { sent: losses + 1, failed: losses })).toBe(outcome);
   });
 
-  test('sends the same request every time, 100 ms after it knows that one is lost', async () => {
-    const { requests } = await course({ losses: 3, reply: { err: 'OK' } }, put);
+  test('resends the same request 100 ms after each loss', async () => {
+    const { requests } = await runScript({ losses: 3, reply: { err: 'OK' } }, put);
     const args = { key: 'k', value: 'v', version: 3 };
     expect(requests).toEqual([0, 102, 204, 306].map((atMs) => ['put', args, atMs]));
   });
 
-  test('never gives up, unless its patience is limited', async () => {
-    const { result, requests } = await course({ losses: Infinity, reply: undefined }, put);
+  test('never gives up without a timeout', async () => {
+    const { result, requests } = await runScript({ losses: Infinity, reply: undefined }, put);
     expect(result).toBe('not finished');
     expect(requests.length).toBeGreaterThan(35_000);
   });
 
-  test('whose patience ends says ErrMaybe, and sends nothing more', async () => {
+  test('that times out returns ErrMaybe and stops sending', async () => {
     const script = { losses: Infinity, reply: undefined };
-    const { result, requests, endMs } = await course(script, put, { patienceMs: 250 });
+    const { result, requests, endMs } = await runScript(script, put, { patienceMs: 250 });
     expect(result).toBe('ErrMaybe');
-    // Lost at 2, 104, 206 and 308 ms: the first loss after 250 ms is the last.
+    // Losses at 2, 104, 206 and 308 ms. The clerk stops at the first loss after 250 ms.
     expect([requests.length, endMs]).toEqual([4, 308]);
   });
 
-  test('without any patience asks once', async () => {
+  test('with a timeout of zero is sent once', async () => {
     const script = { losses: 1, reply: { err: 'OK' } };
-    const { result, requests } = await course(script, put, { patienceMs: 0 });
+    const { result, requests } = await runScript(script, put, { patienceMs: 0 });
     expect([result, requests.length]).toEqual(['ErrMaybe', 1]);
   });
 
-  test('that is answered in time is not touched by its patience', async () => {
+  test('that gets a reply in time is not affected by its timeout', async () => {
     const script = { losses: 2, reply: { err: 'ErrVersion' } };
-    const { result, requests } = await course(script, put, { patienceMs: 250 });
+    const { result, requests } = await runScript(script, put, { patienceMs: 250 });
     expect([result, requests.length]).toEqual(['ErrMaybe', 3]);
   });
 
-  test('counts the losses of its own requests only', async () => {
+  test('counts only its own lost requests', async () => {
     const script = { losses: 2, reply: { err: 'ErrVersion' } };
-    const { result } = await course(script, async (clerk) => [
+    const { result } = await runScript(script, async (clerk) => [
       await clerk.put('k', 'v', 1),
       await clerk.put('k', 'v', 2),
     ]);
@@ -109,12 +109,12 @@ describe('a put', () => {
 });
 
 describe('a get', () => {
-  test('asks until it is answered, whatever the patience for puts', async () => {
+  test('retries until it gets a reply, regardless of the put timeout', async () => {
     for (const reply of [
       { value: 'x', version: 4, err: 'OK' },
       { value: '', version: 0, err: 'ErrNoKey' },
     ]) {
-      const { result, requests } = await course({ losses: 20, reply }, get, { patienceMs: 5 });
+      const { result, requests } = await runScript({ losses: 20, reply }, get, { patienceMs: 5 });
       expect(result).toEqual(reply);
       expect(requests).toHaveLength(21);
       expect(requests[20]).toEqual(['get', { key: 'k' }, 20 * 102]);

@@ -7,9 +7,9 @@ const RETRY_PAUSE_MS = 100;
 
 /** How the clerk sends requests and waits. */
 export interface ClerkPorts {
-  /** Send a request; undefined if no reply came. */
+  /** Sends a request. Resolves with undefined if no reply arrives. */
   call(server: Peer, method: 'get' | 'put', args: unknown): Promise<unknown>;
-  /** Wait before the next attempt. */
+  /** Waits before the next attempt. */
   pause(env: Env): Promise<void>;
 }
 
@@ -19,7 +19,8 @@ export const clerkPorts: ClerkPorts = {
 };
 
 /**
- * The clerk of lab 2: it tries again until it is answered, and says `ErrMaybe` if it cannot know.
+ * Builds the lab 2 clerk. It retries until it gets a reply, and returns `ErrMaybe` if the outcome
+ * of a put is unknown.
  */
 export function kvClerk(rules: ClerkRules, ports: ClerkPorts): MakeKvClerk {
   return (env, server, options = {}) => ({

@@ -1,11 +1,11 @@
 import type { CallHandler, Env, Peer } from '../sim/index.ts';
 
 /**
- * The contracts of lab 2: what our server, clerk and lock offer, and what anybody's must offer to
- * stand in for them.
+ * The interfaces of the lab 2 server, clerk and lock. The reference implementation and any
+ * replacement must provide them.
  */
 
-/** Version of a key: the number of times it was written; 0 = it does not exist. */
+/** A key's version is the number of times it has been written. 0 means that it does not exist. */
 export type Version = number;
 
 export interface GetArgs {
@@ -23,14 +23,14 @@ export interface GetReply {
 export interface PutArgs {
   readonly key: string;
   readonly value: string;
-  /** Write only if the key is at this version; 0 creates the key. */
+  /** The put only succeeds if the key has this version. Use 0 to create the key. */
   readonly version: Version;
 }
 
-/** What a server answers to a put. */
+/** The result of a put, as reported by the server. */
 export type PutErr =
   | 'OK'
-  /** The key exists, at another version. Nothing was written. */
+  /** The key exists with a different version. Nothing was written. */
   | 'ErrVersion'
   /** The key does not exist, and the version was not 0. Nothing was written. */
   | 'ErrNoKey';
@@ -40,12 +40,15 @@ export interface PutReply {
 }
 
 /**
- * What a clerk answers to a put. `ErrMaybe`: it may or may not have been executed; only a clerk
- * says so, never a server.
+ * The result of a put, as reported by a clerk. `ErrMaybe` means that the put may or may not have
+ * been executed. Servers never return it.
  */
 export type PutOutcome = PutErr | 'ErrMaybe';
 
-/** A server, as its RPC handlers. Anything that must survive a crash goes to `env.disk`. */
+/**
+ * A key/value server, given as its RPC handlers. State that must survive a crash goes to
+ * `env.disk`.
+ */
 export interface KvServer {
   readonly handlers: {
     get(args: GetArgs): GetReply | Promise<GetReply>;
@@ -56,8 +59,8 @@ export interface KvServer {
 export type MakeKvServer = (env: Env) => KvServer;
 
 /**
- * A client's way to the server: it retries until it is answered, and says `ErrMaybe` when it cannot
- * know the outcome.
+ * The client side of the service. It retries until it gets a reply, and returns `ErrMaybe` if the
+ * outcome of a put is unknown.
  */
 export interface KvClerk {
   get(key: string): Promise<GetReply>;
@@ -66,34 +69,34 @@ export interface KvClerk {
 
 export interface ClerkOptions {
   /**
-   * Give a put up after so many ms of failed attempts, and answer `ErrMaybe`. Default: never, as in
-   * the labs. Gets are never given up.
+   * Stop retrying a put after this many ms and return `ErrMaybe`. By default a put is retried
+   * forever, as in the labs. Gets are always retried forever.
    */
   readonly patienceMs?: number | undefined;
 }
 
 export type MakeKvClerk = (env: Env, server: Peer, options?: ClerkOptions) => KvClerk;
 
-/**
- * Mutual exclusion among clients, kept in one key of a KV server. No lease: holders do not crash.
- */
+/** A lock shared by clients and stored in one key. It has no lease, so holders must not crash. */
 export interface Lock {
   /** Resolves once this client holds the lock. */
   acquire(): Promise<void>;
-  /** Resolves once this client holds it no longer. Call it only while holding. */
+  /** Releases the lock. The client must hold it. */
   release(): Promise<void>;
 }
 
 export type MakeLock = (env: Env, clerk: KvClerk, name: string) => Lock;
 
-/** The layers of lab 2; a user's file exports any subset under these names. */
+/** The replaceable layers of lab 2. A user's file may export any subset of these names. */
 export interface KvLayers {
   readonly makeKvServer: MakeKvServer;
   readonly makeKvClerk: MakeKvClerk;
   readonly makeLock: MakeLock;
 }
 
-/** Handlers in the shape that {@link Env.serve} takes; somebody's server may have more of them. */
+/**
+ * Returns a server's handlers, including any extra ones, in the form that {@link Env.serve} takes.
+ */
 export function handlersOf({ handlers }: KvServer): Readonly<Record<string, CallHandler>> {
   return { ...handlers, get: handlers.get, put: handlers.put };
 }

@@ -1,6 +1,7 @@
 /**
- * @module The versioned key/value service: one server, its clerk and the lock (lab 2); and the same
- *   on a replicated state machine (lab 4).
+ * @module
+ * The versioned key/value service: a single server with its clerk and lock (lab 2), and a
+ * replicated version (lab 4).
  */
 export type {
   ClerkOptions,

@@ -1,27 +1,35 @@
 import type { GetReply, PutOutcome } from './contract.ts';
 
-/** The decisions of the lock. */
+/** The lock's decisions. A known bug can replace any of them. */
 export interface LockRules {
-  /** The key in which the lock of this name lives. */
+  /** Returns the key that stores the lock with this name. */
   keyOf(name: string): string;
-  /** What a holder writes: nobody else may write the same. `token` is this client's own. */
+  /**
+   * Returns the value that a holder writes, which must be unique. `token` is unique to the client.
+   */
   holderId(token: string): string;
-  /** Does this put of the own id make its client the holder? If not, it looks again. */
+  /**
+   * Returns true if this outcome proves that the lock was acquired. Otherwise the client rereads
+   * it.
+   */
   hasAcquired(outcome: PutOutcome): boolean;
-  /** Does this put of the free mark leave the lock free of its client? If not, it looks again. */
+  /**
+   * Returns true if this outcome proves that the lock was released. Otherwise the client rereads
+   * it.
+   */
   hasReleased(outcome: PutOutcome): boolean;
   isFree(reply: GetReply): boolean;
   isHeldBy(reply: GetReply, id: string): boolean;
 }
 
-/** The value of a lock that nobody holds. */
+/** The value of a lock that is not held. */
 export const FREE = '';
 
 export const lockRules: LockRules = {
   keyOf: (name) => `lock/${name}`,
   holderId: (token) => token,
-  // ErrMaybe and ErrVersion alike leave it open who wrote: a request given up earlier may have been
-  // executed since. Reading the key settles it.
+  // After ErrMaybe or ErrVersion the holder is unknown, because an earlier request from this client
+  // may have been executed in the meantime. Reading the key again resolves that.
   hasAcquired: (outcome) => outcome === 'OK',
   hasReleased: (outcome) => outcome === 'OK',
   isFree: ({ value }) => value === FREE,

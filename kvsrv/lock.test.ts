@@ -12,7 +12,7 @@ import {
 } from './index.ts';
 import { FREE, lockRules } from './lock-rules.ts';
 
-/** A key as a lock sees it. A put can be executed or not, and say something else about it. */
+/** A fake clerk for one key. A script decides whether each put is executed and what it returns. */
 class ScriptedKey implements KvClerk {
   value = FREE;
   version = 0;
@@ -80,11 +80,11 @@ describe('acquiring', () => {
     ['ErrMaybe', true, 1],
     ['ErrMaybe', false, 2],
     ['ErrVersion', false, 2],
-    // An earlier request, given up, may have been executed after all.
+    // An earlier, abandoned request may have been executed after all.
     ['ErrVersion', true, 1],
     ['ErrNoKey', false, 2],
   ];
-  test.each(outcomes)('after %s (executed: %s) looks who holds the lock', async (...outcome) => {
+  test.each(outcomes)('after %s (executed: %s) checks who holds the lock', async (...outcome) => {
     const [says, isExecuted, puts] = outcome;
     await alone([{ says, isExecuted }], async (lock, key) => {
       await lock.acquire();
@@ -93,7 +93,7 @@ describe('acquiring', () => {
     });
   });
 
-  test('waits while somebody else holds it, without asking all the time', async () => {
+  test('backs off while another client holds the lock', async () => {
     await alone([], async (lock, key, env) => {
       key.write('somebody else');
       env.setTimer(1000, () => key.write(FREE));
@@ -101,7 +101,7 @@ describe('acquiring', () => {
       expect(env.now()).toBeGreaterThan(1000);
       expect(env.now()).toBeLessThan(1000 + 64 + 5);
       expect(key.puts).toHaveLength(1);
-      // At most 64 ms between two looks, and at first less.
+      // The backoff starts small and is at most 64 ms.
       expect(key.gets).toBeGreaterThan(1000 / 66);
       expect(key.gets).toBeLessThan(80);
     });
@@ -109,7 +109,7 @@ describe('acquiring', () => {
 });
 
 describe('releasing', () => {
-  test('writes the free mark over its own id', async () => {
+  test('overwrites its own id with the free value', async () => {
     await alone([], async (lock, key) => {
       await lock.acquire();
       await lock.release();
@@ -122,7 +122,7 @@ describe('releasing', () => {
     ['ErrMaybe', false, 2],
     ['ErrVersion', false, 2],
     ['ErrVersion', true, 1],
-  ])('after %s (executed: %s) looks whether it still holds the lock', async (...outcome) => {
+  ])('after %s (executed: %s) checks whether it still holds the lock', async (...outcome) => {
     const [says, isExecuted, puts] = outcome;
     const acquired = { says: 'OK', isExecuted: true } as const;
     await alone([acquired, { says, isExecuted }], async (lock, key) => {
@@ -133,7 +133,7 @@ describe('releasing', () => {
     });
   });
 
-  test("leaves somebody else's lock alone", async () => {
+  test('does not release a lock that another client holds', async () => {
     await alone([], async (lock, key) => {
       await lock.acquire();
       key.write('somebody else');
@@ -144,13 +144,13 @@ describe('releasing', () => {
 });
 
 describe('the rules', () => {
-  test('give each name a key of its own, apart from the keys of clients', () => {
+  test("give each lock its own key, separate from the clients' keys", () => {
     const keys = ['a', 'b', '', 'lock/a'].map((name) => lockRules.keyOf(name));
     expect(new Set(keys).size).toBe(4);
     expect(keys.every((key) => key.startsWith('lock/'))).toBe(true);
   });
 
-  test('know a free key, whether it never existed or was released', () => {
+  test('treat both a missing key and a released key as free', () => {
     expect(lockRules.isFree({ value: '', version: 0, err: 'ErrNoKey' })).toBe(true);
     expect(lockRules.isFree({ value: FREE, version: 8, err: 'OK' })).toBe(true);
     expect(lockRules.isFree({ value: 'x', version: 1, err: 'OK' })).toBe(false);
@@ -158,7 +158,7 @@ describe('the rules', () => {
 });
 
 describe('many clients on an unreliable network', () => {
-  test('hold one lock one after the other, and two locks at a time', async () => {
+  test('hold each lock exclusively, and different locks concurrently', async () => {
     const world = new World('locks', { host: nodeHost(), plan: { profile: 'lab-unreliable' } });
     world.addNode('server', (env) => env.serve(handlersOf(makeKvServer(env))));
     const holders = { a: 0, b: 0 };

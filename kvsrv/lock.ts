@@ -2,24 +2,23 @@ import type { Env } from '../sim/index.ts';
 import type { KvClerk, MakeLock } from './contract.ts';
 import { FREE, lockRules, type LockRules } from './lock-rules.ts';
 
-/** How often the wait doubles before looking again whether a lock is free: from 2 ms to 64. */
+/** How many times the maximum backoff doubles while the lock is held: from 2 ms up to 64 ms. */
 const DOUBLINGS = 5;
 
-/** How the lock waits for its turn. */
+/** How a client waits for a lock that is held. */
 export interface LockPorts {
-  /** Wait before looking again; `looked` = how often it has looked in vain. */
+  /** Waits before checking the lock again. `looked` is the number of earlier attempts. */
   backOff(env: Env, looked: number): Promise<void>;
 }
 
 export const lockPorts: LockPorts = {
-  // Random, so that waiters do not come back together; doubling, so that many do not flood the
-  // server.
+  // Randomised exponential backoff, so that waiters neither retry in lockstep nor flood the server.
   backOff: (env, looked) => env.sleep(env.random.between(1, 2 << Math.min(looked, DOUBLINGS))),
 };
 
 /**
- * The lock of lab 2: a key that holds the id of the holder, or nothing. A versioned put is a
- * compare-and-set, so of all who saw the lock free at one version only one gets it.
+ * Builds the lab 2 lock: a key that contains the holder's id, or is empty. A versioned put is a
+ * compare-and-set, so only one of the clients that saw the lock free can acquire it.
  */
 export function lock(rules: LockRules, ports: LockPorts): MakeLock {
   return (env: Env, clerk: KvClerk, name: string) => {

@@ -1,19 +1,16 @@
 import type { GetReply, PutArgs, PutErr, Version } from './contract.ts';
 
-/** What the server keeps of a key. */
+/** The value and version that the server stores for a key. */
 export interface Entry {
   readonly value: string;
   readonly version: Version;
 }
 
-/**
- * The decisions of the server, each a pure function, so that one of them can be replaced by a wrong
- * one.
- */
+/** The server's decisions, as pure functions. A known bug can replace any of them. */
 export interface ServerRules {
-  /** May this put write? `OK` if so. */
+  /** Returns `OK` if the put may write, and otherwise the error to reply with. */
   judgePut(entry: Entry | undefined, args: PutArgs): PutErr;
-  /** The entry after a put that may write. */
+  /** Returns the new entry after a successful put. */
   written(entry: Entry | undefined, args: PutArgs): Entry;
   answerGet(entry: Entry | undefined): GetReply;
 }
@@ -24,8 +21,7 @@ export const serverRules: ServerRules = {
     return version === entry.version ? 'OK' : 'ErrVersion';
   },
 
-  // The version counts the writes of a key, so that it never returns to an earlier value and a put
-  // that is executed late can never match again.
+  // The version counts the writes to a key and never repeats, so a delayed put cannot match again.
   written: (entry, { value }) => ({ value, version: (entry?.version ?? 0) + 1 }),
 
   answerGet: (entry) =>

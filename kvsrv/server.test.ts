@@ -4,7 +4,7 @@ import { World } from '../sim/index.ts';
 import { makeKvServer, type KvServer } from './index.ts';
 import { serverRules, type Entry } from './server-rules.ts';
 
-/** Every case of the contract: what the key holds, at which version the put comes, the outcome. */
+/** All cases of a put: the existing entry, the put's version, the result and the new entry. */
 const table: [entry: Entry | undefined, version: number, err: string, after: Entry | undefined][] =
   [
     [undefined, 0, 'OK', { value: 'new', version: 1 }],
@@ -21,7 +21,7 @@ const table: [entry: Entry | undefined, version: number, err: string, after: Ent
 
 type Life = (server: KvServer) => void | Promise<void>;
 
-/** One server through several lives, with a crash between two of them. */
+/** Runs one server through several incarnations, with a crash between each two. */
 async function live(...lives: Life[]): Promise<void> {
   const world = new World(1, { host: nodeHost() });
   world.addNode('server', async (env) => {
@@ -39,7 +39,7 @@ async function live(...lives: Life[]): Promise<void> {
   expect(world.machine('server').lives).toBe(lives.length);
 }
 
-/** Bring a key to the state of an entry: by puts, as anybody would. */
+/** Brings a key to the given value and version using ordinary puts. */
 async function prepare({ handlers }: KvServer, key: string, entry: Entry): Promise<void> {
   for (let version = 0; version < entry.version; version++) {
     const value = version === entry.version - 1 ? entry.value : 'before';
@@ -48,29 +48,33 @@ async function prepare({ handlers }: KvServer, key: string, entry: Entry): Promi
 }
 
 describe('a put', () => {
-  test.each(table)('on %j at version %d answers %s', async (entry, version, err, after) => {
-    await live(async (server) => {
-      const { handlers } = server;
-      if (entry !== undefined) await prepare(server, 'k', entry);
-      expect(await handlers.put({ key: 'k', value: 'new', version })).toEqual({ err });
-      expect(await handlers.get({ key: 'k' })).toEqual(
-        after === undefined ? { value: '', version: 0, err: 'ErrNoKey' } : { ...after, err: 'OK' },
-      );
+  describe('only writes at the version that the key has', () => {
+    test.each(table)('on %j at version %d returns %s', async (entry, version, err, after) => {
+      await live(async (server) => {
+        const { handlers } = server;
+        if (entry !== undefined) await prepare(server, 'k', entry);
+        expect(await handlers.put({ key: 'k', value: 'new', version })).toEqual({ err });
+        expect(await handlers.get({ key: 'k' })).toEqual(
+          after === undefined
+            ? { value: '', version: 0, err: 'ErrNoKey' }
+            : { ...after, err: 'OK' },
+        );
+      });
+    });
+
+    test.each(table)('is decided by judgePut: %j at version %d', (entry, version, err) => {
+      expect(serverRules.judgePut(entry, { key: 'k', value: 'new', version })).toBe(err);
     });
   });
 
-  test.each(table)('is judged by the rules alone: %j at version %d', (entry, version, err) => {
-    expect(serverRules.judgePut(entry, { key: 'k', value: 'new', version })).toBe(err);
-  });
-
-  test('of a value that is there already is a write like any other', async () => {
+  test('of an unchanged value still increments the version', async () => {
     await live(async ({ handlers }) => {
       for (const version of [0, 1]) await handlers.put({ key: 'k', value: 'same', version });
       expect(await handlers.get({ key: 'k' })).toEqual({ value: 'same', version: 2, err: 'OK' });
     });
   });
 
-  test('touches no other key, whatever the keys are called', async () => {
+  test('affects no other key, even with unusual key names', async () => {
     await live(async (server) => {
       const keys = ['k', 'K', '', 'k/', 'kv/k', '../k', '__proto__', 'constructor', 'k\n', 'ключ'];
       for (const [i, key] of keys.entries()) {
@@ -86,7 +90,7 @@ describe('a put', () => {
 });
 
 describe('a server that has crashed', () => {
-  test('knows every write it has answered, and its version', async () => {
+  test('recovers every acknowledged write with its version', async () => {
     const entries: [string, Entry][] = [
       ['a', { value: 'one', version: 1 }],
       ['b', { value: '', version: 3 }],
@@ -109,7 +113,7 @@ describe('a server that has crashed', () => {
     );
   });
 
-  test('has forgotten nothing it refused: a refused put leaves no trace on the disk', async () => {
+  test('recovers nothing from a rejected put', async () => {
     await live(
       async ({ handlers }) => {
         await handlers.put({ key: 'k', value: 'x', version: 5 });
@@ -120,7 +124,7 @@ describe('a server that has crashed', () => {
     );
   });
 
-  test('leaves the files of others on its disk alone', async () => {
+  test('ignores unrelated files on its disk', async () => {
     const world = new World(1, { host: nodeHost() });
     const seen: unknown[] = [];
     world.addNode('server', async (env) => {
@@ -132,7 +136,7 @@ describe('a server that has crashed', () => {
     expect(seen).toEqual([{ value: '', version: 0, err: 'ErrNoKey' }, 'not an entry']);
   });
 
-  test('refuses a damaged file instead of serving from it', async () => {
+  test('fails on a damaged file instead of serving it', async () => {
     const world = new World(1, { host: nodeHost() });
     world.addNode('server', (env) => {
       env.disk.save('kv/k', '{"value":"x"}');

@@ -2,15 +2,17 @@ import type { Content, Env } from '../sim/index.ts';
 import type { KvServer, MakeKvServer } from './contract.ts';
 import { serverRules, type Entry, type ServerRules } from './server-rules.ts';
 
-/** How the server reaches its disk. */
+/** How the server uses its disk. */
 export interface ServerPorts {
-  /** Make an entry durable before anybody can observe it. */
+  /** Makes an entry durable. Called before any client can observe the entry. */
   persist(env: Env, key: string, entry: Entry): void;
-  /** All entries that are durable. */
+  /** Reads all durable entries from the disk. */
   recover(env: Env): Map<string, Entry>;
 }
 
-/** A file a key, so that a put costs one small write whatever the number of keys. */
+/**
+ * Stores one file per key, so that a put costs one small write regardless of the number of keys.
+ */
 export const serverPorts: ServerPorts = {
   persist(env, key, entry) {
     env.disk.save(fileOf(key), JSON.stringify(entry));
@@ -26,8 +28,8 @@ const fileOf = (key: string): string => PREFIX + key;
 const keyOf = (file: string): string => file.slice(PREFIX.length);
 
 /**
- * The versioned key/value server of lab 2, with a disk: it recovers all entries when it starts. It
- * keeps nothing per client. Handlers run in one piece, so a put's test and write are atomic.
+ * Builds the versioned key/value server of lab 2. It recovers all entries from its disk on startup
+ * and keeps no per-client state. Handlers are synchronous, so a put's check and write are atomic.
  */
 export function kvServer(rules: ServerRules, ports: ServerPorts): MakeKvServer {
   return (env): KvServer => {

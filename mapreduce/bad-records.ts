@@ -1,31 +1,33 @@
 import type { BadRecord, GaspArgs, TaskKind } from './contract.ts';
 
-/** So many attempts must have failed on a record before it is skipped: "more than one" (§4.6). */
-const FAILURES = 2;
+/** Number of attempts that must fail on a record before it is skipped: "more than one" (§4.6). */
+const FAILURES_BEFORE_SKIP = 2;
 
-/** The records on which attempts have failed, as they report (§4.6). */
+/** Tracks the records on which attempts have reported failures (§4.6). */
 export class BadRecords {
-  /** By task and record: the attempts that failed on it. A report may arrive twice. */
+  /** The attempts that failed, by task and record. A set, because a report may arrive twice. */
   private readonly failed = new Map<string, Map<BadRecord, Set<number>>>();
 
-  tell({ kind, task, attempt, records: told }: GaspArgs): void {
+  report({ kind, task, attempt, records: reported }: GaspArgs): void {
     const name = `${kind} ${task}`;
     const records = this.failed.get(name) ?? new Map<BadRecord, Set<number>>();
     this.failed.set(name, records);
-    for (const record of told) {
+    for (const record of reported) {
       records.set(record, (records.get(record) ?? new Set<number>()).add(attempt));
     }
   }
 
-  /** What the next attempt at a task has to skip. */
+  /** Returns the records that the next attempt at a task must skip. */
   of(kind: TaskKind, task: number): BadRecord[] {
     const records = this.failed.get(`${kind} ${task}`) ?? [];
-    return [...records].flatMap(([record, { size }]) => (size >= FAILURES ? [record] : []));
+    return [...records].flatMap(([record, { size }]) =>
+      size >= FAILURES_BEFORE_SKIP ? [record] : [],
+    );
   }
 
-  /** How many are skipped in all. */
+  /** Total number of skipped records. */
   get skipped(): number {
     const all = [...this.failed.values()].flatMap((records) => [...records.values()]);
-    return all.filter(({ size }) => size >= FAILURES).length;
+    return all.filter(({ size }) => size >= FAILURES_BEFORE_SKIP).length;
   }
 }

@@ -2,9 +2,9 @@ import type { CallHandler, Env, Peer } from '../sim/index.ts';
 import type { Files } from './files.ts';
 
 /**
- * The contracts of lab 1, after "MapReduce: Simplified Data Processing on Large Clusters" (OSDI
- * 2004): what our coordinator, worker and applications offer, and what anybody's must offer to
- * stand in for them.
+ * The interfaces of lab 1, based on "MapReduce: Simplified Data Processing on Large Clusters" (OSDI
+ * 2004). The reference coordinator, worker and applications, and any replacement, must provide
+ * them.
  */
 
 export interface KeyValue {
@@ -12,30 +12,33 @@ export interface KeyValue {
   readonly value: string;
 }
 
-/** What a user writes (§2.1). Both may take their time; neither keeps anything between calls. */
+/**
+ * The user's map and reduce functions (§2.1). They may be async, and must keep no state between
+ * calls.
+ */
 export interface Application {
   /**
-   * All pairs of one piece of input.
-   * @param file name of the file that it is from
+   * Returns the key/value pairs for one input split.
+   * @param file name of the file that the split comes from
    */
   map(file: string, content: string): Iterable<KeyValue> | Promise<Iterable<KeyValue>>;
-  /** What all values of one key come to; in no particular order of values. */
+  /** Combines all values of one key into a result. The values are in no particular order. */
   reduce(key: string, values: readonly string[]): string | Promise<string>;
-  /** The same on the values of one map task, before they are sent (§4.3). Default: none. */
+  /** Optional combiner (§4.3), applied to one map task's values for a key before they are sent. */
   combine?(key: string, values: readonly string[]): string;
-  /** The reduce task of a key, below `reduces` (§4.1). Default: by the hash of the key. */
+  /** Returns a key's reduce task, from 0 to `reduces` - 1 (§4.1). Default: a hash of the key. */
   partition?(key: string, reduces: number): number;
 }
 
 /**
- * Makes the application of a worker, in each of its lives. Most need nothing of the env; those that
- * sleep or count their likes do.
+ * Creates the application for each incarnation of a worker. Only applications that sleep or measure
+ * parallelism need the env.
  */
 export type MakeApplication = (env: Env) => Application;
 
 /**
- * A piece of input: the lines of a file that begin between two places, in bytes; the whole file if
- * `from` is absent.
+ * The input of one map task: the lines of a file that start between two byte offsets, or the whole
+ * file if `from` is absent.
  */
 export interface Split {
   readonly file: string;
@@ -43,27 +46,31 @@ export interface Split {
   readonly to?: number | undefined;
 }
 
-/** Where map tasks leave their output: on the disk of their worker (§3.1), or on one for all. */
+/**
+ * Where map output is stored: on the worker's own disk (§3.1), or on a disk shared by all workers.
+ */
 export type Intermediate = 'local' | 'shared';
 
-/** What there is to do. */
+/** The description of a MapReduce job. */
 export interface Job {
-  /** One map task each. */
+  /** The input splits. There is one map task per split. */
   readonly splits: readonly Split[];
-  /** How many reduce tasks. */
+  /** Number of reduce tasks. */
   readonly reduces: number;
   readonly intermediate: Intermediate;
-  /** A task that is not completed so long after it was handed out goes to another worker, in ms. */
+  /** A task that is not completed within this many ms of its assignment goes to another worker. */
   readonly expiryMs: number;
-  /** Hand the last tasks out twice, when workers have nothing else to do (§3.6). */
+  /** Whether idle workers run backup copies of the last slow tasks (§3.6). */
   readonly backups: boolean;
-  /** Skip records on which the application fails time and again (§4.6). Default: no. */
+  /** Whether to skip records on which the application fails repeatedly (§4.6). Default: false. */
   readonly skipBadRecords?: boolean | undefined;
 }
 
 export type TaskKind = 'map' | 'reduce';
 
-/** An attempt of a worker at a task. Attempts are numbered over the whole job, from 1. */
+/**
+ * One execution of a task by a worker. Attempts are numbered across the whole job, starting at 1.
+ */
 export interface Attempt {
   readonly kind: TaskKind;
   readonly task: number;
@@ -74,7 +81,7 @@ export interface Attempt {
 export interface MapOutput {
   readonly map: number;
   readonly attempt: number;
-  /** The worker that made it, and has it on its disk. */
+  /** The worker that produced the output and stores it on its disk. */
   readonly worker: string;
 }
 
@@ -82,43 +89,43 @@ export interface AssignArgs {
   readonly worker: string;
 }
 
-/** What a worker is to do next. */
+/** The coordinator's reply to a worker that asks for a task. */
 export type AssignReply =
   | (Attempt & {
       readonly kind: 'map';
       readonly split: Split;
       readonly reduces: number;
-      /** Lines to leave out, by their numbers from 0; absent = none may be. */
+      /** Zero-based numbers of the lines to skip. Absent if the job does not allow skipping. */
       readonly skip?: readonly BadRecord[] | undefined;
     })
   | (Attempt & {
       readonly kind: 'reduce';
-      /** The same of keys. */
+      /** The keys to skip. Absent if the job does not allow skipping. */
       readonly skip?: readonly BadRecord[] | undefined;
-      /** It is about the outputs that counted after so many changes; see {@link OutputChange}. */
+      /** Use the map outputs that were valid after this many changes. See {@link OutputChange}. */
       readonly asOf: number;
-      /** Those who hold them. */
+      /** The nodes that store those map outputs. */
       readonly holders: readonly string[];
     })
-  /** Nothing to do just now. */
+  /** No task is available right now. */
   | { readonly kind: 'wait' }
   /** The job is done. */
   | { readonly kind: 'exit' };
 
 export interface CompleteArgs extends Attempt {
   readonly worker: string;
-  /** The node that serves its output; see {@link WorkerHost.holder}. */
+  /** The node that serves the attempt's output. See {@link WorkerHost.holder}. */
   readonly holder: string;
 }
 
 export interface CompleteReply {
-  /** Does its output count? Otherwise another attempt was first. */
+  /** True if this attempt's output is used. False if another attempt completed first. */
   readonly isFirst: boolean;
 }
 
 /**
- * The output of a map task begins to count, or no longer does. Changes are numbered over the whole
- * job, from 1: what counted after so many of them never changes.
+ * Records that a map output became valid (`counts` is true) or invalid. Changes are numbered across
+ * the whole job, starting at 1, so a change number identifies a fixed set of valid outputs.
  */
 export interface OutputChange {
   readonly at: number;
@@ -126,71 +133,72 @@ export interface OutputChange {
   readonly counts: boolean;
 }
 
-/** A holder asks what has changed of the outputs that it holds. */
+/** A holder's request for the changes to the map outputs that it stores. */
 export interface ChangesArgs {
   readonly holder: string;
-  /** How many changes it has heard of. */
+  /** Number of its changes that the holder already knows. */
   readonly known: number;
 }
 
 export interface ChangesReply {
-  /** Those that it has not, in order. */
+  /** The holder's remaining changes, in order. */
   readonly changes: readonly OutputChange[];
-  /** The number of the latest change, whosever it was. */
+  /** The number of the latest change across all holders. */
   readonly asOf: number;
 }
 
-/** What an application fails on: a line of its piece of input, by its number from 0, or a key. */
+/** A record on which the application fails: a zero-based line number in a split, or a key. */
 export type BadRecord = number | string;
 
-/** What a failing attempt reports (the "last gasp" of §4.6). */
+/** The report from a failing attempt (the "last gasp" of §4.6). */
 export interface GaspArgs extends Attempt {
   readonly records: readonly BadRecord[];
 }
 
-/** What a holder should have, and has not. */
+/** Map outputs that could not be fetched from a holder. */
 export interface Loss {
   readonly holder: string;
-  /** The map attempts whose outputs are gone; absent = it does not answer. */
+  /** The map attempts whose outputs are missing. Absent if the holder did not reply at all. */
   readonly gone?: readonly number[] | undefined;
 }
 
-/** A reduce attempt cannot go on: outputs of map tasks are gone with their holders. */
+/** Reports that a reduce attempt cannot continue because map outputs were lost. */
 export interface LostArgs extends Attempt {
   readonly asOf: number;
   readonly losses: readonly Loss[];
 }
 
-/** What a job has come to so far, beyond its output. */
+/** Statistics about a job so far. */
 export interface JobCounts {
-  /** Tasks handed out. */
+  /** Number of attempts assigned to workers. */
   readonly attempts: number;
-  /** Of these: tasks that were handed out before, and had to be done again. */
+  /** Number of attempts that repeated a task whose earlier attempt failed, expired or was lost. */
   readonly reexecutions: number;
-  /** Of these: tasks that somebody else worked on at the time (§3.6). */
+  /** Number of attempts that duplicated a task that was still in progress (§3.6). */
   readonly backups: number;
-  /** Completions that came too late to count. */
+  /** Number of completions that were ignored because another attempt finished first. */
   readonly refused: number;
-  /** Map tasks whose output was gone with its worker (§3.3). */
+  /** Number of map outputs that were lost with their worker (§3.3). */
   readonly lost: number;
-  /** Records on which the application failed, and which are skipped therefore (§4.6). */
+  /** Number of records that were skipped because the application failed on them (§4.6). */
   readonly skipped: number;
 }
 
-/** A coordinator, as its RPC handlers. */
+/** A coordinator, given as its RPC handlers and a few methods for the tester. */
 export interface Coordinator {
   readonly handlers: Readonly<Record<string, CallHandler>>;
-  /** Is all output there? Asked from time to time, as the lab's main program does. */
+  /** Returns true once all output is written. Polled periodically, as by the lab's main program. */
   done(): boolean;
-  /** What it has counted so far. Optional, and not checked. */
+  /** Returns the job's statistics. They are reported but not checked. */
   counts?(): JobCounts;
-  /** Its process ends, some time after the job is done. Optional. */
+  /** Called when the coordinator's process exits, some time after the job is done. */
   leave?(): void;
 }
 
 /**
- * @param files the file system of all, for those who name outputs themselves
- * @param input for those who look at the input themselves
+ * Creates a coordinator.
+ * @param files the shared file system, for coordinators that rename output files themselves
+ * @param input reads the input, for coordinators that inspect it themselves
  */
 export type MakeCoordinator = (
   env: Env,
@@ -199,29 +207,34 @@ export type MakeCoordinator = (
   input?: WorkerHost['input'],
 ) => Coordinator;
 
-/** What a worker is given. */
+/** The services that a worker can use. */
 export interface WorkerHost {
-  /** Its coordinator. */
+  /** The coordinator to ask for tasks. */
   readonly coordinator: Peer;
   /**
-   * The node that serves the files on this worker's disk; the worker itself, unless several share a
-   * disk.
+   * The node that serves the files on this worker's disk. This is the worker itself, unless several
+   * workers share a disk.
    */
   readonly holder: string;
-  /** A holder, to be asked for what it holds; undefined = it is all on this worker's own disk. */
+  /**
+   * Returns the peer to fetch a holder's outputs from, or undefined if they are on the local disk.
+   */
   readonly peer: (holder: string) => Peer | undefined;
-  /** The input of a map task. @throws Error if it cannot be read */
+  /**
+   * Reads the input of a map task.
+   * @throws Error if the input cannot be read
+   */
   readonly input: (split: Split) => Promise<string>;
-  /** All input of the job, for workers that are told its names alone. */
+  /** All splits of the job, for workers whose coordinator only sends file names. */
   readonly splits?: readonly Split[] | undefined;
-  /** The file system of all, for outputs, as on GFS. */
+  /** The shared file system for final outputs, which plays the role of GFS. */
   readonly files: Files;
 }
 
-/** Works until the job is done; a promise that resolves then. It may serve RPCs by `env.serve`. */
+/** Runs a worker, and resolves when the job is done. The worker may serve RPCs with `env.serve`. */
 export type MakeWorker = (env: Env, host: WorkerHost, app: Application) => Promise<void>;
 
-/** The layers of lab 1; a user's file exports any of them under these names. */
+/** The replaceable layers of lab 1. A user's file may export any subset of these names. */
 export interface MapReduceLayers {
   readonly makeCoordinator: MakeCoordinator;
   readonly makeWorker: MakeWorker;

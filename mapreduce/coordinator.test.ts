@@ -6,7 +6,7 @@ import { makeCoordinator } from './index.ts';
 
 type Call = (method: string, args: object) => Promise<unknown>;
 
-/** A coordinator with one job, and somebody who talks to it. */
+/** Runs a coordinator for one job, and a node that calls it. */
 async function talk(changed: Partial<Job>, talker: (call: Call) => Promise<void>): Promise<void> {
   const world = new World(1, { host: nodeHost() });
   const job: Job = {
@@ -30,7 +30,7 @@ async function talk(changed: Partial<Job>, talker: (call: Call) => Promise<void>
 
 const done = (reply: unknown): object => ({ ...(reply as object), worker: 'w', holder: 'w' });
 
-test('a client can poll how far a job is', async () => {
+test('a client can poll the progress of a job', async () => {
   const steps: unknown[] = [];
   await talk({}, async (call) => {
     for (let n = 0; n < 4; n++) {
@@ -49,7 +49,7 @@ test('a client can poll how far a job is', async () => {
   ]);
 });
 
-test('a reduce task names no output, but how many changes it is about, and holders', async () => {
+test('a reduce task lists holders and a change number, not each output', async () => {
   await talk({}, async (call) => {
     for (let n = 0; n < 2; n++) await call('complete', done(await call('assign', { worker: 'w' })));
 
@@ -63,7 +63,7 @@ test('a reduce task names no output, but how many changes it is about, and holde
   });
 });
 
-test('a reduce task whose input is lost is handed out again as soon as it is there', async () => {
+test('a reduce task with lost input is reassigned once the input is rebuilt', async () => {
   await talk({ splits: [{ file: 'a' }] }, async (call) => {
     const assign = (): Promise<unknown> => call('assign', { worker: 'w' });
     await call('complete', done(await assign()));

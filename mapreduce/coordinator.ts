@@ -14,8 +14,9 @@ import { JobTable } from './job-table.ts';
 import { coordinatorRules, type CoordinatorRules } from './rules.ts';
 
 /**
- * The master of §3.2: hands tasks out to whoever asks, and knows which of them are done. It sends
- * no requests; a worker that does not complete a task in time counts as dead (§3.3).
+ * Builds the master of §3.2, which assigns tasks to workers that ask and tracks their completion.
+ * It never sends requests. A worker that does not complete its task in time is presumed dead
+ * (§3.3).
  */
 export function coordinatorOf(rules: CoordinatorRules): MakeCoordinator {
   return (env, job) => {
@@ -52,7 +53,7 @@ export function coordinatorOf(rules: CoordinatorRules): MakeCoordinator {
           return {};
         },
         gasp(args: GaspArgs): object {
-          bad.tell(args);
+          bad.report(args);
           table.fail(args);
           return {};
         },
@@ -65,5 +66,5 @@ export function coordinatorOf(rules: CoordinatorRules): MakeCoordinator {
   };
 }
 
-/** Our coordinator. */
+/** The reference coordinator. */
 export const makeCoordinator: MakeCoordinator = coordinatorOf(coordinatorRules);

@@ -1,8 +1,8 @@
-/** How long tasks took, in order, so that the usual time is known at every moment. */
+/** Keeps task durations sorted, so that the median is always available. */
 export class Durations {
   private readonly sorted: number[] = [];
 
-  /** Undefined: there are none yet. Of an even number of them the longer one in the middle. */
+  /** The median duration, or undefined if there are none. For an even count, the upper median. */
   get median(): number | undefined {
     return this.sorted[this.sorted.length >> 1];
   }

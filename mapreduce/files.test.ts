@@ -5,7 +5,7 @@ import { fileServer, remoteFiles, sharedFiles, type Files } from './index.ts';
 
 type Kind = 'shared' | 'remote';
 
-/** Runs workers on one file system; all of a crash comes to at most what was durable. */
+/** Runs workers that share one file system. A crash loses everything that is not durable. */
 async function together(
   kind: Kind,
   programs: Readonly<Record<string, (files: Files, env: Env) => Promise<void>>>,
@@ -28,7 +28,7 @@ const outputOf = (world: World): unknown =>
   world.disk(world.nodeIds()[0]!).files.get('out')?.content;
 
 describe.each<Kind>(['shared', 'remote'])('%s files', (kind) => {
-  test('of two who commit one name the first one has it', async () => {
+  test('the first of two commits to one name wins', async () => {
     const got: string[] = [];
     const commit =
       (what: string, afterMs: number) =>
@@ -43,7 +43,7 @@ describe.each<Kind>(['shared', 'remote'])('%s files', (kind) => {
     expect(outputOf(world)).toBe('early');
   });
 
-  test('a file that is not there has no content', async () => {
+  test('reading a missing file returns undefined', async () => {
     const read: unknown[] = [];
     await together(kind, {
       a: async (files) => {
@@ -57,7 +57,7 @@ describe.each<Kind>(['shared', 'remote'])('%s files', (kind) => {
     expect(read).toEqual([undefined, '', undefined]);
   });
 
-  test('whoever sees a committed file sees it for ever, crash or no crash', async () => {
+  test('a committed file stays visible after a crash', async () => {
     const seen: unknown[] = [];
     await together(
       kind,
@@ -89,7 +89,7 @@ describe.each<Kind>(['shared', 'remote'])('%s files', (kind) => {
   });
 });
 
-test('a commit whose answer is lost is still known to be the first, and happens once', async () => {
+test('a commit whose reply is lost happens once and still reports success', async () => {
   let answers: boolean[] = [];
   const override = { link: 'server>a', type: 'commit.reply', n: 0, fate: 'drop' } as const;
   const world = await together(

@@ -1,19 +1,19 @@
 import type { CallHandler, Env, Peer } from '../sim/index.ts';
 
-/** A file system that all workers see. */
+/** A file system shared by all workers. */
 export interface Files {
-  /** Undefined = there is no such file. */
+  /** Reads a file. Resolves with undefined if it does not exist. */
   read(name: string): Promise<string | undefined>;
-  /** Write a file, durably, over whatever has that name. */
+  /** Durably writes a file, replacing any existing file with that name. */
   write(name: string, content: string): Promise<void>;
   /**
-   * Give a file its final name, unless there is one of that name already: then it is removed.
-   * Atomic and durable. @returns whether it got the name
+   * Atomically and durably renames `from` to `to`. If `to` already exists, removes `from` instead.
+   * @returns true if `from` became `to`
    */
   commit(from: string, to: string): Promise<boolean>;
 }
 
-/** One disk that all workers share, as in the lab. */
+/** Implements {@link Files} on a disk that all workers share, as in the lab. */
 export function sharedFiles({ disk }: Pick<Env, 'disk'>): Files {
   return {
     read: (name) => Promise.resolve(textOf(disk.read(name))),
@@ -21,13 +21,13 @@ export function sharedFiles({ disk }: Pick<Env, 'disk'>): Files {
       disk.write(name, content);
       await disk.fsync(name);
     },
-    // In one step, so that no other node acts in between, and durable at once: a file that was seen
-    // must not disappear because the machine that named it has crashed.
+    // Commit in a single step so that no other node can interleave, and durably, because a file
+    // that others have seen must not disappear if this node crashes.
     commit: (from, to) => Promise.resolve(commitOn(disk, from, to)),
   };
 }
 
-/** A machine whose disk is the file system: its handlers. Stands for GFS, of which it is one. */
+/** Returns the RPC handlers of a file server that serves its own disk. It stands in for GFS. */
 export function fileServer({ disk }: Pick<Env, 'disk'>): Readonly<Record<string, CallHandler>> {
   return {
     read: ({ name }: { name: string }) => ({ content: textOf(disk.read(name)) }),
@@ -41,13 +41,13 @@ export function fileServer({ disk }: Pick<Env, 'disk'>): Readonly<Record<string,
   };
 }
 
-/** Pause before a file server is asked again, in ms. */
+/** Pause before retrying a request to the file server, in ms. */
 const RETRY_MS = 50;
 
 /**
- * The files of such a machine, over the network. Each request is sent until it is answered. All of
- * them may be carried out twice: a commit whose answer was lost finds its file in place, and says
- * so, since nobody else can have put it there.
+ * Implements {@link Files} with RPCs to a {@link fileServer}, retrying each request until it gets a
+ * reply. All requests are idempotent. A repeated commit finds its own file in place and reports
+ * success again.
  */
 export function remoteFiles(env: Env, server: Peer): Files {
   const ask = async (method: string, args: object): Promise<unknown> => {
@@ -77,11 +77,11 @@ function commitOn(disk: Env['disk'], from: string, to: string): boolean {
     disk.save(to, content);
   }
   disk.remove(from);
-  // Perhaps an earlier copy of this very request has done it.
+  // An earlier copy of this request may already have committed the file.
   return disk.exists(to) && disk.read(ownerOf(to)) === from;
 }
 
-/** File that says which file got a name. */
+/** Returns the name of the file that records which temporary file was committed as `name`. */
 function ownerOf(name: string): string {
   return `${name}.from`;
 }

@@ -2,28 +2,28 @@ import type { Peer } from '../sim/index.ts';
 import type { ChangesArgs, ChangesReply, MapOutput, OutputChange } from './contract.ts';
 import { outputsAsOf } from './locations.ts';
 
-/** What a reduce task asks of a holder: all that it has for it. */
+/** A reduce task's request to a holder for all the map output that belongs to the task. */
 export interface FetchArgs {
   readonly reduce: number;
   readonly asOf: number;
 }
 
-/** What it gets. Neither field is set if the holder could not ask the coordinator. */
+/** The reply to a fetch. Neither field is set if the holder could not reach the coordinator. */
 export interface FetchReply {
-  /** One file for each output that it holds. */
+  /** The content of one file per map output that the holder stores. */
   readonly contents?: readonly string[];
-  /** The map attempts whose outputs it should have, and has not. */
+  /** The map attempts whose outputs are missing from the holder's disk. */
   readonly gone?: readonly number[];
 }
 
-/** Which outputs a holder holds, as the coordinator has it: asked for once, then what is new. */
+/** A holder's copy of the coordinator's list of its valid map outputs, updated incrementally. */
 export class HeldOutputs {
   private readonly coordinator: Peer;
   private readonly holder: string;
   private readonly changes: OutputChange[] = [];
   private version = 0;
-  /** The request that is under way; later calls wait for the same answer. */
-  private question: Promise<void> | undefined = undefined;
+  /** The request in flight to the coordinator, which concurrent callers share. */
+  private pendingRequest: Promise<void> | undefined = undefined;
   private last: { readonly asOf: number; readonly outputs: readonly MapOutput[] } | undefined =
     undefined;
 
@@ -32,11 +32,14 @@ export class HeldOutputs {
     this.holder = holder;
   }
 
-  /** What counted after so many changes; undefined = the coordinator did not answer. */
+  /**
+   * Returns the outputs that were valid after `asOf` changes, or undefined if the coordinator did
+   * not reply.
+   */
   async asOf(asOf: number): Promise<readonly MapOutput[] | undefined> {
     if (this.version < asOf) {
-      this.question ??= this.ask();
-      await this.question;
+      this.pendingRequest ??= this.ask();
+      await this.pendingRequest;
       if (this.version < asOf) return undefined;
     }
     if (this.last?.asOf !== asOf) this.last = { asOf, outputs: outputsAsOf(this.changes, asOf) };
@@ -46,14 +49,14 @@ export class HeldOutputs {
   private async ask(): Promise<void> {
     const args: ChangesArgs = { holder: this.holder, known: this.changes.length };
     const reply = (await this.coordinator.call('changes', args)) as ChangesReply | undefined;
-    this.question = undefined;
+    this.pendingRequest = undefined;
     if (reply === undefined) return;
     for (const change of reply.changes) this.changes.push(change);
     this.version = reply.asOf;
   }
 }
 
-/** All that a disk has for a reduce task. */
+/** Reads all map output for a reduce task from the local disk. */
 export async function heldFor(
   held: HeldOutputs,
   { asOf }: FetchArgs,

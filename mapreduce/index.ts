@@ -1,5 +1,5 @@
 /**
- * MapReduce (lab 1): coordinator, workers, applications, contracts and seams.
+ * MapReduce (lab 1): the coordinator, workers, applications and their interfaces.
  *
  * @module
  */

@@ -13,7 +13,7 @@ const jobOf = (maps: number, reduces: number, backups = false): Job => ({
   backups,
 });
 
-/** What may happen to a coordinator, in any order. Numbers choose among what there is. */
+/** An event at the coordinator. Numbers select among the choices available at that point. */
 type Step =
   | { readonly do: 'assign' }
   | { readonly do: 'wait'; readonly ms: number }
@@ -29,15 +29,15 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ do: fc.constant('wait' as const), ms: fc.nat(150) }) },
 );
 
-/** A table with those who work for it, and what they know. */
-class Course {
+/** Drives a job table with simulated workers, and tracks the expected state. */
+class TestRun {
   readonly table: JobTable;
   readonly maps: number;
   readonly reduces: number;
   nowMs = 0;
-  /** Attempts that were handed out; each may report at any time, also long after its time-out. */
+  /** All assigned attempts. Each may report at any time, even long after its timeout. */
   readonly attempts: (Attempt & { sinceMs: number })[] = [];
-  /** Which attempt of each task counts. */
+  /** The winning attempt of each task. */
   readonly counted = new Map<string, number>();
 
   constructor({ splits, reduces, ...rest }: Job) {
@@ -55,7 +55,7 @@ class Course {
   assign(): Attempt | undefined {
     const attempt = this.table.assign('w', this.nowMs);
     if (attempt === undefined) return undefined;
-    // Numbers are never used twice, and nothing that is completed is handed out.
+    // Attempt numbers are never reused, and a completed task is never assigned.
     same(
       this.attempts.some((other) => other.attempt === attempt.attempt),
       false,
@@ -78,7 +78,7 @@ class Course {
   complete(attempt: Attempt): void {
     const before = this.counted.get(key(attempt));
     const isFirst = this.table.complete(by('w', attempt), this.nowMs);
-    // The first one counts, says so however often it is asked, and no other does.
+    // Only the first attempt to complete wins, and it gets the same reply every time.
     same(isFirst, before === undefined || before === attempt.attempt);
     if (before === undefined) this.counted.set(key(attempt), attempt.attempt);
   }
@@ -115,12 +115,12 @@ class Course {
   }
 }
 
-/** A completion by somebody who keeps what he makes. */
+/** Builds the completion report of a worker that stores its own output. */
 function by(worker: string, attempt: Attempt): CompleteArgs {
   return { ...attempt, worker, holder: worker };
 }
 
-/** What counts of that which somebody holds, as he learns it: map tasks and attempts. */
+/** Returns a holder's valid outputs, as pairs of map task and attempt. */
 function outputsOf(table: JobTable, holder: string): [number, number][] {
   const { changes, asOf } = table.changes({ holder, known: 0 });
   return outputsAsOf(changes, asOf)
@@ -138,12 +138,12 @@ function key({ kind, task }: Attempt): string {
 
 const sizes = fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 4 }));
 
-describe('whatever is reported, in whichever order', () => {
-  test('the output of a task counts once, and nobody reduces before all maps are there', () => {
-    const course = fc.tuple(sizes, fc.boolean(), fc.array(step, { maxLength: 80 }));
+describe('for any reports in any order', () => {
+  test("each task's output counts once, and reduces wait for all maps", () => {
+    const runScript = fc.tuple(sizes, fc.boolean(), fc.array(step, { maxLength: 80 }));
     fc.assert(
-      fc.property(course, ([[maps, reduces], backups, steps]) => {
-        const run = new Course(jobOf(maps, reduces, backups));
+      fc.property(runScript, ([[maps, reduces], backups, steps]) => {
+        const run = new TestRun(jobOf(maps, reduces, backups));
         for (const next of steps) {
           run.take(next);
           run.agrees();
@@ -153,12 +153,12 @@ describe('whatever is reported, in whichever order', () => {
     );
   });
 
-  test('a job can be finished: after a time-out every task that is missing is handed out', () => {
+  test('a job can finish, because every missing task is reassigned on timeout', () => {
     fc.assert(
       fc.property(
         fc.tuple(sizes, fc.array(step, { maxLength: 80 })),
         ([[maps, reduces], steps]) => {
-          const run = new Course(jobOf(maps, reduces));
+          const run = new TestRun(jobOf(maps, reduces));
           for (const next of steps) run.take(next);
           run.nowMs += 100;
           for (let n = 0; n < maps + reduces; n++) {
@@ -173,10 +173,10 @@ describe('whatever is reported, in whichever order', () => {
   });
 });
 
-describe('a task that somebody has for too long', () => {
+describe('a task that runs for too long', () => {
   const table = (): JobTable => new JobTable(jobOf(1, 1), coordinatorRules);
 
-  test('is handed out again at its time-out, and not before', () => {
+  test('is reassigned at its timeout, and not before', () => {
     const tasks = table();
     tasks.assign('a', 0);
 
@@ -185,7 +185,7 @@ describe('a task that somebody has for too long', () => {
     expect(tasks.counts).toMatchObject({ attempts: 2, reexecutions: 1, backups: 0 });
   });
 
-  test('is not handed out a third time because of the time-out of its first attempt', () => {
+  test('is not reassigned twice for the timeout of one attempt', () => {
     const tasks = table();
     tasks.assign('a', 0);
     tasks.assign('b', 100);
@@ -194,7 +194,7 @@ describe('a task that somebody has for too long', () => {
     expect(tasks.assign('c', 200)?.attempt).toBe(3);
   });
 
-  test('is completed by whoever is first, late or not; the other one is refused', () => {
+  test('is completed by the first attempt to report, even a late one', () => {
     const tasks = table();
     const late = tasks.assign('a', 0)!;
     const second = tasks.assign('b', 100)!;
@@ -206,7 +206,7 @@ describe('a task that somebody has for too long', () => {
     expect(tasks.counts.refused).toBe(1);
   });
 
-  test('that was completed meanwhile is passed over in the queue of idle tasks', () => {
+  test('is skipped in the idle queue if it completes in the meantime', () => {
     const tasks = new JobTable(jobOf(2, 1), coordinatorRules);
     const late = tasks.assign('a', 0)!;
     tasks.assign('b', 50);
@@ -217,7 +217,7 @@ describe('a task that somebody has for too long', () => {
     expect(tasks.assign('d', 130)).toBeUndefined();
   });
 
-  test('that was completed meanwhile, and whose output is lost, is handed out once', () => {
+  test('is reassigned only once if it completes and its output is then lost', () => {
     const tasks = new JobTable(jobOf(2, 1), coordinatorRules);
     const late = tasks.assign('a', 0)!;
     tasks.assign('b', 90);
@@ -230,7 +230,7 @@ describe('a task that somebody has for too long', () => {
     expect(tasks.assign('e', 130)).toBeUndefined();
   });
 
-  test('is not idle once another attempt is through', () => {
+  test('is not idle once another attempt has completed it', () => {
     const tasks = table();
     tasks.assign('a', 0);
     const second = tasks.assign('b', 100)!;
@@ -242,8 +242,8 @@ describe('a task that somebody has for too long', () => {
   });
 });
 
-describe('the output of a map task that is lost', () => {
-  test('is made again before any other reduce task is handed out', () => {
+describe('a lost map output', () => {
+  test('is rebuilt before another reduce task is assigned', () => {
     const tasks = new JobTable(jobOf(1, 2), coordinatorRules);
     const map = tasks.assign('a', 0)!;
     tasks.complete(by('a', map), 10);
@@ -255,7 +255,7 @@ describe('the output of a map task that is lost', () => {
     expect(tasks.counts).toMatchObject({ lost: 1, reexecutions: 1 });
   });
 
-  test('is not lost a second time by those who hear of it late', () => {
+  test('is not lost again when a late report arrives', () => {
     const tasks = new JobTable(jobOf(1, 1), coordinatorRules);
     const first = tasks.assign('a', 0)!;
     tasks.complete(by('a', first), 10);
@@ -268,7 +268,7 @@ describe('the output of a map task that is lost', () => {
     expect(tasks.counts.lost).toBe(1);
   });
 
-  test('takes no other one with it, unless its holder is silent', () => {
+  test('affects other outputs only if its holder does not reply', () => {
     const tasks = new JobTable(jobOf(3, 1), coordinatorRules);
     for (const worker of ['a', 'a', 'b']) tasks.complete(by(worker, tasks.assign(worker, 0)!), 10);
     tasks.lose({ holder: 'a', gone: [2] }, 3);
@@ -283,7 +283,7 @@ describe('the output of a map task that is lost', () => {
 });
 
 describe('a backup', () => {
-  /** Two maps of the usual 10 ms, and one that goes on. */
+  /** Two maps that took the usual 10 ms, and a third that is still running. */
   const withStraggler = (backups: boolean): JobTable => {
     const tasks = new JobTable(jobOf(3, 1, backups), coordinatorRules);
     const [first, second] = [tasks.assign('a', 0)!, tasks.assign('b', 0)!];
@@ -293,7 +293,7 @@ describe('a backup', () => {
     return tasks;
   };
 
-  test('is made of a task that takes much longer than others did, once', () => {
+  test('is started once for a task that is much slower than the others', () => {
     const tasks = withStraggler(true);
 
     expect(tasks.assign('a', 15)).toBeUndefined();
@@ -302,7 +302,7 @@ describe('a backup', () => {
     expect(tasks.counts).toMatchObject({ backups: 1, reexecutions: 0 });
   });
 
-  test('is not made of a task that has only begun late', () => {
+  test('is not started for a task that merely started late', () => {
     const tasks = new JobTable(jobOf(2, 1, true), coordinatorRules);
     tasks.complete(by('a', tasks.assign('a', 0)!), 10);
     tasks.assign('a', 100);
@@ -310,7 +310,7 @@ describe('a backup', () => {
     expect(tasks.assign('b', 110)).toBeUndefined();
   });
 
-  test('is not made of a task that another backup has completed', () => {
+  test('is not started for a task that another backup has completed', () => {
     const tasks = withStraggler(true);
     tasks.complete(by('a', tasks.assign('a', 16)!), 20);
     tasks.lose({ holder: 'b' }, 3);
@@ -319,7 +319,7 @@ describe('a backup', () => {
     expect(tasks.assign('a', 30)).toBeUndefined();
   });
 
-  test('goes on alone if the first attempt fails', () => {
+  test('continues alone if the first attempt fails', () => {
     const tasks = withStraggler(true);
     tasks.assign('a', 16);
     tasks.fail({ kind: 'map', task: 2, attempt: 3 });
@@ -328,11 +328,11 @@ describe('a backup', () => {
     expect(tasks.counts).toMatchObject({ attempts: 4, reexecutions: 0 });
   });
 
-  test('is not made unless the job wants it', () => {
+  test('is not started unless the job enables backups', () => {
     expect(withStraggler(false).assign('a', 90)).toBeUndefined();
   });
 
-  test('is not made while other tasks wait', () => {
+  test('is not started while other tasks are waiting', () => {
     const tasks = new JobTable(jobOf(3, 1, true), coordinatorRules);
     const first = tasks.assign('a', 0)!;
     tasks.assign('b', 0);

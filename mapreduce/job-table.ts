@@ -12,19 +12,19 @@ import { Durations } from './durations.ts';
 import { Locations, outputsAsOf } from './locations.ts';
 import type { CoordinatorRules, Progress, Running, Task } from './rules.ts';
 
-/** A task, as the table may change it. */
+/** The table's mutable state for one task. */
 interface Row extends Task {
   running: number;
   completed: Task['completed'];
-  /** It stands in the queue of idle tasks. */
+  /** True if the task is in the queue of idle tasks. */
   isQueued: boolean;
   attempts: number;
 }
 
-/** The tasks of one kind. No call takes time that grows with their number. */
+/** All map tasks or all reduce tasks. No operation's cost grows with the number of tasks. */
 class Tasks {
   readonly rows: readonly Row[];
-  /** Those to hand out, in turn; what was completed meanwhile is passed over. */
+  /** The queue of idle tasks. Tasks that complete while they are queued are skipped. */
   private queue: Row[];
   private next = 0;
   readonly tookMs: Durations = new Durations();
@@ -61,12 +61,12 @@ class Tasks {
   }
 }
 
-/** Every task of a job and its state: what the master keeps (§3.2). */
+/** The master's data structure (§3.2): every task of a job and its state. */
 export class JobTable {
   private readonly job: Job;
   private readonly rules: CoordinatorRules;
   private readonly tasks: Readonly<Record<TaskKind, Tasks>>;
-  /** Attempts under way, by number: the oldest first. */
+  /** The attempts in progress by attempt number, oldest first. */
   private readonly running = new Map<number, Running>();
   private readonly locations = new Locations();
   private readonly count = { attempts: 0, reexecutions: 0, backups: 0, refused: 0, lost: 0 };
@@ -96,18 +96,18 @@ export class JobTable {
     return this.tasks[kind].rows[number];
   }
 
-  /** Which outputs of map tasks count just now, and who holds them. */
+  /** The current version of the valid map outputs, and the nodes that store them. */
   get sources(): { readonly asOf: number; readonly holders: readonly string[] } {
     return { asOf: this.locations.version, holders: this.locations.holders };
   }
 
-  /** What has changed of the outputs that somebody holds. */
+  /** Returns the changes to a holder's outputs that it does not know yet. */
   changes({ holder, known }: ChangesArgs): ChangesReply {
     const { locations } = this;
     return { changes: locations.changesOf(holder, known), asOf: locations.version };
   }
 
-  /** Hand out a task, if there is one: maps first, reduces once all maps are done. */
+  /** Assigns a task if one is available. Reduce tasks are only assigned once all maps are done. */
   assign(worker: string, nowMs: number): Attempt | undefined {
     this.expire(nowMs);
     const mayReduce = this.rules.mayReduce(this.progressOf('map'));
@@ -125,14 +125,14 @@ export class JobTable {
     return handedOut;
   }
 
-  /** An attempt says that its output is there. @returns whether it counts */
+  /** Records that an attempt has finished. Returns true if its output is the one that is used. */
   complete({ kind, task, attempt, worker, holder }: CompleteArgs, nowMs: number): boolean {
     const tasks = this.tasks[kind];
     const row = tasks.rows[task];
     if (row === undefined) return false;
     const running = this.end(attempt);
     if (!this.rules.counts(row, attempt)) {
-      // The same message again is no surprise: its first answer got lost.
+      // The winning attempt may report again if our first reply was lost.
       const isFirst = row.completed?.attempt === attempt;
       if (!isFirst) this.count.refused++;
       return isFirst;
@@ -144,13 +144,13 @@ export class JobTable {
     return true;
   }
 
-  /** An attempt has failed: its task is idle again at once, unless somebody else works on it. */
+  /** Records a failed attempt. The task becomes idle unless another attempt is still running. */
   fail({ attempt }: Attempt): void {
     const running = this.end(attempt);
     if (running !== undefined) this.putBack(running);
   }
 
-  /** Outputs of map tasks are gone with their holder: they have to be made again (§3.3). */
+  /** Marks a holder's lost map outputs as idle again, so that they are re-executed (§3.3). */
   lose({ holder, gone }: Loss, asOf: number): void {
     for (const { map, attempt } of outputsAsOf(this.locations.changesOf(holder, 0), asOf)) {
       if (gone?.includes(attempt) !== false) this.loseOne(map, attempt);
@@ -160,7 +160,7 @@ export class JobTable {
   private loseOne(map: number, attempt: number): void {
     const tasks = this.tasks.map;
     const row = tasks.rows[map];
-    // Another worker may have reported it before, and another attempt may be completed already.
+    // The loss may already have been reported, and the task may even have been redone.
     if (row?.completed?.attempt !== attempt) return;
     row.completed = undefined;
     this.locations.remove(map);
@@ -169,7 +169,7 @@ export class JobTable {
     tasks.putBack(row);
   }
 
-  /** Put tasks back that workers have had for too long; the oldest attempts come first. */
+  /** Requeues the tasks of attempts that have run for too long, oldest first. */
   private expire(nowMs: number): void {
     for (const running of this.running.values()) {
       if (!this.rules.hasExpired(running, nowMs, this.job.expiryMs)) return;
@@ -178,7 +178,7 @@ export class JobTable {
     }
   }
 
-  /** A task that is in progress, to be done a second time (§3.6). */
+  /** Returns a slow task in progress that should get a backup attempt (§3.6), if any. */
   private backup(kind: TaskKind, nowMs: number): Row | undefined {
     const { rows, tookMs } = this.tasks[kind];
     const { job } = this;

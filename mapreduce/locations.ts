@@ -1,8 +1,8 @@
 import type { MapOutput, OutputChange } from './contract.ts';
 
 /**
- * What counted after so many changes.
- * @param changes those of one holder, in order
+ * Returns the outputs that were valid after `asOf` changes.
+ * @param changes the changes of one holder, in order
  */
 export function outputsAsOf(changes: readonly OutputChange[], asOf: number): MapOutput[] {
   const byAttempt = new Map<number, MapOutput>();
@@ -20,25 +20,26 @@ interface Placed {
 }
 
 /**
- * Where the outputs of map tasks are (§3.2), as a log of changes. A list of all of them with every
- * reduce task would be as long as there are map tasks times reduce tasks. Instead a reduce task is
- * about what counted after so many changes, and each holder asks for those that concern it, once:
- * as in the paper they travel incrementally, but to those who hold the outputs.
+ * Tracks the locations of map outputs (§3.2) as a log of changes.
+ *
+ * Sending the full list with every reduce task would cost maps × reduces entries. Instead, a reduce
+ * task names a position in the log, and each holder fetches its own changes once. As in the paper,
+ * locations are sent incrementally, but to the holders rather than to the reducers.
  */
 export class Locations {
-  /** Changes so far. */
+  /** Number of changes so far. */
   version = 0;
   private readonly changes = new Map<string, OutputChange[]>();
   private readonly byMap = new Map<number, Placed>();
-  /** How many outputs that count each of them holds. */
+  /** Number of valid outputs that each holder stores. */
   private readonly held = new Map<string, number>();
 
-  /** Those who hold outputs that count, in the order in which they came. */
+  /** The nodes that store valid outputs, in order of their first output. */
   get holders(): string[] {
     return [...this.held.keys()];
   }
 
-  /** An output counts from now on, and no other one of its map task. */
+  /** Makes an output the valid one for its map task, replacing any other. */
   put(output: MapOutput, holder: string): void {
     this.remove(output.map);
     this.byMap.set(output.map, { output, holder });
@@ -46,7 +47,7 @@ export class Locations {
     this.change(holder, output, true);
   }
 
-  /** No output of a map task counts from now on. */
+  /** Invalidates the output of a map task. */
   remove(map: number): void {
     const placed = this.byMap.get(map);
     if (placed === undefined) return;
@@ -58,7 +59,7 @@ export class Locations {
     this.change(holder, output, false);
   }
 
-  /** Changes of what a holder holds, beyond the first so many. */
+  /** Returns a holder's changes, skipping the first `known`. */
   changesOf(holder: string, known: number): readonly OutputChange[] {
     return this.changes.get(holder)?.slice(known) ?? [];
   }

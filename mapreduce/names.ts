@@ -1,11 +1,13 @@
 import type { MapOutput } from './contract.ts';
 
-/** File of the output of a reduce task, as in the lab. */
+/** Returns the name of a reduce task's output file, as in the lab. */
 export function outputName(reduce: number): string {
   return `mr-out-${reduce}`;
 }
 
-/** File of what a map attempt has for a reduce task: attempts never share one. */
+/**
+ * Returns the name of a map attempt's output file for one reduce task. It is unique per attempt.
+ */
 export function intermediateName(
   map: number,
   attempt: MapOutput['attempt'],
@@ -14,7 +16,7 @@ export function intermediateName(
   return `mr-${map}-${reduce}.${attempt}`;
 }
 
-/** File of an attempt at a reduce task, until it is whole. */
+/** Returns the name of the file that a reduce attempt writes before committing it. */
 export function temporaryName(reduce: number, attempt: number): string {
   return `mr-tmp-${reduce}.${attempt}`;
 }

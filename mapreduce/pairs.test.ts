@@ -21,7 +21,7 @@ function decoded(...contents: string[]): Groups {
 }
 
 describe('a file of pairs', () => {
-  test('holds what was put in, whatever the characters', () => {
+  test('round-trips any characters', () => {
     fc.assert(
       fc.property(pairs, (all) => {
         expect(decoded(encode(grouped(all)))).toEqual(grouped(all));
@@ -29,7 +29,7 @@ describe('a file of pairs', () => {
     );
   });
 
-  test('adds to what others held, and shares nothing with it', () => {
+  test('is merged with other files without sharing memory', () => {
     const files = [
       encode([['a', ['1']]]),
       encode([
@@ -46,7 +46,7 @@ describe('a file of pairs', () => {
     );
   });
 
-  test('is refused unless it is whole', () => {
+  test('is rejected if it is truncated', () => {
     const cut = fc.tuple(pairs, fc.nat()).map(([all, at]) => {
       const whole = encode(grouped(all));
       return whole.slice(0, at % whole.length);
@@ -62,7 +62,7 @@ describe('a file of pairs', () => {
 describe('the buckets of a map task', () => {
   const plain: Application = { map: () => [], reduce: () => '' };
 
-  test('hold every pair once, where its key belongs', () => {
+  test('hold every pair once, in the bucket of its key', () => {
     fc.assert(
       fc.property(pairs, fc.integer({ min: 1, max: 7 }), (all, reduces) => {
         const buckets = bucketsOf(all, plain, reduces);
@@ -83,7 +83,7 @@ describe('the buckets of a map task', () => {
     expect([...bucketsOf(all, plain, 3).values()]).toEqual([new Map([['k', ['1', '2', '3']]])]);
   });
 
-  test('hold one value of each key, where the application combines', () => {
+  test('hold one value per key if the application has a combiner', () => {
     const words = ['a', 'b', 'a', 'a'].map((key) => ({ key, value: '1' }));
     const counts = new Map([
       ['a', ['3']],
@@ -93,16 +93,19 @@ describe('the buckets of a map task', () => {
     expect(bucketsOf(words, wordCount, 1)).toEqual(new Map([[0, counts]]));
   });
 
-  test.each([-1, 2, 0.5])('a partitioner that answers %s is named', (answer) => {
-    const app = { ...plain, partition: () => answer };
+  test.each([-1, 2, 0.5])(
+    'a partitioner that returns %s causes an error that names it',
+    (answer) => {
+      const app = { ...plain, partition: () => answer };
 
-    expect(() => bucketsOf([{ key: 'k', value: '' }], app, 2)).toThrow(
-      `partition("k", 2) gave ${answer}, which is no reduce task`,
-    );
-  });
+      expect(() => bucketsOf([{ key: 'k', value: '' }], app, 2)).toThrow(
+        `partition("k", 2) gave ${answer}, which is no reduce task`,
+      );
+    },
+  );
 });
 
-test('keys are in order by code units', () => {
+test('keys are sorted by UTF-16 code units', () => {
   const groups = new Map(['b', 'a', 'B', 'é', 'aa', ''].map((key) => [key, ['']]));
 
   expect(sortedKeys(groups)).toEqual(['', 'B', 'a', 'aa', 'b', 'é']);

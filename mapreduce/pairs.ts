@@ -1,8 +1,8 @@
 import type { Application, KeyValue } from './contract.ts';
 import { partitionOf } from './partition.ts';
-import { complaint } from './user-code.ts';
+import { invalidResultError } from './user-code.ts';
 
-/** Values by key, in the order in which they came. */
+/** Values grouped by key, in insertion order. */
 export type Groups = Map<string, string[]>;
 
 export function addTo(groups: Groups, key: string, value: string): void {
@@ -11,17 +11,17 @@ export function addTo(groups: Groups, key: string, value: string): void {
   else values.push(value);
 }
 
-/** All values of one key at once. They may become the group's own. */
+/** Adds several values for one key. The group may take ownership of the `more` array. */
 function addAll(groups: Groups, key: string, more: string[]): void {
   const values = groups.get(key);
   if (values === undefined) groups.set(key, more);
   else for (const value of more) values.push(value);
 }
 
-/** Groups by reduce task; those that have none are left out. */
+/** Groups by reduce task number. Tasks without any keys are omitted. */
 export type Buckets = ReadonlyMap<number, Groups>;
 
-/** The pairs of one map task, combined, by reduce task. */
+/** Groups the pairs of one map task by key, applies the combiner, and partitions them. */
 export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: number): Buckets {
   const groups: Groups = new Map();
   for (const { key, value } of pairs) addTo(groups, key, value);
@@ -29,7 +29,9 @@ export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: 
   for (const [key, values] of groups) {
     const reduce = app.partition?.(key, reduces) ?? partitionOf(key, reduces);
     if (!Number.isInteger(reduce) || reduce < 0 || reduce >= reduces) {
-      throw complaint(`partition("${key}", ${reduces}) gave ${reduce}, which is no reduce task`);
+      throw invalidResultError(
+        `partition("${key}", ${reduces}) gave ${reduce}, which is no reduce task`,
+      );
     }
     let bucket = buckets.get(reduce);
     if (bucket === undefined) buckets.set(reduce, (bucket = new Map<string, string[]>()));
@@ -40,18 +42,18 @@ export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: 
 
 function combined(found: unknown): string {
   if (typeof found === 'string') return found;
-  throw complaint(`combine must give a text, not ${JSON.stringify(found)}`);
+  throw invalidResultError(`combine must give a text, not ${JSON.stringify(found)}`);
 }
 
-/** Keys in order, by code units: those of an output are sorted (§4.2). */
+/** Returns the keys sorted by UTF-16 code units. Output files must be sorted by key (§4.2). */
 export function sortedKeys(groups: Groups): string[] {
   return [...groups.keys()].toSorted((a, b) => (a < b ? -1 : 1));
 }
 
-/** Ends a file of pairs, so that an incomplete file is recognized. */
+/** The last line of an intermediate file, which makes a truncated file detectable. */
 const END = '.';
 
-/** Groups as the content of a file: one JSON array a line, of a key and its values. */
+/** Encodes groups as a file with one JSON array per line: a key followed by its values. */
 export function encode(groups: Iterable<readonly [string, readonly string[]]>): string {
   let content = '';
   for (const [key, values] of groups) content += `${JSON.stringify([key, ...values])}\n`;
@@ -59,8 +61,8 @@ export function encode(groups: Iterable<readonly [string, readonly string[]]>): 
 }
 
 /**
- * Add what is in such a file.
- * @throws SyntaxError if it is not whole; then nothing is added
+ * Decodes a file written by {@link encode} and adds its pairs to `groups`.
+ * @throws SyntaxError if the file is truncated, in which case nothing is added
  */
 export function decodeInto(groups: Groups, content: string): void {
   const lines = content.split('\n');
@@ -73,7 +75,7 @@ export function decodeInto(groups: Groups, content: string): void {
   }
 }
 
-/** One line of an output. */
+/** Formats one line of an output file. */
 export function outputLine(key: string, value: string): string {
   return `${key} ${value}\n`;
 }

@@ -10,11 +10,11 @@ test.each([
   ['b', 0xe70c2de5],
   ['foo', 0xa9f37ed7],
   ['foobar', 0xbf9cf968],
-])('the hash of "%s" is the published one of FNV-1a, without its sign', (key, hash) => {
+])('the hash of "%s" is its published FNV-1a value without the sign bit', (key, hash) => {
   expect(partitionOf(key, ALL)).toBe(hash & 0x7fffffff);
 });
 
-test('the hash is over the bytes of the UTF-8 of a key, whatever its characters', () => {
+test('the hash covers the UTF-8 bytes of any key', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ß', 'ж', '€', '汉', '😀', '\0') });
   fc.assert(
     fc.property(text, (key) => {
@@ -27,7 +27,7 @@ test('the hash is over the bytes of the UTF-8 of a key, whatever its characters'
   );
 });
 
-test('a key has one reduce task, of those there are', () => {
+test('a key always maps to the same valid reduce task', () => {
   fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 4000 }), (key, reduces) => {
       expect(partitionOf(key, reduces)).toBe(partitionOf(key, ALL) % reduces);

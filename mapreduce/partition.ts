@@ -1,6 +1,9 @@
 import { fnv1a } from '../sim/index.ts';
 
-/** The reduce task of a key, as in the lab: FNV-1a in 32 bits, without the sign. */
+/**
+ * Returns a key's reduce task, computed as in the lab from its 32-bit FNV-1a hash without the sign
+ * bit.
+ */
 export function partitionOf(key: string, reduces: number): number {
   return (fnv1a(key) & 0x7fffffff) % reduces;
 }

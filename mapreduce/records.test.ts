@@ -7,7 +7,7 @@ import { sequential } from './sequential.ts';
 
 const content = fc.array(fc.string({ unit: 'grapheme' })).map((lines) => lines.join('\n'));
 
-/** Throws on every line that says so. */
+/** An application that throws on lines marked as bad. */
 const picky: Application = {
   *map(_file, text) {
     for (const line of text.split('\n')) {
@@ -21,8 +21,8 @@ const picky: Application = {
   },
 };
 
-describe('the lines of a piece of input', () => {
-  test('are all of it, and begin where those before them end', () => {
+describe('the lines of a split', () => {
+  test('cover the whole split, with consecutive offsets', () => {
     fc.assert(
       fc.property(content, (text) => {
         const lines = linesOf(text);
@@ -38,7 +38,7 @@ describe('the lines of a piece of input', () => {
     );
   });
 
-  test('are tried one by one, however late a map throws', async () => {
+  test('are tested one by one, even if map throws lazily', async () => {
     const text = 'a\nbad 1\nb\nbad 2\n';
 
     expect(await badLines(picky, 'f', text)).toEqual([1, 3]);
@@ -47,7 +47,7 @@ describe('the lines of a piece of input', () => {
   });
 });
 
-test('the oracle leaves out what a job leaves out', async () => {
+test('the oracle skips the same records as a job', async () => {
   const text = 'a\nbad 1\nworse\nb\na\n';
   const run = (skips: boolean): Promise<string[]> =>
     sequential(picky, [{ file: 'f' }], () => text, skips);
@@ -56,7 +56,7 @@ test('the oracle leaves out what a job leaves out', async () => {
   await expect(run(false)).rejects.toThrow('bad 1');
 });
 
-test('the oracle leaves out no line of a piece that a map bears as a whole', async () => {
+test('the oracle skips no line if map accepts the split as a whole', async () => {
   const headed: Application = {
     map(_file, text) {
       if (!text.startsWith('head')) throw new Error('no head');
@@ -68,13 +68,13 @@ test('the oracle leaves out no line of a piece that a map bears as a whole', asy
   expect(await sequential(headed, [{ file: 'f' }], () => 'head\nb\n', true)).toEqual(['7 1\n']);
 });
 
-test('a record is skipped once two attempts have failed on it, of its own task only', () => {
+test('a record is skipped after two failed attempts at the same task', () => {
   const bad = new BadRecords();
   const gasp = (task: number, attempt: number, record: number): void => {
-    bad.tell({ kind: 'map', task, attempt, records: [record] });
+    bad.report({ kind: 'map', task, attempt, records: [record] });
   };
   gasp(3, 1, 7);
-  // The same message, a second time.
+  // A duplicate report must not count as a second failure.
   gasp(3, 1, 7);
   gasp(3, 2, 8);
   expect(bad.of('map', 3)).toEqual([]);

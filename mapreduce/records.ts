@@ -2,12 +2,12 @@ import { CrashSignal } from '../sim/index.ts';
 import type { Application } from './contract.ts';
 import { pairsOf } from './user-code.ts';
 
-/** The records of a piece of input (§4.6): its lines, each with its end. */
+/** Splits input into records (§4.6), which are its lines including their newlines. */
 export function linesOf(content: string): string[] {
   return content.split(/(?<=\n)/);
 }
 
-/** A piece of input without some of its lines, by their numbers from 0. */
+/** Returns the input without the lines whose zero-based numbers are in `skip`. */
 export function withoutLines(content: string, skip: readonly number[]): string {
   if (skip.length === 0) return content;
   const skipped = new Set(skip);
@@ -17,8 +17,9 @@ export function withoutLines(content: string, skip: readonly number[]): string {
 }
 
 /**
- * The lines on which a map throws, or gives no pairs; none = it does on none of them alone.
- * @param skip lines that are known to be bad, and not among those
+ * Runs map on each line separately, and returns the numbers of the lines on which it throws or
+ * returns an invalid result.
+ * @param skip lines that are already known to be bad, which are not returned
  */
 export async function badLines(
   app: Application,
@@ -33,7 +34,7 @@ export async function badLines(
     try {
       await pairsOf(app, file, line);
     } catch (error) {
-      // The machine crashes; that says nothing about the line.
+      // A node crash does not mean that the line is bad.
       if (error instanceof CrashSignal) throw error;
       bad.push(i);
     }
@@ -41,7 +42,7 @@ export async function badLines(
   return bad;
 }
 
-/** Where a line begins, in bytes of UTF-8 from the start of the piece. */
+/** Returns the offset of a line from the start of the split, in UTF-8 bytes. */
 export function offsetOf(content: string, line: number): number {
   return bytesOf(linesOf(content).slice(0, line).join(''));
 }

@@ -1,9 +1,9 @@
 import type { Attempt, Job, TaskKind } from './contract.ts';
 
-/** An attempt that is under way. */
+/** An attempt that is in progress. */
 export interface Running extends Attempt {
   readonly worker: string;
-  /** When it was handed out, in ms of the coordinator's clock. */
+  /** When the attempt was assigned, in ms on the coordinator's clock. */
   readonly sinceMs: number;
 }
 
@@ -11,55 +11,52 @@ export interface Running extends Attempt {
 export interface Task {
   readonly kind: TaskKind;
   readonly number: number;
-  /** How many work on it at present. */
+  /** Number of attempts that are currently running. */
   readonly running: number;
-  /** The attempt whose output counts, and whose it was. */
+  /** The attempt whose output is used, and its worker. Undefined until the task completes. */
   readonly completed: { readonly attempt: number; readonly worker: string } | undefined;
 }
 
-/** How far the tasks of one kind are. */
+/** The progress of the map phase or the reduce phase. */
 export interface Progress {
   readonly total: number;
-  /** Of how many the output is there. */
+  /** Number of completed tasks. */
   readonly completed: number;
-  /** How many wait to be handed out. */
+  /** Number of tasks that are waiting to be assigned. */
   readonly idle: number;
 }
 
-/** What there is to know when a worker has nothing else to do. */
+/** The inputs for deciding whether an idle worker should run a backup attempt. */
 export interface BackupQuestion {
-  /** The attempt that may need help. */
+  /** The running attempt that may be a straggler. */
   readonly running: Running;
   readonly nowMs: number;
-  /** How long such tasks take; undefined while none is completed. */
+  /** Median duration of completed tasks of this kind. Undefined if none has completed. */
   readonly usualMs: number | undefined;
   readonly job: Job;
 }
 
-/**
- * The decisions of the coordinator, each a pure function, so that one of them can be replaced by a
- * wrong one.
- */
+/** The coordinator's decisions, as pure functions. A known bug can replace any of them. */
 export interface CoordinatorRules {
-  /** May reduce tasks be handed out? They need the output of every map task (§3.1, step 5). */
+  /** Returns true if reduce tasks may start. They need every map task's output (§3.1, step 5). */
   mayReduce(maps: Progress): boolean;
   /**
-   * Has a worker had a task for too long? Whether it has crashed or is slow is not known (§3.3).
+   * Returns true if an attempt has run for too long. Its worker may be dead or just slow (§3.3).
    */
   hasExpired(running: Running, nowMs: number, expiryMs: number): boolean;
-  /** Does the output of an attempt count? That of the first one does, and of no other (§3.3). */
+  /** Returns true if an attempt's output should be used. Only the first to complete is (§3.3). */
   counts(task: Task, attempt: number): boolean;
   /**
-   * Shall a task that only one works on be handed out once more? (§3.6) If not, nobody who began
-   * later is asked about.
+   * Returns true if a task with one running attempt should get a backup (§3.6). After a false
+   * result, attempts that started later are not considered.
    */
   wantsBackup(question: BackupQuestion): boolean;
-  /** Is the job done? When every reduce task is (§3.1, step 7). */
+  /** Returns true if the job is done, which is when every reduce task is (§3.1, step 7). */
   isDone(maps: Progress, reduces: Progress): boolean;
 }
 
-/** A backup is for a task that takes so many times as long as others did. */
-const STRAGGLES = 1.5;
+/** An attempt gets a backup once it has taken this many times the median duration. */
+const STRAGGLER_FACTOR = 1.5;
 
 export const coordinatorRules: CoordinatorRules = {
   mayReduce: ({ total, completed }) => completed === total,
@@ -67,7 +64,7 @@ export const coordinatorRules: CoordinatorRules = {
   counts: ({ completed }) => completed === undefined,
   wantsBackup({ running, nowMs, usualMs, job }) {
     if (!job.backups || usualMs === undefined) return false;
-    return nowMs - running.sinceMs > STRAGGLES * usualMs;
+    return nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs;
   },
   isDone: (_maps, { total, completed }) => completed === total,
 };

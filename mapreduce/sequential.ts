@@ -4,8 +4,8 @@ import { badLines, withoutLines } from './records.ts';
 import { mapOf, RecordError, reduceOf } from './user-code.ts';
 
 /**
- * What a job comes to without any cluster: the oracle of every test. Lines sorted by key.
- * @param skips leave out the lines and keys on which the application throws
+ * Runs a job sequentially and returns its output lines sorted by key. Tests use this as the oracle.
+ * @param skips if true, skips the lines and keys on which the application throws
  */
 export async function sequential(
   app: Application,

@@ -5,21 +5,21 @@ import { bucketsOf } from './pairs.ts';
 import { badLines } from './records.ts';
 import { afterMap, copyable, mapOf, RecordError, reduceOf } from './user-code.ts';
 
-/** An application of somebody who does not look at types. */
+/** Builds an application that ignores the types, as plain JavaScript can. */
 function untyped(map: unknown, reduce?: unknown): Application {
   return { map: () => map, reduce: () => reduce } as unknown as Application;
 }
 
 const split = { file: 'notes.txt' };
 
-describe('what an application gives back', () => {
+describe("an application's result", () => {
   test.each([
     [5, 'map must give a list of {key, value}, not 5'],
     [undefined, 'map must give a list of {key, value}, not undefined'],
     [[{ key: 'k', value: 1 }], 'of two texts, not {"key":"k","value":1}'],
     [['k'], 'of two texts, not "k"'],
     [[undefined], 'of two texts, not undefined'],
-  ])('map: %j is refused by what it is, with the file', async (given, why) => {
+  ])('map: %j is rejected with the value and the file', async (given, why) => {
     const found = mapOf(untyped(given), split, '');
     await expect(found).rejects.toThrow(/^map of notes\.txt: /);
     await expect(found).rejects.toThrow(why);
@@ -30,7 +30,7 @@ describe('what an application gives back', () => {
     ['k', undefined, 'reduce must give a text, not undefined'],
     ['k', 'two\nlines', 'may have a line end'],
     ['two\nlines', 'v', 'may have a line end'],
-  ])('reduce of %j: %j is refused by what it is, with the key', async (key, given, why) => {
+  ])('reduce of %j: %j is rejected with the value and the key', async (key, given, why) => {
     const found = reduceOf(untyped([], given), key, ['v']);
     await expect(found).rejects.toThrow(`reduce of ${JSON.stringify(key)}: `);
     await expect(found).rejects.toThrow(why);
@@ -39,7 +39,7 @@ describe('what an application gives back', () => {
   test.each([
     [{ combine: () => 7 }, /combine must give a text, not 7/],
     [{ partition: () => 2 }, /partition\("k", 2\) gave 2, which is no reduce task/],
-  ])('%o: the place is that of the map task, and no frame is ours', (parts, why) => {
+  ])('%o: the error names the map task and has no internal stack frames', (parts, why) => {
     const app = { ...untyped([]), ...parts } as unknown as Application;
     const place = (): unknown => bucketsOf([{ key: 'k', value: 'v' }], app, 2);
 
@@ -50,7 +50,7 @@ describe('what an application gives back', () => {
     );
   });
 
-  test('a machine that crashes within the application is no fault of it', async () => {
+  test('a node crash inside the application is not an application error', async () => {
     const crash = (): never => {
       throw CrashSignal.instance;
     };
@@ -73,7 +73,7 @@ describe('what an application gives back', () => {
     await expect(mapOf(app, split, '')).rejects.toBeInstanceOf(RecordError);
   });
 
-  test('lists, what yields, and promises of them are taken', async () => {
+  test('map may return an array, a generator or a promise of either', async () => {
     const pairs = [{ key: 'k', value: 'v' }];
     expect(await mapOf(untyped(pairs), split, '')).toEqual(pairs);
     expect(await mapOf(untyped(pairs.values()), split, '')).toEqual(pairs);
@@ -82,7 +82,7 @@ describe('what an application gives back', () => {
   });
 });
 
-test('an application of a class keeps all that it can do when it is copied', () => {
+test('copyable keeps all methods of a class instance', () => {
   class Own {
     #sign = '+';
     map = (): [] => [];

@@ -1,13 +1,13 @@
 import { CrashSignal, describeThrown, InvariantViolation, LeakError } from '../sim/index.ts';
 import type { Application, KeyValue, Split } from './contract.ts';
 
-/** The user's code throws on a record, or on a piece of input; says which, and why. */
+/** Wraps an error thrown by the application, adding the split, line or key that caused it. */
 export class RecordError extends Error {
-  /** Of a map task: its piece of input. */
+  /** The input split, if the error comes from a map task. */
   readonly split: Split | undefined;
-  /** The line on which it throws, from 0; undefined = on no line alone, or it is no map task. */
+  /** The zero-based line that causes the error. Undefined for reduce, or if no single line does. */
   readonly line: number | undefined;
-  /** What it said itself. */
+  /** The message of the original error. */
   readonly reason: string;
 
   constructor(what: string, cause: unknown, split?: Split, line?: number) {
@@ -17,12 +17,15 @@ export class RecordError extends Error {
     this.split = split;
     this.line = line;
     this.reason = message;
-    // Where it was thrown is what its author wants to see.
+    // Keep the original stack, which points into the user's code.
     this.stack = stack ?? this.message;
   }
 }
 
-/** All pairs of a piece of input. @throws RecordError if the application does */
+/**
+ * Runs the application's map function on a split.
+ * @throws RecordError if the application throws
+ */
 export async function mapOf(
   app: Application,
   split: Split,
@@ -31,27 +34,33 @@ export async function mapOf(
   try {
     return await pairsOf(app, split.file, content);
   } catch (error) {
-    throw placed(error, `map of ${placeOf(split)}`, split);
+    throw wrapUserError(error, `map of ${formatSplit(split)}`, split);
   }
 }
 
-/** What becomes of them. @throws RecordError if the application throws in there */
+/**
+ * Runs post-processing of a split's map output, such as combining and partitioning.
+ * @throws RecordError if the application throws
+ */
 export function afterMap<T>(split: Split, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw placed(error, `map of ${placeOf(split)}`, split);
+    throw wrapUserError(error, `map of ${formatSplit(split)}`, split);
   }
 }
 
-/** The same error, once the line is known. */
+/** Returns a copy of a map error with its line number added. */
 export function atLine(error: RecordError, line: number | undefined): RecordError {
   const { split, cause } = error;
   if (split === undefined || line === undefined) return error;
-  return new RecordError(`map of ${placeOf(split)}`, cause, split, line);
+  return new RecordError(`map of ${formatSplit(split)}`, cause, split, line);
 }
 
-/** What the values of one key come to. @throws RecordError if the application does */
+/**
+ * Runs the application's reduce function on one key.
+ * @throws RecordError if the application throws
+ */
 export async function reduceOf(
   app: Application,
   key: string,
@@ -60,13 +69,14 @@ export async function reduceOf(
   try {
     return asLine(key, await app.reduce(key, values));
   } catch (error) {
-    throw placed(error, `reduce of ${JSON.stringify(key)}`);
+    throw wrapUserError(error, `reduce of ${JSON.stringify(key)}`);
   }
 }
 
 /**
- * All pairs of a text; what yields them bit by bit may throw on the way.
- * @throws TypeError if they are none; whatever the application throws
+ * Calls map and validates its pairs. A generator is fully consumed here, so its errors surface
+ * here.
+ * @throws TypeError if the result is not a list of pairs; also anything that the application throws
  */
 export async function pairsOf(
   app: Application,
@@ -75,41 +85,43 @@ export async function pairsOf(
 ): Promise<readonly KeyValue[]> {
   const found: unknown = await app.map(file, content);
   if (typeof (found as Partial<Iterable<KeyValue>> | undefined)?.[Symbol.iterator] !== 'function') {
-    throw complaint(`map must give a list of {key, value}, not ${String(found)}`);
+    throw invalidResultError(`map must give a list of {key, value}, not ${String(found)}`);
   }
   const pairs = Array.isArray(found) ? (found as KeyValue[]) : [...(found as Iterable<KeyValue>)];
   for (const pair of pairs as readonly (Partial<KeyValue> | undefined)[]) {
     if (typeof pair?.key !== 'string' || typeof pair.value !== 'string') {
-      throw complaint(`map must give {key, value} of two texts, not ${JSON.stringify(pair)}`);
+      throw invalidResultError(
+        `map must give {key, value} of two texts, not ${JSON.stringify(pair)}`,
+      );
     }
   }
   return pairs;
 }
 
-/** An output has a line for each key: what breaks it would be read as another key. */
+/** Validates a reduce result. A newline is not allowed, because output has one line per key. */
 function asLine(key: string, found: unknown): string {
   if (typeof found !== 'string') {
-    throw complaint(`reduce must give a text, not ${JSON.stringify(found)}`);
+    throw invalidResultError(`reduce must give a text, not ${JSON.stringify(found)}`);
   }
   if (key.includes('\n') || found.includes('\n')) {
-    throw complaint('neither a key nor what reduce gives may have a line end');
+    throw invalidResultError('neither a key nor what reduce gives may have a line end');
   }
   return found;
 }
 
 /**
- * An error of an application's result. It has no stack frames, since they would be those of this
- * package.
+ * Creates an error for an invalid application result. It has no stack frames, because they would
+ * point into this package and not into the user's code.
  */
-export function complaint(message: string): TypeError {
+export function invalidResultError(message: string): TypeError {
   const error = new TypeError(message);
   error.stack = message;
   return error;
 }
 
 /**
- * The application as a plain object, which can be spread: methods of a class instance are on its
- * prototype.
+ * Converts an application to a plain object that can be spread. Spreading a class instance would
+ * lose the methods on its prototype.
  */
 export function copyable(app: Application): Application {
   return {
@@ -120,16 +132,16 @@ export function copyable(app: Application): Application {
   };
 }
 
-function placeOf({ file, from, to }: Split): string {
+function formatSplit({ file, from, to }: Split): string {
   return from === undefined ? file : `${file}, bytes ${from} to ${to ?? 'the end'}`;
 }
 
-function placed(error: unknown, what: string, split?: Split): unknown {
-  // Errors of the simulator itself pass unchanged: an application that makes env calls may be
-  // running when its machine crashes.
-  const isOurs =
+function wrapUserError(error: unknown, what: string, split?: Split): unknown {
+  // Pass simulator errors through unchanged. For example, the node may crash while the application
+  // is making an env call.
+  const isFromSimulator =
     error instanceof CrashSignal ||
     error instanceof LeakError ||
     error instanceof InvariantViolation;
-  return isOurs ? error : new RecordError(what, error, split);
+  return isFromSimulator ? error : new RecordError(what, error, split);
 }

@@ -4,7 +4,7 @@ import type { FetchArgs, FetchReply } from './held-outputs.ts';
 import { intermediateName } from './names.ts';
 import { encode, type Buckets } from './pairs.ts';
 
-/** A map attempt, and how many reduce tasks its output is for. */
+/** Identifies a map attempt's output, and the number of reduce tasks that it is split for. */
 export interface Kept {
   readonly task: number;
   readonly attempt: number;
@@ -12,30 +12,36 @@ export interface Kept {
 }
 
 /**
- * How a worker reaches its disk, other workers and the file system; each can be replaced by a wrong
- * one.
+ * How a worker uses its disk, other workers and the file system. A known bug can replace any of
+ * these.
  */
 export interface WorkerPorts {
-  /** How long to wait before asking the coordinator again, in ms. */
+  /** Returns how long to wait before asking the coordinator again, in ms. */
   waitMs(env: Env): number;
-  /** How often to report a completion before giving up; another worker then repeats the task. */
+  /**
+   * Maximum number of tries to report a completion. After that, another worker repeats the task.
+   */
   readonly patience: number;
-  /** Keep the output of a map attempt on this worker's disk, durably (§3.1, step 4). */
+  /** Durably stores a map attempt's output on this worker's disk (§3.1, step 4). */
   keep(env: Env, output: Kept, buckets: Buckets): Promise<void>;
-  /** What another holder has for a reduce task; undefined = it does not answer (any more). */
+  /**
+   * Fetches a reduce task's input from another holder. Resolves with undefined if it is
+   * unreachable.
+   */
   fetch(env: Env, holder: Peer, args: FetchArgs): Promise<FetchReply | undefined>;
-  /** Make an output there, whole or not at all, and the first one only (§3.3). */
+  /** Writes an output file atomically, unless another attempt has already committed it (§3.3). */
   commit(host: WorkerHost, temporary: string, final: string, content: string): Promise<void>;
 }
 
-/** How often to ask a holder for its outputs, before they count as lost. */
-const FETCHES = 5;
+/** Number of tries to fetch from a holder before its outputs are reported as lost. */
+const MAX_FETCH_ATTEMPTS = 5;
 
 export const workerPorts: WorkerPorts = {
   waitMs: (env) => env.random.between(50, 150),
   patience: 20,
   async keep({ disk }, { task, attempt, reduces }, buckets) {
-    // One for each reduce task, with nothing in it or not: what is missing is known to be lost.
+    // Write a file for every reduce task, even an empty one, so that a missing file means data
+    // loss.
     for (let reduce = 0; reduce < reduces; reduce++) {
       const name = intermediateName(task, attempt, reduce);
       disk.write(name, encode(buckets.get(reduce) ?? []));
@@ -43,7 +49,7 @@ export const workerPorts: WorkerPorts = {
     }
   },
   async fetch(env, holder, args) {
-    for (let n = 0; n < FETCHES; n++) {
+    for (let n = 0; n < MAX_FETCH_ATTEMPTS; n++) {
       const reply = (await holder.call('fetch', args)) as FetchReply | undefined;
       if (reply?.contents !== undefined || reply?.gone !== undefined) return reply;
       await env.sleep(env.random.between(20, 100));

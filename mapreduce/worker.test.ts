@@ -4,33 +4,33 @@ import { World, type Peer } from '../sim/index.ts';
 import { decodeInto, encode, type Groups } from './pairs.ts';
 import { makeWorker, sharedFiles, wordCount, type Application } from './index.ts';
 
-/** What a coordinator answers to the n-th request of a kind; undefined = nothing. */
+/** The coordinator's scripted replies to each kind of request. Undefined means no reply. */
 interface Script {
   readonly assign: readonly (object | undefined)[];
   readonly complete?: readonly (object | undefined)[];
-  /** Answers to questions for changes; the last one for all that follow. */
+  /** Replies to `changes` requests. The last one is repeated. */
   readonly changes?: readonly (object | undefined)[];
-  /** Who reads this worker's disk; default: somebody who reads that of others, too. */
+  /** The node that serves this worker's disk. By default, one that serves a shared disk. */
   readonly holder?: string;
   readonly app?: Application;
-  /** Files that are there from the start. */
+  /** Files that exist at the start. */
   readonly files?: Readonly<Record<string, string>>;
-  /** What other holders answer to a fetch. */
+  /** Returns another holder's reply to a fetch. */
   readonly fetch?: (holder: string, args: unknown) => unknown;
 }
 
-interface Course {
+interface TestRun {
   readonly requests: { method: string; args: unknown; atMs: number }[];
   readonly files: Readonly<Record<string, string>>;
   readonly hasLeft: boolean;
   readonly failure: string | undefined;
 }
 
-/** A worker whose coordinator answers by a script, and at last that the job is done. */
-async function course(script: Script): Promise<Course> {
+/** Runs a worker against a scripted coordinator, which finally says that the job is done. */
+async function runScript(script: Script): Promise<TestRun> {
   const { holder = 'all', app = wordCount } = script;
   const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy' } });
-  const requests: Course['requests'] = [];
+  const requests: TestRun['requests'] = [];
   const asked = new Map<string, number>();
   let hasLeft = false;
   world.addNode('w', async (env) => {
@@ -73,11 +73,11 @@ async function course(script: Script): Promise<Course> {
     hasLeft = true;
   });
   await world.run({ untilMs: 60_000 });
-  // What a crash leaves is what was durable.
+  // Crash the worker, so that only durable files remain.
   world.crash('w');
   const files = [...world.disk('w').files].map(([name, { content }]) => [name, String(content)]);
   const failure = world.failure?.message;
-  return { requests, files: Object.fromEntries(files) as Course['files'], hasLeft, failure };
+  return { requests, files: Object.fromEntries(files) as TestRun['files'], hasLeft, failure };
 }
 
 const map = { kind: 'map', task: 3, attempt: 7, split: { file: 'f' }, reduces: 2 };
@@ -100,11 +100,11 @@ const failing: Application = {
     throw new Error('no such word');
   },
 };
-const methods = ({ requests }: Course): string[] => requests.map(({ method }) => method);
+const methods = ({ requests }: TestRun): string[] => requests.map(({ method }) => method);
 
 describe('a worker', () => {
-  test('leaves when the job is done, and asks again until then', async () => {
-    const run = await course({ assign: [undefined, { kind: 'wait' }, undefined] });
+  test('keeps asking for tasks, and exits when the job is done', async () => {
+    const run = await runScript({ assign: [undefined, { kind: 'wait' }, undefined] });
 
     expect(methods(run)).toEqual(['assign', 'assign', 'assign', 'assign']);
     expect(run.requests.map(({ args }) => args)).toContainEqual({ worker: 'w' });
@@ -113,8 +113,8 @@ describe('a worker', () => {
     for (const ms of pauses) expect(ms).toBeGreaterThanOrEqual(50);
   });
 
-  test('leaves the output of a map task in files of its attempt, durably', async () => {
-    const run = await course({ assign: [map] });
+  test('durably writes map output to files specific to its attempt', async () => {
+    const run = await runScript({ assign: [map] });
     const names = Object.keys(run.files);
 
     expect(names).toEqual(['mr-3-0.7', 'mr-3-1.7']);
@@ -132,8 +132,8 @@ describe('a worker', () => {
     });
   });
 
-  test('tells of a completion until it is heard', async () => {
-    const run = await course({
+  test('retries a completion report until it gets a reply', async () => {
+    const run = await runScript({
       assign: [map],
       complete: [undefined, undefined, { isFirst: true }],
     });
@@ -141,8 +141,8 @@ describe('a worker', () => {
     expect(methods(run)).toEqual(['assign', 'complete', 'complete', 'complete', 'assign']);
   });
 
-  test('gives up telling after some time, and works on', async () => {
-    const run = await course({
+  test('eventually stops retrying a completion report, and continues', async () => {
+    const run = await runScript({
       assign: [map],
       complete: Array.from({ length: 99 }, () => undefined),
     });
@@ -151,15 +151,15 @@ describe('a worker', () => {
     expect(run.hasLeft).toBe(true);
   });
 
-  test('stops with file and place when the application throws', async () => {
+  test('fails with the file and position when the application throws', async () => {
     const split = { file: 'f', from: 10, to: 20 };
-    const { failure } = await course({ assign: [{ ...map, split }], app: failing });
+    const { failure } = await runScript({ assign: [{ ...map, split }], app: failing });
 
     expect(failure).toContain('map of f, bytes 10 to 20, line 1 of it: no such word');
   });
 
-  test('tells of the lines with its last gasp, and works on, if lines may be skipped', async () => {
-    const run = await course({ assign: [{ ...map, skip: [] }], app: failing });
+  test('reports bad lines and continues if skipping is allowed', async () => {
+    const run = await runScript({ assign: [{ ...map, skip: [] }], app: failing });
 
     expect(run.requests[1]).toMatchObject({
       method: 'gasp',
@@ -169,8 +169,8 @@ describe('a worker', () => {
     expect(Object.keys(run.files)).toEqual([]);
   });
 
-  test('leaves out the lines that it is told to', async () => {
-    const run = await course({ assign: [{ ...map, skip: [0] }], app: failing });
+  test('skips the lines that the coordinator lists', async () => {
+    const run = await runScript({ assign: [{ ...map, skip: [0] }], app: failing });
 
     expect(methods(run)).toEqual(['assign', 'complete', 'assign']);
     expect(run.files['mr-3-0.7']).toBe(encode([]));
@@ -180,21 +180,21 @@ describe('a worker', () => {
 describe('a reduce task', () => {
   const pairs = (...keys: string[]): string => encode(keys.map((key) => [key, ['1']]));
 
-  test('sorts and joins what the map tasks have for it, from the shared disk', async () => {
+  test('merges and sorts its map outputs from the shared disk', async () => {
     const files = { 'mr-0-1.2': pairs('b', 'a'), 'mr-1-1.5': pairs('b'), 'mr-1-1.4': pairs('c') };
-    const run = await course({ assign: [reduce('all')], changes: [changes], files });
+    const run = await runScript({ assign: [reduce('all')], changes: [changes], files });
 
     expect(run.files['mr-out-1']).toBe('a 1\nb 2\n');
     expect(methods(run)).toEqual(['assign', 'changes', 'complete', 'assign']);
     expect(run.requests[2]).toMatchObject({ args: { kind: 'reduce', attempt: 9 } });
   });
 
-  test('asks once for what has changed, and only for that the next time', async () => {
+  test('fetches output locations once, and only the changes after that', async () => {
     const later = { at: 3, output: { map: 1, attempt: 5, worker: 'v' }, counts: false };
     const again = { at: 4, output: { map: 1, attempt: 6, worker: 'v' }, counts: true };
     const next = { ...reduce('all'), task: 0, attempt: 10, asOf: 4 };
     const files = { 'mr-0-1.2': pairs('b'), 'mr-1-1.5': pairs('a'), 'mr-0-0.2': pairs('c') };
-    const run = await course({
+    const run = await runScript({
       assign: [reduce('all'), reduce('all'), next],
       changes: [changes, { asOf: 4, changes: [later, again] }],
       files: { ...files, 'mr-1-0.6': pairs('d') },
@@ -208,14 +208,14 @@ describe('a reduce task', () => {
     expect(run.files['mr-out-0']).toBe('c 1\nd 1\n');
   });
 
-  test('is left to others if the coordinator does not say what counts', async () => {
-    const run = await course({ assign: [reduce('all')], changes: [undefined] });
+  test('is abandoned if the coordinator does not list the valid outputs', async () => {
+    const run = await runScript({ assign: [reduce('all')], changes: [undefined] });
 
     expect(methods(run)).toEqual(['assign', 'changes', 'assign']);
   });
 
-  test('fetches it from other holders, each once', async () => {
-    const run = await course({
+  test('fetches its input once from each other holder', async () => {
+    const run = await runScript({
       holder: 'w',
       assign: [reduce('w', 'other')],
       changes: [{ asOf: 2, changes: changes.changes.slice(0, 1) }],
@@ -233,7 +233,7 @@ describe('a reduce task', () => {
     ['cannot tell what it holds', {}, 5, {}],
     ['has lost it', { gone: [5] }, 1, { gone: [5] }],
   ])('tells the coordinator if another holder %s', async (_why, answer, fetches, told) => {
-    const run = await course({ holder: 'w', assign: [reduce('other')], fetch: () => answer });
+    const run = await runScript({ holder: 'w', assign: [reduce('other')], fetch: () => answer });
 
     expect(methods(run).filter((method) => method === 'other.fetch')).toHaveLength(fetches);
     const lost = run.requests.filter(({ method }) => method === 'lost');
@@ -244,10 +244,10 @@ describe('a reduce task', () => {
     expect(Object.keys(run.files)).not.toContain('mr-out-1');
   });
 
-  test('tells the coordinator of all that is gone at once', async () => {
+  test('reports all lost outputs in one message', async () => {
     const fetch = (holder: string): unknown =>
       holder === 'u' ? { contents: [] } : { gone: [holder.length] };
-    const run = await course({ holder: 'w', assign: [reduce('x', 'u', 'yy')], fetch });
+    const run = await runScript({ holder: 'w', assign: [reduce('x', 'u', 'yy')], fetch });
 
     const lost = run.requests.filter(({ method }) => method === 'lost');
     const { losses } = lost[0]!.args as { losses: unknown };
@@ -259,9 +259,9 @@ describe('a reduce task', () => {
     expect(lost).toHaveLength(1);
   });
 
-  test('tells the coordinator if its own disk has lost something', async () => {
+  test('reports outputs that are missing from its own disk', async () => {
     const files = { 'mr-0-1.2': pairs('b') };
-    const run = await course({ assign: [reduce('all')], changes: [changes], files });
+    const run = await runScript({ assign: [reduce('all')], changes: [changes], files });
 
     const lost = run.requests.filter(({ method }) => method === 'lost');
     expect(lost.map(({ args }) => args)).toMatchObject([
@@ -269,25 +269,25 @@ describe('a reduce task', () => {
     ]);
   });
 
-  test('leaves an output alone that somebody has made before, and reports it', async () => {
+  test('keeps an output that was already committed, and reports completion', async () => {
     const files = { 'mr-0-1.2': pairs('b'), 'mr-1-1.5': pairs('b'), 'mr-out-1': 'made before' };
-    const run = await course({ assign: [reduce('all')], changes: [changes], files });
+    const run = await runScript({ assign: [reduce('all')], changes: [changes], files });
 
     expect(run.files['mr-out-1']).toBe('made before');
     expect(methods(run)).toContain('complete');
   });
 
-  test('does not go on with a file that is not whole', async () => {
+  test('fails on a truncated intermediate file', async () => {
     const torn = pairs('a', 'b').slice(0, 9);
     const files = { 'mr-0-1.2': torn, 'mr-1-1.5': pairs('a') };
-    const run = await course({ assign: [reduce('all')], changes: [changes], files });
+    const run = await runScript({ assign: [reduce('all')], changes: [changes], files });
 
     expect(run.failure).toContain('not whole');
   });
 });
 
 describe('a worker with a disk of its own', () => {
-  test('hands out what it holds, what is gone, or nothing while it does not know', async () => {
+  test('serves its outputs, reports lost ones, or replies empty if unsure', async () => {
     const world = new World(1, { host: nodeHost() });
     let isAnswering = false;
     world.addNode('coordinator', (env) => {
@@ -316,7 +316,7 @@ describe('a worker with a disk of its own', () => {
     world.addNode('reader', async (env) => {
       const fetch = (reduce: number): Promise<unknown> =>
         env.call('w', 'fetch', { reduce, asOf: 2 });
-      // Two at a time: one question of theirs goes to the coordinator.
+      // Two concurrent fetches share one request to the coordinator.
       replies.push(...(await Promise.all([fetch(1), fetch(1)])));
       isAnswering = true;
       replies.push(await fetch(1), await fetch(0));

@@ -19,7 +19,7 @@ import { workerPorts, type WorkerPorts } from './worker-ports.ts';
 type MapTask = AssignReply & { readonly kind: 'map' };
 type ReduceTask = AssignReply & { readonly kind: 'reduce' };
 
-/** A worker: asks for a task, carries it out, and asks again, until the job is done (§3.1). */
+/** A worker repeatedly asks for a task and executes it, until the job is done (§3.1). */
 class Worker {
   private readonly env: Env;
   private readonly host: WorkerHost;
@@ -86,22 +86,22 @@ class Worker {
     await this.complete({ kind: 'reduce', task, attempt });
   }
 
-  /** All values for a reduce task; undefined = they cannot be had, and the coordinator knows. */
+  /** Fetches all input of a reduce task. Returns undefined if some is unavailable. */
   private async gather({ task, attempt, asOf, holders }: ReduceTask): Promise<Groups | undefined> {
     const { env, host, ports } = this;
     const groups: Groups = new Map();
     const losses: Loss[] = [];
-    // Everybody begins elsewhere: otherwise all would wait for the first one, then for the second.
+    // Start at a random holder, so that the reducers do not all queue at the same one.
     const first = env.random.below(Math.max(1, holders.length));
     for (const holder of [...holders.slice(first), ...holders.slice(0, first)]) {
       const args = { reduce: task, asOf };
       const peer = host.peer(holder);
       const isHere = peer === undefined;
       const found = isHere ? await this.heldHere(args) : await ports.fetch(env, peer, args);
-      // Who does not know what counted cannot tell what is gone: the task is left to its expiry.
+      // Without the coordinator's list we cannot say what is missing, so let the task expire.
       if (isHere && found?.contents === undefined && found?.gone === undefined) return undefined;
       if (found?.contents === undefined) losses.push({ holder, gone: found?.gone });
-      // From then on it is only about what else is gone.
+      // After a loss, only keep fetching to find further losses.
       if (losses.length > 0) continue;
       for (const content of found?.contents ?? []) decodeInto(groups, content);
     }
@@ -111,14 +111,16 @@ class Worker {
     return undefined;
   }
 
-  /** What is on this worker's own disk. */
+  /** Reads a reduce task's input from this worker's own disk. */
   private heldHere(args: FetchArgs): Promise<FetchReply> {
     return heldFor(this.held, args, ({ map, attempt }) =>
       textOf(this.env.disk.read(intermediateName(map, attempt, args.reduce))),
     );
   }
 
-  /** Tell the coordinator until it has heard: a completion that gets lost is work done twice. */
+  /**
+   * Reports a completion, with retries, because a lost report makes another worker redo the task.
+   */
   private async complete(attempt: Attempt): Promise<void> {
     const { env, host, ports } = this;
     const args = { ...attempt, worker: env.id, holder: host.holder };
@@ -134,10 +136,10 @@ function textOf(content: string | Uint8Array | undefined): string | undefined {
   return content === undefined ? undefined : String(content);
 }
 
-/** A worker with these ports. */
+/** Builds a worker from the given ports. */
 export function workerOf(ports: WorkerPorts): MakeWorker {
   return (env, host, app) => new Worker(env, host, app, ports).work();
 }
 
-/** Our worker. */
+/** The reference worker. */
 export const makeWorker: MakeWorker = workerOf(workerPorts);

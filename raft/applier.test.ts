@@ -6,8 +6,8 @@ import type { Apply, ApplyMessage } from './contract.ts';
 
 const command = (index: number): ApplyMessage => ({ kind: 'command', index, command: `x${index}` });
 
-/** A node with an applier, which notes what is taken, and when. */
-async function course(
+/** Runs a node with an applier, and logs each delivered message with its time. */
+async function runScript(
   options: ApplierOptions,
   work: (apply: Apply, env: Env, note: (what: string) => void) => void | Promise<void>,
 ): Promise<string[]> {
@@ -26,22 +26,22 @@ async function course(
 }
 
 describe('the applier', () => {
-  test('takes messages in order, never inside the call that hands them over', async () => {
-    const notes = await course({ isSynchronous: true }, (apply, _env, note) => {
+  test('delivers messages in order, never inside the apply call', async () => {
+    const notes = await runScript({ isSynchronous: true }, (apply, _env, note) => {
       for (const index of [1, 2, 3]) void apply(command(index));
       note('returned');
     });
     expect(notes).toEqual(['returned at 0', 'take 1 at 0', 'take 2 at 0', 'take 3 at 0']);
   });
 
-  test('gives a synchronous Raft nothing to wait for', async () => {
-    await course({ isSynchronous: true }, (apply) => {
+  test('returns no promise to a synchronous Raft', async () => {
+    await runScript({ isSynchronous: true }, (apply) => {
       expect(apply(command(1))).toBeUndefined();
     });
   });
 
-  test('lets any other Raft wait until its message is taken', async () => {
-    const notes = await course(
+  test('lets an asynchronous Raft wait until its message is delivered', async () => {
+    const notes = await runScript(
       { isSynchronous: false, pauseMs: () => 2 },
       async (apply, _, note) => {
         const second = Promise.resolve(apply(command(1))).then(() => note('resolved 1'));
@@ -53,8 +53,8 @@ describe('the applier', () => {
     expect(notes).toEqual(['take 1 at 2', 'resolved 1 at 2', 'take 2 at 4', 'resolved 2 at 4']);
   });
 
-  test('pauses before each message, however they come', async () => {
-    const notes = await course({ isSynchronous: true, pauseMs: () => 5 }, (apply, env) => {
+  test('pauses before each message, regardless of when they are queued', async () => {
+    const notes = await runScript({ isSynchronous: true, pauseMs: () => 5 }, (apply, env) => {
       void apply(command(1));
       void apply(command(2));
       env.setTimer(7, () => void apply(command(3)));
@@ -63,16 +63,16 @@ describe('the applier', () => {
     expect(notes).toEqual(['take 1 at 5', 'take 2 at 10', 'take 3 at 15', 'take 4 at 45']);
   });
 
-  test('takes a hundred thousand messages that come at once', async () => {
+  test('handles 100,000 messages queued at once', async () => {
     const last = 100_000;
-    const notes = await course({ isSynchronous: true }, (apply) => {
+    const notes = await runScript({ isSynchronous: true }, (apply) => {
       for (let index = 1; index <= last; index++) void apply(command(index));
     });
     expect(notes).toHaveLength(last);
     expect(notes.at(-1)).toBe(`take ${last} at 0`);
   });
 
-  test('takes what comes while one is taken after it, in an event of its own', async () => {
+  test('delivers a message queued during a delivery in a separate event', async () => {
     const taken: number[] = [];
     let depth = 0;
     const world = new World(1, { host: nodeHost() });

@@ -2,9 +2,9 @@ import type { Env } from '../sim/index.ts';
 import type { Apply, ApplyMessage } from './contract.ts';
 
 export interface ApplierOptions {
-  /** Is Raft synchronous? Then it is given no promise. */
+  /** True if Raft is synchronous, in which case `apply` does not return a promise. */
   readonly isSynchronous: boolean;
-  /** How long the service takes before each message, in ms. Default: no time at all. */
+  /** Returns the service's delay before it handles each message, in ms. Default: no delay. */
   readonly pauseMs?: (() => number) | undefined;
 }
 
@@ -15,22 +15,22 @@ interface Queued {
 }
 
 /**
- * The way from Raft to its service: messages queue up in order, and each is taken in an event of
- * its own, never inside a call of Raft's, which the service may be about to make itself.
+ * Creates the queue from Raft to its service. Messages are delivered in order, each in a separate
+ * event. They are never delivered from inside a Raft call, because the service may call Raft back.
  */
 export function applier(
   env: Env,
   take: (message: ApplyMessage) => void,
   { isSynchronous, pauseMs }: ApplierOptions,
 ): Apply {
-  // A list, since a server that starts again is given its whole log at once: taking the first item
-  // from a long array would cost as much as the array is long.
+  // Use a linked list. A restarted server applies its whole log at once, and shifting a long array
+  // takes linear time.
   let first: Queued | undefined;
   let last: Queued | undefined;
   const takeNext = (): void => {
     const { message, taken } = first!;
     take(message);
-    // Removed only now, so that messages added by `take` are not taken inside this call.
+    // Dequeue only now, so that a message added during `take` does not start a second delivery.
     first = first!.next;
     const isLast = first === undefined;
     taken();

@@ -1,110 +1,109 @@
 import type { Env, Peer } from '../sim/index.ts';
 
-/**
- * The contract of lab 3: what our Raft offers, and what anybody's must offer to stand in for it.
- */
+/** The interfaces of lab 3. The reference Raft and any replacement must provide them. */
 
-/** What a service wants agreed on: plain data. Raft never looks at it. */
+/** A command to replicate. It must be plain data, and Raft never inspects it. */
 export type Command = unknown;
 
-/** What {@link Raft.start} answers, at once. */
+/** The immediate result of {@link Raft.start}. */
 export interface StartResult {
   /**
-   * The index at which the command will appear if it is ever committed, from 1; means nothing if
-   * the server is not the leader.
+   * The one-based index that the command will have if it is ever committed. Meaningless if the
+   * server is not the leader.
    */
   readonly index: number;
   /** The server's current term. */
   readonly term: number;
-  /** Does the server believe itself the leader? If not, it has dropped the command. */
+  /** True if the server believes that it is the leader. If false, the command was dropped. */
   readonly isLeader: boolean;
 }
 
 /**
- * What Raft tells its service, in order: each committed entry once, from index 1 or from the one
- * after a snapshot; and a snapshot, when one from the leader replaces what the service knows.
+ * A message from Raft to its service. Each committed entry is delivered once and in order, starting
+ * at index 1 or right after a snapshot. A snapshot from the leader replaces the service's state.
  */
 export type ApplyMessage =
   | { readonly kind: 'command'; readonly index: number; readonly command: Command }
   | {
       readonly kind: 'snapshot';
-      /** The last entry that the snapshot covers, and its term. */
+      /** Index of the last entry that the snapshot covers. `term` is that entry's term. */
       readonly index: number;
       readonly term: number;
       readonly snapshot: string;
     };
 
 /**
- * Hand a message to the service. Messages queue up in order, and the service takes each in an event
- * of its own, never inside a call of Raft's. Resolves when the service has taken the message; a
- * synchronous Raft need not wait, and is given nothing to wait for; if it wants to know, `taken` is
- * called in the event in which the service has taken the message.
+ * Delivers a message to the service. Messages are queued in order, and the service handles each in
+ * a separate event, never inside a Raft call. The promise resolves once the service has handled the
+ * message. A synchronous Raft gets no promise, but can pass `taken`, which is called at that point.
  */
 export type Apply = (message: ApplyMessage, taken?: () => void) => Promise<void> | undefined;
 
 /**
- * What survives a crash: Raft's own state, and the service's snapshot. Every call is synchronous,
- * atomic and durable when it returns.
+ * Stores Raft's state and the service's snapshot across crashes. Every call is synchronous and
+ * atomic, and is durable when it returns.
  */
 export interface Persister {
-  /** Replace both; `snapshot` undefined = there is none. */
+  /** Replaces both the state and the snapshot. Pass undefined if there is no snapshot. */
   save(state: string, snapshot: string | undefined): void;
-  /** Add to the end of the state, so that persisting a few entries costs no more than they do. */
+  /** Appends to the state, so that persisting new entries does not rewrite the whole log. */
   append(text: string): void;
-  /** What was saved, with all that was added to it; empty at first. */
+  /** Returns the saved state followed by everything appended since. Initially empty. */
   readState(): string;
   readSnapshot(): string | undefined;
-  /** Length of the state, in bytes of ASCII: what the official tests bound. */
+  /** Returns the length of the state in ASCII bytes, which the official tests limit. */
   stateSize(): number;
 }
 
 /** A Raft server. `start`, `getState` and `snapshot` are called in events of its node. */
 export interface Raft {
   /**
-   * Begin agreement on a command, if this server is the leader. Returns without waiting for it;
-   * there is no guarantee that the command will ever be committed.
-   * @throws CommandTooLarge ours: if the command has more than 1 MiB, as messages are counted
+   * Starts agreement on a command if this server is the leader, and returns immediately. There is
+   * no guarantee that the command will ever be committed.
+   * @throws CommandTooLarge in the reference Raft, if the encoded command exceeds 1 MiB
    */
   start(command: Command): StartResult;
   /**
-   * The same for a server that may have to wait first, for a lock say. Absent = `start` never does.
+   * Callback version of `start`, for a server that may have to wait first, for example for a lock.
    */
   startInTime?(command: Command, done: (result: StartResult) => void): void;
   getState(): ServerState;
   /**
-   * The service has a snapshot of everything up to and including `index`. It is ignored if a newer
-   * one is there, such as the leader's.
+   * Tells Raft that the service has a snapshot up to and including `index`. It is ignored if Raft
+   * already has a newer snapshot, such as one from the leader.
    */
   snapshot(index: number, snapshot: string): void;
-  /** Handlers of its RPCs, by method. They are called by servers of the cluster only. */
+  /** The server's RPC handlers by method name. Only other servers in the cluster call them. */
   readonly handlers: Readonly<Record<string, (args: never) => unknown>>;
-  /** Its state, for invariants and displays; optional. */
+  /** Optionally exposes the server's state to invariants and displays. */
   view?(): RaftView;
 }
 
-/** What a server knows of its term. */
+/** A server's view of the current term and its leader. */
 export interface ServerState {
   readonly term: number;
-  /** Does it believe itself the leader? */
+  /** True if the server believes that it is the leader. */
   readonly isLeader: boolean;
-  /** Place among the peers of the term's leader, as far as it knows: clients are sent there. */
+  /** Index of the current term's leader among the peers, if known. Used to redirect clients. */
   readonly leader?: number | undefined;
 }
 
-/** The state of a server as the paper's Figure 2 names it, live: read it, do not keep it. */
+/** A live view of a server's state, with the names from Figure 2 of the paper. Do not retain it. */
 export interface RaftView {
   readonly role: Role;
   readonly currentTerm: number;
-  /** Candidate that got this server's vote in the current term; undefined = none. */
+  /**
+   * The candidate that this server voted for in the current term, or undefined if it has not voted.
+   */
   readonly votedFor: number | undefined;
   readonly commitIndex: number;
   readonly lastApplied: number;
   readonly log: LogView;
-  /** On leaders, by server: the highest index known to be replicated there; absent = not shown. */
+  /** On a leader, the highest index known to be replicated on each server. Optional. */
   readonly matchIndex?: readonly number[];
   /**
-   * Of a Raft whose service takes snapshots that nobody else sees: takes a function to be called in
-   * the middle of events, before entries go that have come in the same event.
+   * For a Raft whose service takes snapshots that the tester cannot observe. Registers a function
+   * to call in the middle of an event, before entries that were added in that event are compacted.
    */
   readonly beforeCuts?: (look: () => void) => void;
   /** Set if the view is read from the memory of a Go program, and says how far it is reliable. */
@@ -120,30 +119,32 @@ export interface RaftView {
 
 export type Role = 'follower' | 'candidate' | 'leader';
 
-/** The log, of which everything up to `snapshotIndex` has been replaced by a snapshot (§7). */
+/** A view of the log. Entries up to `snapshotIndex` have been replaced by a snapshot (§7). */
 export interface LogView {
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
   /** True if `snapshotTerm` could not be determined and must be ignored. Default: false. */
   readonly isSnapshotTermUnknown?: boolean;
-  /** `snapshotIndex` if there are no entries after it. */
+  /** Index of the last entry. Equals `snapshotIndex` if no entries follow the snapshot. */
   readonly lastIndex: number;
   /**
-   * How often entries were removed from the end: who has seen the log up to some index need not
-   * look there again unless this has changed.
+   * Number of times that the log was truncated. While this is unchanged, an observer does not need
+   * to reread entries that it has already seen.
    */
   readonly truncations: number;
-  /** Term of an entry, or of the last one in the snapshot; undefined = not in the log. */
+  /**
+   * Returns the term of an entry, or undefined if the log lacks it. Works for `snapshotIndex` too.
+   */
   term(index: number): number | undefined;
   command(index: number): Command;
 }
 
 /**
- * Make a Raft server, from whatever the persister holds.
+ * Creates a Raft server, restoring any state that the persister holds.
  *
- * @param peers all servers of the cluster, itself among them; the same order everywhere
- * @param me its place among them
- * @throws DamagedState ours: if what it finds is not what was written
+ * @param peers all servers of the cluster including this one, in the same order on every server
+ * @param me this server's index in `peers`
+ * @throws DamagedState in the reference Raft, if the persisted state is corrupt
  */
 export interface MakeRaft {
   /**
@@ -152,22 +153,22 @@ export interface MakeRaft {
    */
   readonly mayWrapSnapshot?: boolean;
   (env: Env, peers: readonly Peer[], me: number, persister: Persister, apply: Apply): Raft;
-  /** It leaves no promise behind: its nodes need no drains, which is many times faster. */
+  /** True if the server creates no promises. The simulator can then run it many times faster. */
   readonly isSynchronous?: boolean;
   /**
-   * The same Raft, which keeps its state on `env.disk` by itself, with fsync, where a
-   * {@link Persister} finds the snapshot when the service comes up; it writes nothing through the
-   * one it is given. Absent = it can do so through the persister only.
+   * An optional variant that stores its state directly on `env.disk`, using fsync, and never writes
+   * through the persister that it is given. It must store the snapshot where a {@link Persister}
+   * finds it when the service starts.
    */
   readonly onDisk?: MakeRaft;
 }
 
-/** The layer of lab 3; a user's file exports it under this name. */
+/** The replaceable layer of lab 3. A user's file exports it under this name. */
 export interface RaftLayers {
   readonly makeRaft: MakeRaft;
 }
 
-/** A command that is larger than a server takes. */
+/** Thrown when a command exceeds the server's maximum size. */
 export class CommandTooLarge extends RangeError {
   override readonly name = 'CommandTooLarge';
   readonly bytes: number;

@@ -1,5 +1,5 @@
 /**
- * Raft (lab 3) and the replicated state machine on top of it (lab 4A): contracts and seams.
+ * Raft (lab 3) and the replicated state machine built on it (lab 4A), with their interfaces.
  *
  * @module
  */

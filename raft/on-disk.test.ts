@@ -1,4 +1,4 @@
-/** Our Raft on a disk of its own, in a small world. */
+/** Tests the reference Raft with its own on-disk storage, in a small world. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { World, type FaultAction } from '../sim/index.ts';
@@ -9,10 +9,10 @@ import { diskPersister } from './storage/disk-persister.ts';
 import { diskStorage, type StateDisk } from './storage/disk-storage.ts';
 
 interface Seen {
-  /** Commands that `start` has taken, and what was applied, as `index/term`. */
+  /** The commands that `start` accepted, and those that were applied, keyed by `index/term`. */
   readonly started: Map<string, Set<unknown>>;
   readonly applied: Map<string, Set<unknown>>;
-  /** The lives in which a term was led. */
+  /** For each term, the incarnations that were its leader. */
   readonly led: Map<number, Set<number>>;
 }
 
@@ -20,7 +20,7 @@ function add<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
   sets.set(key, (sets.get(key) ?? new Set<V>()).add(value));
 }
 
-/** What a server would find if a crash took away whatever it can. */
+/** Returns the state that a server would recover if a crash lost all unsynced data. */
 function durableOf(world: World, id: string): Durable {
   const { durable } = world.machine(id).disk;
   const disk = {
@@ -31,11 +31,11 @@ function durableOf(world: World, id: string): Durable {
   return diskStorage(disk as unknown as StateDisk).recover();
 }
 
-/** A cluster of one on a slow disk, which is given commands all the time, and crashes. */
+/** Runs a single-server cluster on a slow disk, with a stream of commands and repeated crashes. */
 async function alone(seed: number, disk: string): Promise<Seen> {
   const faults: FaultAction[] = [
     { id: 'slow', kind: 'disk-slow', atMs: 0, node: 's0', extraMs: [1, 20] },
-    // Some of them before its vote is durable, which takes 400-800 ms and two fsyncs.
+    // Some crashes come before the vote is durable, which takes 400-800 ms and two fsyncs.
     ...Array.from({ length: 6 }, (_, i): FaultAction => {
       const atMs = 1000 * i + 400 + ((seed * 37 + i * 101) % 500);
       return { id: `c${i}`, kind: 'crash', atMs, untilMs: atMs + 1, node: 's0' };
@@ -59,7 +59,7 @@ async function alone(seed: number, disk: string): Promise<Seen> {
         const { index, term, isLeader } = raft.start(`${env.incarnation}.${n}`);
         if (isLeader) {
           add(seen.started, `${index}/${term}`, `${env.incarnation}.${n}`);
-          // What it leads it has voted for, and will find again.
+          // A leader's term must already be durable.
           if (!seen.led.has(term)) expect(durableOf(world, 's0').currentTerm).toBe(term);
           add(seen.led, term, env.incarnation);
         }
@@ -75,13 +75,13 @@ async function alone(seed: number, disk: string): Promise<Seen> {
 }
 
 describe.each(['lossy', 'torn', 'reordered'])('a cluster of one (%s)', (disk) => {
-  test('leads no term before its vote is durable, so none in two lives', async () => {
+  test('only leads once its vote is durable, so never twice in one term', async () => {
     let again = 0;
     let applied = 0;
     for (let seed = 1; seed <= 10; seed++) {
       const seen = await alone(seed, disk);
       for (const lives of seen.led.values()) expect(lives.size).toBe(1);
-      // So no index and term come twice from start, applied or not.
+      // Therefore `start` never returns the same index and term twice.
       for (const commands of seen.started.values()) expect(commands.size).toBe(1);
       for (const [place, commands] of seen.applied) {
         expect([...commands]).toEqual([...(seen.started.get(place) ?? [])]);
@@ -94,7 +94,7 @@ describe.each(['lossy', 'torn', 'reordered'])('a cluster of one (%s)', (disk) =>
   });
 });
 
-test('what two of three have committed is durable on both, however slow their disks', async () => {
+test('an entry committed by two of three servers is durable on both', async () => {
   const faults: FaultAction[] = ['s0', 's1'].map((node) => {
     return { id: `slow ${node}`, kind: 'disk-slow', atMs: 0, node, extraMs: [0, 30] };
   });
@@ -102,7 +102,7 @@ test('what two of three have committed is durable on both, however slow their di
   const world = new World(1, { host: nodeHost(), plan });
   const rafts = new Map<string, Raft>();
   const ids = ['s0', 's1', 's2'];
-  // The third one is never there.
+  // The third server never runs.
   for (const id of ['s0', 's1']) {
     world.addNode(
       id,
@@ -136,6 +136,6 @@ test('what two of three have committed is durable on both, however slow their di
 
   expect(world.failure).toBeUndefined();
   expect(committed).toBeGreaterThan(100);
-  // There were entries to be counted too early.
+  // Make sure that there were entries that could have been counted too early.
   expect(behind).toBeGreaterThan(100);
 });

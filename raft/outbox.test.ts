@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Outbox } from './outbox.ts';
 
-test('a step that has changed nothing is released at once if nothing waits', () => {
+test('a step without changes is released immediately if nothing waits', () => {
   const released: string[] = [];
   new Outbox().add(() => released.push('a'));
   expect(released).toEqual(['a']);
 });
 
-test('a step that has changed nothing waits for those before it', () => {
+test('a step without changes waits for earlier steps', () => {
   const outbox = new Outbox();
   const released: string[] = [];
   const durable = outbox.addUnwritten(() => released.push('write'));
@@ -18,7 +18,7 @@ test('a step that has changed nothing waits for those before it', () => {
   expect(released).toEqual(['write', 'answer']);
 });
 
-test('steps are released in order, each once, when all up to it are durable', () => {
+test('steps are released once and in order, when all earlier ones are durable', () => {
   const steps = fc.array(fc.boolean(), { maxLength: 12 });
   const property = fc.property(steps, fc.infiniteStream(fc.nat(11)), (written, order) => {
     const outbox = new Outbox();
@@ -45,7 +45,7 @@ test('steps are released in order, each once, when all up to it are durable', ()
   fc.assert(property);
 });
 
-test('what is released may add more: it comes in its turn', () => {
+test('a step added during a release is released in order', () => {
   const outbox = new Outbox();
   const released: string[] = [];
   const durable = outbox.addUnwritten(() => {

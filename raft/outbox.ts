@@ -4,20 +4,23 @@ interface Waiting {
 }
 
 /**
- * Holds back what a step sends and answers until its changes, and those of all steps before it, are
- * durable. A step that changes nothing waits, too: the answer to a repeated request promises what
- * the first one has written.
+ * Holds back a step's requests and replies until its changes, and those of all earlier steps, are
+ * durable. A step without changes must wait too, because the reply to a duplicate request
+ * acknowledges what the first copy wrote.
  */
 export class Outbox {
   private readonly queue: Waiting[] = [];
 
-  /** A step that has changed nothing. */
+  /** Queues the output of a step that changed nothing. */
   add(release: () => void): void {
     if (this.queue.length === 0) release();
     else this.queue.push({ isDurable: true, release });
   }
 
-  /** A step whose changes are being written. The result is called when they are durable. */
+  /**
+   * Queues the output of a step whose changes are being written. Call the result once they are
+   * durable.
+   */
   addUnwritten(release: () => void): () => void {
     const waiting = { isDurable: false, release };
     this.queue.push(waiting);

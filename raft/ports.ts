@@ -7,10 +7,11 @@ import { persisterStorage } from './storage/persister-storage.ts';
 import type { Storage } from './storage/storage.ts';
 
 /**
- * How a server reaches its disk, the network and its service; each can be replaced by a wrong one.
+ * How a server uses its disk, the network, its clock and its service. A known bug can replace any
+ * of these.
  */
 export interface Ports {
-  /** See {@link Storage.persist}. Nothing of the step may be observed before `done`. */
+  /** Persists a step's changes. None of its effects may be visible before `done` is called. */
   persist(
     env: Env,
     storage: Storage,
@@ -18,27 +19,27 @@ export interface Ports {
     whole: () => Durable,
     done: () => void,
   ): void;
-  /** What the persister is used for. */
+  /** Creates the storage for a server that uses the labs' persister. */
   storage(persister: Persister): Storage;
-  /** Where a server keeps its state that does so by itself. */
+  /** Creates the storage for a server that writes directly to its disk. */
   storageOnDisk(env: Env): Storage;
-  /** Send a request; `done` is given the reply, or undefined if the call failed. */
+  /** Sends a request. `done` receives the reply, or undefined if the call failed. */
   call(env: Env, peer: Peer, method: string, args: unknown, done: (reply: never) => void): void;
-  /** Hand a message to the service. */
+  /** Delivers a message to the service. */
   apply(env: Env, apply: Apply, message: ApplyMessage): void;
-  /** A new election time-out, drawn each time the timer starts (§5.2), in ms. */
+  /** Draws an election timeout in ms. Called each time the timer restarts (§5.2). */
   electionTimeoutMs(env: Env): number;
-  /** What the election timer goes by: the time that has passed, in ms. */
+  /** Reads the clock that the election timer uses, in ms. */
   elapsedMs(env: Env): number;
-  /** How long to sleep until the election timer is looked at again, if so much is left, in ms. */
+  /** Returns how long to sleep before checking the election deadline, given the ms that remain. */
   napMs(leftMs: number): number;
   /** How often a leader sends heartbeats, in ms. */
   readonly heartbeatMs: number;
 }
 
 /**
- * Election time-outs, in ms: several heartbeats, so that a lost one means nothing; and far enough
- * apart that mostly one server runs out before the others (§5.2, §9.3).
+ * Range of election timeouts, in ms. It spans several heartbeats, so one lost heartbeat is
+ * harmless, and is wide enough that one server usually times out before the others (§5.2, §9.3).
  */
 const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
@@ -50,10 +51,10 @@ export const ports: Ports = {
     peer.request(method, args, done as (reply: unknown) => void),
   apply: (_env, apply, message) => void apply(message),
   electionTimeoutMs: ({ random }) => random.between(...ELECTION_TIMEOUT_MS),
-  // Not now(): a clock that is set back must not put elections off.
+  // Use the monotonic clock, because a clock that is set back must not delay elections.
   elapsedMs: (env) => env.monotonic(),
-  // Whole ms, so that what is left of a fraction does not fire at the same instant for ever.
+  // Round up to at least 1 ms, or a tiny remainder would fire at the same instant forever.
   napMs: (leftMs) => Math.max(1, Math.ceil(leftMs)),
-  // Ten times a second, the most that the labs allow.
+  // Ten times per second, the highest rate that the labs allow.
   heartbeatMs: 100,
 };

@@ -15,13 +15,13 @@ interface Sent {
   readonly done: (reply: unknown) => void;
 }
 
-/** One server of three, with a clock and a network that are worked by hand. */
+/** One server of three, with a manually driven clock and network. */
 class Bench {
   now = 0;
   readonly sent: Sent[] = [];
   readonly applied: ApplyMessage[] = [];
   readonly persister = new MemoryPersister();
-  /** From where to where something was drawn; it is always the least. */
+  /** The range of each random draw. Draws always return the minimum. */
   readonly drawn: [from: number, to: number][] = [];
   /** Writes that are not yet durable, if the disk is slow. */
   readonly unwritten: (() => void)[] = [];
@@ -36,7 +36,7 @@ class Bench {
     };
     const make = raftOf({ rules, ports: { ...ports, persist } });
     const env = {
-      // And no now(): a clock that somebody sets must not put elections off.
+      // The fake env has no now(), because the election timer must use the monotonic clock.
       monotonic: () => this.now,
       random: {
         between: (from: number, to: number) => {
@@ -56,7 +56,7 @@ class Bench {
     return this;
   }
 
-  /** Let time pass. */
+  /** Advances the clock to `at`, firing timers that are due. */
   until(at: number): void {
     for (;;) {
       const due = this.timers.filter((timer) => timer.at <= at).sort((a, b) => a.at - b.at)[0];
@@ -68,7 +68,7 @@ class Bench {
     this.now = at;
   }
 
-  /** Time out, and get a vote. */
+  /** Lets the election timer expire and grants one vote. */
   elect(): void {
     this.until(400);
     const { args, done } = this.sent.find(({ method }) => method === 'RequestVote')!;
@@ -82,8 +82,8 @@ class Bench {
 
 const heartbeat = { leaderId: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
 
-describe('time', () => {
-  test('an election begins when nothing was heard for the time-out', () => {
+describe('timers', () => {
+  test('an election starts when the timeout passes without a message', () => {
     const bench = new Bench().boot();
     bench.until(399);
     expect(bench.sent).toEqual([]);
@@ -98,15 +98,15 @@ describe('time', () => {
     ]);
   });
 
-  test('§5.2: each time-out is drawn anew, from 400 to 800 ms: several heartbeats', () => {
+  test('§5.2: each election timeout is drawn afresh from 400 to 800 ms', () => {
     const bench = new Bench().boot();
     bench.until(400 + 400);
     bench.handle('AppendEntries', { term: 3, ...heartbeat });
-    // At the start, for two elections, and for a leader that was heard of.
+    // One draw at startup, two for elections, and one for the leader's heartbeat.
     expect(bench.drawn).toEqual([1, 2, 3, 4].map(() => [400, 800]));
   });
 
-  test('a heartbeat of the leader puts it off', () => {
+  test('a heartbeat from the leader postpones the election', () => {
     const bench = new Bench().boot();
     bench.until(300);
     expect(bench.handle('AppendEntries', { term: 1, ...heartbeat })).toMatchObject({
@@ -118,7 +118,7 @@ describe('time', () => {
     expect(bench.sent).toHaveLength(2);
   });
 
-  test('a leader sends heartbeats every 100 ms, until it is none any more', () => {
+  test('a leader sends heartbeats every 100 ms until it steps down', () => {
     const bench = new Bench().boot();
     bench.elect();
     bench.until(720);
@@ -144,7 +144,7 @@ describe('time', () => {
 });
 
 describe('a command', () => {
-  test('is refused if it is larger than the limit, by a follower, too', () => {
+  test('is rejected if it exceeds the size limit, even by a follower', () => {
     const bench = new Bench().boot();
     const largest = 'x'.repeat((1 << 20) - 2);
     expect(bench.raft.start(largest)).toMatchObject({ isLeader: false });
@@ -170,7 +170,7 @@ describe('a command', () => {
   });
 });
 
-describe('what a step wants done waits for the disk', () => {
+describe('the effects of a step wait for the disk', () => {
   test('requests', () => {
     const bench = new Bench().boot(true);
     bench.until(400);
@@ -179,7 +179,7 @@ describe('what a step wants done waits for the disk', () => {
     expect(bench.sent).toHaveLength(2);
   });
 
-  test('answers, and those that promise the same again', () => {
+  test('replies, including those to duplicate requests', () => {
     const bench = new Bench().boot(true);
     const ask = { term: 1, candidateId: 1, lastLogIndex: 0, lastLogTerm: 0 };
     const answers = [bench.handle('RequestVote', ask), bench.handle('RequestVote', ask)];
@@ -189,11 +189,11 @@ describe('what a step wants done waits for the disk', () => {
     bench.unwritten.shift()!();
     const granted = { term: 1, voteGranted: true };
     expect(given).toEqual([granted, granted]);
-    // With a disk at rest an answer is there at once.
+    // With no pending writes, the reply is immediate.
     expect(bench.handle('RequestVote', ask)).toEqual(granted);
   });
 
-  test('and the leader counts itself only then', () => {
+  test('the leader counts its own entry only once it is durable', () => {
     const bench = new Bench().boot(true);
     bench.until(400);
     bench.unwritten.shift()!();
@@ -208,7 +208,7 @@ describe('what a step wants done waits for the disk', () => {
 });
 
 describe('a crash', () => {
-  test('leaves the term, the vote, the log and the snapshot', () => {
+  test('preserves the term, the vote, the log and the snapshot', () => {
     const bench = new Bench().boot();
     bench.elect();
     for (const command of ['x', 'y']) {
@@ -225,7 +225,7 @@ describe('a crash', () => {
     expect(bench.persister.readSnapshot()).toBe('x');
   });
 
-  test('and damage: the server does not start', () => {
+  test('with damaged state prevents the server from starting', () => {
     const bench = new Bench().boot();
     bench.elect();
     bench.persister.state = bench.persister.state.replace('[1,0]', '[0,0]');
@@ -234,11 +234,11 @@ describe('a crash', () => {
   });
 });
 
-describe('a request whose arguments are no record', () => {
+describe('a request whose arguments are not an object', () => {
   const methods = ['RequestVote', 'AppendEntries', 'InstallSnapshot'];
   const nonsense = [undefined, null, 7, 'term 9', true, [{ term: 9 }]];
 
-  test.each(methods)('is none of %s: it is unknown, and changes nothing', (method) => {
+  test.each(methods)('is dropped as unknown by %s, and changes nothing', (method) => {
     const bench = new Bench().boot();
 
     expect(nonsense.map((args) => bench.handle(method, args))).toEqual(nonsense.map(() => UNKNOWN));

@@ -4,18 +4,18 @@ import { Core } from './core/core.ts';
 import type { Effects } from './core/effects.ts';
 import type { Input } from './core/input.ts';
 import type { Method, Request, Rpcs } from './core/messages.ts';
-import { type Rules, rules as ourRules } from './core/rules.ts';
+import { type Rules, rules as correctRules } from './core/rules.ts';
 import type { Durable } from './core/state.ts';
 import { Outbox } from './outbox.ts';
-import { type Ports, ports as ourPorts } from './ports.ts';
+import { type Ports, ports as correctPorts } from './ports.ts';
 import type { Storage } from './storage/storage.ts';
 
-/** Largest command that {@link Raft.start} takes, in bytes as messages are counted. */
-const COMMAND_MAX_BYTES = 1 << 20;
+/** Maximum size of a command for {@link Raft.start}, in bytes of the message encoding. */
+const MAX_COMMAND_BYTES = 1 << 20;
 
 /**
- * A Raft server: the synchronous core, with a clock, a network, a disk and a service around it.
- * What a step wants done waits until the changes before it are durable.
+ * A Raft server, which connects the synchronous core to a clock, a network, a disk and a service. A
+ * step's effects are held back until all earlier changes are durable.
  */
 class Server {
   private readonly env: Env;
@@ -25,7 +25,7 @@ class Server {
   private readonly storage: Storage;
   private readonly core: Core;
   private readonly outbox = new Outbox();
-  /** When the election timer runs out, by what has passed on this node's clock, in ms. */
+  /** When the election timer expires, in ms on this node's monotonic clock. */
   private electionDeadline = 0;
 
   constructor(
@@ -49,9 +49,9 @@ class Server {
     const { state } = this.core;
     return {
       start: (command) => {
-        // A copy: the log must not change with what the service does to its command afterwards.
+        // Copy the command, so that the service cannot change the log by mutating it later.
         const { value, bytes } = pack(command);
-        if (bytes > COMMAND_MAX_BYTES) throw new CommandTooLarge(bytes, COMMAND_MAX_BYTES);
+        if (bytes > MAX_COMMAND_BYTES) throw new CommandTooLarge(bytes, MAX_COMMAND_BYTES);
         return this.take({ type: 'Start', command: value }).started!;
       },
       getState: () => ({
@@ -69,7 +69,7 @@ class Server {
     };
   }
 
-  /** Answers at once if what it promises is durable by then, or else when it is. */
+  /** Creates an RPC handler that replies as soon as the state that it acknowledges is durable. */
   private handler<M extends Method>(type: M) {
     return (args: Rpcs[M]['args']): unknown => {
       if (!isRecord(args)) return UNKNOWN;
@@ -83,7 +83,7 @@ class Server {
     };
   }
 
-  /** @param released called when the effects may be observed */
+  /** Runs one step of the core. `released` is called once its effects may become visible. */
   private take(input: Input, released?: (effects: Effects) => void): Effects {
     const { state } = this.core;
     const effects = this.core.step(input);
@@ -125,7 +125,9 @@ class Server {
     this.electionDeadline = ports.elapsedMs(env) + ports.electionTimeoutMs(env);
   }
 
-  /** One timer at a time, which looks at the deadline when it fires: cheaper than to cancel one. */
+  /**
+   * Keeps a single timer that checks the deadline when it fires, which is cheaper than cancelling.
+   */
   private watchElectionTimer(): void {
     const { env, ports } = this;
     const left = this.electionDeadline - ports.elapsedMs(env);
@@ -149,13 +151,16 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** What a server is made of; a known bug is one rule or one port replaced. */
+/** The replaceable parts of a Raft server. A known bug replaces one rule or port. */
 export interface Parts {
   readonly rules: Rules;
   readonly ports: Ports;
 }
 
-/** Our Raft of these parts, on the labs' persister or on the disk. */
+/**
+ * Builds a Raft from the given rules and ports. It uses the labs' persister, and has an `onDisk`
+ * variant.
+ */
 export function raftOf({ rules, ports }: Parts): MakeRaft {
   const make: MakeRaft = (env, peers, me, persister, apply) =>
     new Server(env, peers, me, apply, { rules, ports, storage: ports.storage(persister) }).raft;
@@ -165,5 +170,5 @@ export function raftOf({ rules, ports }: Parts): MakeRaft {
   return Object.assign(make, { isSynchronous, onDisk: Object.assign(onDisk, { isSynchronous }) });
 }
 
-/** Our Raft. */
-export const makeRaft: MakeRaft = raftOf({ rules: ourRules, ports: ourPorts });
+/** The reference Raft. */
+export const makeRaft: MakeRaft = raftOf({ rules: correctRules, ports: correctPorts });

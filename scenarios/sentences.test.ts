@@ -19,7 +19,7 @@ function sourcesOf(folder: string, isTest: boolean): string {
 describe.each(['raft', 'kvsrv', 'mapreduce', 'shardkv'])('%s/README.md', (folder) => {
   const rows = readFileSync(join(root, folder, 'README.md'), 'utf8')
     .split('\n')
-    .filter((line) => line.startsWith('| ') && !line.includes('held by the test'))
+    .filter((line) => line.startsWith('| ') && !line.startsWith('| rule |'))
     .map((line) => line.slice(1, -1).split(' | '))
     .map(([, code = '', name = '', ids = '']) => {
       return { code: code.trim().replaceAll('`', ''), name: name.trim(), ids: ids.trim() };

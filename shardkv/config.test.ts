@@ -3,7 +3,7 @@ import { checkConfig, configText, InvalidConfig, parseConfig, shardOf } from './
 
 const good = { num: 1, shards: [1, 2, 1], groups: { 1: ['a'], 2: ['b'] } };
 
-describe('a configuration is refused with a reason', () => {
+describe('an invalid configuration is rejected with a reason', () => {
   test.each([
     [
       { ...good, shards: [1, 3, 1] },
@@ -22,23 +22,23 @@ describe('a configuration is refused with a reason', () => {
     expect(() => checkConfig(config)).toThrow(reason);
   });
 
-  test('and a good one is not', () => {
+  test('but a valid one is accepted', () => {
     expect(() => checkConfig(good)).not.toThrow();
   });
 });
 
-test('equal configurations are equal texts, in whatever order groups were added', () => {
+test('equal configurations serialise equally, whatever the group order', () => {
   const other = { num: 1, shards: [1, 2, 1], groups: { 2: ['b'], 1: ['a'] } };
 
   expect(configText(other)).toBe(configText(good));
   expect(parseConfig(configText(good))).toEqual(good);
 });
 
-// From the definition of FNV-1a with 32 bits.
+// Expected values from the definition of 32-bit FNV-1a.
 test.each([
   ['a', 0xe40c292c],
   ['foobar', 0xbf9cf968],
-  // Two bytes, and four.
+  // Characters of two and four UTF-8 bytes.
   ['\u{e9}', 0x1e9de8c1],
   ['\u{1f600}', 0x33a29608],
 ])('the shard of %s is its FNV-1a hash modulo the number of shards', (key, hash) => {

@@ -1,8 +1,8 @@
-/** Which group serves which shard, as a numbered configuration. Pure data and pure functions. */
+/** Shard configurations, which say which group serves each shard. Plain data and pure functions. */
 
 import { fnv1a } from '../sim/index.ts';
 
-/** Number of a replica group, from 1. */
+/** The id of a replica group, starting at 1. */
 export type Gid = number;
 
 /** Number of a configuration: the first one is 1, and each change adds 1. */
@@ -10,41 +10,42 @@ export type ConfigNum = number;
 
 export interface ShardConfig {
   readonly num: ConfigNum;
-  /** Owner of each shard. */
+  /** The group that owns each shard, by shard number. */
   readonly shards: readonly Gid[];
-  /** Servers of each group, in the order in which they name each other. */
+  /** The servers of each group, in the same order as in their own peer lists. */
   readonly groups: Readonly<Record<Gid, readonly string[]>>;
 }
 
 /** Number of the first configuration. */
 export const FIRST_NUM: ConfigNum = 1;
 
-/** How many shards there are unless somebody says otherwise: the lab's number. */
+/** The default number of shards, as in the lab. */
 export const SHARDS = 12;
 
-/** A configuration that no cluster could work with. */
+/** Thrown for a malformed configuration. */
 export class InvalidConfig extends RangeError {
   override readonly name = 'InvalidConfig';
 }
 
-/** The shard of a key: the hash of its bytes, as in the course's `Key2Shard`. */
+/** Returns a key's shard, computed from the hash of its bytes like the course's `Key2Shard`. */
 export function shardOf(key: string, shards: number): number {
   return fnv1a(key) % shards;
 }
 
-/** Owner of the shard in which a key lies. */
+/** Returns the group that owns a key's shard. */
 export function ownerOf(config: ShardConfig, key: string): Gid {
   return config.shards[shardOf(key, config.shards.length)]!;
 }
 
-/** Groups of a configuration, ascending, as keys that are whole numbers are. */
+/** Returns the group ids in ascending order, which is how JavaScript orders integer keys. */
 export function gidsOf({ groups }: Pick<ShardConfig, 'groups'>): Gid[] {
   return Object.keys(groups).map(Number);
 }
 
 /**
- * @throws InvalidConfig naming what is wrong with it: a number that is none, a shard without an
- *   owner, an owner that is not among the groups, a group without servers
+ * Validates a configuration.
+ * @throws InvalidConfig for an invalid number, a shard without an owner, an unknown owner, or a
+ * group without servers
  */
 export function checkConfig(config: ShardConfig): void {
   const { num, shards, groups } = config;
@@ -59,7 +60,7 @@ export function checkConfig(config: ShardConfig): void {
     if (!Number.isSafeInteger(gid) || gid < 1) refuse(`${gid} is no number of a group`);
     if (groups[gid]!.length === 0) refuse(`group ${gid} has no servers`);
   }
-  // A loop by index: a hole in the list is a shard without an owner, too.
+  // Loop by index, so that a hole in the array is reported as a shard without an owner.
   for (let shard = 0; shard < shards.length; shard++) {
     const gid = shards[shard];
     if (gid === undefined || gid === 0) refuse(`shard ${shard} has no owner`);
@@ -67,9 +68,9 @@ export function checkConfig(config: ShardConfig): void {
   }
 }
 
-/** A configuration as the store keeps it: equal ones are equal texts. */
+/** Serialises a configuration for the store. Equal configurations give equal strings. */
 export function configText({ num, shards, groups }: ShardConfig): string {
-  // Groups are ascending, whatever order they were added in.
+  // Integer keys are serialised in ascending order, regardless of insertion order.
   return JSON.stringify({ num, shards, groups: { ...groups } });
 }
 

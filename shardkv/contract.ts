@@ -15,47 +15,47 @@ import type { Env, Peer } from '../sim/index.ts';
 import type { ConfigNum, Gid, ShardConfig } from './config.ts';
 
 /**
- * The contracts of lab 5: groups of replicated servers, each with some of the shards; a controller
- * that moves shards between them; and the clerk that finds the right group.
+ * The interfaces of lab 5: replica groups that each own some shards, a controller that moves shards
+ * between them, and a clerk that finds the right group.
  */
 
-/** The group does not serve the shard of this key: it has moved, or is about to. */
+/** The group does not serve this key's shard, because the shard has moved or is moving. */
 export interface WrongGroup {
   readonly err: 'ErrWrongGroup';
 }
 
-/** The request is of an older configuration than the newest that this shard has seen. */
+/** The request belongs to an older configuration than the newest that this shard has seen. */
 export interface OldConfig {
   readonly err: 'ErrOldConfig';
-  /** Number of that newest one. */
+  /** The newest configuration number that the shard has seen. */
   readonly num: ConfigNum;
 }
 
 export interface FreezeArgs {
   readonly shard: number;
-  /** The configuration that moves it. */
+  /** Number of the configuration that moves the shard. */
   readonly num: ConfigNum;
 }
 
 export type FreezeReply =
-  /** From now on nobody is served here; `state` is what {@link InstallArgs} takes. */
+  /** The shard is frozen and no longer served here. Pass `state` on in {@link InstallArgs}. */
   | { readonly err: 'OK'; readonly state: string }
-  /** It was frozen, moved and deleted in this same configuration: it is where it should be. */
+  /** The shard was already frozen, moved and deleted for this configuration. */
   | { readonly err: 'ErrDeleted' }
   | OldConfig
-  /** This group has never had the shard: no controller that follows the protocol asks so. */
+  /** This group does not have the shard. A correct controller never gets this reply. */
   | WrongGroup;
 
 export interface InstallArgs {
   readonly shard: number;
-  /** All of the state, or a {@link part} of it. */
+  /** The shard's state, or one {@link part} of it. */
   readonly state: string;
   readonly num: ConfigNum;
-  /** Of a state that is too long for one entry of a log: the `index`-th piece, from 0, of `of`. */
+  /** Set if the state is too large for one log entry and is sent in several pieces. */
   readonly part?: Part;
 }
 
-/** Pieces are sent in order; each may be sent again. */
+/** Identifies piece `index` (from 0) out of `of`. Pieces are sent in order and may be repeated. */
 export interface Part {
   readonly index: number;
   readonly of: number;
@@ -70,29 +70,28 @@ export interface DeleteArgs {
 
 export type DeleteReply = { readonly err: 'OK' } | OldConfig | WrongGroup;
 
-/** What any request is answered by a server that does not carry it out. */
+/** The replies with which a server can decline any request. */
 export type Refused = WrongLeader | TooLarge;
 
 /** The state of a shard at a group. */
 export interface ShardView {
   readonly status: 'serving' | 'frozen' | 'absent';
-  /** The largest configuration number that it has seen for this shard; 0 = none. */
+  /** The largest configuration number that the group has seen for this shard, or 0 if none. */
   readonly num: ConfigNum;
-  /** Its keys, for the check that no acknowledged write is lost; optional. */
+  /** The shard's keys. If provided, they are used to check that no acknowledged write is lost. */
   readonly entries?: ReadonlyMap<string, { readonly version: Version }>;
 }
 
 /**
- * Shards of a group as one of its servers has them, live. Whoever keeps it sees what the server was
- * last, even when it is down.
+ * A live view of a group's shards on one server. After a crash, it keeps showing the last state.
  */
 export interface GroupView {
-  /** Grows with every change of a shard's status or number. */
+  /** Incremented whenever a shard's status or configuration number changes. */
   readonly changes: number;
   readonly shards: readonly ShardView[];
 }
 
-/** A server of a group, as its RPC handlers: the service's own, and those between servers. */
+/** One server of a group, given as its RPC handlers for clients, controllers and other servers. */
 export interface ShardGroup {
   readonly handlers: Readonly<Record<string, (args: never) => unknown>> & {
     get(args: GetArgs): unknown;
@@ -101,45 +100,43 @@ export interface ShardGroup {
     installShard(args: InstallArgs): unknown;
     deleteShard(args: DeleteArgs): unknown;
   };
-  /** Does it lead? For tests that aim at the leader. */
+  /** Returns the server's term and whether it is the leader, for tests that target the leader. */
   getState(): ServerState;
-  /** For invariants and displays; optional. */
+  /** Optionally exposes the server's shards to invariants and displays. */
   view?(): GroupView;
 }
 
-/** What a server of a group is given. */
+/** The configuration and lower layers that a group's server is built on. */
 export interface ShardGroupHost extends ReplicatedKvHost {
   readonly gid: Gid;
-  /** How many shards there are in all. */
+  /** Total number of shards. */
   readonly shards: number;
-  /** Those that the group owns in the first configuration. */
+  /** The shards that the group owns in the first configuration. */
   readonly owned: readonly number[];
-  /** The nodes that keep the configurations, for groups that ask there themselves. */
+  /** The nodes that store the configurations, for groups that query them directly. */
   readonly store?: readonly string[];
 }
 
 export interface MakeShardGroup {
   (env: Env, host: ShardGroupHost): ShardGroup;
-  /** It leaves no promise behind if the layers below leave none. */
+  /** True if the server creates no promises, provided that its lower layers create none. */
   readonly isSynchronous?: boolean;
 }
 
-/** What came of asking a group. */
+/** The outcome of a request to a group, including its retries. */
 export interface Tried<R> {
-  /** Undefined = given up: no server that leads has answered. */
+  /** The leader's reply, or undefined if the clerk gave up before it got one. */
   readonly reply: R | undefined;
-  /** Requests sent. */
+  /** Number of requests sent. */
   readonly sent: number;
-  /** Those among them that were not answered and may have been carried out, or still be. */
+  /** Number of failed requests that may have been executed, or may still be. */
   readonly failed: number;
 }
 
-/** Called after each failed request with the number of requests sent: give up? Absent = never. */
+/** Called after each failed request with the number sent so far. Returns true to stop retrying. */
 export type GivesUp = (sent: number) => boolean;
 
-/**
- * A client of one group: it finds the leader, and counts the attempts whose outcome is not known.
- */
+/** A client of one group. It finds the leader and counts the attempts whose outcome is unknown. */
 export interface GroupClerk {
   get(key: string, givesUp?: GivesUp): Promise<Tried<GetReply | WrongGroup>>;
   put(args: PutArgs, givesUp?: GivesUp): Promise<Tried<PutReply | WrongGroup>>;
@@ -149,61 +146,76 @@ export interface GroupClerk {
 }
 
 /**
- * Make the clerk of a group. Its requests reject with `CommandTooLarge` if a server says that one
- * is larger than a log takes.
+ * Creates the clerk for a group. Its requests reject with `CommandTooLarge` if they do not fit in a
+ * log entry.
  */
 export type MakeGroupClerk = (env: Env, servers: readonly Peer[]) => GroupClerk;
 
-/** Makes or finds the clerk of a group. */
+/** Returns the clerk for a group, creating it if necessary. */
 export type GroupClerks = (gid: Gid, servers: readonly string[]) => GroupClerk;
 
-/** What became of a change of configuration. */
+/** The outcome of a configuration change. */
 export type ChangeResult =
   | {
       readonly err: 'OK';
-      /** It answers nothing, as those of the course: that is what came of it. */
+      /**
+       * True if the tester inferred this result, because the controller returns none, as in the
+       * course.
+       */
       readonly isUntold?: boolean;
     }
-  /** Nothing was changed: the number belongs to another configuration. */
+  /** Nothing was changed, because a different configuration has this number. */
   | { readonly err: 'ErrTaken'; readonly reason: string }
-  /** Others have gone on meanwhile, and nobody can tell whether this one was among them. */
+  /**
+   * Later configurations are already current, so it is unknown whether this one ever took effect.
+   */
   | {
       readonly err: 'ErrMaybe';
-      /** It may know, but answers nothing: those of the course return no result. */
+      /**
+       * True if the outcome is only unknown because the controller returns none, as in the course.
+       */
       readonly isUntold?: boolean;
     };
 
-/** Moves shards. All its state is in the store, so that it may crash at any time. */
+/** The shard controller. It keeps all its state in the store, so it can crash at any time. */
 export interface ShardCtrler {
-  /** Make this the first configuration, unless there is one. */
+  /** Installs the first configuration, unless one already exists. */
   initConfig(config: ShardConfig): Promise<void>;
-  /** The present configuration; waits for the first one. */
+  /** Returns the current configuration, waiting for the first one if necessary. */
   query(): Promise<ShardConfig>;
-  /** The one that shards are being moved to; undefined = all are where they should be. */
+  /**
+   * Returns the configuration that shards are being moved to, or undefined if no change is pending.
+   */
   queryNext?(): Promise<ShardConfig | undefined>;
   /**
-   * Move shards until this is the present configuration. Its number must be the next one. Returns
-   * when that is done, by whomever, or will never be.
-   * @throws InvalidConfig
+   * Moves shards until `config` is the current configuration. Its number must be the next one.
+   * Returns once any controller has completed the change, or once it can never complete.
+   * @throws InvalidConfig if the configuration is malformed
    */
   changeConfigTo(config: ShardConfig): Promise<ChangeResult>;
-  /** Finish a change that another controller has left half-done. @returns was there one? */
+  /**
+   * Finishes a change that another controller left incomplete.
+   * @returns true if there was such a change
+   */
   initController(): Promise<boolean>;
 }
 
-/** @param store where configurations are kept: the server of lab 2, or that of lab 4 */
+/**
+ * Creates a controller.
+ * @param store the key/value service from lab 2 or lab 4 that stores the configurations
+ */
 export interface MakeShardCtrler {
   (env: Env, store: KvClerk, groups: GroupClerks): ShardCtrler;
   /**
-   * Of a change only its groups count, and a service chooses who owns what, as until 2024. Changes
-   * have no number there, so that late ones are not refused.
+   * True for the lab's design up to 2024, in which a change only lists groups and a service assigns
+   * the shards. Such changes have no number, so late ones are not rejected.
    */
   readonly choosesOwners?: boolean;
 }
 
 /**
- * Make a client's way to all keys.
- * @param directory who knows the configuration
+ * Creates a clerk that sends each request to the group that owns the key.
+ * @param directory provides the current and the pending configuration
  */
 export type MakeShardClerk = (
   env: Env,
@@ -212,7 +224,7 @@ export type MakeShardClerk = (
   options?: ClerkOptions,
 ) => KvClerk;
 
-/** The layers of lab 5; a user's file exports any subset under these names. */
+/** The replaceable layers of lab 5. A user's file may export any subset of these names. */
 export interface ShardLayers extends RaftLayers, RsmLayers {
   readonly makeShardGroup: MakeShardGroup;
   readonly makeGroupClerk: MakeGroupClerk;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { configText, type ShardConfig } from './config.ts';
 import { type Both, ctrlerRules, storedIn } from './ctrler-rules.ts';
 
-/** A configuration of one shard, at group `gid`. */
+/** Builds a configuration with one shard, owned by group `gid`. */
 function config(num: number, gid = 1): ShardConfig {
   return { num, shards: [gid], groups: { 1: ['a'], 2: ['b'] } };
 }
@@ -13,14 +13,14 @@ function both(current: ShardConfig | undefined, next: ShardConfig | undefined): 
   return { current: stored(current), next: stored(next) };
 }
 
-describe('a configuration that a controller wants', () => {
+describe('a configuration that a controller wants to install', () => {
   const wanted = config(3);
 
   test.each([
     { what: 'may be posted', store: both(config(2), config(2)), claim: 'free' },
     { what: 'is the one that is posted', store: both(config(2), wanted), claim: 'posted' },
     { what: 'is the one in force', store: both(wanted, wanted), claim: 'in force' },
-    // Whoever reads in between sees an older `next`.
+    // `next` is read first, so it can be older than `current`.
     { what: 'is in force, and read late', store: both(wanted, config(2)), claim: 'in force' },
   ])('$what', ({ store, claim }) => {
     expect(ctrlerRules.claim(wanted, store, false)).toBe(claim);
@@ -38,17 +38,17 @@ describe('a configuration that a controller wants', () => {
     });
   });
 
-  test('is honest about what it cannot know: it was put, perhaps, and others have gone on', () => {
+  test('is ErrMaybe if its put may have succeeded and newer ones exist', () => {
     const later = both(config(5), config(5));
 
     expect(ctrlerRules.claim(wanted, later, true)).toEqual({ err: 'ErrMaybe' });
-    // Of the same number it is known who has it.
+    // If the current configuration has the same number, the outcome is known.
     const other = both(config(3, 2), config(3, 2));
     expect(ctrlerRules.claim(wanted, other, true)).toMatchObject({ err: 'ErrTaken' });
   });
 });
 
-test('what is unfinished is what was posted, and nothing that is in force', () => {
+test('only a stored next configuration that is not current is unfinished', () => {
   expect(ctrlerRules.unfinished(both(config(2), config(3)))).toEqual(config(3));
   expect(ctrlerRules.unfinished(both(config(3), config(3)))).toBeUndefined();
   expect(ctrlerRules.unfinished(both(config(4), config(3)))).toBeUndefined();
@@ -56,18 +56,18 @@ test('what is unfinished is what was posted, and nothing that is in force', () =
   expect(ctrlerRules.unfinished(both(undefined, undefined))).toBeUndefined();
 });
 
-test('the present configuration never goes back, and is not replaced by one of its number', () => {
+test('the current configuration is only replaced by a newer one', () => {
   expect(ctrlerRules.mayReplace(undefined, config(1))).toBe(true);
   expect(ctrlerRules.mayReplace(config(2), config(3))).toBe(true);
   expect(ctrlerRules.mayReplace(config(3), config(3, 2))).toBe(false);
   expect(ctrlerRules.mayReplace(config(4), config(3))).toBe(false);
 });
 
-test('a group that has seen a newer number is told of by others, not by this change', () => {
+test('a change is only superseded if a group has seen a higher number', () => {
   expect([2, 3, 4].map((seen) => ctrlerRules.isSuperseded(3, seen))).toEqual([false, false, true]);
 });
 
-test('what the store says is a configuration with its version, or none', () => {
+test('storedIn parses a configuration with its version, or none', () => {
   expect(storedIn({ value: '', version: 0 })).toEqual({ config: undefined, version: 0 });
   expect(storedIn({ value: configText(config(2)), version: 5 })).toEqual({
     config: config(2),

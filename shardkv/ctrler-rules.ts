@@ -2,49 +2,51 @@ import type { GetReply } from '../kvsrv/index.ts';
 import { configText, parseConfig, type ShardConfig } from './config.ts';
 import type { ChangeResult } from './contract.ts';
 
-/** A configuration as it is in the store. */
+/** A configuration as read from the store. */
 export interface Stored {
-  /** Undefined = there is none yet. */
+  /** Undefined if no configuration has been stored yet. */
   readonly config: ShardConfig | undefined;
-  /** Version of its key, for the put that replaces it. */
+  /** The version of the store's key, needed for the put that replaces it. */
   readonly version: number;
 }
 
-/** What the store says: where shards are, and where they are being moved to. */
+/** The controller's two stored configurations: the current one, and the one being moved to. */
 export interface Both {
   readonly current: Stored;
   readonly next: Stored;
 }
 
-/** What a controller is to do about a configuration that it wants. */
+/** Whether a controller can claim the number of the configuration that it wants to install. */
 export type Claim =
-  /** The number is free: put it. */
+  /** The number is free, so the controller should store its configuration as the next one. */
   | 'free'
-  /** It is this very configuration that is being moved to. */
+  /** This configuration is already stored as the next one. */
   | 'posted'
-  /** It is this very configuration that is in force. */
+  /** This configuration is already the current one. */
   | 'in force'
-  /** It is not what has this number. */
+  /** The number is not available for this configuration. */
   | Exclude<ChangeResult, { readonly err: 'OK' }>;
 
-/**
- * The decisions of a controller, each a pure function, so that one of them can be replaced by a
- * wrong one.
- */
+/** The controller's decisions, as pure functions. A known bug can replace any of them. */
 export interface CtrlerRules {
-  /** @param isMaybe an earlier put of it may have been carried out */
+  /**
+   * Decides whether `config` can be installed. `isMaybe` is true if an earlier put may have
+   * succeeded.
+   */
   claim(config: ShardConfig, both: Both, isMaybe: boolean): Claim;
-  /** The configuration that a controller has to finish that others have left half-done. */
+  /** Returns the configuration of an incomplete change that must be finished, if any. */
   unfinished(both: Both): ShardConfig | undefined;
-  /** A group has seen a newer configuration for this shard than the one being worked on. */
+  /** Returns true if a group's number `seen` shows that the change to `num` is already complete. */
   isSuperseded(num: number, seen: number): boolean;
-  /** May the present configuration be replaced by one to which all shards have been moved? */
+  /**
+   * Returns true if `config`, whose shards have all moved, may replace the current configuration.
+   */
   mayReplace(current: ShardConfig | undefined, config: ShardConfig): boolean;
 }
 
 export const ctrlerRules: CtrlerRules = {
-  // The versioned put of `next` gives each number to one configuration. That two controllers want
-  // the same one does no harm: moves may be repeated.
+  // The versioned put of `next` gives each number to exactly one configuration. Two controllers may
+  // work on the same configuration, because moves are idempotent.
   claim(config, { current, next }, isMaybe) {
     const now = current.config?.num ?? 0;
     if (config.num === now && isSame(config, current.config)) return 'in force';
@@ -58,14 +60,14 @@ export const ctrlerRules: CtrlerRules = {
     return taken(`shards are being moved to another configuration ${config.num}`);
   },
 
-  // No other than the one that was posted: some of its moves may have been made.
+  // Always finish the stored configuration, because some of its moves may already have happened.
   unfinished: ({ current, next }) =>
     (next.config?.num ?? 0) > (current.config?.num ?? 0) ? next.config : undefined,
 
-  // Newer ones begin when this one is in force: somebody has finished it.
+  // A newer change only starts once this one is current, so another controller has finished it.
   isSuperseded: (num, seen) => seen > num,
 
-  // A controller that was held up must not go back to what it remembers.
+  // A delayed controller must not roll the configuration back.
   mayReplace: (current, { num }) => (current?.num ?? 0) < num,
 };
 
@@ -77,7 +79,7 @@ function taken(reason: string): Claim {
   return { err: 'ErrTaken', reason };
 }
 
-/** What a get of the store means. */
+/** Parses the store's reply to a get. */
 export function storedIn({ value, version }: Pick<GetReply, 'value' | 'version'>): Stored {
   return { config: version === 0 ? undefined : parseConfig(value), version };
 }

@@ -19,38 +19,43 @@ import { type Move, movesBetween } from './rebalance.ts';
 const CURRENT = 'config/current';
 const NEXT = 'config/next';
 
-/** Rounds of a group's servers before a controller looks whether others have finished. */
+/**
+ * Rounds through a group's servers before checking whether another controller finished the change.
+ */
 const ROUNDS = 4;
 
-/** Before asking again whether there is a first configuration, in ms. */
+/** Pause between checks for the first configuration, in ms. */
 const WAIT_MS = 50;
 
 /**
- * Longest piece of a shard that is installed at once, in characters. A character may take six
- * bytes, and an entry of a log has 1 MiB.
+ * Maximum number of characters of shard state per install request. A character can take six bytes
+ * when encoded, and a log entry is limited to 1 MiB.
  */
 const PIECE_LENGTH = 131_072;
 
-/** The steps by which a shard moves; each may be repeated. */
+/** The steps of moving a shard. Each is idempotent. */
 export interface Steps {
-  /** Stop the source from serving it. @returns its state; undefined = it has moved already */
+  /**
+   * Stops the source from serving the shard. Returns its state, or undefined if it has already
+   * moved.
+   */
   freeze(move: Move): Promise<string | undefined>;
   install(move: Move, state: string): Promise<void>;
   delete(move: Move): Promise<void>;
 }
 
-/** In what order things are done. */
+/** The order in which a controller moves shards. A known bug can replace either function. */
 export interface CtrlerPorts {
   moveAll(env: Env, moves: readonly Move[], moveOne: (move: Move) => Promise<void>): Promise<void>;
   moveOne(env: Env, move: Move, steps: Steps): Promise<void>;
 }
 
 export const ctrlerPorts: CtrlerPorts = {
-  // All at once: a group that is down holds up nobody but its own shards.
+  // Move all shards concurrently, so that a group that is down only delays its own shards.
   moveAll: async (_env, moves, moveOne) => {
     await Promise.all(moves.map(moveOne));
   },
-  // At every moment one group at least has the data, and one at most serves it.
+  // In this order, at least one group always has the data, and at most one serves it.
   moveOne: async (_env, move, steps) => {
     const state = await steps.freeze(move);
     if (state === undefined) return;
@@ -59,7 +64,7 @@ export const ctrlerPorts: CtrlerPorts = {
   },
 };
 
-/** Others have finished the configuration that a controller works on. */
+/** Thrown when another controller has finished the configuration that this one is working on. */
 class Superseded extends Error {}
 
 class Controller implements ShardCtrler {
@@ -89,7 +94,7 @@ class Controller implements ShardCtrler {
       throw new InvalidConfig(`the first configuration has number ${FIRST_NUM}, not ${config.num}`);
     }
     await this.store.put(NEXT, configText(config), 0);
-    // The first put decides; complete whatever configuration is there.
+    // The first put wins, so complete whichever configuration was stored.
     await this.initController();
   }
 
@@ -120,11 +125,11 @@ class Controller implements ShardCtrler {
       }
       const outcome = await this.store.put(NEXT, configText(config), both.next.version);
       if (outcome === 'OK') {
-        // No other configuration can be posted before this one is in force.
+        // No other configuration can be stored as the next one until this one is current.
         await this.complete(both.current.config, config);
         return { err: 'OK' };
       }
-      // The next look tells who has the number.
+      // Loop and reread to find out which configuration got the number.
       isMaybe ||= outcome === 'ErrMaybe';
     }
   }
@@ -137,7 +142,7 @@ class Controller implements ShardCtrler {
     return true;
   }
 
-  /** Move what has to move, then say that it has. */
+  /** Moves the shards that change owner, then makes `config` the current configuration. */
   private async complete(before: ShardConfig | undefined, config: ShardConfig): Promise<void> {
     const { env, ports } = this;
     try {
@@ -152,7 +157,7 @@ class Controller implements ShardCtrler {
     for (;;) {
       const current = await this.read(CURRENT);
       if (!this.rules.mayReplace(current.config, config)) return;
-      // At another version it is not what was read: look again.
+      // If the put fails, the key may have changed since it was read, so read it again.
       if ((await this.store.put(CURRENT, configText(config), current.version)) === 'OK') return;
     }
   }
@@ -161,7 +166,7 @@ class Controller implements ShardCtrler {
     const { num } = config;
     const source = ({ from }: Move) => this.groups(from, before.groups[from]!);
     const destination = ({ to }: Move) => this.groups(to, config.groups[to]!);
-    const wrong = ({ shard, from, to }: Move, what: string): Error =>
+    const moveError = ({ shard, from, to }: Move, what: string): Error =>
       new Error(
         `configuration ${num}: ${what} shard ${shard}, which is to go from ${from} to ${to}`,
       );
@@ -173,7 +178,7 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, servers, (givesUp) =>
           group.freezeShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup') throw wrong(move, 'the source has never had');
+        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'the source has never had');
         return reply.err === 'OK' ? reply.state : undefined;
       },
       install: async (move, state) => {
@@ -191,14 +196,14 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, before.groups[from]!.length, (givesUp) =>
           group.deleteShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup') throw wrong(move, 'the source has not frozen');
+        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'the source has not frozen');
       },
     };
   }
 
   /**
-   * Ask a group until it answers; it may be down for long.
-   * @throws Superseded if that is not needed any more
+   * Retries a request until the group replies, however long the group is down.
+   * @throws Superseded if another controller has finished the change
    */
   private async ask<R extends { readonly err: string }>(
     num: number,
@@ -218,7 +223,7 @@ class Controller implements ShardCtrler {
     }
   }
 
-  /** @throws InvalidConfig if it does not fit the present configuration at all */
+  /** Throws InvalidConfig if there is no current configuration, or if the shard counts differ. */
   private checkSuccessor(current: ShardConfig | undefined, { num, shards }: ShardConfig): void {
     const reason =
       current === undefined
@@ -229,14 +234,14 @@ class Controller implements ShardCtrler {
     if (reason !== undefined) throw new InvalidConfig(`configuration ${num}: ${reason}`);
   }
 
-  /** The next one first: read in the other order, a change could begin and end in between. */
+  /** Reads `next` first. In the other order, a whole change could happen between the two reads. */
   private async readBoth(): Promise<Both> {
     const next = await this.read(NEXT);
     const current = await this.read(CURRENT);
     return { next, current };
   }
 
-  /** Equal versions are equal values: one that was read before is not parsed again. */
+  /** Reads a configuration. The parsed result is reused if the key's version has not changed. */
   private async read(key: string): Promise<Stored> {
     const reply = await this.store.get(key);
     const last = this.lastRead.get(key);
@@ -247,14 +252,14 @@ class Controller implements ShardCtrler {
   }
 }
 
-/** The controller of lab 5, of these parts. */
+/** Builds the lab 5 controller from the given rules and ports. */
 export function shardCtrler(rules: CtrlerRules, ports: CtrlerPorts): MakeShardCtrler {
   return (env, store, groups) => new Controller(env, store, groups, { rules, ports });
 }
 
 export const makeShardCtrler: MakeShardCtrler = shardCtrler(ctrlerRules, ctrlerPorts);
 
-/** A state in pieces that an entry of a log takes; most have one. */
+/** Splits a shard's state into pieces that fit in a log entry. Most states need only one. */
 function piecesOf(state: string): Pick<InstallArgs, 'state' | 'part'>[] {
   const of = Math.ceil(state.length / PIECE_LENGTH);
   if (of <= 1) return [{ state }];

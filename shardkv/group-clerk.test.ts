@@ -5,8 +5,8 @@ import { type Peer, World } from '../sim/index.ts';
 import type { GroupClerk, Tried } from './contract.ts';
 import { groupClerk, groupClerkPorts, makeGroupClerk } from './group-clerk.ts';
 
-/** What a server says to the nth request of all; undefined = nothing in time. */
-type Says = (n: number, server: number) => unknown;
+/** Returns a server's reply to the n-th request overall. Undefined means a timeout. */
+type ReplyScript = (n: number, server: number) => unknown;
 
 interface Request {
   readonly server: number;
@@ -15,18 +15,18 @@ interface Request {
   readonly args: unknown;
 }
 
-interface Course {
+interface TestRun {
   readonly result: unknown;
   readonly requests: readonly Request[];
   readonly asked: readonly number[];
 }
 
-/** A way to a group of three, whose servers answer within 2 ms or not at all. */
-async function course(
-  says: Says,
+/** Runs a clerk for a group of three scripted servers that reply within 2 ms or not at all. */
+async function runScript(
+  script: ReplyScript,
   work: (clerk: GroupClerk) => Promise<unknown>,
   make = makeGroupClerk,
-): Promise<Course> {
+): Promise<TestRun> {
   const world = new World(1, { host: nodeHost() });
   const requests: Request[] = [];
   let result: unknown = 'not finished';
@@ -35,7 +35,7 @@ async function course(
       ...env.peer(`s${server}`),
       async call(method, args, { timeoutMs } = {}) {
         requests.push({ server, atMs: env.now(), method, args });
-        const reply = says(requests.length, server);
+        const reply = script(requests.length, server);
         await env.sleep(reply === undefined ? timeoutMs! : 2);
         return reply;
       },
@@ -47,34 +47,45 @@ async function course(
   return { result, requests, asked: requests.map(({ server }) => server) };
 }
 
-const no = (more: Partial<WrongLeader> = {}): WrongLeader => ({ err: 'ErrWrongLeader', ...more });
+const wrongLeader = (more: Partial<WrongLeader> = {}): WrongLeader => ({
+  err: 'ErrWrongLeader',
+  ...more,
+});
 const ok = { err: 'OK' };
 const silence = undefined;
 
-/** These answers, one after the other, and then the last one for ever. */
+/** Returns the given replies in order, then repeats the last one forever. */
 const inTurn =
-  (...replies: readonly unknown[]): Says =>
+  (...replies: readonly unknown[]): ReplyScript =>
   (n) =>
     replies[Math.min(n, replies.length) - 1];
 
 const put = (clerk: GroupClerk): Promise<Tried<unknown>> =>
   clerk.put({ key: 'k', value: 'v', version: 3 });
 
-describe('a request in vain counts as one that may have been carried out', () => {
+describe('a failed request counts as possibly executed', () => {
   test.each([
-    { what: 'not if no server that was asked led', before: [no(), no()], failed: 0 },
+    {
+      what: 'not if no server that was asked led',
+      before: [wrongLeader(), wrongLeader()],
+      failed: 0,
+    },
     { what: 'if no answer came', before: [silence], failed: 1 },
-    { what: 'if a leader gave it up', before: [no({ isMaybe: true })], failed: 1 },
-    { what: 'not if it never began', before: [no({ isMaybe: false })], failed: 0 },
-    { what: 'each of several', before: [silence, no(), silence, no({ isMaybe: true })], failed: 3 },
+    { what: 'if a leader gave it up', before: [wrongLeader({ isMaybe: true })], failed: 1 },
+    { what: 'not if it never began', before: [wrongLeader({ isMaybe: false })], failed: 0 },
+    {
+      what: 'each of several',
+      before: [silence, wrongLeader(), silence, wrongLeader({ isMaybe: true })],
+      failed: 3,
+    },
   ])('$what', async ({ before, failed }) => {
-    const { result } = await course(inTurn(...before, ok), put);
+    const { result } = await runScript(inTurn(...before, ok), put);
 
     expect(result).toEqual({ reply: ok, sent: before.length + 1, failed });
   });
 
   test('and not for the next request', async () => {
-    const { result } = await course(inTurn(silence, ok), async (clerk) => {
+    const { result } = await runScript(inTurn(silence, ok), async (clerk) => {
       await put(clerk);
       return await put(clerk);
     });
@@ -83,16 +94,20 @@ describe('a request in vain counts as one that may have been carried out', () =>
   });
 });
 
-describe('whom to ask', () => {
-  test('each server once a round, the leader that one of them names first', async () => {
-    const { asked } = await course(inTurn(no({ leader: 2 }), no({ leader: 0 }), no(), ok), put);
+describe('server selection', () => {
+  test('tries each server once per round, and a hinted leader first', async () => {
+    const { asked } = await runScript(
+      inTurn(wrongLeader({ leader: 2 }), wrongLeader({ leader: 0 }), wrongLeader(), ok),
+      put,
+    );
 
     expect(asked).toEqual([0, 2, 1, 2]);
   });
 
-  test('who answered last, whatever the request and the answer', async () => {
-    const says: Says = (_n, server) => (server === 1 ? { err: 'ErrWrongGroup' } : no());
-    const { asked } = await course(says, async (clerk) => {
+  test('starts with the server that replied last, for any request', async () => {
+    const script: ReplyScript = (_n, server) =>
+      server === 1 ? { err: 'ErrWrongGroup' } : wrongLeader();
+    const { asked } = await runScript(script, async (clerk) => {
       await clerk.get('k');
       await clerk.freezeShard({ shard: 1, num: 2 });
       await clerk.deleteShard({ shard: 1, num: 2 });
@@ -101,10 +116,18 @@ describe('whom to ask', () => {
     expect(asked).toEqual([0, 1, 1, 1]);
   });
 
-  test('there is a pause after a whole round, and none within', async () => {
+  test('pauses only between rounds', async () => {
     const pauses: number[] = [];
-    const { requests } = await course(
-      inTurn(no(), no(), no(), no(), no(), no(), ok),
+    const { requests } = await runScript(
+      inTurn(
+        wrongLeader(),
+        wrongLeader(),
+        wrongLeader(),
+        wrongLeader(),
+        wrongLeader(),
+        wrongLeader(),
+        ok,
+      ),
       put,
       groupClerk(replicatedClerkRules, {
         ...groupClerkPorts,
@@ -119,10 +142,10 @@ describe('whom to ask', () => {
     expect(requests.map(({ atMs }) => atMs)).toEqual([0, 2, 4, 1006, 1008, 1010, 2012]);
   });
 
-  test('requests that are under way together each go their own round', async () => {
-    // The first is asked for both, and then the second for both; whoever is third leads.
-    const { asked, result } = await course(
-      (_n, server) => (server === 2 ? ok : no()),
+  test('tracks concurrent requests separately', async () => {
+    // Both requests try the first server, then the second. The third is the leader.
+    const { asked, result } = await runScript(
+      (_n, server) => (server === 2 ? ok : wrongLeader()),
       (clerk) => Promise.all([put(clerk), put(clerk)]),
     );
 
@@ -131,10 +154,10 @@ describe('whom to ask', () => {
   });
 });
 
-describe('who gives up', () => {
-  test('is asked after each request in vain, and told how many there were', async () => {
+describe('the givesUp callback', () => {
+  test('is called after each failed request with the number sent', async () => {
     const told: number[] = [];
-    const { result } = await course(inTurn(no(), silence, no()), (clerk) =>
+    const { result } = await runScript(inTurn(wrongLeader(), silence, wrongLeader()), (clerk) =>
       clerk.get('k', (sent) => told.push(sent) === 3),
     );
 
@@ -142,21 +165,21 @@ describe('who gives up', () => {
     expect(result).toEqual({ reply: undefined, sent: 3, failed: 1 });
   });
 
-  test('is nobody, unless somebody says so: it asks until there is an answer', async () => {
-    const { result } = await course(inTurn(...Array<unknown>(40).fill(no()), ok), put);
+  test('defaults to retrying until there is a reply', async () => {
+    const { result } = await runScript(inTurn(...Array<unknown>(40).fill(wrongLeader()), ok), put);
 
     expect(result).toEqual({ reply: ok, sent: 41, failed: 0 });
   });
 
-  test('is not asked about an answer', async () => {
-    const { result } = await course(inTurn(ok), (clerk) => clerk.get('k', () => true));
+  test('is not called after a successful reply', async () => {
+    const { result } = await runScript(inTurn(ok), (clerk) => clerk.get('k', () => true));
 
     expect(result).toEqual({ reply: ok, sent: 1, failed: 0 });
   });
 });
 
-test('each request goes under its own name, with what it was given', async () => {
-  const { requests } = await course(inTurn(ok), async (clerk) => {
+test('each request is sent with its own method name and arguments', async () => {
+  const { requests } = await runScript(inTurn(ok), async (clerk) => {
     await clerk.get('k');
     await put(clerk);
     await clerk.freezeShard({ shard: 1, num: 2 });
@@ -173,9 +196,9 @@ test('each request goes under its own name, with what it was given', async () =>
   ]);
 });
 
-test('what is larger than a log takes is refused with both sizes', async () => {
-  const says = inTurn(no(), { err: 'ErrTooLarge', bytes: 70, most: 60 });
-  const { result, asked } = await course(says, put);
+test('an oversized request is rejected with its size and the limit', async () => {
+  const script = inTurn(wrongLeader(), { err: 'ErrTooLarge', bytes: 70, most: 60 });
+  const { result, asked } = await runScript(script, put);
 
   expect(String(result)).toMatch(/CommandTooLarge.*70.*60/);
   expect(asked).toEqual([0, 1]);

@@ -9,17 +9,17 @@ import { CommandTooLarge } from '../raft/index.ts';
 import type { Env, Peer } from '../sim/index.ts';
 import type { GivesUp, GroupClerk, MakeGroupClerk, Refused, Tried } from './contract.ts';
 
-/** A server that takes longer may be cut off from the others; as in lab 4, in ms. */
+/** The clerk tries another server after this many ms, because a slow one may be partitioned. */
 const CALL_TIMEOUT_MS = 1000;
 
-/** The requests of a group. */
+/** The RPC methods of a group. */
 type Method = keyof GroupClerk;
 
 /** How the clerk of a group sends requests and waits. */
 export interface GroupClerkPorts {
-  /** Send a request; undefined if no reply came in time. */
+  /** Sends a request. Resolves with undefined if no reply arrives in time. */
   call(server: Peer, method: Method, args: unknown): Promise<unknown>;
-  /** Wait after a whole round of servers, none of which leads; `rounds` from 1. */
+  /** Waits after a round in which no server was the leader. `rounds` starts at 1. */
   pause(env: Env, rounds: number): Promise<void>;
 }
 
@@ -29,21 +29,21 @@ export const groupClerkPorts: GroupClerkPorts = {
 };
 
 /**
- * The decisions are those of lab 4's clerk: which server to ask next, and whether a request without
- * an answer may have been carried out.
+ * The decisions shared with the lab 4 clerk: which server to try next, and whether a failed request
+ * may have been executed.
  */
 export type GroupClerkRules = Pick<ReplicatedClerkRules, 'mayHaveHappened' | 'nextServer'>;
 
-/** The clerk of a group, which remembers its leader. */
+/** Builds the clerk for one group. It remembers the group's leader between requests. */
 export function groupClerk(rules: GroupClerkRules, ports: GroupClerkPorts): MakeGroupClerk {
   return (env, servers) => {
-    /** Whom to ask first: who led last. */
+    /** Index of the server to try first: the last known leader. */
     let leader = 0;
 
     async function ask<R>(method: Method, args: unknown, givesUp: GivesUp): Promise<Tried<R>> {
       let failed = 0;
       const tried = new Set<number>();
-      // Several requests may be under way, each on its own round.
+      // Concurrent requests each keep their own position in the list of servers.
       let asked = leader;
       for (let sent = 1; ; sent++) {
         const reply = (await ports.call(servers[asked]!, method, args)) as R | Refused | undefined;

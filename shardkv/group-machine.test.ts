@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { GroupMachine, type GroupRequest } from './group-machine.ts';
 import { groupRules } from './group-rules.ts';
 
-/** With one shard every key is in shard 0. */
+/** Builds a group with a single shard, so every key is in shard 0. */
 function machine(owned: readonly number[]): GroupMachine {
   return new GroupMachine(groupRules, { shards: 1, owned });
 }
@@ -27,7 +27,7 @@ function run(group: GroupMachine, ...requests: GroupRequest[]): unknown[] {
 }
 
 describe('a shard that moves', () => {
-  test('is served by the source until it is frozen, and by the destination from then on', () => {
+  test('is served by the source until frozen, then by the destination', () => {
     const [source, target] = [machine([0]), machine([])];
 
     expect(run(target, get)).toEqual([{ err: 'ErrWrongGroup' }]);
@@ -42,7 +42,7 @@ describe('a shard that moves', () => {
     expect(run(source, remove(2), get)).toEqual([{ err: 'OK' }, { err: 'ErrWrongGroup' }]);
   });
 
-  test('every step may be repeated, and changes nothing the second time', () => {
+  test('is unaffected if a step of the move is repeated', () => {
     const [source, target] = [machine([0]), machine([])];
     run(source, put(0));
     const [frozen, again] = run(source, freeze(2), freeze(2)) as { state: string }[];
@@ -57,7 +57,7 @@ describe('a shard that moves', () => {
     expect(run(source, remove(2), freeze(2))).toEqual([{ err: 'OK' }, { err: 'ErrDeleted' }]);
   });
 
-  test('a state that comes in pieces is served when it is whole, also across a snapshot', () => {
+  test('a state sent in pieces is served once complete, even after a snapshot', () => {
     const source = machine([0]);
     run(source, put(0, 'a long value'));
     const [frozen] = run(source, freeze(2)) as { state: string }[];
@@ -85,7 +85,7 @@ describe('a shard that moves', () => {
     expect(second.shards).toEqual([expect.not.objectContaining({ arriving: expect.anything() })]);
   });
 
-  test('pieces of another configuration begin anew', () => {
+  test('pieces from a different configuration start over', () => {
     const group = machine([]);
     const piece = (num: number, index: number, state: string): GroupRequest => ({
       op: 'installShard',
@@ -104,7 +104,7 @@ describe('a shard that moves', () => {
     expect(run(group, piece(2, 1, 'late'))).toEqual([{ err: 'ErrOldConfig', num: 3 }]);
   });
 
-  test('pieces stay when the last deletion of the shard is asked for again', () => {
+  test("received pieces survive a repeat of the shard's last deletion", () => {
     const group = machine([0]);
     const piece = (index: number, state: string): GroupRequest => ({
       op: 'installShard',
@@ -122,7 +122,7 @@ describe('a shard that moves', () => {
     ]);
   });
 
-  test('requests of an older configuration are refused, with the number they lag behind', () => {
+  test('requests from an older configuration are rejected with the newer number', () => {
     const group = machine([]);
     run(group, install(5, '[]'));
     const old = { err: 'ErrOldConfig', num: 5 };
@@ -137,7 +137,7 @@ describe('a shard that moves', () => {
     expect(run(group, install(5, '[]'))).toEqual([{ err: 'ErrOldConfig', num: 6 }]);
   });
 
-  test('what is frozen for one configuration is not deleted for another', () => {
+  test('a shard frozen for one configuration is not deleted for another', () => {
     const group = machine([0]);
     run(group, put(0));
     const [frozen] = run(group, freeze(2));
@@ -145,7 +145,7 @@ describe('a shard that moves', () => {
     expect(run(group, remove(3), freeze(2))).toEqual([{ err: 'ErrWrongGroup' }, frozen]);
   });
 
-  test('each change of status or number is counted, a snapshot included', () => {
+  test('every change of status or number is counted, including restores', () => {
     const group = machine([0]);
     const after = (...requests: GroupRequest[]): number => {
       run(group, ...requests);
@@ -159,7 +159,7 @@ describe('a shard that moves', () => {
     expect(group.changes).toBe(3);
   });
 
-  test('what was never here cannot be frozen, and what is served cannot be deleted', () => {
+  test('an absent shard cannot be frozen, and a served one cannot be deleted', () => {
     expect(run(machine([]), freeze(2))).toEqual([{ err: 'ErrWrongGroup' }]);
     expect(run(machine([0]), remove(1), remove(2), get)).toEqual([
       { err: 'ErrWrongGroup' },
@@ -186,14 +186,14 @@ test('a snapshot holds keys, versions, ownership and numbers', () => {
   expect(other.snapshot()).toBe(source.snapshot());
 });
 
-test('a put of a version that a key does not have writes nothing', () => {
+test('a put with the wrong version writes nothing', () => {
   expect(run(machine([0]), put(3), get)).toEqual([
     { err: 'ErrNoKey' },
     { err: 'ErrNoKey', value: '', version: 0 },
   ]);
 });
 
-test('an unknown request, or one of a shard that there is not, is a bug of who sent it', () => {
+test('an unknown request or an out-of-range shard throws', () => {
   const group = machine([0]);
 
   expect(() => group.doOp({ op: 'joinGroup' })).toThrow('expected get, put, freezeShard');

@@ -12,7 +12,7 @@ import type {
 } from './contract.ts';
 import { bornShards, type GroupRules, type Shard } from './group-rules.ts';
 
-/** A request, as it stands in the log of a group. */
+/** A request as it is stored in a group's Raft log. */
 export type GroupRequest =
   | ({ readonly op: 'get' } & GetArgs)
   | ({ readonly op: 'put' } & PutArgs)
@@ -20,27 +20,27 @@ export type GroupRequest =
   | ({ readonly op: 'installShard' } & InstallArgs)
   | ({ readonly op: 'deleteShard' } & DeleteArgs);
 
-/** The shards of a group in the first configuration. */
+/** The total number of shards, and those that a group owns in the first configuration. */
 export interface Birth {
   readonly shards: number;
   readonly owned: readonly number[];
 }
 
 /**
- * A group as a state machine: a versioned map a shard, fenced by configuration numbers. Whether a
- * shard is served is decided here, at the request's place in the log, and nowhere before: between
- * the question and the answer the shard may have been frozen.
+ * A group's state machine: one versioned map per shard, fenced by configuration numbers. Whether
+ * the group serves a shard is decided here, when the request is applied. An earlier check would be
+ * unsafe, because the shard could be frozen before the request commits.
  */
 export class GroupMachine implements StateMachine, GroupView {
   changes = 0;
   shards: Shard[];
   private readonly rules: GroupRules;
-  private readonly birth: Birth;
+  private readonly initial: Birth;
 
-  constructor(rules: GroupRules, birth: Birth) {
+  constructor(rules: GroupRules, initial: Birth) {
     this.rules = rules;
-    this.birth = birth;
-    this.shards = bornShards(birth.shards, birth.owned);
+    this.initial = initial;
+    this.shards = bornShards(initial.shards, initial.owned);
   }
 
   doOp(request: unknown): unknown {
@@ -65,7 +65,7 @@ export class GroupMachine implements StateMachine, GroupView {
   }
 
   restore(snapshot: string): void {
-    const { shards, owned } = this.birth;
+    const { shards, owned } = this.initial;
     this.shards = this.rules.shardsOf(snapshot, bornShards(shards, owned));
     this.changes++;
   }
@@ -131,13 +131,13 @@ export class GroupMachine implements StateMachine, GroupView {
   }
 }
 
-/** The pieces of a state that are here, this one included. */
+/** Returns the pieces of a shard's state received so far, including this one. */
 function piecesWith({ arriving }: Shard, { state, num, part }: InstallArgs): readonly string[] {
   const before = arriving?.num === num ? arriving.pieces : [];
   const { index } = part ?? { index: 0 };
   if (index > before.length) {
     throw new Error(`expected piece ${before.length} of a shard, got ${index}`);
   }
-  // Another controller may begin again where this one has got to: what is frozen does not change.
+  // Ignore a repeated piece from another controller. The frozen state cannot have changed.
   return index < before.length ? before : [...before, state];
 }

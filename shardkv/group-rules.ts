@@ -2,15 +2,15 @@ import { type Entry, kvMachineRules, type ServerRules, serverRules } from '../kv
 import { type ConfigNum, FIRST_NUM } from './config.ts';
 import type { DeleteReply, FreezeReply, InstallReply, ShardView } from './contract.ts';
 
-/** What a group keeps of a shard. */
+/** A group's state for one shard. */
 export interface Shard extends ShardView {
-  /** Its keys; none while it is absent. */
+  /** The shard's keys. Empty while the shard is absent. */
   readonly entries: Map<string, Entry>;
-  /** Pieces of a state that is on its way here; absent = none. */
+  /** The pieces received so far, while the shard is being installed here. */
   readonly arriving?: Arriving;
 }
 
-/** The first pieces of a state, and the configuration that moves it. */
+/** The first pieces of an incoming shard, and the number of the configuration that moves it. */
 export interface Arriving {
   readonly num: ConfigNum;
   readonly pieces: readonly string[];
@@ -19,27 +19,27 @@ export interface Arriving {
 /** The whole state of a group, read-only. */
 export type Shards = readonly Shard[];
 
-/**
- * The decisions of a group, each a pure function, so that one of them can be replaced by a wrong
- * one.
- */
+/** A group's decisions, as pure functions. A known bug can replace any of them. */
 export interface GroupRules extends ServerRules {
-  /** May gets and puts of its keys be answered? */
+  /** Returns true if the group may serve gets and puts for this shard. */
   mayServe(shard: Shard): boolean;
   judgeFreeze(shard: Shard, num: ConfigNum, all: Shards): FreezeReply['err'];
-  /** `done` = it is here already, from this very configuration. */
+  /**
+   * Decides whether to install a shard. `done` means it was already installed for this
+   * configuration.
+   */
   judgeInstall(shard: Shard, num: ConfigNum, all: Shards): InstallReply['err'] | 'done';
   judgeDelete(shard: Shard, num: ConfigNum, all: Shards): DeleteReply['err'];
-  /** A shard that was frozen, and waits to be installed elsewhere. */
+  /** Returns the shard's state after it is frozen for a move. */
   frozen(shard: Shard, num: ConfigNum): Shard;
-  /** A shard that was deleted. */
+  /** Returns the shard's state after it is deleted. */
   deleted(shard: Shard, num: ConfigNum): Shard;
-  /** The state of a shard as it travels. */
+  /** Serialises a shard's entries for transfer to another group. */
   stateOf(shard: Shard): string;
   entriesOf(state: string): Map<string, Entry>;
-  /** The state of a group as a snapshot holds it. */
+  /** Serialises all shards of the group for a snapshot. */
   snapshotOf(all: Shards): string;
-  /** @param born what the group is without any snapshot */
+  /** Restores the shards from a snapshot. `born` is the group's initial state. */
   shardsOf(snapshot: string, born: Shards): Shard[];
 }
 
@@ -47,48 +47,48 @@ type Row = readonly [
   status: Shard['status'],
   num: ConfigNum,
   state: string,
-  // Nothing, for most.
+  // Only present while the shard is being installed.
   ...arriving: Arriving[],
 ];
 
 export const groupRules: GroupRules = {
   ...serverRules,
 
-  // A frozen shard is on its way: what would be written here now would be lost there.
+  // A frozen shard is moving. A write accepted here would be missing at its destination.
   mayServe: ({ status }) => status === 'serving',
 
-  // Numbers are per shard: a change concerns several of a group's, one after the other. To ask
-  // again is no offence: replies get lost, and controllers crash.
+  // Numbers are tracked per shard, because one change moves a group's shards one by one. Repeated
+  // requests are allowed, because replies get lost and controllers crash.
   judgeFreeze({ status, num: seen }, num) {
     if (num < seen) return 'ErrOldConfig';
     if (status !== 'absent') return 'OK';
-    // Whoever deletes has installed it elsewhere before.
+    // A controller only deletes a shard after it has installed it elsewhere.
     return num === seen ? 'ErrDeleted' : 'ErrWrongGroup';
   },
 
-  // The second install of a configuration would overwrite what was put since the first.
+  // Installing twice for one configuration would overwrite the puts made since the first install.
   judgeInstall({ num: seen }, num) {
     if (num < seen) return 'ErrOldConfig';
     return num === seen ? 'done' : 'OK';
   },
 
-  // Only what was frozen for this very configuration may go: anything else may be the only copy.
+  // Only delete a shard that was frozen for this configuration. Any other may be the only copy.
   judgeDelete({ status, num: seen }, num) {
     if (num < seen) return 'ErrOldConfig';
     return num === seen && status !== 'serving' ? 'OK' : 'ErrWrongGroup';
   },
 
-  // Until it is installed elsewhere nobody else has it.
+  // Keep the entries, because this is the only copy until the shard is installed elsewhere.
   frozen: (shard, num) => ({ ...shard, status: 'frozen', num }),
 
-  // Its number stays, against requests of controllers that were held up.
+  // Keep the configuration number, in order to reject requests from delayed controllers.
   deleted: (_shard, num) => ({ status: 'absent', num, entries: new Map() }),
 
   stateOf: ({ entries }) => kvMachineRules.snapshotOf(entries),
   entriesOf: (state) => kvMachineRules.entriesOf(state),
 
-  // Ownership and numbers are part of the state: a group that forgot them would go back to those
-  // that it was born with.
+  // Include each shard's status and number. Without them, a restored group would revert to its
+  // initial shards.
   snapshotOf: (all) =>
     JSON.stringify(
       all.map(({ status, num, entries, arriving }): Row => {
@@ -105,7 +105,7 @@ export const groupRules: GroupRules = {
     })),
 };
 
-/** What a group is before it has carried anything out. */
+/** Returns a group's initial shards, before it has applied any request. */
 export function bornShards(shards: number, owned: readonly number[]): Shard[] {
   return Array.from({ length: shards }, (_, i) =>
     owned.includes(i)

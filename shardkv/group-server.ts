@@ -7,21 +7,21 @@ import { groupRules, type GroupRules } from './group-rules.ts';
 
 /** How a server uses the layers below it. */
 export interface GroupPorts {
-  /** Have a request carried out; the answer may come later. */
+  /** Executes a request. Returns the reply, or a promise or LaterReply for it. */
   submit(rsm: Rsm, request: GroupRequest, machine: GroupMachine): unknown;
 }
 
 export const groupPorts: GroupPorts = {
-  // Everything, reads as well as moves: only the log says what came before what.
+  // Reads and shard moves go through the log too, because only the log orders them.
   submit: (rsm, request) => throughTheLog(rsm, request),
 };
 
-/** A server of lab 5's groups, of these parts. */
+/** Builds a server for a lab 5 replica group from the given rules and ports. */
 export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup {
   const make: MakeShardGroup = (env, host: ShardGroupHost) => {
     const { makeRsm, gid, shards, owned, ...below } = host;
     const machine = new GroupMachine(rules, { shards, owned });
-    const rsm = makeRsm(env, below, shown(env, gid, machine));
+    const rsm = makeRsm(env, below, withPublishedShards(env, gid, machine));
     const submit = (request: GroupRequest): unknown => ports.submit(rsm, request, machine);
     return {
       handlers: {
@@ -41,32 +41,32 @@ export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup
 
 export const makeShardGroup: MakeShardGroup = shardGroup(groupRules, groupPorts);
 
-/** The machine, which shows its shards in the trace whenever they change. */
-function shown(env: Env, gid: number, machine: GroupMachine): StateMachine {
-  let told = -1;
-  const tell = (): void => {
-    if (machine.changes === told) return;
-    told = machine.changes;
+/** Wraps the state machine so that it publishes its shards with `env.show` whenever they change. */
+function withPublishedShards(env: Env, gid: number, machine: GroupMachine): StateMachine {
+  let published = -1;
+  const publish = (): void => {
+    if (machine.changes === published) return;
+    published = machine.changes;
     env.show({ gid, ...ownership(machine) });
   };
-  tell();
+  publish();
   return {
     doOp(request) {
       const answer = machine.doOp(request);
-      tell();
+      publish();
       return answer;
     },
     snapshot: () => machine.snapshot(),
     restore(snapshot) {
       machine.restore(snapshot);
-      tell();
+      publish();
     },
   };
 }
 
 /**
- * Shards that a group serves, and those that it has frozen, as lists; and the latest number. In one
- * go: with a thousand shards, a list for each question was a fifth of a run's time.
+ * Returns the served shards, the frozen shards and the latest configuration number. It uses a
+ * single pass, because separate passes took a fifth of the run time with a thousand shards.
  */
 function ownership({ shards }: GroupView): Readonly<Record<string, unknown>> {
   let serves = '';

@@ -1,6 +1,7 @@
 /**
- * @module Sharded key/value service (lab 5): configurations, replica groups that own shards, the
- *   controller that moves them, and the clerk that finds them.
+ * @module
+ * The sharded key/value service (lab 5): configurations, replica groups that own shards, the
+ * controller that moves shards, and the clerk that finds them.
  */
 export {
   checkConfig,

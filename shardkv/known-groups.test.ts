@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { GroupClerk } from './contract.ts';
 import { knownGroups } from './known-groups.ts';
 
-test('a group is known by its number and its addresses: it may join again elsewhere', () => {
+test('a group is identified by its id and addresses, so it can rejoin', () => {
   const made: string[] = [];
   const known = knownGroups((gid, servers) => {
     made.push(`${gid}: ${servers.join(' ')}`);

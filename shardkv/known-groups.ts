@@ -1,8 +1,8 @@
 import type { GroupClerk, GroupClerks } from './contract.ts';
 
 /**
- * The same clerks of groups, each made once, so that it remembers the leader. A group at other
- * addresses is another one: it may leave, and join again elsewhere.
+ * Caches one clerk per group, so that each remembers its leader. The cache key includes the server
+ * addresses, because a group can leave and rejoin with different servers.
  */
 export function knownGroups(groups: GroupClerks): GroupClerks {
   const known = new Map<string, GroupClerk>();

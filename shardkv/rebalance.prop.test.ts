@@ -4,14 +4,14 @@ import { checkConfig, type ShardConfig } from './config.ts';
 import { joined, left, moved, movesBetween, rebalance } from './rebalance.ts';
 
 const gids = fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 12 });
-/** Owners among the groups, gone ones, and none. */
+/** Generates owners that are current groups, departed groups or no group. */
 const owners = fc.array(fc.integer({ min: 0, max: 30 }), { minLength: 1, maxLength: 60 });
 
 function loads(shards: readonly number[], groups: readonly number[]): number[] {
   return groups.map((gid) => shards.filter((owner) => owner === gid).length);
 }
 
-/** No fewer moves are possible: groups keep what they may, and as many as may keep one more. */
+/** Computes the minimum number of moves, in which every group keeps as many shards as it may. */
 function fewestMoves(shards: readonly number[], groups: readonly number[]): number {
   const each = Math.floor(shards.length / groups.length);
   const larger = shards.length % groups.length;
@@ -21,7 +21,7 @@ function fewestMoves(shards: readonly number[], groups: readonly number[]): numb
   return shards.length - kept.reduce((sum, load) => sum + load, 0);
 }
 
-test('groups differ by one shard at most, and no shard moves without need', () => {
+test('groups differ by at most one shard, with the fewest possible moves', () => {
   fc.assert(
     fc.property(owners, gids, (shards, groups) => {
       const after = rebalance(shards, groups);
@@ -36,7 +36,7 @@ test('groups differ by one shard at most, and no shard moves without need', () =
   );
 });
 
-test('the answer does not depend on the order of the groups, and is final', () => {
+test('the result does not depend on the group order, and is stable', () => {
   fc.assert(
     fc.property(owners, gids, (shards, groups) => {
       const after = rebalance(shards, groups);
@@ -47,7 +47,7 @@ test('the answer does not depend on the order of the groups, and is final', () =
   );
 });
 
-test('groups that join get shards and groups that leave lose them; nobody else takes part', () => {
+test('shards only move to joining groups or from leaving groups', () => {
   const first: ShardConfig = { num: 1, shards: Array<number>(12).fill(1), groups: { 1: ['g1'] } };
   const changes = fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 8 })), {
     maxLength: 30,
@@ -70,7 +70,7 @@ test('groups that join get shards and groups that leave lose them; nobody else t
   );
 });
 
-test('ties go to the group with the lowest number, and the last shard of the largest moves', () => {
+test("ties go to the lowest group id, and the largest group's last shard moves", () => {
   expect(rebalance([0, 0, 0, 0], [3, 1, 2])).toEqual([1, 2, 3, 1]);
   expect(rebalance([1, 1, 1, 2, 2, 2], [1, 2, 3])).toEqual([1, 1, 3, 2, 2, 3]);
 });
@@ -85,13 +85,13 @@ test('a group may join again at new addresses, and keeps its shards', () => {
   });
 });
 
-test('a shard that is moved by hand moves alone', () => {
+test('moving one shard manually leaves the others in place', () => {
   const config = { num: 4, shards: [1, 1, 2], groups: { 1: ['a'], 2: ['b'] } };
 
   expect(moved(config, 0, 2)).toEqual({ ...config, num: 5, shards: [2, 1, 2] });
   expect(movesBetween(config, moved(config, 0, 2))).toEqual([{ shard: 0, from: 1, to: 2 }]);
 });
 
-test('without groups there is nowhere to go', () => {
+test('rebalancing without groups throws', () => {
   expect(() => rebalance([1, 1], [])).toThrow('expected at least one group');
 });

@@ -1,12 +1,12 @@
 import { type Gid, gidsOf, type ShardConfig } from './config.ts';
 
 /**
- * Spread shards evenly over groups, and move no more of them than that takes. The same answer from
- * the same question, on every controller: ties go to the lowest number.
+ * Spreads shards evenly over groups with as few moves as possible. The result is deterministic, so
+ * all controllers agree: ties go to the lowest group id.
  *
- * @param shards present owner of each shard; those whose owner is not among `gids` have none
+ * @param shards the current owner of each shard; an owner that is not in `gids` counts as none
  * @param gids the groups, at least one
- * @returns owner of each shard; groups differ by one shard at most
+ * @returns the new owner of each shard; the groups' shard counts differ by at most one
  */
 export function rebalance(shards: readonly Gid[], gids: readonly Gid[]): Gid[] {
   const owned = new Map<Gid, number[]>();
@@ -34,18 +34,18 @@ function mostLoaded(owned: ReadonlyMap<Gid, number[]>): number[] {
   return [...owned.values()].reduce((most, list) => (list.length > most.length ? list : most));
 }
 
-/** The next configuration, with more groups, or with groups at new addresses. */
+/** Returns the next configuration, with groups added or moved to new addresses. */
 export function joined(config: ShardConfig, groups: ShardConfig['groups']): ShardConfig {
   return among(config, { ...config.groups, ...groups });
 }
 
-/** The next configuration, without some groups. One group at least must stay. */
+/** Returns the next configuration, without the given groups. At least one group must remain. */
 export function left(config: ShardConfig, gids: readonly Gid[]): ShardConfig {
   const staying = Object.entries(config.groups).filter(([gid]) => !gids.includes(Number(gid)));
   return among(config, Object.fromEntries(staying));
 }
 
-/** The next configuration, with one shard at another group; all others stay where they are. */
+/** Returns the next configuration, with one shard assigned to `gid` and all others unchanged. */
 export function moved(config: ShardConfig, shard: number, gid: Gid): ShardConfig {
   return { ...config, num: config.num + 1, shards: config.shards.with(shard, gid) };
 }
@@ -54,14 +54,14 @@ function among({ num, shards }: ShardConfig, groups: ShardConfig['groups']): Sha
   return { num: num + 1, shards: rebalance(shards, gidsOf({ groups })), groups };
 }
 
-/** A shard that changes hands. */
+/** The move of one shard from one group to another. */
 export interface Move {
   readonly shard: number;
   readonly from: Gid;
   readonly to: Gid;
 }
 
-/** What has to move between two configurations. */
+/** Returns the shard moves needed to get from one configuration to the next. */
 export function movesBetween(before: ShardConfig, after: ShardConfig): Move[] {
   return after.shards.flatMap((to, shard) => {
     const from = before.shards[shard]!;

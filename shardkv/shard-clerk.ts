@@ -4,62 +4,67 @@ import { type Gid, ownerOf, type ShardConfig } from './config.ts';
 import type { GivesUp, GroupClerk, MakeShardClerk, Tried, WrongGroup } from './contract.ts';
 import { knownGroups } from './known-groups.ts';
 
-/** Longest key and value that a clerk takes, in characters. */
+/** Maximum key length in characters. `MAX_VALUE` is the maximum value length. */
 export const MAX_KEY = 1024;
 export const MAX_VALUE = 65_536;
 
-/** Rounds of a group's servers before the configuration is read again: the group may have left. */
+/**
+ * Rounds through a group's servers before rereading the configuration, in case the group has left.
+ */
 const ROUNDS = 2;
 
-/** Pause before groups are asked again that do not serve the shard, in ms: moves are short. */
+/** Pause before retrying groups that do not serve the shard, in ms. Moves are usually quick. */
 const PAUSE_MS = 30;
 
-/** The decisions of the clerk. */
+/** The shard clerk's decisions. A known bug can replace any of them. */
 export interface ShardClerkRules extends ClerkRules {
   /**
-   * Attempts that may have been carried out, when the clerk turns to another group.
-   * @param before those so far
-   * @param here those among the requests to the group that it leaves
+   * Returns the number of attempts that may have been executed, when the clerk leaves a group.
+   * @param before the count from earlier groups
+   * @param here the count from the group that it is leaving
    */
   carriedOver(before: number, here: number): number;
 }
 
 export const shardClerkRules: ShardClerkRules = {
   ...clerkRules,
-  // What was carried out before the shard was frozen has moved with it.
+  // A put that was executed before the shard was frozen has moved with the shard.
   carriedOver: (before, here) => before + here,
 };
 
-/** How the clerk waits. */
+/** How the shard clerk waits between retries. */
 export interface ShardClerkPorts {
-  /** Wait before going round the groups again; `rounds` in vain so far, from 1. */
+  /** Waits before trying the groups again. `rounds` counts the failed rounds, starting at 1. */
   pause(env: Env, rounds: number): Promise<void>;
 }
 
 export const shardClerkPorts: ShardClerkPorts = {
-  // A configuration that is out of date is the usual reason, and reading it again mends that.
+  // Do not wait after the first round. The usual cause is a stale configuration, which a reread
+  // fixes.
   pause: async (env, rounds) => {
     if (rounds > 1) await env.sleep(PAUSE_MS);
   },
 };
 
 /**
- * The clerk of lab 5: it finds the group that serves a key, and says `ErrMaybe` when it cannot know
- * the outcome.
+ * Builds the lab 5 clerk. It finds the group that serves a key, and returns `ErrMaybe` if the
+ * outcome of a put is unknown.
  */
 export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): MakeShardClerk {
   return (env, directory, groups, options = {}) => {
     let config: ShardConfig | undefined = undefined;
     const known = knownGroups(groups);
 
-    /** The groups that may serve a key: where it is, and where it is being moved to. */
+    /**
+     * Returns the groups that may serve a key: its current owner, and its next owner during a move.
+     */
     const placesOf = async (key: string, rounds: number): Promise<Place[]> => {
       if (config !== undefined && rounds === 0) return [placeOf(config, key)];
       config = await directory.query();
       const next = rounds === 0 ? undefined : await directory.queryNext?.();
       const now = placeOf(config, key);
       const then = next === undefined ? now : placeOf(next, key);
-      // The present owner may have frozen the shard already; the next one may not have it yet.
+      // Try both: the current owner may have frozen the shard, and the next may not have it yet.
       return then.gid === now.gid ? [now] : [now, then];
     };
 
@@ -109,7 +114,7 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
 
 export const makeShardClerk: MakeShardClerk = shardClerk(shardClerkRules, shardClerkPorts);
 
-/** A group, and where its servers are. */
+/** A group id and the group's servers. */
 interface Place {
   readonly gid: Gid;
   readonly servers: readonly string[];

@@ -23,14 +23,14 @@ function serversOf(gid: number): string[] {
   return [0, 1, 2].map((i) => `g${gid}.${i}`);
 }
 
-/** What a node of a test works with. */
+/** The objects that a test's node program uses. */
 interface Tools {
   readonly env: Env;
   readonly ctrler: ShardCtrler;
   readonly clerk: KvClerk;
 }
 
-/** Three groups on a perfect replicated state machine, a store, and programs that use them. */
+/** Three groups on `perfectRsm`, a configuration store, and the programs that use them. */
 class Cluster {
   readonly world: World;
 
@@ -71,7 +71,7 @@ class Cluster {
 }
 
 describe('the controller', () => {
-  test('moves shards when a group joins and when one leaves; keys stay readable', async () => {
+  test('moves shards when groups join and leave, and keys stay readable', async () => {
     const cluster = new Cluster();
     const seen: unknown[] = [];
     cluster.run('c', async ({ ctrler, clerk }) => {
@@ -94,7 +94,7 @@ describe('the controller', () => {
     expect([shown?.get('serves'), shown?.get('config')]).toEqual(['0 1 2 3', 3]);
   });
 
-  test('refuses what it cannot do, and says why', async () => {
+  test('rejects an impossible change with a reason', async () => {
     const cluster = new Cluster();
     const reasons: unknown[] = [];
     cluster.run('c', async ({ ctrler }) => {
@@ -126,7 +126,7 @@ describe('the controller', () => {
     ]);
   });
 
-  test('of two that want one number the store gives it to one, and the other is told', async () => {
+  test('gives a contested number to one controller, and tells the other', async () => {
     const cluster = new Cluster();
     const results: unknown[] = [];
     cluster.run('first', ({ ctrler }) => ctrler.initConfig(FIRST));
@@ -141,7 +141,7 @@ describe('the controller', () => {
     expect(new Set(results)).toEqual(new Set(['ErrTaken', 'OK']));
   });
 
-  test('a change that was posted is made, however far others have gone on meanwhile', async () => {
+  test('reports a stored change as made, even if newer ones followed', async () => {
     const cluster = new Cluster();
     const results: unknown[] = [];
     const second = joined(FIRST, { 2: serversOf(2) });
@@ -172,7 +172,7 @@ describe('the controller', () => {
     expect(results).toEqual([true, { err: 'OK' }, { err: 'OK' }]);
   });
 
-  test('answers ErrMaybe where its change may be made, and others have gone on', async () => {
+  test('returns ErrMaybe if its put may have succeeded and newer ones exist', async () => {
     const cluster = new Cluster();
     const results: unknown[] = [];
     const second = joined(FIRST, { 2: serversOf(2) });
@@ -202,7 +202,7 @@ describe('the controller', () => {
     expect(results).toEqual([true, { err: 'OK' }, { err: 'ErrMaybe' }]);
   });
 
-  test('reads the next configuration first: a change may begin and end in between', async () => {
+  test('reads next before current, in case a whole change happens between', async () => {
     const cluster = new Cluster();
     const seen: unknown[] = [];
     const second = joined(FIRST, { 2: serversOf(2) });
@@ -227,7 +227,7 @@ describe('the controller', () => {
   });
 
   test.each(['freeze', 'install', 'delete'] as const)(
-    'another one finishes what the first left after: %s',
+    'finishes a change that another controller abandoned after: %s',
     async (last) => {
       const cluster = new Cluster();
       const seen: unknown[] = [];
@@ -261,7 +261,7 @@ describe('the controller', () => {
     },
   );
 
-  test('leaves a group alone that is down, once others have finished the change', async () => {
+  test('stops waiting for a group once another controller has finished', async () => {
     const cluster = new Cluster();
     const results: unknown[] = [];
     const late = shardCtrler(ctrlerRules, {
@@ -291,7 +291,7 @@ describe('the controller', () => {
     expect(results).toEqual([true, { err: 'OK' }]);
   });
 
-  test('moves all other shards while a group is down, and these when it is back', async () => {
+  test('moves other shards while a group is down, and its shards afterwards', async () => {
     const cluster = new Cluster();
     const seen: unknown[] = [];
     const both = joined(FIRST, { 2: serversOf(2), 3: serversOf(3) });
@@ -313,7 +313,7 @@ describe('the controller', () => {
 
 const GROUPS = { 1: serversOf(1), 2: serversOf(2) };
 
-/** A clerk of one key, whose groups answer by a script: group 1 first, and group 2 afterwards. */
+/** Runs a put against scripted groups: first group 1, then group 2. */
 async function putThrough(
   answers: readonly Tried<unknown>[],
   rules = shardClerkRules,
@@ -346,7 +346,7 @@ describe('the clerk', () => {
   const wrong = { err: 'ErrWrongGroup' };
   const version = { err: 'ErrVersion' };
 
-  test('says ErrMaybe where an attempt at another group may have been carried out', async () => {
+  test('returns ErrMaybe if an attempt at another group may have executed', async () => {
     const lost = { reply: wrong, sent: 2, failed: 1 };
 
     expect(await putThrough([lost, { reply: version, sent: 1, failed: 0 }])).toMatch(/^ErrMaybe w/);
@@ -355,7 +355,7 @@ describe('the clerk', () => {
     expect(await putThrough([silent, { reply: version, sent: 1, failed: 0 }])).toMatch(/^ErrMaybe/);
   });
 
-  test('says ErrVersion where every attempt was refused', async () => {
+  test('returns ErrVersion if every earlier attempt was rejected', async () => {
     const refused = { reply: wrong, sent: 3, failed: 0 };
 
     expect(await putThrough([refused, { reply: version, sent: 1, failed: 0 }])).toMatch(
@@ -363,7 +363,7 @@ describe('the clerk', () => {
     );
   });
 
-  test('gives up by the time that has passed, whatever the clock on the wall shows', async () => {
+  test('times out by the monotonic clock, not the wall clock', async () => {
     const cluster = new Cluster();
     const seen: unknown[] = [];
     cluster.run('c', async ({ env, ctrler }) => {
@@ -384,7 +384,7 @@ describe('the clerk', () => {
     expect(seen).toEqual(['ErrMaybe', true]);
   });
 
-  test('refuses keys and values that are too long', async () => {
+  test('rejects keys and values that are too long', async () => {
     const cluster = new Cluster();
     const errors: string[] = [];
     cluster.run('c', async ({ ctrler, clerk }) => {
@@ -404,7 +404,7 @@ describe('the clerk', () => {
     ]);
   });
 
-  test('asks where a shard is, and from the second round on where it moves to, too', async () => {
+  test('tries the current owner, and from round two the next owner too', async () => {
     const asked: number[] = [];
     const world = new World(1, { host: nodeHost() });
     world.addNode('c', async (env) => {
@@ -429,7 +429,7 @@ describe('the clerk', () => {
     expect(asked).toEqual([1, 1, 2, 1, 2]);
   });
 
-  test('reaches a shard that has moved already while the change is under way', async () => {
+  test('reaches a shard that has already moved during a change', async () => {
     const cluster = new Cluster();
     const seen: unknown[] = [];
     const both = joined(FIRST, { 2: serversOf(2), 3: serversOf(3) });

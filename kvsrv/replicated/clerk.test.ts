@@ -5,23 +5,23 @@ import type { ClerkOptions, KvClerk } from '../index.ts';
 import { makeReplicatedKvClerk, replicatedClerkRules } from './clerk.ts';
 import type { WrongLeader } from './contract.ts';
 
-/** What a server says to the nth request of all; undefined = nothing, after a second. */
-type Says = (n: number, server: number) => unknown;
+/** Returns a server's reply to the n-th request overall. Undefined means a timeout after 1 s. */
+type ReplyScript = (n: number, server: number) => unknown;
 
-interface Course {
+interface TestRun {
   readonly result: unknown;
   readonly asked: readonly number[];
   readonly atMs: readonly number[];
   readonly args: readonly unknown[];
 }
 
-/** A clerk with so many servers, which answer within 2 ms or not at all. */
-async function course(
+/** Runs a clerk against scripted servers that reply within 2 ms or not at all. */
+async function runScript(
   servers: number,
-  says: Says,
+  script: ReplyScript,
   work: (clerk: KvClerk) => Promise<unknown>,
   options?: ClerkOptions,
-): Promise<Course> {
+): Promise<TestRun> {
   const world = new World(1, { host: nodeHost() });
   const requests: { readonly server: number; readonly atMs: number; readonly args: unknown }[] = [];
   let result: unknown = 'not finished';
@@ -30,7 +30,7 @@ async function course(
       ...env.peer(`s${server}`),
       async call(method, args, { timeoutMs } = {}) {
         requests.push({ server, atMs: env.now(), args: [method, args] });
-        const reply = says(requests.length, server);
+        const reply = script(requests.length, server);
         await env.sleep(reply === undefined ? timeoutMs! : 2);
         return reply;
       },
@@ -48,26 +48,29 @@ async function course(
   };
 }
 
-const no = (more: Partial<WrongLeader> = {}): WrongLeader => ({ err: 'ErrWrongLeader', ...more });
+const wrongLeader = (more: Partial<WrongLeader> = {}): WrongLeader => ({
+  err: 'ErrWrongLeader',
+  ...more,
+});
 const put = (clerk: KvClerk): Promise<unknown> => clerk.put('k', 'v', 3);
 const get = (clerk: KvClerk): Promise<unknown> => clerk.get('k');
 const found = { value: 'x', version: 4, err: 'OK' };
 
-/** These answers, one after the other, and then the last one for ever. */
+/** Returns the given replies in order, then repeats the last one forever. */
 const inTurn =
-  (...replies: readonly unknown[]): Says =>
+  (...replies: readonly unknown[]): ReplyScript =>
   (n) =>
     replies[Math.min(n, replies.length) - 1];
 
-describe('ErrMaybe is said exactly where an earlier attempt may have been carried out', () => {
-  const notHere = no();
-  const givenUp = no({ isMaybe: true });
+describe('a put returns ErrMaybe only if an earlier attempt may have executed', () => {
+  const notHere = wrongLeader();
+  const givenUp = wrongLeader({ isMaybe: true });
   const silence = undefined;
   test.each([
     { before: [], err: 'ErrVersion', outcome: 'ErrVersion' },
     { before: [notHere], err: 'ErrVersion', outcome: 'ErrVersion' },
     { before: [notHere, notHere, notHere, notHere], err: 'ErrNoKey', outcome: 'ErrNoKey' },
-    { before: [no({ isMaybe: false })], err: 'ErrVersion', outcome: 'ErrVersion' },
+    { before: [wrongLeader({ isMaybe: false })], err: 'ErrVersion', outcome: 'ErrVersion' },
     { before: [givenUp], err: 'ErrVersion', outcome: 'ErrMaybe' },
     { before: [givenUp, notHere, notHere], err: 'ErrVersion', outcome: 'ErrMaybe' },
     { before: [notHere, givenUp], err: 'ErrNoKey', outcome: 'ErrMaybe' },
@@ -75,7 +78,7 @@ describe('ErrMaybe is said exactly where an earlier attempt may have been carrie
     { before: [notHere, silence, notHere], err: 'ErrVersion', outcome: 'ErrMaybe' },
     { before: [givenUp, silence], err: 'OK', outcome: 'OK' },
   ])('$before, then $err: $outcome', async ({ before, err, outcome }) => {
-    const { result, args } = await course(3, inTurn(...before, { err }), put);
+    const { result, args } = await runScript(3, inTurn(...before, { err }), put);
     expect(result).toBe(outcome);
     expect(args).toEqual(
       Array.from({ length: before.length + 1 }, () => [
@@ -85,31 +88,34 @@ describe('ErrMaybe is said exactly where an earlier attempt may have been carrie
     );
   });
 
-  test('and not because of an attempt of another put', async () => {
-    const says = inTurn(no({ isMaybe: true }), { err: 'OK' }, { err: 'ErrVersion' });
-    const { result } = await course(3, says, async (clerk) => [await put(clerk), await put(clerk)]);
+  test('attempts of a different put do not count', async () => {
+    const script = inTurn(wrongLeader({ isMaybe: true }), { err: 'OK' }, { err: 'ErrVersion' });
+    const { result } = await runScript(3, script, async (clerk) => [
+      await put(clerk),
+      await put(clerk),
+    ]);
     expect(result).toEqual(['OK', 'ErrVersion']);
   });
 });
 
-describe('whom to ask', () => {
+describe('the clerk sends its request to', () => {
   const leads =
-    (leader: number, hint?: number): Says =>
+    (leader: number, hint?: number): ReplyScript =>
     (_n, server) =>
-      server === leader ? found : no(hint === undefined ? {} : { leader: hint });
+      server === leader ? found : wrongLeader(hint === undefined ? {} : { leader: hint });
 
-  test('one server after the other, if nobody knows', async () => {
-    const { asked, result } = await course(5, leads(3), get);
+  test('each server in turn if there is no leader hint', async () => {
+    const { asked, result } = await runScript(5, leads(3), get);
     expect([asked, result]).toEqual([[0, 1, 2, 3], found]);
   });
 
-  test('the leader, if somebody knows it', async () => {
-    const { asked } = await course(5, leads(3, 3), get);
+  test('the hinted leader', async () => {
+    const { asked } = await runScript(5, leads(3, 3), get);
     expect(asked).toEqual([0, 3]);
   });
 
-  test('the same one again as long as it leads', async () => {
-    const { asked } = await course(5, leads(3, 3), async (clerk) => [
+  test('the same server for as long as it is the leader', async () => {
+    const { asked } = await runScript(5, leads(3, 3), async (clerk) => [
       await get(clerk),
       await put(clerk),
       await get(clerk),
@@ -117,20 +123,25 @@ describe('whom to ask', () => {
     expect(asked).toEqual([0, 3, 3, 3]);
   });
 
-  test('two servers that point at each other do not hide the third one', async () => {
-    const says: Says = (_n, server) => (server === 2 ? found : no({ leader: 1 - server }));
-    const { asked, result } = await course(3, says, get);
+  test('the third server if two servers name each other as the leader', async () => {
+    const script: ReplyScript = (_n, server) =>
+      server === 2 ? found : wrongLeader({ leader: 1 - server });
+    const { asked, result } = await runScript(3, script, get);
     expect([asked, result]).toEqual([[0, 1, 2], found]);
   });
 
-  test.each([7, -1, 0])('a hint to %d, which is nobody else, is no hint', async (leader) => {
-    const { asked, result } = await course(3, leads(2, leader), get);
-    expect([asked, result]).toEqual([[0, 1, 2], found]);
-  });
+  test.each([7, -1, 0])(
+    'the next server if the hint %d is not another valid server',
+    async (leader) => {
+      const { asked, result } = await runScript(3, leads(2, leader), get);
+      expect([asked, result]).toEqual([[0, 1, 2], found]);
+    },
+  );
 
-  test('everybody once in a round, whatever they say', async () => {
-    const says: Says = (n, server) => (n > 40 ? found : no({ leader: (server * 3 + n) % 5 }));
-    const { asked } = await course(5, says, get);
+  test('every server once per round, regardless of hints', async () => {
+    const script: ReplyScript = (n, server) =>
+      n > 40 ? found : wrongLeader({ leader: (server * 3 + n) % 5 });
+    const { asked } = await runScript(5, script, get);
     for (let round = 0; round < 8; round++) {
       expect(asked.slice(5 * round, 5 * round + 5).toSorted((a, b) => a - b)).toEqual([
         0, 1, 2, 3, 4,
@@ -138,8 +149,8 @@ describe('whom to ask', () => {
     }
   });
 
-  test('another one after a second of silence', async () => {
-    const { asked, atMs } = await course(
+  test('another server after one second without a reply', async () => {
+    const { asked, atMs } = await runScript(
       3,
       (_n, server) => (server === 1 ? found : undefined),
       get,
@@ -150,66 +161,74 @@ describe('whom to ask', () => {
     ]);
   });
 
-  test('the only one, if there is only one', async () => {
-    const { asked } = await course(1, inTurn(no(), no({ leader: 0 }), found), get);
+  test('the same server again if there is only one', async () => {
+    const { asked } = await runScript(
+      1,
+      inTurn(wrongLeader(), wrongLeader({ leader: 0 }), found),
+      get,
+    );
     expect(asked).toEqual([0, 0, 0]);
   });
 });
 
 describe('back-off', () => {
-  test('within a round there is none; after it 50, 100, and then 200 ms', async () => {
-    const { atMs } = await course(2, (n) => (n > 10 ? found : no()), get);
+  test('pauses only between rounds, for 50, 100 and then 200 ms', async () => {
+    const { atMs } = await runScript(2, (n) => (n > 10 ? found : wrongLeader()), get);
     const pauses = atMs.slice(1).map((ms, i) => ms - atMs[i]!);
     expect(pauses).toEqual([2, 52, 2, 102, 2, 202, 2, 202, 2, 202]);
   });
 
-  test('begins anew with each operation', async () => {
-    const says: Says = (n) => (n % 5 === 0 ? found : no());
-    const { atMs } = await course(2, says, async (clerk) => [await get(clerk), await get(clerk)]);
+  test('restarts with each operation', async () => {
+    const script: ReplyScript = (n) => (n % 5 === 0 ? found : wrongLeader());
+    const { atMs } = await runScript(2, script, async (clerk) => [
+      await get(clerk),
+      await get(clerk),
+    ]);
     expect(atMs[5]! - atMs[4]!).toBe(2);
     expect(atMs.slice(5).map((ms) => ms - atMs[5]!)).toEqual(atMs.slice(0, 5));
   });
 
-  test.each([1, 2, 3, 5, 7, 9])('is enough to flood nobody: %d servers', async (servers) => {
-    const { atMs } = await course(servers, () => no(), get);
+  test.each([1, 2, 3, 5, 7, 9])('limits the request rate with %d servers', async (servers) => {
+    const { atMs } = await runScript(servers, () => wrongLeader(), get);
     expect(atMs.length).toBeGreaterThan(200);
     const most = Math.max(...atMs.map((ms) => atMs.filter((t) => t >= ms && t < ms + 100).length));
     expect(most).toBeLessThanOrEqual(20);
   });
 });
 
-describe('patience', () => {
-  test('a put that fails for longer is given up with ErrMaybe', async () => {
-    const { result, atMs } = await course(2, () => no(), put, { patienceMs: 100 });
+describe('the put timeout', () => {
+  test('makes a put that keeps failing return ErrMaybe', async () => {
+    const { result, atMs } = await runScript(2, () => wrongLeader(), put, { patienceMs: 100 });
     expect(result).toBe('ErrMaybe');
-    // Rounds begin at 0, 54 and 158 ms; the first failure of the third one ends it.
+    // Rounds start at 0, 54 and 158 ms. The put gives up at the first failure of the third round.
     expect(atMs).toEqual([0, 2, 54, 56, 158]);
   });
 
-  test('a get goes on', async () => {
-    const says: Says = (n) => (n > 30 ? found : no());
-    expect((await course(2, says, get, { patienceMs: 0 })).result).toEqual(found);
+  test('does not apply to gets', async () => {
+    const script: ReplyScript = (n) => (n > 30 ? found : wrongLeader());
+    expect((await runScript(2, script, get, { patienceMs: 0 })).result).toEqual(found);
   });
 });
 
-test('a request that is too large for the servers is the error of who made it', async () => {
+test('a request that is too large for the servers throws in the caller', async () => {
   for (const work of [put, get]) {
-    const says = inTurn(no(), { err: 'ErrTooLarge', bytes: 12, most: 10 });
-    const { result, asked } = await course(3, says, work);
+    const script = inTurn(wrongLeader(), { err: 'ErrTooLarge', bytes: 12, most: 10 });
+    const { result, asked } = await runScript(3, script, work);
     expect(result).toBe('CommandTooLarge: the command has 12 bytes; at most 10 are accepted');
     expect(asked).toEqual([0, 1]);
   }
 });
 
-test('operations of one clerk at the same time do not disturb each other', async () => {
-  const says: Says = (n, server) => (n > 15 ? found : no({ leader: (server + n) % 3 }));
-  const { result } = await course(3, says, (clerk) => Promise.all([get(clerk), get(clerk)]));
+test('concurrent operations of one clerk do not interfere', async () => {
+  const script: ReplyScript = (n, server) =>
+    n > 15 ? found : wrongLeader({ leader: (server + n) % 3 });
+  const { result } = await runScript(3, script, (clerk) => Promise.all([get(clerk), get(clerk)]));
   expect(result).toEqual([found, found]);
 });
 
-test('the rules say the same without a clerk', () => {
+test('mayHaveHappened is true for a missing reply or an isMaybe reply', () => {
   const { mayHaveHappened } = replicatedClerkRules;
-  expect([undefined, no(), no({ isMaybe: true })].map(mayHaveHappened)).toEqual([
+  expect([undefined, wrongLeader(), wrongLeader({ isMaybe: true })].map(mayHaveHappened)).toEqual([
     true,
     false,
     true,

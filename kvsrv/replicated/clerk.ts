@@ -5,24 +5,24 @@ import type { GetReply, PutArgs, PutReply } from '../contract.ts';
 import type { MakeReplicatedKvClerk, TooLarge, WrongLeader } from './contract.ts';
 
 /**
- * A server that takes longer may have been cut off from the others: ask another one. In ms, long
- * enough for an election.
+ * The clerk tries another server after this many ms, because a slow one may be partitioned. The
+ * timeout is long enough for an election.
  */
 const CALL_TIMEOUT_MS = 1000;
 
 /**
- * Pauses after rounds in which all servers were asked in vain, in ms; the last one is that of all
- * later rounds. A few of them are as long as an election.
+ * The pauses after each round in which no server was the leader, in ms. Later rounds reuse the last
+ * value. A few pauses add up to the length of an election.
  */
 const ROUND_PAUSES_MS = [50, 100, 200] as const;
 
 /** How the clerk sends requests and waits. */
 export interface ReplicatedClerkPorts {
-  /** Send a request; undefined if no reply came in time. */
+  /** Sends a request. Resolves with undefined if no reply arrives in time. */
   call(server: Peer, method: 'get' | 'put', args: unknown): Promise<unknown>;
   /**
-   * Wait after a whole round of servers, none of which leads.
-   * @param rounds such rounds of the present request, from 1
+   * Waits after a round in which no server was the leader.
+   * @param rounds number of such rounds for the current request, starting at 1
    */
   pause(env: Env, rounds: number): Promise<void>;
 }
@@ -32,13 +32,13 @@ export const replicatedClerkPorts: ReplicatedClerkPorts = {
   pause: (env, rounds) => env.sleep(ROUND_PAUSES_MS[rounds - 1] ?? ROUND_PAUSES_MS.at(-1)!),
 };
 
-/** The decisions of the clerk. */
+/** The replicated clerk's decisions. A known bug can replace any of them. */
 export interface ReplicatedClerkRules extends ClerkRules {
-  /** May an attempt that was not answered have been carried out, or still be? */
+  /** Returns true if a failed attempt may have been executed, or may still be executed later. */
   mayHaveHappened(reply: WrongLeader | undefined): boolean;
   /**
-   * Whom to ask next, of so many servers.
-   * @param tried who was asked in this round; not all of them
+   * Returns the index of the server to try next.
+   * @param tried the servers already tried in this round, which is never all of them
    */
   nextServer(
     asked: number,
@@ -50,11 +50,11 @@ export interface ReplicatedClerkRules extends ClerkRules {
 
 export const replicatedClerkRules: ReplicatedClerkRules = {
   ...clerkRules,
-  // Only a server that answers can know that it has not started the request.
+  // Only a reply can prove that the server did not start the request.
   mayHaveHappened: (reply) => reply === undefined || reply.isMaybe === true,
 
-  // The answer of a server is a hint: two of them may each take the other for the leader, or name
-  // one that has crashed. So every round asks each server once.
+  // A server's leader field is only a hint: two servers may name each other, or one that has
+  // crashed. Each round therefore tries every server once.
   nextServer(asked, servers, reply, tried) {
     const hint = reply?.leader;
     const isOther = hint !== undefined && hint !== asked && !tried.has(hint);
@@ -66,18 +66,20 @@ export const replicatedClerkRules: ReplicatedClerkRules = {
 };
 
 /**
- * The clerk of lab 4B: it finds the leader, remembers it, and says `ErrMaybe` when it cannot know
- * the outcome.
+ * Builds the lab 4B clerk. It finds and remembers the leader, and returns `ErrMaybe` if the outcome
+ * of a put is unknown.
  */
 export function replicatedKvClerk(
   rules: ReplicatedClerkRules,
   ports: ReplicatedClerkPorts,
 ): MakeReplicatedKvClerk {
   return (env, servers, options = {}) => {
-    /** Whom to ask first: who led last, or may lead. */
+    /** Index of the server to try first: the last known or most likely leader. */
     let leader = 0;
 
-    /** @returns the answer, and how many attempts before it may have been carried out. */
+    /**
+     * Retries until a leader replies. `failed` counts earlier attempts that may have been executed.
+     */
     async function ask<R>(
       method: 'get' | 'put',
       args: unknown,

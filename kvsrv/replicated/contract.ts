@@ -11,54 +11,54 @@ import type {
 } from '../contract.ts';
 
 /**
- * The contract of lab 4B: the key/value service of lab 2 on a replicated state machine. Gets and
- * puts are those of lab 2, and clients see no difference.
+ * The interfaces of lab 4B: the key/value service of lab 2 on a replicated state machine. Clients
+ * see the same gets and puts as in lab 2.
  */
 
-/** This server cannot answer: it does not lead, or has ceased to lead before it knew. */
+/** The server is not the leader, or lost its leadership before it learned the outcome. */
 export interface WrongLeader {
   readonly err: 'ErrWrongLeader';
-  /** May the request be carried out all the same? */
+  /** True if the request may have been executed, or may still be. */
   readonly isMaybe?: boolean;
-  /** Place among the servers of who may lead. */
+  /** Index of the probable leader in the list of servers. */
   readonly leader?: number;
 }
 
 /**
- * The request is larger than the log takes (our Raft: 1 MiB with key, value and all). No server has
- * started it, and none ever will.
+ * The request exceeds the maximum size of a log entry (1 MiB in the reference Raft). It has not
+ * been executed and never will be.
  */
 export interface TooLarge {
   readonly err: 'ErrTooLarge';
-  /** Its size, and the largest that is taken. */
+  /** The request's size. `most` is the maximum size. */
   readonly bytes: number;
   readonly most: number;
 }
 
-/** A server, as its RPC handlers: the service's own, and those between servers. */
+/** A replicated server, given as its RPC handlers for both clients and other servers. */
 export interface ReplicatedKvServer {
   readonly handlers: Readonly<Record<string, (args: never) => unknown>> & {
     get(args: GetArgs): unknown;
     put(args: PutArgs): unknown;
   };
-  /** Does it lead? For tests that aim at the leader. */
+  /** Returns the server's term and whether it is the leader, for tests that target the leader. */
   getState(): ServerState;
 }
 
-/** What a server is given: the layers below it. */
+/** The lower layers that a server is built on. */
 export interface ReplicatedKvHost extends RsmHost {
   readonly makeRsm: MakeRsm;
 }
 
 export interface MakeReplicatedKvServer {
   (env: Env, host: ReplicatedKvHost): ReplicatedKvServer;
-  /** It leaves no promise behind if the layers below leave none. */
+  /** True if the server creates no promises, provided that its lower layers create none. */
   readonly isSynchronous?: boolean;
 }
 
 /**
- * A client's way to the servers, in the order in which they name each other. Its gets and puts
- * reject with `CommandTooLarge` if a server says {@link TooLarge}.
+ * Creates a clerk for the given servers, which must be in the same order as the servers' own peer
+ * lists. Its gets and puts reject with `CommandTooLarge` if a server replies {@link TooLarge}.
  */
 export interface MakeReplicatedKvClerk {
   (env: Env, servers: readonly Peer[], options?: ClerkOptions): KvClerk;
@@ -69,11 +69,11 @@ export interface MakeReplicatedKvClerk {
   readonly requestsPerPut?: number;
 }
 
-/** What `get` and `put` answer over the network. */
+/** The RPC reply to a `get`. */
 export type ReplicatedGetReply = GetReply | WrongLeader | TooLarge;
 export type ReplicatedPutReply = PutReply | WrongLeader | TooLarge;
 
-/** The layers of lab 4; a user's file exports any subset under these names. */
+/** The replaceable layers of lab 4. A user's file may export any subset of these names. */
 export interface ReplicatedKvLayers extends RaftLayers, RsmLayers, Pick<KvLayers, 'makeLock'> {
   readonly makeReplicatedKvServer: MakeReplicatedKvServer;
   readonly makeReplicatedKvClerk: MakeReplicatedKvClerk;

@@ -23,7 +23,7 @@ const request: fc.Arbitrary<KvRequest> = fc.oneof(
 const requests = fc.array(request, { maxLength: 40 });
 
 describe('the key/value service as a state machine', () => {
-  test('answers any requests as the server of lab 2 does', () => {
+  test('gives the same replies as the lab 2 server', () => {
     fc.assert(
       fc.property(requests, (list) => {
         const ports = { persist() {}, recover: () => new Map<string, never>() };
@@ -39,7 +39,7 @@ describe('the key/value service as a state machine', () => {
     );
   });
 
-  test('is the same after a snapshot, whatever it was before, and goes on alike', () => {
+  test('behaves identically after restoring a snapshot over any state', () => {
     fc.assert(
       fc.property(requests, requests, requests, (first, then, other) => {
         const [one, two] = [machine(), machine()];
@@ -53,7 +53,7 @@ describe('the key/value service as a state machine', () => {
     );
   });
 
-  test('leaves requests and answers as they are', () => {
+  test('does not mutate requests or results', () => {
     fc.assert(
       fc.property(requests, (list) => {
         const own = machine();

@@ -2,19 +2,19 @@ import type { StateMachine } from '../../raft/index.ts';
 import type { GetArgs, PutArgs } from '../contract.ts';
 import { serverRules, type Entry, type ServerRules } from '../server-rules.ts';
 
-/** A request, as it stands in the log. */
+/** A request as it is stored in the Raft log. */
 export type KvRequest = ({ readonly op: 'get' } & GetArgs) | ({ readonly op: 'put' } & PutArgs);
 
-/** How the state of the machine is written into a snapshot. */
+/** The server's rules, plus the snapshot format of the state machine. */
 export interface KvMachineRules extends ServerRules {
-  /** What a snapshot says. */
+  /** Serialises the entries for a snapshot. */
   snapshotOf(entries: ReadonlyMap<string, Entry>): string;
   entriesOf(snapshot: string): Map<string, Entry>;
 }
 
 export const kvMachineRules: KvMachineRules = {
   ...serverRules,
-  // Versions are part of the state: without them a put would match that must not.
+  // Include the versions. Without them, a stale put could succeed after a restore.
   snapshotOf: (entries) =>
     JSON.stringify([...entries].map(([key, { value, version }]) => [key, value, version])),
   entriesOf(snapshot) {
@@ -24,8 +24,8 @@ export const kvMachineRules: KvMachineRules = {
 };
 
 /**
- * The server of lab 2 as a state machine. Gets go through the log like puts: a leader that was
- * deposed without knowing it would answer them from an old state.
+ * Builds the lab 2 server as a state machine. Gets go through the log like puts, because a leader
+ * that does not know it was deposed would otherwise return stale data.
  */
 export function kvMachine(rules: KvMachineRules): StateMachine {
   let entries = new Map<string, Entry>();

@@ -21,15 +21,15 @@ const nowhere: Persister = {
   stateSize: () => 0,
 };
 
-/** A server on a replicated state machine that answers every request at once by `says`. */
+/** Builds a server on a fake replicated state machine that returns scripted results immediately. */
 function serverThat(
-  says: (request: unknown) => SubmitResult,
+  script: (request: unknown) => SubmitResult,
   how: 'propose' | 'submit' = 'propose',
 ): { readonly server: ReplicatedKvServer; readonly requests: unknown[] } {
   const requests: unknown[] = [];
   const noted = (request: unknown): SubmitResult => {
     requests.push(request);
-    return says(request);
+    return script(request);
   };
   const make: MakeRsm = () => ({
     submit: (request) => new Promise((resolve) => resolve(noted(request))),
@@ -47,7 +47,7 @@ function serverThat(
   return { server: makeReplicatedKvServer({} as Env, host), requests };
 }
 
-/** What a handler answers, now or later. */
+/** Unwraps a handler's reply, which may be a LaterReply. */
 function answerOf(reply: unknown): unknown {
   if (!(reply instanceof LaterReply)) return reply;
   let answer: unknown = 'nothing yet';
@@ -55,54 +55,57 @@ function answerOf(reply: unknown): unknown {
   return answer;
 }
 
-describe.each(['propose', 'submit'] as const)('a server that can %s', (how) => {
-  test('hands gets and puts over, and answers with what came of them', async () => {
-    const result = { value: 'v', version: 1, err: 'OK' };
-    const { server, requests } = serverThat(() => ({ err: 'OK', result, index: 9 }), how);
-    const { get, put } = server.handlers;
-    expect(answerOf(await get({ key: 'k' }))).toBe(result);
-    expect(answerOf(await put({ key: 'k', value: 'v', version: 2 }))).toBe(result);
-    expect(requests).toEqual([
-      { op: 'get', key: 'k' },
-      { op: 'put', key: 'k', value: 'v', version: 2 },
-    ]);
-  });
+describe.each(['propose', 'submit'] as const)(
+  'a server whose replicated state machine provides %s',
+  (how) => {
+    test('submits gets and puts to the log, and replies with their results', async () => {
+      const result = { value: 'v', version: 1, err: 'OK' };
+      const { server, requests } = serverThat(() => ({ err: 'OK', result, index: 9 }), how);
+      const { get, put } = server.handlers;
+      expect(answerOf(await get({ key: 'k' }))).toBe(result);
+      expect(answerOf(await put({ key: 'k', value: 'v', version: 2 }))).toBe(result);
+      expect(requests).toEqual([
+        { op: 'get', key: 'k' },
+        { op: 'put', key: 'k', value: 'v', version: 2 },
+      ]);
+    });
 
-  test.each([
-    [{ isMaybe: false }, { err: 'ErrWrongLeader' }],
-    [{ isMaybe: true }, { err: 'ErrWrongLeader', isMaybe: true }],
-    [
-      { isMaybe: false, leader: 0 },
-      { err: 'ErrWrongLeader', leader: 0 },
-    ],
-  ])('passes on that it does not lead: %j', async (refusal, reply) => {
-    const { server } = serverThat(() => ({ err: 'ErrWrongLeader', ...refusal }), how);
-    expect(answerOf(await server.handlers.get({ key: 'k' }))).toEqual(reply);
-  });
+    test.each([
+      [{ isMaybe: false }, { err: 'ErrWrongLeader' }],
+      [{ isMaybe: true }, { err: 'ErrWrongLeader', isMaybe: true }],
+      [
+        { isMaybe: false, leader: 0 },
+        { err: 'ErrWrongLeader', leader: 0 },
+      ],
+    ])('reports that it is not the leader: %j', async (refusal, reply) => {
+      const { server } = serverThat(() => ({ err: 'ErrWrongLeader', ...refusal }), how);
+      expect(answerOf(await server.handlers.get({ key: 'k' }))).toEqual(reply);
+    });
 
-  test('says of a request that it is too large', async () => {
-    const { server } = serverThat(() => {
-      throw new CommandTooLarge(12, 10);
-    }, how);
-    const reply = { err: 'ErrTooLarge', bytes: 12, most: 10 };
-    expect(answerOf(await server.handlers.get({ key: 'k' }))).toEqual(reply);
-  });
+    test('replies ErrTooLarge to an oversized request', async () => {
+      const { server } = serverThat(() => {
+        throw new CommandTooLarge(12, 10);
+      }, how);
+      const reply = { err: 'ErrTooLarge', bytes: 12, most: 10 };
+      expect(answerOf(await server.handlers.get({ key: 'k' }))).toEqual(reply);
+    });
 
-  test('does not hide any other error', async () => {
-    const { server } = serverThat(() => {
-      throw new Error('a bug');
-    }, how);
-    await expect(async () => await server.handlers.get({ key: 'k' })).rejects.toThrow('a bug');
-  });
-});
+    test('does not hide any other error', async () => {
+      const { server } = serverThat(() => {
+        throw new Error('a bug');
+      }, how);
+      await expect(async () => await server.handlers.get({ key: 'k' })).rejects.toThrow('a bug');
+    });
+  },
+);
 
-test('its other handlers and its state are those of the layers below', () => {
+test('the server exposes the handlers and state of its lower layers', () => {
   const { server } = serverThat(() => ({ err: 'ErrWrongLeader', isMaybe: false }));
   expect(server.handlers['RequestVote']!({} as never)).toBe('a vote');
   expect(server.getState()).toEqual({ term: 3, isLeader: true });
 });
 
-test('a client that puts what is too large hears so, and the cluster goes on', async () => {
+test('an oversized put is rejected, and the cluster keeps working', async () => {
   const world = new World(1, { host: nodeHost(), plan: { profile: 'lab-reliable' } });
   const ids = ['s0', 's1', 's2'];
   const program = (env: Env): void => {

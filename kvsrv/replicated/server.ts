@@ -10,20 +10,20 @@ import { kvMachine, type KvRequest, kvMachineRules } from './kv-machine.ts';
 
 /** How the server uses the layers below it. */
 export interface ReplicatedServerPorts {
-  /** The service as a state machine. */
+  /** Creates the service's state machine. */
   machine(): StateMachine;
-  /** Have a request carried out; the answer may come later. */
+  /** Executes a request. Returns the reply, or a promise or LaterReply for it. */
   submit(rsm: Rsm, request: KvRequest): unknown;
 }
 
 export const replicatedServerPorts: ReplicatedServerPorts = {
   machine: () => kvMachine(kvMachineRules),
-  // Reads, too: a leader that was deposed does not know it, and one that was just elected has not
-  // applied all that its predecessor had answered.
+  // Reads go through the log too. A deposed leader may not know that it is deposed, and a new
+  // leader may not yet have applied everything that its predecessor acknowledged.
   submit: (rsm, request) => throughTheLog(rsm, request),
 };
 
-/** Have a request carried out in its place in the log, and answer with what came of it. */
+/** Submits a request to the log, and replies with its result once it has been applied. */
 export function throughTheLog(rsm: Rsm, request: unknown): unknown {
   if (rsm.propose === undefined) return rsm.submit(request).then(replyOf, tooLarge);
   const reply = new LaterReply();
@@ -35,7 +35,7 @@ export function throughTheLog(rsm: Rsm, request: unknown): unknown {
   return reply;
 }
 
-/** The server of lab 4B, of these parts: it hands requests to the replicated state machine. */
+/** Builds the lab 4B server, which passes every request to the replicated state machine. */
 export function replicatedKvServer(ports: ReplicatedServerPorts): MakeReplicatedKvServer {
   const make: MakeReplicatedKvServer = (env, { makeRsm, ...host }) => {
     const rsm = makeRsm(env, host, ports.machine());
@@ -64,7 +64,10 @@ function replyOf(result: SubmitResult): unknown {
   } satisfies WrongLeader;
 }
 
-/** A large request of a client must not end the server; any other error is a bug. */
+/**
+ * Turns `CommandTooLarge` into a reply, so that a client cannot crash the server. Rethrows other
+ * errors.
+ */
 function tooLarge(error: unknown): TooLarge {
   if (!(error instanceof CommandTooLarge)) throw error;
   const { bytes, most } = error;

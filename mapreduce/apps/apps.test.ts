@@ -25,7 +25,7 @@ test.each([
   expect(found.toSorted()).toEqual(lines.map((line) => `${line}\n`).toSorted());
 });
 
-test('a sort gives later lines to no earlier reduce task, and like numbers to each', () => {
+test('sort partitions lines in order and into similar-sized ranges', () => {
   const lines = fc.uniqueArray(fc.string(), { minLength: 40, maxLength: 200 });
   fc.assert(
     fc.property(lines, fc.integer({ min: 1, max: 9 }), (all, reduces) => {
@@ -39,7 +39,7 @@ test('a sort gives later lines to no earlier reduce task, and like numbers to ea
   );
 });
 
-test('a sort without a sample still knows a place for every line', () => {
+test('sort can partition lines without a sample', () => {
   expect(sort([]).partition!('a', 5)).toBe(4);
   expect(partitionOf('a', 5)).toBeLessThan(5);
 });

@@ -1,6 +1,6 @@
 import type { Application } from '../contract.ts';
 
-/** The lines that match a pattern, each with how often it occurs (§2.3, distributed grep). */
+/** Distributed grep (§2.3): outputs each line that matches the pattern, with its count. */
 export function grep(pattern: RegExp): Application {
   return {
     map: (_file, content) =>

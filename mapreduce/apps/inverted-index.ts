@@ -1,7 +1,9 @@
 import type { Application } from '../contract.ts';
 import { wordsOf } from './words.ts';
 
-/** In which files each word occurs (§2.3): their number, and their names in order. */
+/**
+ * Inverted index (§2.3): for each word, the number and sorted names of the files that contain it.
+ */
 export const invertedIndex: Application = {
   map(file, content) {
     const words = new Set(wordsOf(content));

@@ -1,12 +1,12 @@
 import type { Application } from '../contract.ts';
 
-/** Records before it in the order of the output belong to earlier reduce tasks (§5.3). */
+/** The split points between reduce tasks. Keys below boundary i go to task i or earlier (§5.3). */
 type Boundaries = readonly string[];
 
 /**
- * Sort lines: the outputs one after the other are all lines in order. Lines go to reduce tasks by
- * range, and the ranges come from a sample, so that tasks are of like size.
- * @param sample some of the lines
+ * Distributed sort: concatenating the outputs gives all distinct lines in order. Lines are
+ * partitioned by range, with ranges taken from a sample so that reduce tasks have similar sizes.
+ * @param sample some of the input lines
  */
 export function sort(sample: readonly string[]): Application {
   const sorted = [...sample].toSorted();
@@ -26,7 +26,7 @@ export function sort(sample: readonly string[]): Application {
         .split('\n')
         .filter((line) => line !== '')
         .map((key) => ({ key, value: '' })),
-    // As often as it occurs.
+    // Output each distinct line once, with its count.
     reduce: (_key, values) => String(values.length),
     partition(key, reduces) {
       const ranges = rangesOf(reduces);

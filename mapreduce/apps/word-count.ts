@@ -1,7 +1,7 @@
 import type { Application } from '../contract.ts';
 import { wordsOf } from './words.ts';
 
-/** How often each word occurs (§2.1). */
+/** Word count (§2.1): outputs how often each word occurs. */
 export const wordCount: Application = {
   map: (_file, content) => wordsOf(content).map((key) => ({ key, value: '1' })),
   reduce: (_key, values) => String(sum(values)),

@@ -1,4 +1,4 @@
-/** Runs of letters, as the lab's word count has them, with the accents and vowel signs on them. */
+/** A word is a run of letters, as in the lab's word count, including any combining marks. */
 const WORD = /\p{L}[\p{L}\p{M}]*/gu;
 
 export function wordsOf(text: string): readonly string[] {

@@ -10,16 +10,16 @@ import { Step } from './step.ts';
 
 /**
  * Raft (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
- * version, 2014) as a synchronous state machine over plain data: an input comes in, effects come
- * out. It knows no clock, no network and no disk.
+ * version, 2014) as a synchronous state machine over plain data. Each step takes an input and
+ * returns effects. The core has no access to a clock, a network or a disk.
  */
 export class Core {
   readonly state: State;
   private readonly rules: Rules;
 
   /**
-   * @param me its place among `size` servers
-   * @param durable what it finds of an earlier life
+   * @param me this server's index among `size` servers
+   * @param durable the persistent state recovered from disk
    */
   constructor(rules: Rules, me: number, size: number, durable: Durable) {
     this.rules = rules;

@@ -19,7 +19,7 @@ export function startElection(step: Step): void {
   for (let to = 0; to < state.size; to++) if (to !== state.me) askForVote(step, to);
 }
 
-/** Its own vote counts like any other: when it is durable, and cannot be given again (Figure 2). */
+/** Counts a candidate's own vote once it is durable, so that a crash cannot let it vote twice. */
 export function voteIsDurable(step: Step, term: number): void {
   const { state } = step;
   if (state.role !== 'candidate' || term !== state.currentTerm) return;

@@ -1,14 +1,16 @@
 import type { Command } from '../contract.ts';
 import type { Method, Rpcs } from './messages.ts';
 
-/** Everything that can happen to a server. */
+/** An event that the Raft core handles. */
 export type Input =
   | { readonly type: 'ElectionTimeout' }
-  /** It is time for a heartbeat. Only leaders send any. */
+  /** The heartbeat timer fired. Only leaders act on it. */
   | { readonly type: 'HeartbeatTimeout' }
   /** An RPC has arrived. */
   | { [M in Method]: { readonly type: M; readonly args: Rpcs[M]['args'] } }[Method]
-  /** An RPC of its own was answered; reply undefined = it failed, executed or not. */
+  /**
+   * An outgoing RPC completed. `reply` is undefined if it failed, whether or not it was executed.
+   */
   | {
       [M in Method]: {
         readonly type: 'Reply';
@@ -21,5 +23,5 @@ export type Input =
   | { readonly type: 'Start'; readonly command: Command }
   /** The service has a snapshot of everything up to and including `index`. */
   | { readonly type: 'Snapshot'; readonly index: number; readonly snapshot: string }
-  /** Changes that were to be persisted are durable. */
+  /** Earlier `persist` effects are now durable. */
   | { readonly type: 'Persisted'; readonly lastIndex: number; readonly term: number };

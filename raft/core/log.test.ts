@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Log } from './log.ts';
 import type { LogEntry } from './messages.ts';
 
-/** A log written down plainly: all terms from index 1, and how far the snapshot goes. */
+/** A simple model of a log: the terms of all entries from index 1, and the snapshot index. */
 interface Model {
   terms: number[];
   snapshotIndex: number;
@@ -16,8 +16,8 @@ const change: fc.Arbitrary<Change> = fc.tuple(
   fc.nat(9),
 );
 
-/** Change both; `at` counts modulo what there is, and terms never fall. */
-function carryOut(log: Log, model: Model, [kind, at]: Change): void {
+/** Applies a change to both the log and the model. `at` is taken modulo the valid range. */
+function applyChange(log: Log, model: Model, [kind, at]: Change): void {
   const { terms, snapshotIndex } = model;
   const index = snapshotIndex + 1 + (at % (terms.length - snapshotIndex + 1));
   if (kind === 'append') {
@@ -33,7 +33,7 @@ function carryOut(log: Log, model: Model, [kind, at]: Change): void {
     log.compact(index, terms[index - 1]!);
     model.snapshotIndex = index;
   } else if (kind === 'reset') {
-    // Past the end, or at an entry that conflicts: the snapshot's is of a later term.
+    // The snapshot has a later term, and ends past the log or at a conflicting entry.
     const last = at < 5 ? terms.length + 1 + at : index;
     const term = (terms.at(-1) ?? 1) + 1;
     log.reset(last, term);
@@ -69,19 +69,19 @@ function compare(log: Log, { terms, snapshotIndex, truncations }: Model): void {
   }
 }
 
-test('a log is what a plain list of all entries says, after any changes', () => {
+test('a log matches a plain list of entries after any changes', () => {
   const property = fc.property(fc.array(change, { maxLength: 30 }), (changes) => {
     const log = new Log(0, 0, []);
     const model: Model = { terms: [], snapshotIndex: 0, truncations: 0 };
     for (const each of changes) {
-      carryOut(log, model, each);
+      applyChange(log, model, each);
       compare(log, model);
     }
   });
   fc.assert(property, { numRuns: 200 });
 });
 
-test('a log begins after the snapshot that it is given', () => {
+test('a log starts after the snapshot that it is given', () => {
   const log = new Log(4, 2, [{ term: 3, command: 'x' }]);
   expect(log).toMatchObject({ lastIndex: 5, lastTerm: 3 });
   expect([3, 4, 5, 6].map((index) => log.term(index))).toEqual([undefined, 2, 3, undefined]);

@@ -2,7 +2,7 @@ import type { Command, LogView } from '../contract.ts';
 import type { LogEntry } from './messages.ts';
 
 /**
- * The log of a server (Figure 2; the first index is 1), with everything up to `snapshotIndex`
+ * A server's log (Figure 2). Indexes start at 1, and entries up to `snapshotIndex` have been
  * replaced by a snapshot (§7).
  */
 export class Log implements LogView {
@@ -26,7 +26,9 @@ export class Log implements LogView {
     return this.entries.at(-1)?.term ?? this.snapshotTerm;
   }
 
-  /** Term of the entry; 0 at index 0; undefined if it is not there, or covered by the snapshot. */
+  /**
+   * Returns an entry's term, or 0 for index 0. Undefined if the entry is missing or was compacted.
+   */
   term(index: number): number | undefined {
     if (index === this.snapshotIndex) return this.snapshotTerm;
     return this.entries[index - this.snapshotIndex - 1]?.term;
@@ -36,13 +38,13 @@ export class Log implements LogView {
     return this.entries[index - this.snapshotIndex - 1]?.command;
   }
 
-  /** The entries from an index after the snapshot on, at most so many. */
+  /** Returns up to `most` entries starting at `index`, which must be after the snapshot. */
   from(index: number, most: number = Infinity): readonly LogEntry[] {
     const start = index - this.snapshotIndex - 1;
     return this.entries.slice(start, start + most);
   }
 
-  /** The first index, after the snapshot, of the entries of this one's term before it. */
+  /** Returns the first index after the snapshot that has the same term as the entry at `index`. */
   firstOfTerm(index: number): number {
     const term = this.term(index);
     let first = index;
@@ -50,7 +52,7 @@ export class Log implements LogView {
     return first;
   }
 
-  /** The last index of a term, or undefined if none is known; the snapshot's last entry is. */
+  /** Returns the last index with this term, or undefined. The snapshot's last entry counts too. */
   lastOfTerm(term: number): number | undefined {
     for (let index = this.lastIndex; index >= this.snapshotIndex; index--) {
       const found = this.term(index) ?? 0;
@@ -64,13 +66,13 @@ export class Log implements LogView {
     for (const entry of entries) this.entries.push(entry);
   }
 
-  /** Delete the entry at an index and all that follow it (§5.3). */
+  /** Deletes the entry at `index` and all that follow it (§5.3). */
   truncateFrom(index: number): void {
     this.truncations++;
     this.entries.length = Math.max(0, index - this.snapshotIndex - 1);
   }
 
-  /** A snapshot stands for everything up to an index of this log; what follows is retained. */
+  /** Discards the entries up to `index`, which a snapshot now covers, and keeps the rest. */
   compact(index: number, term: number): void {
     // A copy, so that the memory of the dropped entries is freed.
     this.entries = this.entries.slice(index - this.snapshotIndex);
@@ -78,9 +80,9 @@ export class Log implements LogView {
     this.snapshotTerm = term;
   }
 
-  /** A snapshot stands for the whole log. */
+  /** Discards the whole log in favour of a snapshot that ends at `index`. */
   reset(index: number, term: number): void {
-    // A shorter log may be the beginning of what the snapshot stands for: nothing was overwritten.
+    // A log that ends before the snapshot may be a prefix of it, so that is not a truncation.
     if (index <= this.lastIndex) this.truncations++;
     this.entries = [];
     this.snapshotIndex = index;

@@ -6,7 +6,7 @@ export interface LogEntry {
   readonly command: Command;
 }
 
-/** Invoked by candidates to gather votes (§5.2). Servers are named by their place among peers. */
+/** Invoked by candidates to gather votes (§5.2). A server's id is its index among the peers. */
 export interface RequestVoteArgs {
   readonly term: number;
   readonly candidateId: number;
@@ -33,15 +33,17 @@ export interface AppendEntriesReply {
   readonly term: number;
   readonly success: boolean;
   /**
-   * After a failed consistency check, so that the leader can pass over a whole term at a time
-   * (§5.3): the term of the follower's entry at prevLogIndex, 0 if its log is shorter.
+   * After a failed consistency check, the term of the follower's entry at prevLogIndex, or 0 if its
+   * log is too short. It lets the leader skip a whole term at a time (§5.3).
    */
   readonly conflictTerm?: number;
-  /** The first index that the follower has of that term; one past its last entry if shorter. */
+  /**
+   * The follower's first index with `conflictTerm`, or its last index + 1 if its log is too short.
+   */
   readonly conflictIndex?: number;
 }
 
-/** Invoked by the leader to bring a follower up that lags behind its log (§7), in one piece. */
+/** Invoked by the leader to send a whole snapshot to a follower that is behind its log (§7). */
 export interface InstallSnapshotArgs {
   readonly term: number;
   readonly leaderId: number;
@@ -66,7 +68,7 @@ export interface Rpcs {
 
 export type Method = keyof Rpcs;
 
-/** A request to one server, by method. */
+/** An outgoing RPC to one server. */
 export type Request = {
   [M in Method]: { readonly to: number; readonly method: M; readonly args: Rpcs[M]['args'] };
 }[Method];

@@ -38,7 +38,7 @@ export function answerAppendEntries(step: Step, args: AppendEntriesArgs): void {
     return;
   }
   merge(step, args);
-  // No further than the log goes, whatever the rule says: there is nothing to apply.
+  // Clamp to the end of the log, in case a buggy rule returns an index with no entry to apply.
   state.commitIndex = Math.min(rules.followerCommitIndex(state, args), state.log.lastIndex);
   step.applyCommitted();
   step.reply = { term, success: true };
@@ -64,16 +64,16 @@ export function entriesAnswered(
     advanceCommitIndex(step);
     return sendMore(step, from);
   }
-  // A refusal that is older than what the follower has acknowledged since says nothing.
+  // Ignore a stale rejection of entries that the follower has since acknowledged.
   if (args.prevLogIndex <= progress.matchIndex) return;
   const next = rules.nextIndexAfterConflict(state, from, args, reply);
   progress.nextIndex = Math.max(progress.matchIndex + 1, next);
-  // A follower that waits for a snapshot refuses every heartbeat until it has it.
+  // A follower rejects every heartbeat until its snapshot arrives, so do not resend meanwhile.
   const isWaiting = progress.sendingTo !== undefined || progress.snapshotBeats !== undefined;
   if (!isWaiting) sendEntries(step, from);
 }
 
-/** The leader's own log is durable up to an index: it counts like any other server's. */
+/** Updates the leader's own matchIndex once its log is durable up to `lastIndex`. */
 export function persisted(step: Step, lastIndex: number, term: number): void {
   const { state } = step;
   const own = state.progress[state.me];
@@ -82,7 +82,7 @@ export function persisted(step: Step, lastIndex: number, term: number): void {
   advanceCommitIndex(step);
 }
 
-/** Receiver's steps 3 and 4: delete what conflicts, append what is new. */
+/** Steps 3 and 4 of the AppendEntries receiver: delete conflicting entries and append new ones. */
 function merge(step: Step, args: AppendEntriesArgs): void {
   const { log } = step.state;
   const conflict = step.rules.conflictAt(step.state, args);

@@ -1,9 +1,9 @@
-/** Cases of the rules that our own servers seldom or never bring about in each other. */
+/** Edge cases of the rules that correct servers rarely or never trigger in each other. */
 import { expect, test } from 'vitest';
 import { rules } from './rules.ts';
 import { NOTHING, State } from './state.ts';
 
-/** A follower in term 3 that has a snapshot up to 2, has applied 4, and has entries up to 6. */
+/** Builds a follower in term 3 with a snapshot up to 2, 4 entries applied, and 6 in total. */
 function follower(): State {
   const entries = [1, 1, 3, 3].map((term) => ({ term, command: 'x' }));
   const log = { snapshotIndex: 2, snapshotTerm: 1, entries };
@@ -14,7 +14,7 @@ function follower(): State {
 const request = { term: 3, candidateId: 1, lastLogIndex: 6, lastLogTerm: 3 };
 const snapshot = { term: 4, leaderId: 1, lastIncludedIndex: 5, lastIncludedTerm: 3, snapshot: '' };
 
-test('a candidate whose answer was lost gets the vote again, and no other does', () => {
+test('a vote is granted again to the same candidate, but to no other', () => {
   expect(rules.mayGrantVote(follower(), request)).toBe(true);
   expect(rules.mayGrantVote(follower(), { ...request, candidateId: 2 })).toBe(false);
 });
@@ -27,23 +27,23 @@ test('votes count only until the election is decided', () => {
   expect(counting).toEqual(['candidate']);
 });
 
-test('a follower commits up to the last new entry, however far the leader is', () => {
+test('a follower commits only up to the last new entry', () => {
   const entries = [{ term: 3, command: 'x' }];
   const args = { term: 3, leaderId: 1, prevLogIndex: 4, prevLogTerm: 1, entries, leaderCommit: 9 };
 
   expect(rules.followerCommitIndex(follower(), args)).toBe(5);
 });
 
-test('a log is cut only after its snapshot, and within what was applied', () => {
+test('a log is only compacted past its snapshot and up to lastApplied', () => {
   expect([2, 3, 4, 5].filter((index) => rules.mayCompact(follower(), index))).toEqual([3, 4]);
 });
 
-test('a snapshot of what is committed already is not installed', () => {
+test('a snapshot of already committed entries is not installed', () => {
   expect(rules.acceptsSnapshot(follower(), { ...snapshot, lastIncludedIndex: 4 })).toBe(false);
   expect(rules.acceptsSnapshot(follower(), snapshot)).toBe(true);
 });
 
-test('entries stay only behind a snapshot of their very term', () => {
+test('entries after a snapshot are kept only if its last term matches', () => {
   const retaining = [2, 3, 4].filter((lastIncludedTerm) =>
     rules.retainsSuffix(follower(), { ...snapshot, lastIncludedTerm }),
   );

@@ -7,20 +7,20 @@ import type {
 } from './messages.ts';
 import type { ReadonlyState } from './state.ts';
 
-/** What happened, as far as it may restart the election timer. */
+/** An event that might restart the election timer. */
 export type TimerCause = 'current leader' | 'stale leader' | 'vote granted' | 'vote refused';
 
 /**
- * The decisions of Raft, each a pure function, so that one of them can be replaced by a wrong one.
- * A rule is given the whole state and the full request and reply, whether or not it needs them.
+ * Raft's decisions, as pure functions. A known bug can replace any of them. Every rule receives the
+ * whole state and the full request and reply, even if the correct rule does not need them.
  */
 export interface Rules {
   // --- terms (§5.1)
-  /** Does the server adopt a term that it has seen in a request or a reply, and follow? */
+  /** Returns true if the server must adopt a term from a request or reply and become a follower. */
   adoptsTerm(state: ReadonlyState, term: number, seenIn: 'request' | 'reply'): boolean;
-  /** What its vote is after stepping down into a term. */
+  /** Returns the value of `votedFor` after the server steps down into `term`. */
   voteAfterSteppingDown(state: ReadonlyState, term: number): number | undefined;
-  /** Does a reply still concern the server? `term` is that of the request. */
+  /** Returns true if the reply to a request sent in `term` is still relevant. */
   isCurrentReply(state: ReadonlyState, term: number): boolean;
 
   // --- elections (§5.2, §5.4.1)
@@ -29,7 +29,7 @@ export interface Rules {
   isUpToDate(state: ReadonlyState, args: RequestVoteArgs): boolean;
   countsVote(state: ReadonlyState, args: RequestVoteArgs, reply: RequestVoteReply): boolean;
   restartsElectionTimer(state: ReadonlyState, cause: TimerCause): boolean;
-  /** nextIndex of every follower when a term of leadership begins, and what it surely has. */
+  /** Returns each follower's initial nextIndex and matchIndex for a new leader. */
   initialProgress(state: ReadonlyState): {
     readonly nextIndex: number;
     readonly matchIndex: number;
@@ -37,9 +37,11 @@ export interface Rules {
 
   // --- replication (§5.3, §5.4.2)
   passesConsistencyCheck(state: ReadonlyState, args: AppendEntriesArgs): boolean;
-  /** The index from which on the log has to be deleted; undefined = there is no conflict. */
+  /** Returns the index from which the log must be deleted, or undefined if nothing conflicts. */
   conflictAt(state: ReadonlyState, args: AppendEntriesArgs): number | undefined;
-  /** What a follower says of a failed check, so that the leader can back up fast. */
+  /**
+   * Returns the hint that a follower adds to a rejection, so that the leader can back up quickly.
+   */
   conflictHint(
     state: ReadonlyState,
     args: AppendEntriesArgs,
@@ -55,10 +57,10 @@ export interface Rules {
   leaderCommitIndex(state: ReadonlyState): number;
 
   // --- snapshots (§7)
-  /** May the server drop its log up to an index of which its service has a snapshot? */
+  /** Returns true if the server may discard its log up to `index`, which a snapshot covers. */
   mayCompact(state: ReadonlyState, index: number): boolean;
   acceptsSnapshot(state: ReadonlyState, args: InstallSnapshotArgs): boolean;
-  /** Do the entries that follow the snapshot stay? */
+  /** Returns true if the log entries after an installed snapshot are kept. */
   retainsSuffix(state: ReadonlyState, args: InstallSnapshotArgs): boolean;
   matchIndexAfterSnapshot(state: ReadonlyState, args: InstallSnapshotArgs): number;
 }
@@ -68,10 +70,10 @@ export const rules: Rules = {
   // follower" (Figure 2, all servers).
   adoptsTerm: (state, term) => term > state.currentTerm,
 
-  // The vote belongs to the term: it is void in a new one, and stays in the same.
+  // A vote belongs to one term. It is cleared in a new term and kept within the same term.
   voteAfterSteppingDown: (state, term) => (term > state.currentTerm ? undefined : state.votedFor),
 
-  // The leader or candidate that asked may have been in another term.
+  // The request may have been sent in an earlier term.
   isCurrentReply: (state, term) => term === state.currentTerm,
 
   // "Votes from a majority of the servers in the full cluster" (§5.2).
@@ -92,7 +94,7 @@ export const rules: Rules = {
     return lastLogIndex >= log.lastIndex;
   },
 
-  // A vote counts in the election for which it was asked.
+  // A vote only counts in the election for which it was requested.
   countsVote: (state, args, reply) =>
     reply.voteGranted && state.role === 'candidate' && args.term === state.currentTerm,
 
@@ -104,15 +106,15 @@ export const rules: Rules = {
   initialProgress: ({ log }) => ({ nextIndex: log.lastIndex + 1, matchIndex: 0 }),
 
   // "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm"
-  // (Figure 2). What a snapshot covers is committed and so the same everywhere (§7).
+  // (Figure 2). Entries covered by the snapshot are committed, so they always match (§7).
   passesConsistencyCheck({ log }, { prevLogIndex, prevLogTerm }) {
     if (prevLogIndex < log.snapshotIndex) return true;
     return log.term(prevLogIndex) === prevLogTerm;
   },
 
   // "If an existing entry conflicts with a new one (same index but different terms), delete the
-  // existing entry and all that follow it" (Figure 2), and otherwise delete nothing: the request
-  // may be an old one, and entries beyond it acknowledged since.
+  // existing entry and all that follow it" (Figure 2). Without a conflict, delete nothing, because
+  // the request may be old and later entries may already have been acknowledged.
   conflictAt({ log }, { prevLogIndex, entries }) {
     const last = Math.min(log.lastIndex, prevLogIndex + entries.length);
     for (let index = Math.max(prevLogIndex, log.snapshotIndex) + 1; index <= last; index++) {
@@ -135,11 +137,12 @@ export const rules: Rules = {
     return Math.max(state.commitIndex, Math.min(leaderCommit, prevLogIndex + entries.length));
   },
 
-  // What the request brought, whatever the log has become since.
+  // Use the entries in the request, because the leader's log may have grown since it was sent.
   matchIndexAfter: (_state, { prevLogIndex, entries }) => prevLogIndex + entries.length,
 
   // "The leader can decrement nextIndex to bypass all of the conflicting entries in that term"
-  // (§5.3): to its own last entry of that term if it has any, where the logs may agree.
+  // (§5.3). If the leader has entries of that term, it resumes after its last one, where the logs
+  // may agree.
   nextIndexAfterConflict({ log }, _follower, args, { conflictTerm = 0, conflictIndex = 0 }) {
     const own = conflictTerm === 0 ? undefined : log.lastOfTerm(conflictTerm);
     const next = own === undefined ? conflictIndex : own + 1;
@@ -147,23 +150,23 @@ export const rules: Rules = {
   },
 
   // "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
-  // log[N].term == currentTerm: set commitIndex = N" (Figure 2; §5.4.2 and Figure 8 say why the
-  // term counts).
+  // log[N].term == currentTerm: set commitIndex = N" (Figure 2). §5.4.2 and Figure 8 explain the
+  // term check.
   leaderCommitIndex(state) {
     const { commitIndex, currentTerm, log, progress } = state;
     let n = commitIndex;
-    // Called for every reply, and mostly no server has more than what is committed.
+    // This runs for every reply. Usually no matchIndex exceeds commitIndex, so no sort is needed.
     for (const { matchIndex } of progress) {
       if (matchIndex > n && this.isQuorum(state, holders(progress, matchIndex))) n = matchIndex;
     }
     return log.term(n) === currentTerm ? n : commitIndex;
   },
 
-  // The snapshot can hold applied commands only; an older one would change nothing.
+  // A snapshot can only contain applied commands, and one older than the current is useless.
   mayCompact: ({ log, lastApplied }, index) => index > log.snapshotIndex && index <= lastApplied,
 
-  // A snapshot that ends within the committed log is late or repeated, and would undo commands that
-  // were applied since.
+  // A snapshot that ends within the committed log is late or duplicated. Installing it would undo
+  // commands that were applied since.
   acceptsSnapshot: (state, { lastIncludedIndex }) => lastIncludedIndex > state.commitIndex,
 
   // "If existing log entry has same index and term as snapshot's last included entry, retain log
@@ -171,11 +174,11 @@ export const rules: Rules = {
   retainsSuffix: ({ log }, { lastIncludedIndex, lastIncludedTerm }) =>
     log.term(lastIncludedIndex) === lastIncludedTerm,
 
-  // What was sent, and not what the leader's snapshot is by now.
+  // Use the snapshot that was sent, because the leader may have taken a newer one since.
   matchIndexAfterSnapshot: (_state, { lastIncludedIndex }) => lastIncludedIndex,
 };
 
-/** How many servers have an entry. */
+/** Counts the servers whose log is known to contain the entry at `index`. */
 function holders(progress: ReadonlyState['progress'], index: number): number {
   let servers = 0;
   for (const { matchIndex } of progress) if (matchIndex >= index) servers++;

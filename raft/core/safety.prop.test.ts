@@ -8,7 +8,7 @@ const at = fc.nat(4);
 const whom = fc.nat(31);
 const times = fc.integer({ min: 1, max: 3 });
 
-/** Mostly of the last few messages, and now and then of those of long ago. */
+/** Usually picks one of the last few messages, and occasionally a much older one. */
 const back = fc.oneof(
   { weight: 6, arbitrary: fc.nat(5) },
   { weight: 2, arbitrary: fc.nat(20) },
@@ -31,7 +31,9 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   },
 );
 
-/** With a slow disk a server alone leads before it is durable that it does, which nobody sees. */
+/**
+ * With a slow disk, a single server could lead before that is durable, which nothing can observe.
+ */
 const options: fc.Arbitrary<RunOptions> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ size: 1, areDisksSlow: false }) },
   {
@@ -44,7 +46,7 @@ const options: fc.Arbitrary<RunOptions> = fc.oneof(
 );
 const actions = fc.array(action, { maxLength: 200, size: 'max' });
 
-/** The properties of Figure 3 hold in every run of servers with these rules. */
+/** Builds the property that every run with these rules satisfies Figure 3. */
 function safe(changed: Partial<Rules>): fc.IProperty<[RunOptions, Action[]]> {
   return fc.property(options, actions, (drawn, script) => {
     const run = runActions(script, { ...drawn, rules: { ...rules, ...changed } });
@@ -53,11 +55,11 @@ function safe(changed: Partial<Rules>): fc.IProperty<[RunOptions, Action[]]> {
   });
 }
 
-test('messages lost, late, twice and out of order, crashes: Figure 3 holds', () => {
+test('Figure 3 holds under message loss, delay, duplication and crashes', () => {
   fc.assert(safe({}), { numRuns: 1000 });
 });
 
-/** One rule wrong at a time, with the property of Figure 3 that breaks for lack of it. */
+/** Each entry breaks one rule, and names the Figure 3 property that it then violates. */
 const wrongRules: [wrong: string, change: Partial<Rules>, broken: RegExp][] = [
   [
     'a leader commits entries of older terms by counting replicas (§5.4.2)',
@@ -146,17 +148,17 @@ const wrongRules: [wrong: string, change: Partial<Rules>, broken: RegExp][] = [
   ],
 ];
 
-/** Each of the eight that were tried finds all of these. */
+/** All eight seeds that were tried find every one of these bugs. */
 const SEED = 4;
 
-describe('the property notices when', () => {
+describe('the property fails when', () => {
   test.each(wrongRules)('%s', (_wrong, change, broken) => {
     const found = fc.check(safe(change), { seed: SEED, numRuns: 2500, endOnFailure: true });
     expect(found.failed && String(found.errorInstance)).toMatch(broken);
   });
 });
 
-test('a counterexample is shown as a short transcript, which can be carried out', () => {
+test('a counterexample is printed as a short, runnable transcript', () => {
   const change: Partial<Rules> = { isQuorum: (state, servers) => 2 * servers >= state.size };
   const { errorInstance } = fc.check(safe(change), { seed: SEED, numRuns: 2500 });
   const [violation, ...transcript] = (errorInstance as Error).message.split('\n');
@@ -165,7 +167,7 @@ test('a counterexample is shown as a short transcript, which can be carried out'
   expect(runTranscript(transcript.join('\n'), { ...rules, ...change })).toBe(transcript.join('\n'));
 });
 
-test('runs come to elections, commits, snapshots and crashes', () => {
+test('the generated runs include elections, commits, snapshots and crashes', () => {
   const seen = { leaders: 0, committed: 0, snapshots: 0, restored: 0, crashes: 0 };
   const property = fc.property(options, actions, (drawn, script) => {
     const { cores } = runActions(script, drawn);

@@ -1,17 +1,17 @@
 import type { Step } from './step.ts';
 
-/** What a leader sends (§5.3, §7). */
+/** How a leader sends entries and snapshots (§5.3, §7). */
 
 /**
- * Most entries of one AppendEntries. More follow as soon as these are answered; without a limit a
- * follower that answers late would be sent the same long log over and over.
+ * Maximum number of entries per AppendEntries. The next batch follows the reply. Without a limit, a
+ * slow follower would be sent the same long log repeatedly.
  */
-const ENTRIES_MAX = 100;
+const MAX_ENTRIES = 100;
 
-/** A snapshot that is not answered is sent again after so many heartbeats. */
+/** Number of heartbeats after which an unacknowledged snapshot is sent again. */
 const RESEND_BEATS = 5;
 
-/** Heartbeats, which carry whatever the followers lack (§5.2). */
+/** Sends every follower a heartbeat, including any entries that it lacks (§5.2). */
 export function broadcast(step: Step): void {
   const { state } = step;
   if (state.role !== 'leader') return;
@@ -24,9 +24,9 @@ export function sendEntries(step: Step, to: number): void {
   const follower = progress[to]!;
   const isBehind = follower.nextIndex <= log.snapshotIndex;
   if (isBehind) sendSnapshot(step, to);
-  // While the snapshot is under way nothing but heartbeats follows it.
+  // While a snapshot is in flight, send only empty heartbeats.
   const prevLogIndex = isBehind ? log.snapshotIndex : follower.nextIndex - 1;
-  const entries = isBehind ? [] : log.from(prevLogIndex + 1, ENTRIES_MAX);
+  const entries = isBehind ? [] : log.from(prevLogIndex + 1, MAX_ENTRIES);
   follower.sendingTo = entries.length > 0 ? prevLogIndex + entries.length : undefined;
   step.send({
     to,
@@ -43,9 +43,9 @@ export function sendEntries(step: Step, to: number): void {
 }
 
 /**
- * Send what the follower lacks, unless it is still busy with what it was sent. Were every answer,
- * those of heartbeats too, followed by more, then each heartbeat would begin a sequence of requests
- * that under load never ends.
+ * Sends the entries that a follower lacks, unless entries or a snapshot are already in flight. If
+ * every reply triggered another request, each heartbeat would start a chain of requests that never
+ * ends under load.
  */
 export function sendMore(step: Step, to: number): void {
   const { log, progress } = step.state;

@@ -5,7 +5,7 @@ import { adoptTerm, progressAfter, restartTimerOn, stepDown } from './terms.ts';
 
 /** Log compaction (§7). */
 
-/** The service has a snapshot: the entries that it covers are no longer needed. */
+/** Discards the log entries that the service's new snapshot covers. */
 export function compact(step: Step, index: number, snapshot: string): void {
   const { state, rules } = step;
   if (!rules.mayCompact(state, index)) return;

@@ -2,18 +2,18 @@ import type { RaftView, Role } from '../contract.ts';
 import { Log } from './log.ts';
 import type { LogEntry } from './messages.ts';
 
-/** What a server must find again after a crash (Figure 2, persistent state; §7). */
+/** The state that must survive a crash (Figure 2, persistent state, and §7). */
 export interface Durable {
   readonly currentTerm: number;
   readonly votedFor: number | undefined;
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
   readonly entries: readonly LogEntry[];
-  /** The service's snapshot up to `snapshotIndex`; empty if that is 0. */
+  /** The service's snapshot up to `snapshotIndex`. Empty if `snapshotIndex` is 0. */
   readonly snapshot: string;
 }
 
-/** A server that has never run. */
+/** The persistent state of a server that has never run. */
 export const NOTHING: Durable = {
   currentTerm: 0,
   votedFor: undefined,
@@ -23,18 +23,20 @@ export const NOTHING: Durable = {
   snapshot: '',
 };
 
-/** What a leader knows of one follower. */
+/** A leader's replication state for one follower. */
 export interface Progress {
   /** Index of the next entry to send (Figure 2). */
   nextIndex: number;
-  /** Index of the highest entry known to be replicated there (Figure 2). */
+  /** Index of the highest entry known to be replicated on the follower (Figure 2). */
   matchIndex: number;
   /**
-   * Last of the entries that are under way: more wait for that answer, or for the next heartbeat.
-   * Undefined = there are none.
+   * Index of the last entry in flight, or undefined if none is. Further entries wait for the reply
+   * or for the next heartbeat.
    */
   sendingTo: number | undefined;
-  /** Heartbeats since a snapshot was sent that is not answered; undefined = there is none. */
+  /**
+   * Number of heartbeats since an unacknowledged snapshot was sent. Undefined if none is in flight.
+   */
   snapshotBeats: number | undefined;
 }
 
@@ -45,23 +47,23 @@ export class State implements RaftView {
   readonly size: number;
   role: Role = 'follower';
 
-  // Persistent: on stable storage before anything is answered or sent.
+  // Persistent state, written to stable storage before any reply or request is sent.
   currentTerm: number;
   votedFor: number | undefined;
   readonly log: Log;
-  /** What stands for the beginning of the log. */
+  /** The snapshot that replaces the start of the log. */
   snapshot: string;
 
-  // Volatile, on all servers.
+  // Volatile state on all servers.
   commitIndex: number;
   lastApplied: number;
 
-  /** The leader of the current term, once it has been heard of. */
+  /** The leader of the current term, if known. */
   leaderId: number | undefined = undefined;
 
-  /** On candidates: who has granted its vote in the current term. */
+  /** On a candidate, the servers that have granted their vote in the current term. */
   votes: Set<number> = new Set();
-  /** On leaders: one for each server. */
+  /** On a leader, the replication state of each server, including itself. */
   progress: Progress[] = [];
 
   constructor(me: number, size: number, durable: Durable) {
@@ -71,7 +73,7 @@ export class State implements RaftView {
     this.votedFor = durable.votedFor;
     this.log = new Log(durable.snapshotIndex, durable.snapshotTerm, durable.entries);
     this.snapshot = durable.snapshot;
-    // The service restores the snapshot by itself.
+    // The service restores the snapshot on its own, so Raft resumes applying after it.
     this.commitIndex = durable.snapshotIndex;
     this.lastApplied = durable.snapshotIndex;
   }
@@ -80,7 +82,7 @@ export class State implements RaftView {
     return this.progress.map(({ matchIndex }) => matchIndex);
   }
 
-  /** What of it must survive. */
+  /** Returns the part of the state that must survive a crash. */
   durable(): Durable {
     const { currentTerm, votedFor, snapshot } = this;
     const { snapshotIndex, snapshotTerm } = this.log;
@@ -89,7 +91,7 @@ export class State implements RaftView {
   }
 }
 
-/** A state that may be looked at only: what rules are given. */
+/** The read-only view of the state that rules receive. */
 export type ReadonlyState = Readonly<Omit<State, 'log' | 'votes' | 'progress' | 'durable'>> & {
   readonly log: Pick<
     Log,

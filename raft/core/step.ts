@@ -6,7 +6,9 @@ import type { State } from './state.ts';
 
 const NONE: readonly never[] = [];
 
-/** One step of a server while it is carried out: its state, its rules, and its effects so far. */
+/**
+ * One step of the core in progress. It holds the state and rules, and collects the step's effects.
+ */
 export class Step {
   readonly state: State;
   readonly rules: Rules;
@@ -14,7 +16,7 @@ export class Step {
   started: StartResult | undefined = undefined;
   resetElectionTimer = false;
   becameLeader = false;
-  // Most steps neither send nor apply anything.
+  // Allocated lazily, because most steps neither send nor apply anything.
   private requests: Request[] | undefined = undefined;
   private apply: ApplyMessage[] | undefined = undefined;
   private isVoteChanged = false;
@@ -30,22 +32,22 @@ export class Step {
     (this.requests ??= []).push(request);
   }
 
-  /** The current term or the vote has changed. */
+  /** Records that the current term or the vote has changed and must be persisted. */
   voteChanged(): void {
     this.isVoteChanged = true;
   }
 
-  /** The log has changed from an index on. */
+  /** Records that the log has changed from index `from` onwards and must be persisted. */
   logChanged(from: number): void {
     this.changedFrom = Math.min(from, this.changedFrom ?? from);
   }
 
-  /** A snapshot stands for the beginning of the log. */
+  /** Records that a new snapshot replaces the start of the log and must be persisted. */
   compacted(snapshot: string): void {
     this.snapshot = snapshot;
   }
 
-  /** The service is to take a snapshot of the leader's. */
+  /** Queues a snapshot from the leader for delivery to the service. */
   restore(index: number, term: number, snapshot: string): void {
     (this.apply ??= []).push({ kind: 'snapshot', index, term, snapshot });
   }

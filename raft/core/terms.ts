@@ -2,14 +2,14 @@ import type { TimerCause } from './rules.ts';
 import type { Progress } from './state.ts';
 import type { Step } from './step.ts';
 
-/** Terms, and what every server does about them (§5.1). */
+/** The rules about terms that apply to all servers (§5.1). */
 
 /** "If RPC request or response contains term T > currentTerm ... convert to follower" (§5.1). */
 export function adoptTerm(step: Step, term: number, seenIn: 'request' | 'reply'): void {
   if (step.rules.adoptsTerm(step.state, term, seenIn)) stepDown(step, term);
 }
 
-/** Become a follower, in this term or a newer one. */
+/** Becomes a follower in `term`, which is the current term or a newer one. */
 export function stepDown(step: Step, term: number): void {
   const { state, rules } = step;
   const votedFor = rules.voteAfterSteppingDown(state, term);
@@ -27,8 +27,8 @@ export function restartTimerOn(step: Step, cause: TimerCause): void {
 }
 
 /**
- * A leader was answered: the progress of that follower; undefined if the reply is of an earlier
- * term or the server does not lead.
+ * Handles the term in a follower's reply, and returns that follower's progress. Returns undefined
+ * if the request was sent in an earlier term or this server is no longer the leader.
  */
 export function progressAfter(
   step: Step,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Cores, type Message } from '../testing/cores.ts';
 
-/** Three servers, of which the first leads and has a command; and what it sends them. */
+/** Builds three servers. The first is the leader and has sent one command to the others. */
 function led(): { readonly cores: Cores; readonly message: (name: string) => Message } {
   const cores = new Cores({ size: 3 });
   const message = (name: string): Message => cores.messages.get(name)!;
@@ -13,7 +13,7 @@ function led(): { readonly cores: Cores; readonly message: (name: string) => Mes
 }
 
 describe('§5.5: follower and candidate crashes', () => {
-  test('a vote that is asked for again after a crash is the same vote', () => {
+  test('a repeated vote request after a crash gets the same vote', () => {
     const { cores, message } = led();
     cores.crash(1);
     cores.arrive(message('v1'));
@@ -24,7 +24,7 @@ describe('§5.5: follower and candidate crashes', () => {
     });
   });
 
-  test('entries that come again after a crash are there already, and change nothing', () => {
+  test('entries that are resent after a crash change nothing', () => {
     const { cores, message } = led();
     // The first two AppendEntries are the heartbeats of the election.
     const entries = message('e3');
@@ -38,7 +38,7 @@ describe('§5.5: follower and candidate crashes', () => {
     expect(cores.members[1]!.core.state.log.lastIndex).toBe(1);
   });
 
-  test('a snapshot that comes again after a crash changes nothing', () => {
+  test('a snapshot that is resent after a crash changes nothing', () => {
     const { cores } = led();
     const args = {
       term: 1,
@@ -55,7 +55,7 @@ describe('§5.5: follower and candidate crashes', () => {
     expect(cores.members[2]!.service).toEqual(['a', 'b', 'c']);
   });
 
-  test('requests to a server that is down are repeated until it answers', () => {
+  test('requests to a server that is down are retried until it replies', () => {
     const { cores, message } = led();
     cores.lose(message('e3'));
     for (let beat = 0; beat < 20; beat++) {

@@ -14,19 +14,19 @@ import {
 } from '../testing/build.ts';
 
 describe('§5.1: terms', () => {
-  test('a server takes a larger term over that it sees in any request, and follows', () => {
+  test('a server that sees a higher term in a request becomes a follower', () => {
     for (const make of [follower, candidate, leader]) {
-      for (const tell of [asked, sent, installed]) {
+      for (const deliver of [asked, sent, installed]) {
         const core = make({ currentTerm: 4 });
-        const { persist, reply } = tell(core, { term: 9 });
+        const { persist, reply } = deliver(core, { term: 9 });
         expect(core.state).toMatchObject({ currentTerm: 9, role: 'follower' });
-        expect(persist).toMatchObject(tell === installed ? {} : { vote: { currentTerm: 9 } });
+        expect(persist).toMatchObject(deliver === installed ? {} : { vote: { currentTerm: 9 } });
         expect(reply).toMatchObject({ term: 9 });
       }
     }
   });
 
-  test('a leader or candidate follows when it sees a larger term in a reply', () => {
+  test('a leader or candidate steps down on a higher term in a reply', () => {
     const asking = candidate({ currentTerm: 4 });
     const effects = voted(asking, 1, { term: 9, voteGranted: false });
     expect(asking.state).toMatchObject({ currentTerm: 9, role: 'follower', votedFor: undefined });
@@ -42,7 +42,7 @@ describe('§5.1: terms', () => {
     expect(sending.state).toMatchObject({ currentTerm: 9, role: 'follower' });
   });
 
-  test('a server rejects a request of a stale term, and tells its own', () => {
+  test('a server rejects a request with a stale term, and returns its own term', () => {
     for (const make of [follower, candidate, leader]) {
       const core = make({ currentTerm: 4, entries: log(1) });
       const { currentTerm: term, role } = core.state;
@@ -61,7 +61,7 @@ describe('§5.1: terms', () => {
     }
   });
 
-  test('a request that fails is sent again, as long as it concerns anybody', () => {
+  test('a failed request is retried while it is still relevant', () => {
     const core = candidate();
     const { currentTerm: term } = core.state;
     const args = { term, candidateId: 0, lastLogIndex: 0, lastLogTerm: 0 };
@@ -74,13 +74,13 @@ describe('§5.1: terms', () => {
 });
 
 describe('§5.2: leader election', () => {
-  test('servers start as followers, with the term, vote and log that they find', () => {
+  test('servers start as followers with their persisted term, vote and log', () => {
     const { state } = follower({ currentTerm: 3, votedFor: 2, entries: log(1, 2) });
     expect(state).toMatchObject({ role: 'follower', currentTerm: 3, votedFor: 2, commitIndex: 0 });
     expect(state.log).toMatchObject({ lastIndex: 2, lastTerm: 2 });
   });
 
-  test('a follower or candidate begins an election: new term, own vote, requests to all', () => {
+  test('an election increments the term, votes for itself and asks all servers', () => {
     for (const make of [follower, candidate]) {
       const core = make({ me: 1, size: 5, currentTerm: 3, entries: log(1, 2) });
       const term = core.state.currentTerm + 1;
@@ -95,7 +95,7 @@ describe('§5.2: leader election', () => {
     }
   });
 
-  test('a leader begins no election', () => {
+  test('a leader does not start an election', () => {
     const core = leader();
     expect(core.step({ type: 'ElectionTimeout' })).toMatchObject({
       persist: undefined,
@@ -104,36 +104,38 @@ describe('§5.2: leader election', () => {
     expect(core.state).toMatchObject({ role: 'leader', currentTerm: 1 });
   });
 
-  test.each([
-    [1, 1],
-    [2, 2],
-    [3, 2],
-    [4, 3],
-    [5, 3],
-    [7, 4],
-  ])('a candidate wins among %i servers with %i votes, and not before', (size, votes) => {
-    const core = follower({ size });
-    expect(core.step({ type: 'ElectionTimeout' }).becameLeader).toBe(false);
-    expect(persisted(core).becameLeader).toBe(votes === 1);
-    for (let from = 1; from < votes; from++) {
-      expect(core.state.role).toBe('candidate');
-      expect(voted(core, from).becameLeader).toBe(from === votes - 1);
-    }
-    expect(core.state.role).toBe('leader');
+  describe('a candidate needs a majority of the votes to win', () => {
+    test.each([
+      [1, 1],
+      [2, 2],
+      [3, 2],
+      [4, 3],
+      [5, 3],
+      [7, 4],
+    ])('%i servers need %i votes', (size, votes) => {
+      const core = follower({ size });
+      expect(core.step({ type: 'ElectionTimeout' }).becameLeader).toBe(false);
+      expect(persisted(core).becameLeader).toBe(votes === 1);
+      for (let from = 1; from < votes; from++) {
+        expect(core.state.role).toBe('candidate');
+        expect(voted(core, from).becameLeader).toBe(from === votes - 1);
+      }
+      expect(core.state.role).toBe('leader');
+    });
   });
 
-  test('a candidate counts its own vote when it is durable, in the election it was for', () => {
+  test('a candidate counts its own vote once it is durable, in that term only', () => {
     const core = follower({ size: 1 });
     core.step({ type: 'ElectionTimeout' });
     core.step({ type: 'ElectionTimeout' });
     expect(core.step({ type: 'Persisted', lastIndex: 0, term: 1 }).becameLeader).toBe(false);
     expect(core.state.role).toBe('candidate');
     expect(core.step({ type: 'Persisted', lastIndex: 0, term: 2 }).becameLeader).toBe(true);
-    // What a leader writes later does not elect it again.
+    // A later write by the leader does not elect it again.
     expect(started(core).becameLeader).toBe(false);
   });
 
-  test('a vote counts once, and a refusal not at all', () => {
+  test('a granted vote counts once, and a denied vote does not count', () => {
     const core = candidate({ size: 5 });
     for (const reply of [{}, {}, { voteGranted: false }]) voted(core, 1, reply);
     voted(core, 2, { voteGranted: false });
@@ -149,7 +151,7 @@ describe('§5.2: leader election', () => {
     expect(core.state.votes).toEqual(new Set([0]));
   });
 
-  test('a vote that comes after the election is over changes nothing', () => {
+  test('a vote that arrives after the election changes nothing', () => {
     const leading = leader({ size: 5 });
     started(leading);
     expect(voted(leading, 4)).toMatchObject({ becameLeader: false, requests: [] });
@@ -159,7 +161,7 @@ describe('§5.2: leader election', () => {
     expect(following.state.role).toBe('follower');
   });
 
-  test('each server votes for at most one candidate in a term, first come, first served', () => {
+  test('a server votes for at most one candidate per term', () => {
     const core = follower();
     const first = asked(core, { term: 1, candidateId: 2 });
     expect(first).toMatchObject({
@@ -170,18 +172,18 @@ describe('§5.2: leader election', () => {
     const second = asked(core, { term: 1, candidateId: 1 });
     expect(second).toMatchObject({ reply: { voteGranted: false }, resetElectionTimer: false });
     expect(second.persist).toBeUndefined();
-    // The same candidate may ask again; nothing new has to be written.
+    // The same candidate may ask again, which needs no new write.
     const again = asked(core, { term: 1, candidateId: 2 });
     expect(again).toMatchObject({ reply: { voteGranted: true }, persist: undefined });
     expect(asked(core, { term: 2, candidateId: 1 }).reply).toMatchObject({ voteGranted: true });
   });
 
-  test('a vote is written down, also in a term that is known already', () => {
+  test('a vote is persisted even if the term does not change', () => {
     const { persist } = asked(follower({ currentTerm: 3 }), { term: 3, candidateId: 2 });
     expect(persist).toMatchObject({ vote: { currentTerm: 3, votedFor: 2 } });
   });
 
-  test('a vote that was given in an earlier life counts in this one', () => {
+  test('a vote from before a restart still counts', () => {
     const core = follower({ currentTerm: 3, votedFor: 2 });
     expect(asked(core, { term: 3, candidateId: 1 }).reply).toMatchObject({ voteGranted: false });
     expect(asked(core, { term: 3, candidateId: 2 }).reply).toMatchObject({ voteGranted: true });
@@ -194,19 +196,19 @@ describe('§5.2: leader election', () => {
     }
   });
 
-  test('a candidate that meets the leader of its term follows it, and keeps its vote', () => {
-    for (const tell of [sent, installed]) {
+  test('a candidate steps down for a leader of its term, and keeps its vote', () => {
+    for (const deliver of [sent, installed]) {
       const core = candidate({ currentTerm: 3 });
-      const effects = tell(core, { term: 4 });
+      const effects = deliver(core, { term: 4 });
       expect(core.state).toMatchObject({ role: 'follower', currentTerm: 4, votedFor: 0 });
       expect(effects.resetElectionTimer).toBe(true);
       expect(effects.persist?.vote).toBeUndefined();
     }
   });
 
-  test('the election timer begins anew with the leader or a granted vote, and only then', () => {
+  test('only the leader or a granted vote restarts the election timer', () => {
     expect(sent(follower(), { term: 1 }).resetElectionTimer).toBe(true);
-    // Even if the check of consistency fails.
+    // The timer restarts even if the consistency check fails.
     expect(sent(follower(), { term: 1, prevLogIndex: 5 }).resetElectionTimer).toBe(true);
     expect(installed(follower(), { term: 1 }).resetElectionTimer).toBe(true);
     const ahead = follower({ entries: log(1, 1) });
@@ -214,7 +216,7 @@ describe('§5.2: leader election', () => {
     expect(voted(candidate({ size: 5 }), 1).resetElectionTimer).toBe(false);
   });
 
-  test('a new leader sends heartbeats to all others at once, and whenever it is time', () => {
+  test('a new leader sends heartbeats immediately, and then on each timeout', () => {
     const core = candidate({ size: 4, currentTerm: 1, entries: log(1, 1) });
     voted(core, 1);
     const { requests, becameLeader } = voted(core, 2);
@@ -230,7 +232,7 @@ describe('§5.2: leader election', () => {
     }
   });
 
-  test('Figure 2: with an election nextIndex is one past the log, and matchIndex 0', () => {
+  test('a new leader sets nextIndex past its log, and matchIndex to 0', () => {
     const { state } = leader({ entries: log(1, 1, 2) });
     const fresh = { nextIndex: 4, matchIndex: 0, sendingTo: undefined, snapshotBeats: undefined };
     expect(state.progress.slice(1)).toEqual([fresh, fresh]);
@@ -246,16 +248,19 @@ describe('§5.4.1: election restriction', () => {
     ['of an earlier term, though longer', 9, 3, false],
     ['empty', 0, 0, false],
   ];
-  test.each(cases)('whose log is %s', (_what, lastLogIndex, lastLogTerm, voteGranted) => {
-    const core = follower({ entries: log(1, 1, 4) });
-    expect(asked(core, { term: 9, lastLogIndex, lastLogTerm }).reply).toEqual({
-      term: 9,
-      voteGranted,
-    });
-    expect(core.state.votedFor).toBe(voteGranted ? 1 : undefined);
-  });
+  test.each(cases)(
+    'a candidate whose log is %s',
+    (_what, lastLogIndex, lastLogTerm, voteGranted) => {
+      const core = follower({ entries: log(1, 1, 4) });
+      expect(asked(core, { term: 9, lastLogIndex, lastLogTerm }).reply).toEqual({
+        term: 9,
+        voteGranted,
+      });
+      expect(core.state.votedFor).toBe(voteGranted ? 1 : undefined);
+    },
+  );
 
-  test('§7: what the snapshot covers counts as the log', () => {
+  test('§7: entries covered by the snapshot count as part of the log', () => {
     const core = follower({ snapshotIndex: 5, snapshotTerm: 2, snapshot: '[]' });
     const reply = (lastLogIndex: number, term: number) =>
       asked(core, { term, lastLogIndex, lastLogTerm: 2 }).reply;

@@ -34,13 +34,13 @@ describe('§5.3: a leader', () => {
   test.each([
     ['follower', follower],
     ['candidate', candidate],
-  ])('is the only one to do so: a %s drops the command', (_role, make) => {
+  ])('is the only role that accepts commands: a %s drops them', (_role, make) => {
     const effects = make().step({ type: 'Start', command: 'x' });
     expect(effects.started).toMatchObject({ isLeader: false });
     expect(effects).toMatchObject({ persist: undefined, requests: [] });
   });
 
-  test('sends what came since when entries are answered, and does not send them twice', () => {
+  test('sends newer entries after a reply, without resending older ones', () => {
     const core = leader();
     started(core, 'x');
     expect(started(core, 'y').requests).toEqual([]);
@@ -51,7 +51,7 @@ describe('§5.3: a leader', () => {
     expect(rest.requests).toEqual([]);
   });
 
-  test('retries for ever: the next heartbeat brings what was lost', () => {
+  test('retries forever by resending lost entries with each heartbeat', () => {
     const core = leader();
     started(core, 'x');
     const { term } = core.state.log.from(1)[0]!;
@@ -68,11 +68,11 @@ describe('§5.3: a leader', () => {
     }
   });
 
-  test('sends nothing on account of an answer while more is under way, or none would end', () => {
+  test('sends nothing after a reply while other entries are in flight', () => {
     const core = leader();
     started(core, 'x');
     started(core, 'y');
-    // It carries both, since nothing is acknowledged yet.
+    // The heartbeat carries both entries, because neither is acknowledged yet.
     core.step({ type: 'HeartbeatTimeout' });
     started(core, 'z');
     const [x, y, z] = ['x', 'y', 'z'].map((command) => ({ term: 1, command }));
@@ -93,7 +93,7 @@ describe('§5.3: a leader', () => {
     expect(next).toMatchObject({ args: { prevLogIndex: 100 } });
   });
 
-  test('knows only what a request has brought, whatever its log has become since', () => {
+  test('sets matchIndex from the request, even if its log has grown since', () => {
     const core = leader();
     started(core, 'x');
     started(core, 'y');
@@ -104,7 +104,7 @@ describe('§5.3: a leader', () => {
     expect(core.state.progress[2]).toMatchObject({ matchIndex: 0 });
   });
 
-  test('does not forget what a follower has for an old reply', () => {
+  test('does not lower matchIndex because of an old reply', () => {
     const core = leader();
     started(core, 'x');
     started(core, 'y');
@@ -117,7 +117,7 @@ describe('§5.3: a leader', () => {
     expect(answered(core, 1, { prevLogIndex: 2 }, refusal).requests).toEqual([]);
   });
 
-  test('minds no reply to what it sent in an earlier term', () => {
+  test('ignores replies to requests from an earlier term', () => {
     const core = leader({ currentTerm: 3, entries: log(1, 1) });
     const args = { term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: log(1) };
     answered(core, 1, args, { term: 2 });
@@ -126,7 +126,7 @@ describe('§5.3: a leader', () => {
     expect(core.state.progress[2]).toMatchObject({ matchIndex: 0, nextIndex: 3 });
   });
 
-  test('minds no reply when it is none any more', () => {
+  test('ignores replies after it has stepped down', () => {
     const core = leader();
     started(core);
     sent(core, { term: 5, entries: [] });
@@ -161,7 +161,7 @@ describe('§5.3: a leader', () => {
     expect(requests).toMatchObject([{ to: 1, args: { prevLogIndex, prevLogTerm, entries } }]);
   });
 
-  test('always backs up by one entry at least, and not below what it knows of', () => {
+  test('backs up by at least one entry, and never below matchIndex', () => {
     const core = leader({ entries: log(1, 2, 2, 2, 2) });
     const own = { success: false, conflictTerm: 2, conflictIndex: 2 };
     answered(core, 1, { prevLogIndex: 4 }, own);
@@ -197,7 +197,7 @@ describe('§5.3, §5.4.2: a leader commits', () => {
     expect(core.state.commitIndex).toBe(0);
   });
 
-  test('by the highest entry that a majority has, not by the highest of all', () => {
+  test('up to the highest entry that a majority has', () => {
     const core = leader({ size: 5 });
     for (const command of ['x', 'y', 'z']) started(core, command);
     answered(core, 1, { entries: log(1, 1, 1) });
@@ -207,13 +207,13 @@ describe('§5.3, §5.4.2: a leader commits', () => {
     expect(core.state.commitIndex).toBe(2);
   });
 
-  test('with its own log only as far as that is durable', () => {
+  test('with its own log only as far as it is durable', () => {
     const core = leader();
     core.step({ type: 'Start', command: 'x' });
     answered(core, 1, { entries: log(1) });
     expect(core.state.commitIndex).toBe(0);
     expect(persisted(core).apply).toHaveLength(1);
-    // Of an earlier term, or not a leader's, it says nothing.
+    // A Persisted input from an earlier term, or on a non-leader, is ignored.
     core.step({ type: 'Start', command: 'y' });
     answered(core, 1, { prevLogIndex: 1, entries: log(1) });
     core.step({ type: 'Persisted', lastIndex: 2, term: 0 });
@@ -227,7 +227,7 @@ describe('§5.3, §5.4.2: a leader commits', () => {
     expect(core.state.role).toBe('follower');
   });
 
-  test('nothing by what it knew of others when it led before', () => {
+  test('nothing based on matchIndex from an earlier term as leader', () => {
     const core = leader();
     started(core, 'x');
     started(core, 'y');
@@ -239,7 +239,7 @@ describe('§5.3, §5.4.2: a leader commits', () => {
     expect(core.state.commitIndex).toBe(2);
   });
 
-  test('and tells the followers with what it sends next', () => {
+  test('and informs the followers in its next request', () => {
     const core = leader();
     started(core);
     answered(core, 1, { entries: log(1) });
@@ -247,7 +247,7 @@ describe('§5.3, §5.4.2: a leader commits', () => {
     expect(requests).toMatchObject([{ args: { leaderCommit: 1 } }, { args: { leaderCommit: 1 } }]);
   });
 
-  test('alone, as soon as its entry is durable', () => {
+  test('on its own in a cluster of one, once its entry is durable', () => {
     const core = leader({ size: 1 });
     core.step({ type: 'Start', command: 'x' });
     expect(core.state.commitIndex).toBe(0);
@@ -256,7 +256,7 @@ describe('§5.3, §5.4.2: a leader commits', () => {
 });
 
 describe('§5.3, Figure 2: a receiver of AppendEntries', () => {
-  test('refuses if it has no entry at prevLogIndex, and says where its log ends', () => {
+  test('rejects if it has no entry at prevLogIndex, and reports its log length', () => {
     const core = follower({ entries: log(1, 1) });
     const { reply, persist } = sent(core, { prevLogIndex: 3, prevLogTerm: 1, entries: log(1) });
     expect(reply).toEqual({ term: 1, success: false, conflictTerm: 0, conflictIndex: 3 });
@@ -264,7 +264,7 @@ describe('§5.3, Figure 2: a receiver of AppendEntries', () => {
     expect(termsOf(core)).toEqual([1, 1]);
   });
 
-  test('refuses if that entry has another term, and says which, and where it begins', () => {
+  test('rejects a different term at prevLogIndex, and reports where it starts', () => {
     const core = follower({ entries: log(1, 2, 2, 2) });
     const { reply } = sent(core, { term: 5, prevLogIndex: 4, prevLogTerm: 4, entries: log(5) });
     expect(reply).toEqual({ term: 5, success: false, conflictTerm: 2, conflictIndex: 2 });
@@ -272,7 +272,7 @@ describe('§5.3, Figure 2: a receiver of AppendEntries', () => {
     expect(core.state.commitIndex).toBe(0);
   });
 
-  test('refuses a heartbeat like any other request', () => {
+  test('applies the consistency check to heartbeats too', () => {
     const core = follower({ entries: log(1, 1) });
     const { reply } = sent(core, { term: 5, prevLogIndex: 2, prevLogTerm: 4, leaderCommit: 2 });
     expect(reply).toMatchObject({ success: false });
@@ -313,7 +313,7 @@ describe('§5.3, Figure 2: a receiver of AppendEntries', () => {
     expect(commitWith(0, 4, [])).toBe(0);
   });
 
-  test('never takes a commit back', () => {
+  test('never decreases commitIndex', () => {
     const core = follower({ entries: log(1, 1, 1) });
     sent(core, { prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 });
     for (const old of [{ leaderCommit: 1 }, { leaderCommit: 3, prevLogIndex: 1, prevLogTerm: 1 }]) {
@@ -333,7 +333,7 @@ describe('§5.3, Figure 2: a receiver of AppendEntries', () => {
   });
 });
 
-test('§5.3: a leader that is elected twice begins anew with each', () => {
+test('§5.3: a re-elected leader resets its state for each follower', () => {
   const core = leader({ size: 3 });
   started(core);
   answered(core, 1, { entries: log(1) });

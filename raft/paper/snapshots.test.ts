@@ -14,7 +14,7 @@ import {
   termsOf,
 } from '../testing/build.ts';
 
-/** A follower that has applied a log. */
+/** Builds a follower that has applied a log with the given terms. */
 function applied(...terms: number[]): Core {
   const core = follower({ entries: log(...terms) });
   const [prevLogIndex, prevLogTerm] = [terms.length, terms.at(-1)!];
@@ -22,7 +22,7 @@ function applied(...terms: number[]): Core {
   return core;
 }
 
-/** A leader of three whose snapshot covers two of its four entries; all of them are committed. */
+/** Builds a leader of three servers with four committed entries, two of them in its snapshot. */
 function compacted(): Core {
   const core = leader({ currentTerm: 1 });
   for (const command of ['a', 'b', 'c', 'd']) started(core, command);
@@ -31,7 +31,7 @@ function compacted(): Core {
   return core;
 }
 
-/** Server 2 lacks all. */
+/** Makes the leader believe that server 2 has no entries. */
 function behind(core: Core): Effects {
   Object.assign(core.state.progress[2]!, { nextIndex: 1, sendingTo: undefined });
   return core.step({ type: 'HeartbeatTimeout' });
@@ -44,19 +44,19 @@ function snapshotAnswered(core: Core, reply: { term: number } | undefined, index
 }
 
 describe('§7: a server compacts its log', () => {
-  test('up to the index of the snapshot, of which it keeps index and term', () => {
+  test("up to the snapshot's index, and remembers that index and term", () => {
     const core = applied(1, 1, 2, 3);
     const { persist } = core.step({ type: 'Snapshot', index: 3, snapshot: 's' });
     expect(core.state.log).toMatchObject({ snapshotIndex: 3, snapshotTerm: 2, lastIndex: 4 });
     expect(termsOf(core)).toEqual([3]);
     expect(core.state).toMatchObject({ snapshot: 's', commitIndex: 4, lastApplied: 4 });
     expect(persist).toMatchObject({ snapshot: 's', vote: undefined, log: undefined });
-    // The check of consistency for the first entry after it still works.
+    // The consistency check still works for the first entry after the snapshot.
     const next = { term: 3, prevLogIndex: 3, prevLogTerm: 2, entries: log(0, 0, 0, 3).slice(3) };
     expect(sent(core, next).reply).toMatchObject({ success: true });
   });
 
-  test('as a whole', () => {
+  test('completely if the snapshot covers every entry', () => {
     const core = applied(1, 2);
     core.step({ type: 'Snapshot', index: 2, snapshot: 's' });
     expect(core.state.log).toMatchObject({ lastIndex: 2, lastTerm: 2 });
@@ -76,7 +76,7 @@ describe('§7: a server compacts its log', () => {
     expect(core.state.log.snapshotIndex).toBe(2);
   });
 
-  test('and finds what the snapshot covers committed and applied in its next life', () => {
+  test('and treats the snapshot as committed and applied after a restart', () => {
     const durable = { snapshotIndex: 2, snapshotTerm: 1, snapshot: 's', entries: log(1, 1, 1) };
     const core = follower({ ...durable, entries: log(1, 1, 1).slice(2) });
     expect(core.state).toMatchObject({ commitIndex: 2, lastApplied: 2 });
@@ -98,7 +98,7 @@ describe('§7: a leader sends its snapshot', () => {
     };
     expect(requests.filter(({ to }) => to === 2)).toMatchObject([
       { method: 'InstallSnapshot', args },
-      // The heartbeat of the same moment.
+      // The heartbeat that is sent at the same time.
       { method: 'AppendEntries', args: { prevLogIndex: 2, prevLogTerm: 2, entries: [] } },
     ]);
   });
@@ -112,7 +112,7 @@ describe('§7: a leader sends its snapshot', () => {
     ]);
   });
 
-  test('once, and again if it is not answered for five heartbeats', () => {
+  test('once, and again after five heartbeats without a reply', () => {
     const core = compacted();
     const sentAt = [behind(core)];
     for (let beat = 0; beat < 12; beat++) sentAt.push(core.step({ type: 'HeartbeatTimeout' }));
@@ -122,7 +122,7 @@ describe('§7: a leader sends its snapshot', () => {
     expect(installs).toEqual([1, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 1]);
   });
 
-  test('once, however many commands come meanwhile', () => {
+  test('only once, however many commands arrive in the meantime', () => {
     const core = compacted();
     behind(core);
     for (let time = 0; time < 20; time++) {
@@ -139,7 +139,7 @@ describe('§7: a leader sends its snapshot', () => {
     expect(requests).toContainEqual(expect.objectContaining({ method: 'InstallSnapshot' }));
   });
 
-  test('and nothing on account of answers to heartbeats that come meanwhile', () => {
+  test('and sends nothing in response to heartbeat replies in the meantime', () => {
     const core = compacted();
     behind(core);
     const heartbeat = { term: 2, prevLogIndex: 2, prevLogTerm: 2, entries: [] };
@@ -147,14 +147,14 @@ describe('§7: a leader sends its snapshot', () => {
     expect(snapshotAnswered(core, { term: 2 }).requests).toHaveLength(1);
   });
 
-  test('and does not answer the refusals of a follower that waits for it', () => {
+  test('and ignores rejections from a follower that is waiting for it', () => {
     const core = compacted();
     behind(core);
     const reply = { success: false, conflictTerm: 0, conflictIndex: 1 };
     expect(answered(core, 2, { prevLogIndex: 2 }, reply).requests).toEqual([]);
   });
 
-  test('and goes on with the entries after it', () => {
+  test('and then continues with the entries after it', () => {
     const core = compacted();
     behind(core);
     const { requests } = snapshotAnswered(core, { term: 2 });
@@ -163,7 +163,7 @@ describe('§7: a leader sends its snapshot', () => {
     expect(requests).toMatchObject([{ to: 2, args: { prevLogIndex: 2, entries } }]);
   });
 
-  test('and knows only what that has brought, whatever its snapshot has become since', () => {
+  test('and sets matchIndex from the snapshot that it sent, not a newer one', () => {
     const core = compacted();
     behind(core);
     core.step({ type: 'Snapshot', index: 4, snapshot: 'abcd' });
@@ -172,7 +172,7 @@ describe('§7: a leader sends its snapshot', () => {
     expect(requests[0]).toMatchObject({ method: 'InstallSnapshot', args: { snapshot: 'abcd' } });
   });
 
-  test('and minds no old reply', () => {
+  test('and ignores a stale reply', () => {
     const core = compacted();
     answered(core, 2, { entries: log(2, 2, 2) });
     snapshotAnswered(core, { term: 2 });
@@ -186,7 +186,7 @@ describe('§7: a leader sends its snapshot', () => {
 });
 
 describe('Figure 13: a receiver of InstallSnapshot', () => {
-  test('takes the snapshot, and gives it to its service', () => {
+  test('installs the snapshot and delivers it to its service', () => {
     const core = follower({ currentTerm: 2 });
     const args = { term: 2, lastIncludedIndex: 5, lastIncludedTerm: 2, snapshot: 's' };
     const effects = installed(core, args);
@@ -210,7 +210,7 @@ describe('Figure 13: a receiver of InstallSnapshot', () => {
     expect(core.state.durable()).toMatchObject({ snapshotIndex: 2, snapshotTerm: 2 });
   });
 
-  test('takes none of what it has committed: the service is never taken back', () => {
+  test('ignores a snapshot of entries that it has already committed', () => {
     for (const lastIncludedIndex of [1, 2]) {
       const core = applied(1, 1);
       const effects = installed(core, { lastIncludedIndex });
@@ -220,7 +220,7 @@ describe('Figure 13: a receiver of InstallSnapshot', () => {
     expect(installed(applied(1, 1), { lastIncludedIndex: 3 }).apply).toHaveLength(1);
   });
 
-  test('answers AppendEntries that reach back behind its snapshot', () => {
+  test('accepts AppendEntries that start before the end of its snapshot', () => {
     const core = follower({ snapshotIndex: 3, snapshotTerm: 2, snapshot: 's' });
     const entries = log(1, 1, 2, 3, 3).slice(1);
     const args = { term: 3, prevLogIndex: 1, prevLogTerm: 1, entries, leaderCommit: 2 };
@@ -232,20 +232,20 @@ describe('Figure 13: a receiver of InstallSnapshot', () => {
     expect(termsOf(core)).toEqual([3, 3]);
   });
 
-  test('checks the last entry that its snapshot covers like any other', () => {
+  test("applies the consistency check to its snapshot's last entry", () => {
     const core = follower({ snapshotIndex: 3, snapshotTerm: 2, snapshot: 's' });
     const { reply } = sent(core, { term: 3, prevLogIndex: 3, prevLogTerm: 1 });
     expect(reply).toMatchObject({ success: false });
   });
 
-  test('says of a conflict where the term begins after its snapshot', () => {
+  test('reports a conflict index that lies after its snapshot', () => {
     const entries = log(1, 2, 2, 2).slice(2);
     const core = follower({ snapshotIndex: 2, snapshotTerm: 2, snapshot: 's', entries });
     const { reply } = sent(core, { term: 4, prevLogIndex: 4, prevLogTerm: 3 });
     expect(reply).toMatchObject({ success: false, conflictTerm: 2, conflictIndex: 3 });
   });
 
-  test('votes by what the snapshot covers', () => {
+  test("uses its snapshot's last entry when it votes", () => {
     const core = follower();
     installed(core, { lastIncludedIndex: 5, lastIncludedTerm: 1 });
     const args = { term: 2, lastLogTerm: 1 };
@@ -253,7 +253,7 @@ describe('Figure 13: a receiver of InstallSnapshot', () => {
     expect(asked(core, { ...args, lastLogIndex: 5 }).reply).toMatchObject({ voteGranted: true });
   });
 
-  test('as a leader it follows, and writes term and snapshot together', () => {
+  test('steps down if it is a leader, and persists term and snapshot together', () => {
     const core = leader();
     const { persist } = installed(core, { term: 3, lastIncludedIndex: 2, snapshot: 's' });
     expect(persist).toMatchObject({ vote: { currentTerm: 3, votedFor: undefined }, snapshot: 's' });

@@ -1,52 +1,52 @@
 import type { Env, Peer } from '../../sim/index.ts';
 import type { MakeRaft, Persister, Raft, ServerState } from '../contract.ts';
 
-/**
- * The contract of lab 4A: a replicated state machine. Requests are plain data, and so are answers.
- */
+/** The interfaces of lab 4A, the replicated state machine. Requests and results are plain data. */
 
-/** A service as a machine that every replica runs: its answers follow from the requests alone. */
+/** A deterministic service that every replica runs. Its results depend only on the requests. */
 export interface StateMachine {
   /**
-   * Carry a request out. It must not change the request, which belongs to the log, nor its answer
-   * afterwards, and must do and answer the same on every replica, at once: a promise is no answer.
-   * @param index its place in the log, from 1; absent if the layer below does not tell
+   * Executes a request and returns its result. It must be deterministic and synchronous, and must
+   * not mutate the request, which belongs to the log, or the result after returning it.
+   * @param index the request's one-based log index, if the lower layer provides it
    */
   doOp(request: unknown, index?: number): unknown;
   /**
-   * Its whole state: the same text on all who have carried out the same requests, be it by
-   * themselves or before the snapshot that they restored.
+   * Serialises the whole state. Replicas that have applied the same requests, directly or through a
+   * snapshot, must return the same string.
    */
   snapshot(): string;
-  /** Forget everything, and be what a snapshot says. */
+  /** Replaces the whole state with that of a snapshot. */
   restore(snapshot: string): void;
-  /** Answer a question from the state as it is, without changing it; absent = it cannot. */
+  /** Optionally answers a query from the current state without changing it. */
   read?(question: unknown): unknown;
 }
 
-/** What became of a request. */
+/** The outcome of a submitted request. */
 export type SubmitResult =
-  /** It was carried out, at this index of the log. */
+  /** The request was applied at this log index. */
   | { readonly err: 'OK'; readonly result: unknown; readonly index: number }
   | {
       readonly err: 'ErrWrongLeader';
-      /** Was it started here, and may it still be carried out, or have been? */
+      /** True if the request was started here, so it may have been executed or may still be. */
       readonly isMaybe: boolean;
-      /** Place among the peers of the server that may lead; undefined = not known. */
+      /** Index of the probable leader among the peers, if known. */
       readonly leader?: number | undefined;
     };
 
-/** A replica: the state machine, and Raft under it. */
+/** One replica: a state machine and the Raft server below it. */
 export interface Rsm {
   /**
-   * Have a request carried out by all replicas. Resolves exactly once, with its answer or with
-   * ErrWrongLeader; never, while this server believes that it leads but reaches no majority.
-   * @throws CommandTooLarge
+   * Replicates and executes a request. Resolves once, with the result or with ErrWrongLeader. It
+   * stays pending while this server believes that it is the leader but cannot reach a majority.
+   * @throws CommandTooLarge if the request does not fit in a log entry
    */
   submit(request: unknown): Promise<SubmitResult>;
-  /** The same for nodes without promises; `done` may be called at once. Absent = promises only. */
+  /**
+   * Optional callback version of `submit`, for synchronous nodes. `done` may be called immediately.
+   */
   propose?(request: unknown, done: (result: SubmitResult) => void): void;
-  /** What the machine's `read` says here, once it has applied everything up to an index. */
+  /** Calls the local state machine's `read` once this replica has applied the log up to `index`. */
   readAt?(index: number, question: unknown, done: (answer: unknown) => void): void;
   /** See {@link Raft.getState}. */
   getState(): ServerState;
@@ -54,26 +54,26 @@ export interface Rsm {
   readonly handlers: Raft['handlers'];
 }
 
-/** What a replica is given. */
+/** The configuration and lower layers that a replica is built on. */
 export interface RsmHost {
-  /** All servers of the cluster, this one among them; the same order everywhere. */
+  /** All servers of the cluster including this one, in the same order on every server. */
   readonly peers: readonly Peer[];
-  /** Its place among them. */
+  /** This server's index in `peers`. */
   readonly me: number;
   readonly persister: Persister;
-  /** Take a snapshot when Raft's state comes near so many bytes; -1 = never. */
+  /** Take a snapshot when Raft's state approaches this many bytes. -1 disables snapshots. */
   readonly maxRaftState: number;
   readonly makeRaft: MakeRaft;
 }
 
-/** Make a replica, from whatever the persister holds. */
+/** Creates a replica, restoring any state that the persister holds. */
 export interface MakeRsm {
   (env: Env, host: RsmHost, machine: StateMachine): Rsm;
-  /** It leaves no promise behind if its Raft leaves none; see {@link MakeRaft}. */
+  /** True if the replica creates no promises, provided that its Raft creates none. */
   readonly isSynchronous?: boolean;
 }
 
-/** The layer of lab 4A; a user's file exports it under this name. */
+/** The replaceable layer of lab 4A. A user's file exports it under this name. */
 export interface RsmLayers {
   readonly makeRsm: MakeRsm;
 }

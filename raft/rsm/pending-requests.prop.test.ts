@@ -19,7 +19,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('pending requests', () => {
-  test('answers everybody for whom there is an answer, once, and nobody else', () => {
+  test('completes exactly the requests that have a result, once each', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const pending = new PendingRequests();
@@ -60,31 +60,28 @@ describe('pending requests', () => {
       leave: (pending: PendingRequests) =>
         pending.answerWhere((w) => (w.index < 3 ? ok(w) : undefined)),
     },
-  ])(
-    'who enters while others are answered by $by waits for an answer of their own',
-    ({ leave }) => {
-      const pending = new PendingRequests();
-      const answered: string[] = [];
-      const enter = (id: string, index: number, done?: () => void): void =>
-        pending.enter({ id, index, term: 1 }, () => {
-          answered.push(id);
-          done?.();
-        });
-      enter('first', 1, () => {
-        enter('new at 1', 1);
-        enter('new at 2', 3);
+  ])('a request added during $by waits for its own result', ({ leave }) => {
+    const pending = new PendingRequests();
+    const answered: string[] = [];
+    const enter = (id: string, index: number, done?: () => void): void =>
+      pending.enter({ id, index, term: 1 }, () => {
+        answered.push(id);
+        done?.();
       });
-      enter('second', 1);
-      leave(pending);
-      expect(answered).toEqual(['first', 'second']);
-      expect(pending.isEmpty).toBe(false);
-      pending.answerWhere(ok);
-      expect(answered).toEqual(['first', 'second', 'new at 1', 'new at 2']);
-      expect(pending.isEmpty).toBe(true);
-    },
-  );
+    enter('first', 1, () => {
+      enter('new at 1', 1);
+      enter('new at 2', 3);
+    });
+    enter('second', 1);
+    leave(pending);
+    expect(answered).toEqual(['first', 'second']);
+    expect(pending.isEmpty).toBe(false);
+    pending.answerWhere(ok);
+    expect(answered).toEqual(['first', 'second', 'new at 1', 'new at 2']);
+    expect(pending.isEmpty).toBe(true);
+  });
 
-  test('answers in the order in which they came', () => {
+  test('completes requests in the order in which they were added', () => {
     const pending = new PendingRequests();
     const answered: string[] = [];
     for (const id of ['a', 'b', 'c']) {

@@ -7,11 +7,11 @@ interface Entry {
 }
 
 /**
- * Requests that were started here and are not answered yet, by their index. Each is answered
+ * The requests that were started on this server and await a result, by log index. Each is completed
  * exactly once.
  */
 export class PendingRequests {
-  /** Several may wait for one index: some were replaced in the log by entries of another leader. */
+  /** Several requests can wait for one index, if another leader overwrote the earlier ones. */
   private readonly byIndex = new Map<number, Entry[]>();
 
   get isEmpty(): boolean {
@@ -25,7 +25,7 @@ export class PendingRequests {
     else others.push(entry);
   }
 
-  /** Answer the requests that wait for an index. */
+  /** Completes all requests that wait for `index`. */
   answerAt(index: number, answer: (waiting: Waiting) => SubmitResult): void {
     const entries = this.byIndex.get(index);
     if (entries === undefined) return;
@@ -33,7 +33,7 @@ export class PendingRequests {
     for (const { waiting, done } of entries) done(answer(waiting));
   }
 
-  /** Answer the requests for which `answer` gives a result; the others stay. */
+  /** Completes the requests for which `answer` returns a result, and keeps the others. */
   answerWhere(answer: (waiting: Waiting) => SubmitResult | undefined): void {
     for (const [index, entries] of [...this.byIndex]) {
       const leaving: [Entry, SubmitResult][] = [];

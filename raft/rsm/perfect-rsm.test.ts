@@ -13,8 +13,8 @@ interface Server {
   readonly machine: ListMachine;
 }
 
-/** Three servers on the stand-in, each with its own program. */
-async function course(
+/** Runs three servers on `perfectRsm`, each executing `work`. */
+async function runScript(
   faults: readonly FaultAction[],
   work: (server: Server) => void,
 ): Promise<Server[]> {
@@ -38,10 +38,10 @@ async function course(
   return [...servers.values()];
 }
 
-describe('the stand-in for consensus', () => {
-  test('carries all requests out on all servers, in one order', async () => {
+describe('perfectRsm', () => {
+  test('applies all requests on all servers in the same order', async () => {
     const answers: SubmitResult[] = [];
-    const servers = await course([], ({ env, rsm }) => {
+    const servers = await runScript([], ({ env, rsm }) => {
       for (const n of [0, 1, 2, 3]) {
         const done = (answer: SubmitResult): void => void answers.push(answer);
         env.setTimer(7 * n, () => rsm.propose!(`${env.id}.${n}`, done));
@@ -59,9 +59,9 @@ describe('the stand-in for consensus', () => {
     );
   });
 
-  test('answers after its latency; the others know it at most as long after that', async () => {
+  test('replies after its latency, and other servers follow within another', async () => {
     const times: [string, number][] = [];
-    await course([], ({ env, rsm }) => {
+    await runScript([], ({ env, rsm }) => {
       if (env.id === 's0') {
         env.setTimer(12, () => rsm.propose!('a', () => times.push(['answer', env.now()])));
       } else {
@@ -75,9 +75,9 @@ describe('the stand-in for consensus', () => {
     ]);
   });
 
-  test('a server that crashes comes back with all but what it had not started', async () => {
+  test('a restarted server recovers every request that reached the log', async () => {
     const crash: FaultAction = { id: 'f', kind: 'crash', atMs: 32, untilMs: 60, node: 's0' };
-    const servers = await course([crash], ({ env, rsm }) => {
+    const servers = await runScript([crash], ({ env, rsm }) => {
       if (env.incarnation > 1) return;
       for (const n of [0, 10, 20, 30, 40]) {
         env.setTimer(n, () => rsm.propose!(`${env.id} at ${n}`, () => {}));
@@ -91,7 +91,7 @@ describe('the stand-in for consensus', () => {
   });
 
   test('keeps a copy of each request, as Raft does', async () => {
-    const servers = await course([], ({ env, rsm }) => {
+    const servers = await runScript([], ({ env, rsm }) => {
       if (env.id !== 's0') return;
       const request = { n: 1 };
       rsm.propose!(request, () => {});
@@ -100,13 +100,13 @@ describe('the stand-in for consensus', () => {
     for (const { machine } of servers) expect(machine.items).toEqual([{ n: 1 }]);
   });
 
-  test('every server leads', async () => {
+  test('reports every server as the leader', async () => {
     const states: unknown[] = [];
-    await course([], ({ rsm }) => states.push(rsm.getState()));
+    await runScript([], ({ rsm }) => states.push(rsm.getState()));
     expect(states).toEqual([0, 1, 2].map((leader) => ({ term: 1, isLeader: true, leader })));
   });
 
-  test.each([0, -1, Number.NaN])('a latency of %d is refused', (latency) => {
+  test.each([0, -1, Number.NaN])('rejects a latency of %d', (latency) => {
     expect(() => perfectRsm(latency)).toThrow(RangeError);
   });
 });

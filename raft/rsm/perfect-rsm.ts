@@ -3,23 +3,23 @@ import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from './contra
 import { Replica } from './replica.ts';
 
 /**
- * A stand-in for Raft and the layer above it, which never fails: every server takes requests, and
- * each is carried out everywhere a fixed time later, in one order. Nodes do not talk to each other:
- * the log lives beside them, and outlives their crashes. For tests of services, and for whatever
- * wants to know what of its cost is consensus.
+ * An ideal replacement for Raft and the replicated state machine, for testing services and for
+ * measuring how much of their cost is consensus. Every server accepts requests, and all servers
+ * apply them in the same order after a fixed delay. Nodes do not exchange messages. The log is
+ * stored outside them and survives their crashes.
  *
- * The result is the layer for one cluster; make another one for the next.
- * @param latencyMs time from a request to its answer, and at most from that to all other servers;
- *   in ms, more than 0
- * @throws RangeError if it is not
+ * The result serves one cluster, so call this function again for each cluster.
+ * @param latencyMs the ms from a request to its result, and the maximum further delay until other
+ * servers apply it
+ * @throws RangeError if `latencyMs` is not positive
  */
 export function perfectRsm(latencyMs: number): MakeRsm {
-  // Without latency the servers would look at the log for ever, at one instant.
+  // With zero latency, the servers would poll the log forever without time advancing.
   if (!(latencyMs > 0)) throw new RangeError(`expected more than 0 ms, got ${latencyMs}`);
   const log: unknown[] = [];
   const make: MakeRsm = (env: Env, { me }: RsmHost, machine: StateMachine): Rsm => {
     const replica = new Replica(env.id, machine);
-    /** @returns the answer of the last request that is new here */
+    /** Applies all new log entries, and returns the result of the last one. */
     const catchUp = (): unknown => {
       let result: unknown;
       while (replica.lastApplied < log.length) {
@@ -32,7 +32,7 @@ export function perfectRsm(latencyMs: number): MakeRsm {
       env.setTimer(latencyMs, watch);
     };
     const propose = (request: unknown, done: (result: SubmitResult) => void): void => {
-      // A copy, as Raft's log has one.
+      // Copy the request, as Raft's log would.
       const { value } = pack(request);
       env.setTimer(latencyMs, () => {
         const index = log.push(value);

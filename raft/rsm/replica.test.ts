@@ -13,7 +13,7 @@ const failing = (error: unknown): StateMachine => ({
 });
 
 describe('a replica', () => {
-  test('knows how far it has come, and tells the machine the index', () => {
+  test('tracks lastApplied, and passes the index to the state machine', () => {
     const replica = new Replica('s0', new ListMachine());
     expect(replica.lastApplied).toBe(0);
     expect(replica.carryOut(1, 'a')).toBe('1: a');
@@ -22,7 +22,7 @@ describe('a replica', () => {
   });
 
   test.each(['', ' ', '12 34', 'ä\n\u{1f600}', 'x'.repeat(1_000_000)])(
-    'is again what its snapshot says, whatever the machine writes',
+    'restores its state from a snapshot with any content',
     (text) => {
       const machine = new ListMachine();
       const replica = new Replica('s0', machine);
@@ -36,7 +36,7 @@ describe('a replica', () => {
     },
   );
 
-  test('a machine that fails is an error that names server, index and request', () => {
+  test('reports a state machine error with the server, index and request', () => {
     const cause = new TypeError('no such thing');
     const replica = new Replica('s2', failing(cause));
     const fail = (): unknown => replica.carryOut(12, { op: 'frob', n: 1 });
@@ -52,12 +52,12 @@ describe('a replica', () => {
     ['a request that cannot be written down', 10n, 'on 10: gone'],
     ['a request that is nothing', undefined, 'on nothing: gone'],
     ['a request that is long', 'x'.repeat(1000), `on "${'x'.repeat(199)}: gone`],
-  ])('%s is named as well as can be', (_what, request, words) => {
+  ])('describes %s as well as possible in the error', (_what, request, words) => {
     const replica = new Replica('s0', failing('gone'));
     expect(() => replica.carryOut(1, request)).toThrow(words);
   });
 
-  test('a promise is no answer', () => {
+  test('rejects a state machine that returns a promise', () => {
     const machine: StateMachine = { ...failing(0), doOp: async () => 'later' };
     const replica = new Replica('s0', machine);
     expect(() => replica.carryOut(3, 'x')).toThrow(
@@ -65,7 +65,7 @@ describe('a replica', () => {
     );
   });
 
-  test('a crash is no failure of the machine', () => {
+  test('does not treat a crash as a state machine error', () => {
     const crash = new CrashSignal();
     expect(() => new Replica('s0', failing(crash)).carryOut(1, 'x')).toThrow(crash);
   });
@@ -75,7 +75,7 @@ describe('a local read', () => {
   const read = (replica: Replica, index: number, answers: unknown[]): void =>
     replica.readAt(index, 'how many', (answer) => answers.push([index, answer]));
 
-  test('waits for the index, and for nothing else', () => {
+  test('waits only until its index is applied', () => {
     const replica = new Replica('s0', new ListMachine());
     const answers: unknown[] = [];
     for (const index of [3, 0, 1, 3]) read(replica, index, answers);
@@ -93,7 +93,7 @@ describe('a local read', () => {
     expect(answers).toHaveLength(4);
   });
 
-  test('is answered from a snapshot beyond its index, in the order of the indices', () => {
+  test('is served in index order by a snapshot beyond its index', () => {
     const replica = new Replica('s0', new ListMachine());
     const answers: unknown[] = [];
     for (const index of [5, 4, 9]) read(replica, index, answers);
@@ -106,7 +106,7 @@ describe('a local read', () => {
     expect(answers.at(-1)).toEqual([7, 2]);
   });
 
-  test('may ask again while it is answered', () => {
+  test('can start another read from its callback', () => {
     const replica = new Replica('s0', new ListMachine());
     const answers: unknown[] = [];
     replica.readAt(1, 'how many', () => {

@@ -1,13 +1,16 @@
 import { CrashSignal } from '../../sim/index.ts';
 import type { StateMachine } from './contract.ts';
 
-/** A state machine that failed on a request: a bug of the service, the same on every replica. */
+/**
+ * Thrown when a state machine fails on a request. This is a bug in the service and affects every
+ * replica.
+ */
 export class StateMachineError extends Error {
   override readonly name = 'StateMachineError';
 
   constructor(node: string, index: number, request: unknown, cause: unknown) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const command = textOf(request).slice(0, 200);
+    const command = formatRequest(request).slice(0, 200);
     super(`the state machine of ${node} fails at index ${index} on ${command}: ${reason}`, {
       cause,
     });
@@ -15,8 +18,8 @@ export class StateMachineError extends Error {
 }
 
 /**
- * Have a state machine carry a request out. If it fails, it is known where and on what.
- * @throws StateMachineError
+ * Executes a request on a state machine.
+ * @throws StateMachineError with the node, index and request if the state machine throws
  */
 export function carryOut(
   machine: StateMachine,
@@ -26,7 +29,7 @@ export function carryOut(
 ): unknown {
   try {
     const result = machine.doOp(request, index);
-    // The request would be carried out at a later time, which differs between replicas.
+    // An asynchronous request would take effect later, at a different point on each replica.
     if (isPromise(result)) throw new TypeError('it answers with a promise');
     return result;
   } catch (error) {
@@ -35,28 +38,28 @@ export function carryOut(
   }
 }
 
-/** The state machine on one server, and how far it has come. */
+/** The state machine on one server, and its position in the log. */
 export class Replica {
-  /** Index of the last request that it has carried out, or has in its snapshot. */
+  /** Index of the last request that was applied, directly or through a snapshot. */
   lastApplied = 0;
   private readonly node: string;
   private readonly machine: StateMachine;
-  /** Questions for later, by the index that they wait for. */
-  private readonly questions = new Map<number, (() => void)[]>();
+  /** Pending `readAt` queries, by the index that they wait for. */
+  private readonly pendingReads = new Map<number, (() => void)[]>();
 
   constructor(node: string, machine: StateMachine) {
     this.node = node;
     this.machine = machine;
   }
 
-  /** @throws StateMachineError */
+  /** Applies the request at `index`. Throws a StateMachineError if the state machine fails. */
   carryOut(index: number, request: unknown): unknown {
     const result = carryOut(this.machine, this.node, index, request);
     this.reach(index);
     return result;
   }
 
-  /** A snapshot of the machine, with the index up to which it goes. */
+  /** Returns a snapshot of the state machine, prefixed with the last applied index. */
   snapshot(): string {
     return `${this.lastApplied} ${this.machine.snapshot()}`;
   }
@@ -71,23 +74,23 @@ export class Replica {
   readAt(index: number, question: unknown, done: (answer: unknown) => void): void {
     const answer = (): void => done(this.machine.read?.(question));
     if (index <= this.lastApplied) return answer();
-    this.questions.set(index, [...(this.questions.get(index) ?? []), answer]);
+    this.pendingReads.set(index, [...(this.pendingReads.get(index) ?? []), answer]);
   }
 
   private reach(index: number): void {
-    const { questions } = this;
+    const { pendingReads } = this;
     this.lastApplied = index;
-    if (questions.size === 0) return;
-    for (const waiting of [...questions.keys()].toSorted((a, b) => a - b)) {
+    if (pendingReads.size === 0) return;
+    for (const waiting of [...pendingReads.keys()].toSorted((a, b) => a - b)) {
       if (waiting > index) return;
-      for (const answer of questions.get(waiting)!) answer();
-      questions.delete(waiting);
+      for (const answer of pendingReads.get(waiting)!) answer();
+      pendingReads.delete(waiting);
     }
   }
 }
 
-/** For any value, also one that has no JSON. */
-function textOf(request: unknown): string {
+/** Formats a request for an error message, even if it cannot be converted to JSON. */
+function formatRequest(request: unknown): string {
   try {
     return JSON.stringify(request) ?? 'nothing';
   } catch {

@@ -1,4 +1,4 @@
-/** Whatever a right Raft may do, everybody is told the truth, once. */
+/** Checks that every request gets exactly one truthful result under any legal Raft behaviour. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -11,9 +11,9 @@ import { makeRsm } from './rsm.ts';
 
 type Step =
   | { readonly do: 'propose' | 'commit' | 'elect' }
-  /** Another leader replaces so many entries by so many of its own. */
+  /** Another leader replaces `drop` entries with `add` entries of its own. */
   | { readonly do: 'usurp'; readonly drop: number; readonly add: number }
-  /** So many entries are committed elsewhere, and arrive as a snapshot. */
+  /** Entries are committed elsewhere and arrive as a snapshot. */
   | { readonly do: 'install'; readonly entries: number }
   | { readonly do: 'wait'; readonly ms: number };
 
@@ -27,11 +27,11 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ do: fc.constant('wait' as const), ms: fc.constantFrom(1, 30, 60) }),
 );
 
-/** A log as Raft would have it, of which a part is committed, and a replica on it. */
-class Course {
+/** Simulates a partly committed Raft log with a replica on top. */
+class TestRun {
   readonly raft = new ScriptedRaft();
   readonly machine = new ListMachine();
-  /** What each request was answered; more than one answer is one too many. */
+  /** The results of each request. There must never be more than one. */
   readonly answers = new Map<string, SubmitResult[]>();
   committed = 0;
   private others = 0;
@@ -44,7 +44,7 @@ class Course {
     if (world.failure !== undefined) throw new Error(world.failure.message);
   }
 
-  /** Requests in the log up to an index. */
+  /** Returns the requests in the log up to an index. */
   requests(to: number): unknown[] {
     return this.raft.log.slice(1, to + 1).map((entry) => (entry as { request: unknown }).request);
   }
@@ -90,16 +90,16 @@ class Course {
   }
 }
 
-test('every request is answered once, and truly', async () => {
+test('every request gets exactly one result, and it is truthful', async () => {
   const seen = { OK: 0, 'surely not': 0, maybe: 0, 'maybe, and it was': 0 };
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
-      const course = new Course();
-      await course.run(steps);
-      const all = course.requests(course.committed);
+      const runScript = new TestRun();
+      await runScript.run(steps);
+      const all = runScript.requests(runScript.committed);
 
-      expect(course.machine.items).toEqual(all);
-      for (const [name, answers] of course.answers) {
+      expect(runScript.machine.items).toEqual(all);
+      for (const [name, answers] of runScript.answers) {
         expect(answers).toHaveLength(1);
         const answer = answers[0]!;
         if (answer.err === 'OK') {

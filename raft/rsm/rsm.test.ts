@@ -8,7 +8,9 @@ import { ScriptedRaft } from '../testing/scripted-raft.ts';
 import type { Rsm, SubmitResult } from './contract.ts';
 import { makeRsm } from './rsm.ts';
 
-/** One replica on a scripted Raft, in a world that proves that it leaves no promise behind. */
+/**
+ * Runs one replica on a scripted Raft, in a strict world that verifies that it creates no promises.
+ */
 class Bench {
   readonly raft = new ScriptedRaft();
   readonly machine = new ListMachine();
@@ -16,10 +18,10 @@ class Bench {
   maxRaftState = -1;
   rsm!: Rsm;
   env!: Env;
-  /** What requests were answered, and when. */
+  /** The result of each request, with its time. */
   readonly answers: (readonly [name: string, result: SubmitResult, atMs: number])[] = [];
 
-  /** Run a script, and see that nothing fails. */
+  /** Runs a script and asserts that the run does not fail. */
   async run(script: () => void): Promise<this> {
     const world = new World(1, { host: nodeHost(), isStrict: true });
     world.addNode(
@@ -57,7 +59,7 @@ const wrongLeader = (isMaybe: boolean, leader?: number): SubmitResult => ({
 });
 
 describe('a request', () => {
-  test('is answered with its result and index when it has been carried out here', async () => {
+  test('returns its result and index once it is applied locally', async () => {
     const bench = new Bench();
     const { answers, raft } = await bench.run(() => {
       bench.propose('a');
@@ -73,7 +75,7 @@ describe('a request', () => {
     expect(raft.log).toHaveLength(3);
   });
 
-  test('is refused at once by a server that does not lead, which says who may', async () => {
+  test('is rejected immediately by a follower, with a leader hint', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => {
       bench.raft.depose(2);
@@ -83,7 +85,7 @@ describe('a request', () => {
     expect(answers).toEqual([['a', wrongLeader(false, 2), 0]]);
   });
 
-  test('that Raft does not take is an error, and nobody waits for it', async () => {
+  test('that Raft rejects throws, and is not left pending', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => {
       bench.raft.error = new CommandTooLarge(2, 1);
@@ -96,7 +98,7 @@ describe('a request', () => {
     expect(answers.map(([name, { err }]) => [name, err])).toEqual([['b', 'OK']]);
   });
 
-  test('whose place another one takes is gone for good, though the index is its own', async () => {
+  test('whose index is taken by another request fails definitely', async () => {
     const bench = new Bench();
     const { answers, machine } = await bench.run(() => {
       bench.propose('a');
@@ -107,7 +109,7 @@ describe('a request', () => {
     expect(answers).toEqual([['a', wrongLeader(false, 1), 20]]);
   });
 
-  test('of the same words is still another one', async () => {
+  test('is distinguished from another request with the same content', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => {
       bench.propose('a');
@@ -116,19 +118,19 @@ describe('a request', () => {
     expect(answers).toEqual([['a', wrongLeader(false, 0), 20]]);
   });
 
-  test('is given up within 50 ms of the loss of leadership, and may still happen', async () => {
+  test("fails as 'maybe' within 50 ms of losing leadership", async () => {
     const bench = new Bench();
     const { answers, machine } = await bench.run(() => {
       bench.propose('a');
       bench.at(130, () => bench.raft.depose(2));
-      // It was replicated, and the next leader commits it: too late for an answer.
+      // The next leader commits the entry, but the request has already failed.
       bench.at(400, () => bench.raft.commit(1));
     });
     expect(answers).toEqual([['a', wrongLeader(true, 2), 150]]);
     expect(machine.items).toEqual(['a']);
   });
 
-  test('is given up though the server leads again, since it leads another term', async () => {
+  test('fails even if the server is re-elected, because the term differs', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => {
       bench.propose('a');
@@ -138,13 +140,13 @@ describe('a request', () => {
     expect(answers).toEqual([['a', wrongLeader(true, 0), 50]]);
   });
 
-  test('waits for as long as the server leads, if nothing is committed', async () => {
+  test('stays pending while the server leads and nothing is committed', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => bench.propose('a'));
     expect(answers).toEqual([]);
   });
 
-  test('waits beside a later one at its index, and each is answered as it deserves', async () => {
+  test('can share its index with a later one, and each gets its own result', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => {
       bench.propose('early');
@@ -163,7 +165,7 @@ describe('a request', () => {
     ]);
   });
 
-  test('may be made by whoever is just answered', async () => {
+  test('can be submitted from the callback of another request', async () => {
     const bench = new Bench();
     const { answers } = await bench.run(() => {
       bench.rsm.propose!('a', () => {
@@ -175,7 +177,7 @@ describe('a request', () => {
     expect(answers).toEqual([['b', { err: 'OK', result: '2: a b', index: 2 }, 0]]);
   });
 
-  test('of another life of the server is not taken for one of this life', async () => {
+  test('has a different id in each incarnation of the server', async () => {
     const ids = [];
     for (const crashes of [0, 1]) {
       const raft = new ScriptedRaft();
@@ -200,7 +202,7 @@ describe('a request', () => {
 });
 
 describe('a snapshot from the leader', () => {
-  test('replaces the state, and leaves open what became of requests it covers', async () => {
+  test("replaces the state, and fails the requests that it covers as 'maybe'", async () => {
     const bench = new Bench();
     const { answers, machine, raft } = await bench.run(() => {
       for (const name of ['a', 'b', 'c']) bench.propose(name);
@@ -229,7 +231,7 @@ describe('a snapshot from the leader', () => {
   });
 });
 
-describe('snapshots of its own', () => {
+describe('local snapshots', () => {
   test.each([
     { maxRaftState: 100, sizes: [50, 99, 100, 40, 150], at: [3, 5] },
     { maxRaftState: 0, sizes: [0, 1, 2], at: [1, 2, 3] },
@@ -256,7 +258,7 @@ describe('snapshots of its own', () => {
     },
   );
 
-  test('are there before anything else when the server starts again', async () => {
+  test('are restored first when the server restarts', async () => {
     const bench = new Bench();
     bench.persister.snapshot = '12 ["a","b"]';
     const read: unknown[] = [];
@@ -274,7 +276,7 @@ describe('snapshots of its own', () => {
   });
 });
 
-test('a state machine that fails ends the run, with server, index and command', async () => {
+test('a state machine error ends the run with the server, index and command', async () => {
   const raft = new ScriptedRaft();
   const world = new World(1, { host: nodeHost() });
   const machine = new ListMachine();
@@ -294,7 +296,7 @@ test('a state machine that fails ends the run, with server, index and command', 
   );
 });
 
-test('handlers and state are those of its Raft', async () => {
+test('the replica exposes the handlers and state of its Raft', async () => {
   const bench = new Bench();
   await bench.run(() => {
     expect(bench.rsm.getState()).toEqual({ term: 1, isLeader: true, leader: 0 });
@@ -302,7 +304,7 @@ test('handlers and state are those of its Raft', async () => {
   });
 });
 
-test('on a Raft that has promises each message is waited for, and submit promises', async () => {
+test('with an asynchronous Raft, apply and submit return promises', async () => {
   const raft = new ScriptedRaft(false);
   const world = new World(1, { host: nodeHost() });
   let result: unknown;

@@ -17,9 +17,9 @@ interface Entry {
 
 /** The calls that the replicated state machine makes to its Raft. */
 export interface RsmPorts {
-  /** Start a request with Raft and register who waits for it, in one step of the node. */
+  /** Starts a request in Raft and registers its waiter. Both must happen in the same step. */
   start(env: Env, start: () => Waiting | undefined, wait: (waiting: Waiting) => void): void;
-  /** Give Raft a snapshot of everything applied so far. */
+  /** Gives Raft a snapshot of everything applied so far. */
   compact(raft: Raft, replica: Replica): void;
 }
 
@@ -31,15 +31,15 @@ export const rsmPorts: RsmPorts = {
   compact: (raft, replica) => raft.snapshot(replica.lastApplied, replica.snapshot()),
 };
 
-/** What a replicated state machine is made of; a known bug is one rule or one port replaced. */
+/** The replaceable parts of the replicated state machine. A known bug replaces one rule or port. */
 export interface RsmParts {
   readonly rules: RsmRules;
   readonly ports: RsmPorts;
 }
 
 /**
- * The replicated state machine of lab 4A: requests go through Raft's log, every server carries them
- * out in its order, and the one that started a request answers it.
+ * The replicated state machine of lab 4A. Requests go through Raft's log, every server applies them
+ * in log order, and the server that started a request returns its result.
  */
 class ReplicatedMachine {
   readonly raft: Raft;
@@ -49,7 +49,7 @@ class ReplicatedMachine {
   private readonly parts: RsmParts;
   private readonly pending = new PendingRequests();
   private started = 0;
-  /** Bytes of Raft's state that the last snapshot left. */
+  /** Size of Raft's state right after the last snapshot, in bytes. */
   private sizeAfterLast = 0;
   private isWatching = false;
 
@@ -100,7 +100,7 @@ class ReplicatedMachine {
     const { rules } = this.parts;
     if (!rules.acceptsSnapshot(this.replica.lastApplied, index)) return;
     this.replica.restore(snapshot);
-    // Whether these requests are in the snapshot is not known.
+    // It is unknown whether the snapshot includes these pending requests.
     this.pending.answerWhere((waiting) => {
       if (waiting.index > index) return undefined;
       return this.wrongLeader(rules.mayHappen(waiting, 'snapshot'));
@@ -112,7 +112,7 @@ class ReplicatedMachine {
     const { rules, ports } = this.parts;
     if (maxRaftState < 0) return;
     const size = persister.stateSize();
-    // Raft may have dropped more by itself: for a snapshot of the leader's.
+    // Raft's state may have shrunk in the meantime, if it installed a snapshot from the leader.
     this.sizeAfterLast = Math.min(this.sizeAfterLast, size);
     if (!rules.needsSnapshot(size, maxRaftState, this.sizeAfterLast)) return;
     ports.compact(this.raft, this.replica);
@@ -120,8 +120,7 @@ class ReplicatedMachine {
   }
 
   /**
-   * Perhaps nothing will ever be committed at the index that a request waits for, so check the term
-   * regularly.
+   * Polls for lost leadership, because nothing may ever be committed at a pending request's index.
    */
   private watchLeadership(): void {
     if (this.isWatching) return;
@@ -143,7 +142,7 @@ class ReplicatedMachine {
   }
 }
 
-/** Our replicated state machine, of these parts. */
+/** Builds a replicated state machine from the given rules and ports. */
 export function rsmOf(parts: RsmParts): MakeRsm {
   const make: MakeRsm = (env, host, machine): Rsm => {
     const rsm = new ReplicatedMachine(env, host, machine, parts);
@@ -158,5 +157,5 @@ export function rsmOf(parts: RsmParts): MakeRsm {
   return Object.assign(make, { isSynchronous: true });
 }
 
-/** Our replicated state machine. */
+/** The reference replicated state machine. */
 export const makeRsm: MakeRsm = rsmOf({ rules: rsmRules, ports: rsmPorts });

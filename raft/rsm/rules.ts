@@ -1,55 +1,59 @@
 import type { ServerState } from '../contract.ts';
 
-/** A request that was started here, and whose fate is not known yet. */
+/** A request that was started on this server and whose outcome is not known yet. */
 export interface Waiting {
-  /** Unique among the requests of all servers and all their lives. */
+  /** Unique across all servers and all their incarnations. */
   readonly id: string;
-  /** Where it will stand in the log, if it is ever committed. */
+  /** The log index that the request will have if it is ever committed. */
   readonly index: number;
   /** The term in which it was started. */
   readonly term: number;
 }
 
 /**
- * The decisions of the replicated state machine, each a pure function, so that one of them can be
- * replaced by a wrong one.
+ * The replicated state machine's decisions, as pure functions. A known bug can replace any of them.
  */
 export interface RsmRules {
-  /** A request was carried out at the index of `waiting`: is it the same? */
+  /**
+   * Returns true if the request that was applied at the waiting request's index is that request.
+   */
   isSame(waiting: Waiting, applied: { readonly id: string; readonly index: number }): boolean;
-  /** Has the server lost the leadership in which a request was started? */
+  /**
+   * Returns true if the server is no longer the leader of the term in which the request started.
+   */
   hasLostLeadership(waiting: Waiting, state: ServerState): boolean;
-  /** May a request that the server gives up still be carried out, or have been? */
+  /** Returns true if a request that the server abandons may have been executed, or may still be. */
   mayHappen(
     waiting: Waiting,
     why: 'another took its place' | 'leadership lost' | 'snapshot',
   ): boolean;
   /**
-   * Is it time for a snapshot? All in bytes; `maxRaftState` is not -1.
-   * @param sizeAfterLast what was left of Raft's state after the last one; 0 = there was none
+   * Returns true if it is time to take a snapshot. Sizes are in bytes, and `maxRaftState` is never
+   * -1.
+   * @param sizeAfterLast size of Raft's state after the last snapshot, or 0 if there was none
    */
   needsSnapshot(stateSize: number, maxRaftState: number, sizeAfterLast: number): boolean;
-  /** Shall a snapshot that Raft hands over replace the state? */
+  /** Returns true if a snapshot delivered by Raft should replace the state. */
   acceptsSnapshot(lastApplied: number, index: number): boolean;
 }
 
 export const rsmRules: RsmRules = {
-  // An index may appear again: another leader's request at the same place, or an own one of a later
-  // term. Only the id tells them apart.
+  // An index can be reused, by another leader or by this server in a later term. Only the id
+  // identifies a request.
   isSame: ({ id }, applied) => id === applied.id,
 
-  // A leader that is deposed and elected again leads another term.
+  // Compare terms too, because the server may have been deposed and re-elected in between.
   hasLostLeadership: ({ term }, state) => !state.isLeader || state.term !== term,
 
-  // An entry that was replaced in the log is gone for good. Otherwise the next leader may have it,
-  // and commit it.
+  // An entry that was overwritten in the log is gone permanently. Any other entry may still be
+  // committed by the next leader.
   mayHappen: (_waiting, why) => why !== 'another took its place',
 
-  // By growth since the last snapshot: if entries that are not applied yet alone exceeded the
-  // limit, every request would cause another snapshot.
+  // Measure growth since the last snapshot. Otherwise, if unapplied entries alone exceeded the
+  // limit, every request would trigger another snapshot.
   needsSnapshot: (stateSize, maxRaftState, sizeAfterLast) =>
     stateSize - sizeAfterLast >= maxRaftState,
 
-  // An older snapshot would undo requests that were carried out since.
+  // An older snapshot would undo requests that were applied since.
   acceptsSnapshot: (lastApplied, index) => index > lastApplied,
 };

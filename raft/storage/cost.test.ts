@@ -61,7 +61,7 @@ const storages: [string, (disk: CountingDisk) => Storage][] = [
 const roles = ['leader', 'follower'] as const;
 type Role = (typeof roles)[number];
 
-/** What is written while a log grows by 1000 entries each time, up to 10,000. */
+/** Measures the writes for each 1,000 entries as a log grows to 10,000. */
 function costs(
   make: (disk: CountingDisk) => Storage,
   role: Role,
@@ -93,7 +93,7 @@ function costs(
   if (role === 'leader') take({ type: 'ElectionTimeout' });
   const found: { bytes: number; calls: number }[] = [];
   for (let index = 1; index < 10_000; index++) {
-    // Numbers from here on have four digits.
+    // From here on, indexes have four digits and records have equal sizes.
     if (index % 1000 === 0) found.push({ bytes: -disk.bytes, calls: -disk.calls });
     grow(index);
     if (index % snapshotEvery === 0) take({ type: 'Snapshot', index, snapshot: 'snapshot' });
@@ -108,17 +108,17 @@ function costs(
 
 describe.each(storages)('on %s', (_where, make) => {
   describe.each(roles)('a %s', (role) => {
-    test('writes the same for an entry, however long its log is', () => {
+    test('writes the same amount per entry, regardless of the log length', () => {
       const all = costs(make, role, Infinity);
 
       expect(all).toHaveLength(9);
       expect(all.filter(({ bytes, calls }) => bytes !== all[0]!.bytes || calls !== all[0]!.calls))
-        // A record of an entry and its two checksums.
+        // Each entry costs one record and two checksums.
         .toEqual([]);
       expect(all[0]!.bytes).toBeLessThan(60 * 1000);
     });
 
-    test('writes the same between two snapshots, however many there were', () => {
+    test('writes the same amount between any two snapshots', () => {
       const all = costs(make, role, 100);
 
       expect(new Set(all.map(({ bytes }) => bytes)).size).toBe(1);

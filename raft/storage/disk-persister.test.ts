@@ -6,7 +6,7 @@ import { DamagedState } from './record.ts';
 
 class Crash extends Error {}
 
-/** A disk that crashes its node before the change of a number, from 0. */
+/** A fake disk that crashes its node after a given number of changes. */
 class FakeDisk {
   readonly files: Map<string, string>;
   left: number;
@@ -82,7 +82,7 @@ function heldBy(disk: FakeDisk): Held {
 const NOTHING: Held = { state: '', snapshot: undefined };
 
 describe('a persister on a disk', () => {
-  test('holds what it was given, in the life that gave it and in the next', () => {
+  test('returns what it was given, before and after a restart', () => {
     const property = fc.property(changes, (script) => {
       const disk = new FakeDisk();
       const persister = open(disk);
@@ -100,7 +100,7 @@ describe('a persister on a disk', () => {
     fc.assert(property);
   });
 
-  test('holds all of a change or nothing after a crash between any two calls of the disk', () => {
+  test('applies a change atomically, wherever a crash interrupts it', () => {
     const property = fc.property(changes, fc.array(fc.nat(3)), (script, crashes) => {
       const disk = new FakeDisk();
       let held = NOTHING;
@@ -123,7 +123,7 @@ describe('a persister on a disk', () => {
     fc.assert(property, { numRuns: 300 });
   });
 
-  test('leaves no old additions behind once it has saved, crash or not', () => {
+  test('removes old incremental files on save, even after a crash', () => {
     const disk = new FakeDisk();
     const persister = open(disk);
     for (const addition of ['a', 'b', 'c']) persister.append(addition);
@@ -135,7 +135,7 @@ describe('a persister on a disk', () => {
     expect([...disk.files.keys()]).toEqual(['raft/state']);
   });
 
-  test('minds no files that are not its own', () => {
+  test('ignores unrelated files', () => {
     const disk = new FakeDisk([
       ['kv', 'x'],
       ['raft/notes', 'y'],
@@ -143,14 +143,14 @@ describe('a persister on a disk', () => {
     expect(heldBy(disk)).toEqual(NOTHING);
   });
 
-  test('keeps a snapshot that is empty', () => {
+  test('preserves an empty snapshot', () => {
     const disk = new FakeDisk();
     open(disk).save('state', '');
     expect(heldBy(disk)).toEqual({ state: 'state', snapshot: '' });
   });
 });
 
-describe('a damaged file is named, and never believed', () => {
+describe('a damaged file is detected and named', () => {
   function written(): FakeDisk {
     const disk = new FakeDisk();
     const persister = open(disk);
@@ -174,7 +174,7 @@ describe('a damaged file is named, and never believed', () => {
     }
   });
 
-  test.each(['raft/state', 'raft/1', 'raft/2'])('a file %s that was written by halves', (file) => {
+  test.each(['raft/state', 'raft/1', 'raft/2'])('a partly written %s', (file) => {
     const content = written().files.get(file)!;
     for (let length = 0; length < content.length; length++) {
       const disk = written();
@@ -183,7 +183,7 @@ describe('a damaged file is named, and never believed', () => {
     }
   });
 
-  test('a file that holds, whole, what was meant for another one', () => {
+  test('a file that holds the intact content of another file', () => {
     const files = [...written().files.keys()];
     for (const file of files) {
       for (const other of files.filter((name) => name !== file)) {
@@ -194,13 +194,13 @@ describe('a damaged file is named, and never believed', () => {
     }
   });
 
-  test('an addition that is missing before another one', () => {
+  test('a gap in the incremental files', () => {
     const disk = written();
     disk.files.delete('raft/1');
     expect(() => open(disk)).toThrow('raft/2: the one before it is missing');
   });
 
-  test('a whole state that is missing', () => {
+  test('a missing base file', () => {
     const disk = written();
     disk.files.delete('raft/state');
     expect(() => open(disk)).toThrow('raft/1: the one before it is missing');

@@ -10,10 +10,11 @@ import {
 } from './state-files.ts';
 
 /**
- * The persister of the labs on a node's disk. `save` writes one file, so that state and snapshot
- * change together; every addition is a file of its own, so that it costs what is added.
+ * Implements the labs' persister on a node's disk. `save` writes a single file, so that the state
+ * and snapshot change together. Each `append` writes its own file, so its cost depends only on its
+ * size.
  *
- * @throws DamagedState if a file does not hold what was written
+ * @throws DamagedState if a file is corrupt
  */
 export function diskPersister({ disk }: Env): Persister {
   const files = readStateFiles(disk);

@@ -9,7 +9,7 @@ import { diskStorage, type StateDisk } from './disk-storage.ts';
 import { DamagedState } from './record.ts';
 import type { Storage } from './storage.ts';
 
-/** A state to which one more thing has happened, and the change as the core tells it. */
+/** Returns the state after one more change, and that change as the core would report it. */
 function after(before: Durable, kind: 'vote' | 'entry' | 'snapshot'): [Durable, Changes] {
   const { currentTerm: term, snapshotIndex, entries } = before;
   const lastIndex = snapshotIndex + entries.length;
@@ -35,10 +35,10 @@ function after(before: Durable, kind: 'vote' | 'entry' | 'snapshot'): [Durable, 
   return [whole, { ...none, snapshot }];
 }
 
-/** A storage, the state that it was given last, and what it has promised to be durable. */
+/** Wraps a storage, and tracks the states that were written and acknowledged as durable. */
 class Writer {
   readonly storage: Storage;
-  /** The states that the disk may hold: the promised one, and those after it. */
+  /** Every state written so far. The disk may hold the acknowledged one or any later one. */
   readonly states: Durable[];
   promised = 0;
 
@@ -54,7 +54,7 @@ class Writer {
     let isInside = true;
     const done = (): void => {
       expect(isInside).toBe(false);
-      // In the order of the calls.
+      // Writes must be acknowledged in call order.
       expect(this.promised).toBe(number - 1);
       this.promised = number;
     };
@@ -83,8 +83,8 @@ const anyCrash: fc.Arbitrary<Crash> = fc.record({
 });
 
 /**
- * A node carries out a script, one life after the other, each of which ends at a crash point.
- * @returns how many crashes there were, and how many of them left more than was promised
+ * Runs a script over several incarnations, each of which ends at a crash point.
+ * @returns the number of crashes, and how many of them preserved more than was acknowledged
  */
 async function live(disk: string, seed: number, script: Step[], crashes: Crash[]) {
   const faults = crashes.map((crash, place): FaultAction => {
@@ -107,7 +107,7 @@ async function live(disk: string, seed: number, script: Step[], crashes: Crash[]
         expect(possible).toContainEqual(found);
         if (possible.length > 1) seen[isEqual(found, possible[0]!) ? 'lost' : 'kept']++;
       }
-      // The service comes up from the same files.
+      // The service must find the same snapshot in the files.
       expect(snapshot ?? '').toBe(found.snapshot);
       writer = new Writer(env.disk);
       expect(env.disk.exists('raft/unfinished')).toBe(false);
@@ -134,7 +134,7 @@ function lookAt(env: Env): [Durable, string | undefined] {
 const isEqual = (a: Durable, b: Durable): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 describe.each([...diskProfiles.keys()])('a storage on a disk (%s)', (profile) => {
-  test('holds what it has promised, and only states there were, whenever it crashes', async () => {
+  test('recovers an acknowledged or later state after any crash', async () => {
     const seen = { crashes: 0, kept: 0, lost: 0 };
     const crashes = fc.array(anyCrash, { minLength: 1, maxLength: 3 });
     const property = fc.asyncProperty(fc.nat(), anyScript, crashes, async (seed, script, at) => {
@@ -150,8 +150,8 @@ describe.each([...diskProfiles.keys()])('a storage on a disk (%s)', (profile) =>
   });
 });
 
-/** A disk on which nothing is synced before somebody says so; with a note of each call. */
-class HandDisk implements StateDisk {
+/** A fake disk that logs every call, and only completes an fsync when the test says so. */
+class ManualDisk implements StateDisk {
   readonly files: Map<string, string> = new Map();
   readonly calls: string[] = [];
   readonly flushing: (() => void)[] = [];
@@ -180,7 +180,7 @@ class HandDisk implements StateDisk {
     this.flushing.push(() => done(undefined));
   }
 
-  /** Everything that is being written comes to its end. */
+  /** Completes all pending writes, and returns the logged calls. */
   settle(): string[] {
     for (let next = this.flushing.shift(); next !== undefined; next = this.flushing.shift()) next();
     return this.calls.splice(0);
@@ -195,8 +195,8 @@ describe('group commit', () => {
     `flush ${file}`,
   ];
 
-  test('changes that come while an fsync is under way share the next file', () => {
-    const disk = new HandDisk();
+  test('changes made during an fsync are batched into the next file', () => {
+    const disk = new ManualDisk();
     const writer = new Writer(disk);
     for (let i = 0; i < 10; i++) writer.change('entry');
     expect(disk.settle()).toEqual([...written('raft/0'), ...written('raft/1')]);
@@ -204,8 +204,8 @@ describe('group commit', () => {
     expect(new Writer(disk).states).toEqual(writer.states.slice(-1));
   });
 
-  test('nothing is promised by the end of an fsync that began before it came', () => {
-    const disk = new HandDisk();
+  test('a change is not acknowledged by an fsync that started before it', () => {
+    const disk = new ManualDisk();
     const writer = new Writer(disk);
     writer.change('entry');
     writer.change('vote');
@@ -217,8 +217,8 @@ describe('group commit', () => {
     expect(promised).toEqual([0, 1, 1, 2]);
   });
 
-  test('a snapshot takes with it what waits, before it and after it', () => {
-    const disk = new HandDisk();
+  test('a snapshot is batched with the waiting changes before and after it', () => {
+    const disk = new ManualDisk();
     const writer = new Writer(disk);
     for (const kind of ['entry', 'entry', 'snapshot', 'entry', 'vote'] as const) {
       writer.change(kind);
@@ -233,8 +233,8 @@ describe('group commit', () => {
     expect(disk.list()).toEqual(['raft/state']);
   });
 
-  test('left-overs that a crash has brought back go with the next snapshot', () => {
-    const disk = new HandDisk();
+  test('obsolete files restored by a crash are removed by the next snapshot', () => {
+    const disk = new ManualDisk();
     const writer = new Writer(disk);
     writer.change('entry');
     disk.settle();
@@ -250,8 +250,8 @@ describe('group commit', () => {
     expect(disk.list()).toEqual(['raft/state']);
   });
 
-  test('a change costs what has changed, however long the log', () => {
-    const disk = new HandDisk();
+  test('the cost of a change does not depend on the log length', () => {
+    const disk = new ManualDisk();
     const writer = new Writer(disk);
     for (let i = 0; i < 300; i++) {
       writer.change('vote');
@@ -264,8 +264,8 @@ describe('group commit', () => {
 });
 
 describe('a damaged file', () => {
-  function written(): HandDisk {
-    const disk = new HandDisk();
+  function written(): ManualDisk {
+    const disk = new ManualDisk();
     const writer = new Writer(disk);
     for (const kind of ['entry', 'snapshot', 'entry', 'vote'] as const) {
       writer.change(kind);
@@ -275,7 +275,7 @@ describe('a damaged file', () => {
     return disk;
   }
 
-  test.each(['raft/state', 'raft/1', 'raft/2'])('%s is named, and never believed', (file) => {
+  test.each(['raft/state', 'raft/1', 'raft/2'])('%s is detected and named', (file) => {
     const content = written().files.get(file)!;
     for (let at = 0; at < content.length; at += 7) {
       for (const damaged of [
@@ -287,13 +287,13 @@ describe('a damaged file', () => {
         const open = () => diskStorage(disk).recover();
         expect(open).toThrow(DamagedState);
         expect(open).toThrow(`${file}: it does not match its checksum`);
-        // It stays as it was found.
+        // Recovery must not modify the damaged file.
         expect(disk.files.get(file)).toBe(damaged);
       }
     }
   });
 
-  test('that was not finished is none: it was never promised, and it goes', () => {
+  test('is harmless if it was unfinished, and is removed', () => {
     const disk = written();
     const state = diskStorage(disk).recover();
     disk.files.set('raft/unfinished', disk.files.get('raft/state')!.slice(0, 20));
@@ -302,12 +302,12 @@ describe('a damaged file', () => {
   });
 
   test('a server that never ran has nothing to recover', () => {
-    expect(diskStorage(new HandDisk()).recover()).toEqual(NOTHING);
+    expect(diskStorage(new ManualDisk()).recover()).toEqual(NOTHING);
   });
 });
 
 describe('a disk that fails', () => {
-  /** Two changes, of which the disk fails one; then a third. */
+  /** Makes two changes, one of which the disk fails, and then a third. */
   async function fail(ops: ('write' | 'fsync')[]) {
     const faults: FaultAction[] = [
       { id: 'f', kind: 'disk-error', atMs: 10, untilMs: 20, node: 'n', ops, ppm: 1_000_000 },
@@ -332,14 +332,14 @@ describe('a disk that fails', () => {
     return { world, promised: writer.promised, errors, disk: world.machine('n').disk };
   }
 
-  test('ends the run with the error of an fsync, and node and file', async () => {
+  test('ends the run with the fsync error, the node and the file', async () => {
     const { world, promised } = await fail(['fsync']);
     expect(world.failure).toMatchObject({ kind: 'crash', rule: 'uncaught error', node: 'n' });
     expect(world.failure?.message).toBe('DiskError: EIO: disk.fsync of "raft/unfinished" failed');
     expect(promised).toBe(1);
   });
 
-  test('a write that failed is thrown, and nothing is written or promised ever after', async () => {
+  test('throws a failed write, and writes or acknowledges nothing afterwards', async () => {
     const { errors, promised, disk } = await fail(['write']);
     expect(errors.map(String)).toEqual(['DiskError: EIO: disk.write of "raft/unfinished" failed']);
     expect(promised).toBe(1);

@@ -13,29 +13,31 @@ import {
 } from './state-files.ts';
 import { recordOf, replayRecords, type Storage, wholeRecord } from './storage.ts';
 
-/** What it needs of a node's disk. */
+/** The disk operations that the storage uses. */
 export type StateDisk = Pick<
   Disk,
   'list' | 'exists' | 'read' | 'write' | 'rename' | 'remove' | 'flush'
 >;
 
-/** Changes that become durable together, as one file. */
-interface Group {
-  /** Records, one a line. */
+/** A batch of changes that become durable together, as one file. */
+interface Batch {
+  /** The records, one per line. */
   text: string;
-  /** They begin with the whole state, of which this is the snapshot; undefined = an addition. */
+  /**
+   * Set if the batch starts with the whole state and replaces the base file. Otherwise undefined.
+   */
   snapshot: string | undefined;
   readonly done: (() => void)[];
 }
 
 /**
- * Storage on a node's own disk, in the files of `diskPersister`. A file is written under another
- * name and synced before it is given its own, which is synced, too: it is there whole or not at
- * all. Changes that come while a file is written wait, and go into the next one together (group
- * commit), so that a slow disk costs waiting time and not throughput.
+ * Creates storage on a node's own disk, with the same file layout as `diskPersister`. Each file is
+ * written under a temporary name, synced, renamed and synced again, so it is either complete or
+ * absent. Changes that arrive during a write are batched into the next file (group commit), so a
+ * slow disk increases latency but does not limit throughput.
  *
- * If the disk fails, the error is thrown and nothing is written afterwards: after a failed fsync it
- * is not known what is durable, and trying again would hide that.
+ * A disk error is thrown and stops all further writes. After a failed fsync it is unknown what is
+ * durable, and a retry would hide that.
  */
 export function diskStorage(disk: StateDisk): Storage {
   return new DiskStorage(disk);
@@ -43,11 +45,11 @@ export function diskStorage(disk: StateDisk): Storage {
 
 class DiskStorage implements Storage {
   private readonly disk: StateDisk;
-  /** Number of the next addition, and of the oldest one that is still there. */
+  /** Number of the next incremental file. `oldest` is the oldest one still on disk. */
   private next = 0;
   private oldest = 0;
   private isWriting = false;
-  private waiting: Group | undefined = undefined;
+  private waiting: Batch | undefined = undefined;
 
   constructor(disk: StateDisk) {
     this.disk = disk;
@@ -67,16 +69,16 @@ class DiskStorage implements Storage {
   }
 
   persist(changes: Changes, whole: () => Durable, done: () => void): void {
-    const group = (this.waiting ??= { text: '', snapshot: undefined, done: [] });
+    const batch = (this.waiting ??= { text: '', snapshot: undefined, done: [] });
     const { snapshot } = changes;
     if (snapshot === undefined) {
-      group.text += writeRecord(recordOf(changes));
+      batch.text += writeRecord(recordOf(changes));
     } else {
-      // The whole state includes all changes that wait before it.
-      group.text = writeRecord(wholeRecord(whole()));
-      group.snapshot = snapshot;
+      // The whole state already includes all earlier changes in this batch.
+      batch.text = writeRecord(wholeRecord(whole()));
+      batch.snapshot = snapshot;
     }
-    group.done.push(done);
+    batch.done.push(done);
     this.writeWaiting();
   }
 
@@ -99,10 +101,10 @@ class DiskStorage implements Storage {
           this.next++;
         } else {
           readBack(disk, BASE, content);
-          this.removeLeftOvers();
+          this.removeObsoleteFiles();
         }
         this.isWriting = false;
-        for (const tell of done) tell();
+        for (const callback of done) callback();
         this.writeWaiting();
       });
     });
@@ -115,8 +117,10 @@ class DiskStorage implements Storage {
     });
   }
 
-  /** Nothing waits for the removals: files that a crash brings back do no harm. */
-  private removeLeftOvers(): void {
+  /**
+   * Removes obsolete incremental files without waiting. It is harmless if a crash restores them.
+   */
+  private removeObsoleteFiles(): void {
     const { disk, next } = this;
     for (; this.oldest < next; this.oldest++) {
       const file = fileOf(this.oldest);

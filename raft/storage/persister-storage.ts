@@ -2,10 +2,10 @@ import type { Persister } from '../contract.ts';
 import { readRecords, writeRecord } from './record.ts';
 import { recordOf, replayRecords, type Storage, wholeRecord } from './storage.ts';
 
-/** Name of the persister's state in errors. */
+/** The name of the persister's state in error messages. */
 const FILE = 'raft state';
 
-/** Storage on the persister of the labs: synchronous, atomic, durable. */
+/** Creates storage on the labs' persister, whose writes are synchronous, atomic and durable. */
 export function persisterStorage(persister: Persister): Storage {
   return {
     recover() {

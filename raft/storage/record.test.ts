@@ -17,7 +17,7 @@ const records: StateRecord[] = [
 ];
 const text = records.map(writeRecord).join('');
 
-test('records come back as they were written, in order', () => {
+test('records round-trip in order', () => {
   expect(readRecords('f', text)).toEqual(records);
   expect(readRecords('f', '')).toEqual([]);
 });
@@ -27,7 +27,7 @@ test('the checksum is CRC-32', () => {
   expect(checksum('')).toBe('00000000');
 });
 
-test('the checksum of two texts is that of both together, whatever they hold', () => {
+test('the checksum of two strings equals that of their concatenation', () => {
   const unit = fc.integer({ min: 0, max: 0xffff });
   const anyText = fc.array(unit, { maxLength: 20 }).map((units) => String.fromCharCode(...units));
   fc.assert(
@@ -37,7 +37,7 @@ test('the checksum of two texts is that of both together, whatever they hold', (
   );
 });
 
-/** CRC-32 as its polynomial says, with the high byte of a unit after the low one. */
+/** A bit-by-bit reference CRC-32, which processes a code unit's low byte before its high byte. */
 function bitByBit(text: string): string {
   let crc = 0xffffffff;
   for (let at = 0; at < text.length; at++) {
@@ -50,7 +50,7 @@ function bitByBit(text: string): string {
   return (~crc >>> 0).toString(16).padStart(8, '0');
 }
 
-test('every damaged character is noticed, and the file named', () => {
+test('any damaged character is detected, and the file is named', () => {
   for (let at = 0; at < text.length; at++) {
     for (const unit of [
       '\0',
@@ -69,7 +69,7 @@ test('every damaged character is noticed, and the file named', () => {
   }
 });
 
-test('a character that is lost or added is noticed', () => {
+test('a missing or extra character is detected', () => {
   for (let at = 0; at < text.length; at++) {
     const shorter = text.slice(0, at) + text.slice(at + 1);
     const longer = text.slice(0, at) + ' ' + text.slice(at);
@@ -78,7 +78,7 @@ test('a character that is lost or added is noticed', () => {
   }
 });
 
-test('a last record that is incomplete is noticed, wherever it ends', () => {
+test('a truncated last record is detected, wherever it ends', () => {
   const start = text.length - writeRecord(records[2]!).length;
   for (let end = start + 1; end < text.length; end++) {
     const cut = text.slice(0, end);
@@ -86,7 +86,7 @@ test('a last record that is incomplete is noticed, wherever it ends', () => {
   }
 });
 
-test('an error says which record, and that the server does not start', () => {
+test('the error names the record and says that the server will not start', () => {
   const damaged = text.replace('"x"', '"y"');
   expect(() => readRecords('f', damaged)).toThrow(
     'f: record 2 does not match its checksum; the server does not start from a damaged state',

@@ -1,12 +1,12 @@
 /**
- * The persistent state as text: one record a line, each with a checksum, so that a damaged file is
- * recognized. A record says what changed; read in order they give the state. A line is `<checksum>
- * <record as JSON>`.
+ * One change to the persistent state. The state is stored as one record per line, in the form
+ * `<checksum> <record as JSON>`, so that corruption is detected. Replaying the records in order
+ * rebuilds the state.
  */
 export interface StateRecord {
   /** The current term, and the vote in it. */
   readonly v?: readonly [currentTerm: number, votedFor: number | null] | undefined;
-  /** The log from an index on. */
+  /** Log entries that replace everything from index `from` onwards. */
   readonly l?:
     | readonly [from: number, entries: readonly (readonly [term: number, command: unknown])[]]
     | undefined;
@@ -14,10 +14,10 @@ export interface StateRecord {
   readonly s?: readonly [snapshotIndex: number, snapshotTerm: number];
 }
 
-/** A file of a server's state that was damaged, or written in part: the server must not start. */
+/** Thrown when a state file is corrupt or incomplete. The server must not start from it. */
 export class DamagedState extends Error {
   override readonly name = 'DamagedState';
-  /** Name of the file. */
+  /** Name of the damaged file. */
   readonly file: string;
 
   constructor(file: string, problem: string) {
@@ -26,16 +26,19 @@ export class DamagedState extends Error {
   }
 }
 
-/** One line of ASCII, so that its length is its size in bytes; with its end. */
+/**
+ * Encodes a record as one line with a newline. It is pure ASCII, so its length is its size in
+ * bytes.
+ */
 export function writeRecord(record: StateRecord): string {
   const text = JSON.stringify(record);
   return `${seal(ALL_ASCII.test(text) ? text : text.replace(NOT_ASCII, escape))}\n`;
 }
 
 /**
- * The records of a text.
- * @param file its name, for the error
- * @throws DamagedState
+ * Parses and verifies the records in a string.
+ * @param file name of the file, for error messages
+ * @throws DamagedState if a record is incomplete or fails its checksum
  */
 export function readRecords(file: string, text: string): StateRecord[] {
   const lines = text.split('\n');
@@ -50,20 +53,20 @@ export function readRecords(file: string, text: string): StateRecord[] {
 }
 
 /**
- * A text behind its checksum.
- * @param place where it belongs: found elsewhere, it does not match
+ * Prefixes a string with its checksum.
+ * @param place the file name to include in the checksum, so that a misdirected write is detected
  */
 export function seal(text: string, place: string = ''): string {
   return `${checksum(place, text)} ${text}`;
 }
 
-/** The text that was sealed, or undefined if that is not what this holds. */
+/** Verifies and removes the checksum. Returns undefined if it does not match. */
 export function unseal(sealed: string, place: string = ''): string | undefined {
   const text = sealed.slice(CHECKSUM_LENGTH + 1);
   return sealed === seal(text, place) ? text : undefined;
 }
 
-/** The usual case: one match of the whole text is faster than a search that finds nothing. */
+/** Tests for the common all-ASCII case, which is faster than a `replace` that finds nothing. */
 const ALL_ASCII = /^[\0-\x7f]*$/;
 const NOT_ASCII = /[^\0-\x7f]/g;
 
@@ -73,14 +76,16 @@ function escape(unit: string): string {
 
 const CHECKSUM_LENGTH = 8;
 
-/** CRC-32 (IEEE 802.3) over the code units of a text, and of a second one, as eight hex digits. */
+/**
+ * Returns the CRC-32 (IEEE 802.3) of the code units of two concatenated strings, as 8 hex digits.
+ */
 export function checksum(text: string, andText: string = ''): string {
   return hex(~crcAfter(crcAfter(-1, text), andText));
 }
 
 /**
- * Four bytes at a time, by one table for the place of each ("slicing by 4", Kounavis and Berry
- * 2005): every change of a state goes through here twice.
+ * Updates a CRC four bytes at a time ("slicing by 4", Kounavis and Berry 2005). Speed matters,
+ * because every state change is checksummed twice.
  */
 function crcAfter(before: number, text: string): number {
   const { length } = text;
@@ -94,7 +99,7 @@ function crcAfter(before: number, text: string): number {
     if ((a | b | c | d) > 0xff) break;
     crc = afterFour(crc ^ (a | (b << 8) | (c << 16) | (d << 24)));
   }
-  // Larger units count as two bytes.
+  // Code units above 0xff count as two bytes.
   for (; at + 2 <= length; at += 2) {
     const a = text.charCodeAt(at);
     const b = text.charCodeAt(at + 1);
@@ -118,7 +123,7 @@ function afterFour(crc: number): number {
   );
 }
 
-/** Byte by byte: `toString(16)` of a number of 32 bits takes as long as the rest of a record. */
+/** Formats 32 bits as hex by table lookup. `toString(16)` would double the cost of a record. */
 function hex(word: number): string {
   const high = HEX[word >>> 24]! + HEX[(word >>> 16) & 0xff]!;
   return high + HEX[(word >>> 8) & 0xff]! + HEX[word & 0xff]!;
@@ -126,7 +131,7 @@ function hex(word: number): string {
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
-/** What a byte does to the checksum with 0, 1, 2 or 3 bytes after it: 256 words for each. */
+/** Four 256-entry CRC tables, for a byte that is followed by 0, 1, 2 or 3 more bytes. */
 const CRC_TABLES = crcTables();
 
 function crcTables(): Int32Array {

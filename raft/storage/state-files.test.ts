@@ -3,7 +3,7 @@ import { BASE, baseContent, readStateFiles, snapshotOn } from './state-files.ts'
 
 const whole = baseContent({ state: '', snapshot: 'a snapshot', first: 3 });
 
-/** A disk with one file. */
+/** Builds a disk that holds a single file. */
 const holding = (content: unknown): { list(): string[]; read(file: string): unknown } => ({
   list: () => [BASE],
   read: (file) => (file === BASE ? content : undefined),
@@ -19,7 +19,7 @@ test.each([
   expect(snapshotOn(holding(content))).toBe(snapshot);
 });
 
-test('whether it is sound is for the server to judge, which does', () => {
+test('snapshotOn does not verify the snapshot, but readStateFiles does', () => {
   expect(readStateFiles(holding(whole)).base.snapshot).toBe('a snapshot');
   const damaged = holding(whole.replace('a snap', 'b snap'));
   expect(() => readStateFiles(damaged)).toThrow('it does not match its checksum');

@@ -2,38 +2,38 @@ import { DamagedState, seal, unseal } from './record.ts';
 
 const FOLDER = 'raft/';
 
-/** Name of the file with the whole state, as it was written last. */
+/** Name of the base file, which holds the most recently written whole state. */
 export const BASE: string = `${FOLDER}state`;
 
-/** Name of the file that a new one is before it is whole. */
+/** Temporary name of a file while it is being written. */
 export const UNFINISHED: string = `${FOLDER}unfinished`;
 
-/** What the base file holds: everything up to the first of the additions that count. */
+/** The content of the base file: the whole state up to the first incremental file. */
 export interface Base {
   readonly state: string;
   readonly snapshot?: string;
-  /** Number of the first addition that came after it; older ones are left-overs. */
+  /** Number of the first incremental file written after the base. Lower numbers are obsolete. */
   readonly first: number;
 }
 
-/** What a server has left on its disk, each addition a file of its own. */
+/** A server's state files: the base file, and one incremental file per later change. */
 interface StateFiles {
   readonly base: Base;
-  /** The additions since, in their order. */
+  /** The contents of the incremental files written after the base, in order. */
   readonly additions: readonly string[];
-  /** Number of the oldest addition that is still there: left-overs are older than the base. */
+  /** Number of the oldest incremental file on disk, which may be obsolete. */
   readonly oldest: number;
 }
 
-/** The part of a node's disk that it takes to read them. */
+/** The disk operations needed to read the state files. */
 interface ReadableDisk {
   list(): readonly string[];
   read(file: string): unknown;
 }
 
 /**
- * Read the files of a server. Those that are not finished were never promised to anybody.
- * @throws DamagedState if a file does not hold what was written, or one is missing
+ * Reads a server's state files. An unfinished file is ignored, because it was never acknowledged.
+ * @throws DamagedState if a file is corrupt or missing
  */
 export function readStateFiles(disk: ReadableDisk): StateFiles {
   const numbers = disk
@@ -49,13 +49,13 @@ export function readStateFiles(disk: ReadableDisk): StateFiles {
     if (number !== base.first + place) throw new DamagedState(file, 'the one before it is missing');
     return readSealed(file, disk.read(file));
   });
-  // A crash may have come before all the left-overs were removed.
+  // Obsolete files can remain if the server crashed before removing them.
   return { base, additions, oldest: numbers[0] ?? base.first };
 }
 
 /**
- * Length of the state that is on a disk, in bytes of ASCII, the snapshot left out.
- * @throws DamagedState if a file does not hold what was written, or one is missing
+ * Returns the size of the state on a disk in ASCII bytes, excluding the snapshot.
+ * @throws DamagedState if a file is corrupt or missing
  */
 export function stateSizeOn(disk: ReadableDisk): number {
   const { base, additions } = readStateFiles(disk);
@@ -63,8 +63,8 @@ export function stateSizeOn(disk: ReadableDisk): number {
 }
 
 /**
- * The snapshot on a disk, as it is there: whether it is sound is for the server to judge. Undefined
- * = there is none, or nothing that could be taken for one.
+ * Returns the snapshot on a disk without verifying it, which is left to the server. Returns
+ * undefined if there is no snapshot or the base file cannot be parsed.
  */
 export function snapshotOn(disk: Pick<ReadableDisk, 'read'>): string | undefined {
   const content = disk.read(BASE);
@@ -78,27 +78,26 @@ export function snapshotOn(disk: Pick<ReadableDisk, 'read'>): string | undefined
 }
 
 /**
- * Check that a file has been written where it belongs, before the files that it replaces are
- * removed: a disk that has kept the old content, or put the new one elsewhere, shows it now or
- * never.
- * @throws DamagedState if it does not hold that
+ * Reads a file back to verify a write, before the files that it replaces are removed. This is the
+ * last chance to detect a stale read or a misdirected write.
+ * @throws DamagedState if the file does not hold `content`
  */
 export function readBack(disk: Pick<ReadableDisk, 'read'>, file: string, content: string): void {
   if (disk.read(file) === content) return;
   throw new DamagedState(file, 'it does not hold what has just been written');
 }
 
-/** Name of the file of an addition. */
+/** Returns the name of the incremental file with the given number. */
 export function fileOf(addition: number): string {
   return FOLDER + addition;
 }
 
-/** Content of the base file. */
+/** Encodes the base file, with its checksum. */
 export function baseContent(base: Base): string {
   return seal(JSON.stringify(base), BASE);
 }
 
-/** Content of the file of an addition. */
+/** Encodes an incremental file, with its checksum. */
 export function additionContent(file: string, text: string): string {
   return seal(text, file);
 }

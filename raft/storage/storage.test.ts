@@ -8,7 +8,7 @@ import { persisterStorage } from './persister-storage.ts';
 import { type StateRecord, writeRecord } from './record.ts';
 import { replayRecords } from './storage.ts';
 
-/** A change of a state, drawn before the state is known: numbers count modulo what there is. */
+/** A generated change. Its numbers are taken modulo the valid range of the current state. */
 type Drawn =
   | { readonly vote: number | undefined }
   | { readonly from: number; readonly terms: number[] }
@@ -20,7 +20,7 @@ const drawn: fc.Arbitrary<Drawn> = fc.oneof(
   fc.record({ upTo: fc.nat(9), isWholeLog: fc.boolean() }),
 );
 
-/** The state after a change, and the change as the core tells it. */
+/** Returns the state after a change, and that change as the core would report it. */
 function after(before: Durable, change: Drawn, number: number): [Durable, Changes] {
   const { currentTerm, snapshotIndex, entries } = before;
   const lastIndex = snapshotIndex + entries.length;
@@ -58,7 +58,7 @@ function after(before: Durable, change: Drawn, number: number): [Durable, Change
   return [durable, { ...none, snapshot: durable.snapshot }];
 }
 
-test('what is recovered is what was persisted, after any changes, at any time', () => {
+test('recovery returns the persisted state after any sequence of changes', () => {
   const property = fc.property(fc.array(drawn, { maxLength: 20 }), (script) => {
     const persister = new MemoryPersister();
     let state = NOTHING;
@@ -78,7 +78,7 @@ test('what is recovered is what was persisted, after any changes, at any time', 
   fc.assert(property, { numRuns: 500 });
 });
 
-test('a change costs what has changed, however long the log', () => {
+test('the cost of a change does not depend on the log length', () => {
   const persister = new MemoryPersister();
   const storage = persisterStorage(persister);
   const sizes: number[] = [];
@@ -100,7 +100,7 @@ test('a server that never ran has nothing to recover', () => {
   expect(persisterStorage(new MemoryPersister()).recover()).toEqual(NOTHING);
 });
 
-describe('records that do not fit together', () => {
+describe('inconsistent records', () => {
   const cases: [what: string, records: StateRecord[], problem: string][] = [
     ['a log that begins late', [{ l: [2, [[1, 'x']]] }], 'a gap in the log before index 2'],
     [
@@ -121,7 +121,7 @@ describe('records that do not fit together', () => {
     expect(() => replayRecords('the file', records, snapshot)).toThrow(problem);
   });
 
-  test('a server does not start from them', () => {
+  test('prevent a server from starting', () => {
     const persister = new MemoryPersister();
     persister.save(writeRecord({ s: [4, 1], l: [5, []] }), undefined);
     expect(() => persisterStorage(persister).recover()).toThrow(

@@ -3,31 +3,32 @@ import type { LogEntry } from '../core/messages.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
 import { DamagedState, type StateRecord } from './record.ts';
 
-/** Where a server keeps what must survive a crash. */
+/** Stores the state of a Raft server across crashes. */
 export interface Storage {
   /**
-   * What earlier lives have left.
-   * @throws DamagedState
+   * Returns the state that earlier incarnations persisted.
+   * @throws DamagedState if the state is corrupt
    */
   recover(): Durable;
   /**
-   * Make changes durable, in the order of the calls, at a cost of what has changed; and then call
-   * `done`, at once or in a later event.
-   * @param whole the state after the changes: to be written anew if there is a new snapshot
+   * Makes changes durable in call order, then calls `done`, either immediately or in a later event.
+   * The cost is proportional to the size of the changes.
+   * @param whole returns the full state after the changes, which is rewritten if there is a new
+   * snapshot
    */
   persist(changes: Changes, whole: () => Durable, done: () => void): void;
 }
 
-/** The changes as a record. */
+/** Converts a step's changes to a record. */
 export function recordOf({ vote, log }: Changes): StateRecord {
-  // Fields that are undefined do not enter the text.
+  // JSON.stringify omits the fields that are undefined.
   return {
     v: vote === undefined ? undefined : [vote.currentTerm, vote.votedFor ?? null],
     l: log === undefined ? undefined : [log.from, pairs(log.entries)],
   };
 }
 
-/** The whole state as a record. */
+/** Converts the whole state to a single record. */
 export function wholeRecord(durable: Durable): StateRecord {
   const { currentTerm, votedFor, snapshotIndex, snapshotTerm, entries } = durable;
   return {
@@ -37,7 +38,10 @@ export function wholeRecord(durable: Durable): StateRecord {
   };
 }
 
-/** What the records amount to; `file` is named if they do not fit together. */
+/**
+ * Rebuilds the state from its records. Throws DamagedState, naming `file`, if they are
+ * inconsistent.
+ */
 export function replayRecords(
   file: string,
   records: readonly StateRecord[],

@@ -9,13 +9,13 @@ import type {
 } from '../core/messages.ts';
 import { rules } from '../core/rules.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
-import { usualCommand } from './words.ts';
+import { defaultCommand } from './transcript-lines.ts';
 
-/** Small builders for tests of one core: server 0 of three, unless they say otherwise. */
+/** Builders for tests of a single core. By default the core is server 0 of three. */
 
-/** A log, written as the terms of its entries from index 1. */
+/** Builds a log from the terms of its entries, starting at index 1. */
 export function log(...terms: readonly number[]): LogEntry[] {
-  return terms.map((term, place) => ({ term, command: usualCommand(place + 1, term) }));
+  return terms.map((term, place) => ({ term, command: defaultCommand(place + 1, term) }));
 }
 
 export interface Given extends Partial<Durable> {
@@ -23,13 +23,13 @@ export interface Given extends Partial<Durable> {
   readonly size?: number;
 }
 
-/** A follower; its term is that of its last entry if none is given. */
+/** Builds a follower. Its term defaults to the term of its last entry. */
 export function follower({ me = 0, size = 3, ...durable }: Given = {}): Core {
   const currentTerm = durable.entries?.at(-1)?.term ?? durable.snapshotTerm ?? 0;
   return new Core(rules, me, size, { ...NOTHING, currentTerm, ...durable });
 }
 
-/** A candidate in the term after that of {@link follower}. */
+/** Builds a candidate, one term after the corresponding {@link follower}. */
 export function candidate(given: Given = {}): Core {
   const core = follower(given);
   core.step({ type: 'ElectionTimeout' });
@@ -37,7 +37,7 @@ export function candidate(given: Given = {}): Core {
   return core;
 }
 
-/** A leader in the term after that of {@link follower}, elected by all; its log is durable. */
+/** Builds a unanimously elected leader with a durable log, one term after the {@link follower}. */
 export function leader(given: Given = {}): Core {
   const core = candidate(given);
   const { me, size } = core.state;
@@ -45,20 +45,20 @@ export function leader(given: Given = {}): Core {
   return core;
 }
 
-/** All that a core has written is durable. */
+/** Tells a core that all its writes are durable. */
 export function persisted(core: Core): Effects {
   const { log: own, currentTerm: term } = core.state;
   return core.step({ type: 'Persisted', lastIndex: own.lastIndex, term });
 }
 
-/** A leader takes a command, and its entry is durable. */
+/** Starts a command on a leader and makes its entry durable. */
 export function started(core: Core, command: string = 'x'): Effects {
   const effects = core.step({ type: 'Start', command });
   persisted(core);
   return effects;
 }
 
-/** A vote arrives, by default one that was asked for in the core's current election. */
+/** Delivers a vote reply. By default it is granted, for the core's current election. */
 export function voted(
   core: Core,
   from: number,
@@ -94,22 +94,22 @@ export function snapshotArgs(args: Partial<InstallSnapshotArgs> = {}): InstallSn
   };
 }
 
-/** Somebody asks for a vote. */
+/** Delivers a RequestVote to the core. */
 export function asked(core: Core, args: Partial<RequestVoteArgs>): Effects {
   return core.step({ type: 'RequestVote', args: voteArgs(args) });
 }
 
-/** A leader sends entries, or a heartbeat. */
+/** Delivers an AppendEntries to the core. */
 export function sent(core: Core, args: Partial<AppendEntriesArgs>): Effects {
   return core.step({ type: 'AppendEntries', args: entriesArgs(args) });
 }
 
-/** A leader sends a snapshot. */
+/** Delivers an InstallSnapshot to the core. */
 export function installed(core: Core, args: Partial<InstallSnapshotArgs>): Effects {
   return core.step({ type: 'InstallSnapshot', args: snapshotArgs(args) });
 }
 
-/** A follower answers what this leader has sent it. */
+/** Delivers a follower's AppendEntries reply to a leader. */
 export function answered(
   core: Core,
   from: number,
@@ -126,7 +126,7 @@ export function answered(
   });
 }
 
-/** The terms of a core's log, from the first entry after its snapshot. */
+/** Returns the terms of a core's log entries after its snapshot. */
 export function termsOf({ state }: Core): number[] {
   return state.log.from(state.log.snapshotIndex + 1).map(({ term }) => term);
 }

@@ -1,6 +1,6 @@
 import type { MakeRaft, Raft } from '../contract.ts';
 
-/** The same servers, as closed boxes: they show no view. */
+/** Wraps a Raft so that it exposes no `view`, like a black-box implementation. */
 export function closedRaft(
   make: MakeRaft,
   change: (raft: Raft) => Partial<Raft> = () => ({}),

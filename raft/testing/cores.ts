@@ -12,22 +12,22 @@ import { MemoryPersister } from './memory-persister.ts';
 
 export type Reply = Rpcs[Method]['reply'];
 
-/** An RPC under way. Nothing happens to it unless somebody says so. */
+/** An RPC in flight. It is only delivered, answered or lost when the test says so. */
 export interface Message {
   /** Such as `v2`, the second RequestVote; `e` for AppendEntries, `s` for InstallSnapshot. */
   readonly name: string;
   readonly from: number;
-  /** Life of the sender in which it was sent: a later one does not wait for the answer. */
+  /** The sender's incarnation when it sent the RPC. A later incarnation ignores the reply. */
   readonly life: number;
   readonly request: Request;
-  /** One for each time that it has arrived. */
+  /** One reply for each time that the request was delivered. */
   readonly replies: Reply[];
-  /** The sender has been told what became of it, which happens once. */
+  /** True once the sender has received the reply or a failure, which happens only once. */
   isSettled: boolean;
 }
 
-/** What can be seen of several servers from the outside, in order. */
-export type Happening =
+/** An externally observable action of a server. */
+export type ObservedEvent =
   | { readonly type: 'restarts timer'; readonly server: number }
   | { readonly type: 'leads'; readonly server: number }
   | { readonly type: 'writes'; readonly server: number; readonly changes: Changes }
@@ -39,11 +39,11 @@ export type Happening =
 export interface CoresOptions {
   readonly size: number;
   readonly rules?: Rules;
-  /** What the servers find of an earlier life. */
+  /** The initial persistent state of each server. */
   readonly durable?: readonly Durable[];
-  /** A write is durable when {@link Cores.write} says so, and not at once. */
+  /** If true, a write only becomes durable when {@link Cores.write} is called. */
   readonly areDisksSlow?: boolean;
-  readonly see?: (happening: Happening) => void;
+  readonly see?: (observed: ObservedEvent) => void;
 }
 
 interface Member {
@@ -51,16 +51,16 @@ interface Member {
   outbox: Outbox;
   readonly persister: MemoryPersister;
   readonly storage: Storage;
-  /** Writes that a crash would lose. */
+  /** Pending writes that a crash would lose. */
   unwritten: (() => void)[];
   life: number;
-  /** What its service has been given: the command of each index, from 1. */
+  /** The commands applied to the server's service, starting with index 1. */
   service: Command[];
 }
 
 /**
- * Several cores in one process, joined by hand: every message, loss, write and crash is a call.
- * Everything else is as in the server: what a step wants done waits until its changes are durable.
+ * Several Raft cores wired together by hand, so that every delivery, loss, write and crash is a
+ * method call. As in the real server, a step's effects wait until its changes are durable.
  */
 export class Cores {
   readonly members: readonly Member[];
@@ -83,7 +83,7 @@ export class Cores {
     });
   }
 
-  /** Something happens to a server. */
+  /** Runs one step on the server with index `at`. */
   input(at: number, input: Input, released?: (effects: Effects) => void): Effects {
     const member = this.members[at]!;
     const effects = member.core.step(input);
@@ -100,7 +100,7 @@ export class Cores {
     return effects;
   }
 
-  /** A request reaches its server: for the first time, or again. */
+  /** Delivers a request to its destination. Calling this again delivers a duplicate. */
   arrive(message: Message): void {
     const { to, method: type, args } = message.request;
     this.input(to, { type, args } as Input, ({ reply }) => {
@@ -109,22 +109,22 @@ export class Cores {
     });
   }
 
-  /** The answer reaches the sender: the last one, if the request has arrived several times. */
+  /** Delivers the reply to the sender. If the request was duplicated, delivers the latest reply. */
   answer(message: Message): void {
     this.settle(message, message.replies.at(-1));
   }
 
-  /** The sender learns that its call has failed. The request may still arrive. */
+  /** Tells the sender that its call failed. The request can still be delivered later. */
   lose(message: Message): void {
     this.settle(message, undefined);
   }
 
-  /** The first write that waits becomes durable. */
+  /** Makes a server's oldest pending write durable. */
   write(at: number): void {
     this.members[at]!.unwritten.shift()?.();
   }
 
-  /** A crash, and a new life with what was durable. */
+  /** Crashes a server and restarts it from its durable state. */
   crash(at: number): void {
     const member = this.members[at]!;
     const durable = member.storage.recover();
@@ -135,7 +135,7 @@ export class Cores {
     member.service = serviceOf(durable.snapshot);
   }
 
-  /** The service of a server takes a snapshot of everything up to an index. */
+  /** Makes a server's service take a snapshot up to `index`. */
   snapshot(at: number, index: number): void {
     const snapshot = JSON.stringify(this.members[at]!.service.slice(0, index));
     this.input(at, { type: 'Snapshot', index, snapshot });
@@ -177,17 +177,17 @@ export class Cores {
     }
   }
 
-  private see(happening: Happening): void {
-    this.options.see?.(happening);
+  private see(observed: ObservedEvent): void {
+    this.options.see?.(observed);
   }
 }
 
-/** What a service knows from its snapshot. */
+/** Returns the commands that a service restores from a snapshot. */
 export function serviceOf(snapshot: string): Command[] {
   return snapshot === '' ? [] : (JSON.parse(snapshot) as Command[]);
 }
 
-/** What brings an empty storage to a state. */
+/** Returns the changes that bring an empty storage to the given state. */
 function wholeChanges(durable: Durable): Changes {
   const { currentTerm, votedFor, snapshotIndex, entries, snapshot } = durable;
   return {

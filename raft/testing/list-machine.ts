@@ -1,6 +1,8 @@
 import type { StateMachine } from '../rsm/contract.ts';
 
-/** Keeps all requests in a list, so that every state tells how it came about. */
+/**
+ * A state machine that appends every request to a list, so that its state shows its whole history.
+ */
 export class ListMachine implements StateMachine {
   items: unknown[] = [];
 

@@ -1,6 +1,6 @@
 import type { Persister } from '../contract.ts';
 
-/** The persister of the labs, in memory: what a crash leaves of a server. */
+/** An in-memory implementation of the labs' persister. */
 export class MemoryPersister implements Persister {
   state = '';
   snapshot: string | undefined = undefined;

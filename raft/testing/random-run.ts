@@ -3,18 +3,18 @@ import { Cores, type Message } from './cores.ts';
 import { Safety, SafetyViolation } from './safety.ts';
 import { runTranscript } from './transcript.ts';
 
-/** Something that happens in a random run. Numbers count modulo what there is to choose from. */
+/** One action in a random run. Numbers are taken modulo the number of available choices. */
 export type Action =
   | { readonly do: 'timeout' | 'heartbeat' | 'crash' | 'write'; readonly at: number }
   | { readonly do: 'start'; readonly at: number; readonly times: number }
   | { readonly do: 'snapshot'; readonly at: number; readonly index: number }
-  /** Of the messages sent, counted from the last one back. */
+  /** Acts on a sent message, counting `back` from the most recent. */
   | { readonly do: 'arrive' | 'answer' | 'lose'; readonly back: number }
-  /** A whole round: a time-out or heartbeat, and what it sends arrives at some and is answered. */
-  | { readonly do: 'campaign' | 'replicate'; readonly at: number; readonly whom: Whom };
+  /** A full round: a timeout or heartbeat, whose requests reach some servers and are answered. */
+  | { readonly do: 'campaign' | 'replicate'; readonly at: number; readonly whom: ServerMask };
 
-/** Servers: bit n stands for server n. */
-type Whom = number;
+/** A set of servers as a bit mask, in which bit n stands for server n. */
+type ServerMask = number;
 
 export interface RunOptions {
   readonly size: number;
@@ -25,16 +25,16 @@ export interface RunOptions {
 export interface RandomRun {
   readonly violation: SafetyViolation | undefined;
   readonly cores: Cores;
-  /** What happened, for people. */
+  /** Returns a readable transcript of the run. */
   readonly transcript: () => string;
 }
 
-/** Carry actions out until one of them leaves a property of Figure 3 broken. */
+/** Executes the actions, stopping at the first violation of a property in Figure 3. */
 export function runActions(actions: readonly Action[], options: RunOptions): RandomRun {
   const run = new Run(options);
   let violation: SafetyViolation | undefined;
   try {
-    for (const action of actions) run.carryOut(action);
+    for (const action of actions) run.execute(action);
   } catch (error) {
     if (!(error instanceof SafetyViolation)) throw error;
     violation = error;
@@ -56,9 +56,9 @@ class Run {
     this.lines = [`servers ${options.size}`, ...(options.areDisksSlow ? ['slow disks'] : []), ''];
     this.cores = new Cores({
       ...options,
-      see: (happening) => {
-        if (happening.type === 'sends') this.sent.push(happening.message);
-        this.safety.see(happening);
+      see: (observed) => {
+        if (observed.type === 'sends') this.sent.push(observed.message);
+        this.safety.see(observed);
       },
     });
     this.safety.watch(this.cores);
@@ -68,7 +68,7 @@ class Run {
     return `${this.lines.join('\n')}\n`;
   }
 
-  carryOut(action: Action): void {
+  execute(action: Action): void {
     switch (action.do) {
       case 'timeout':
         return this.happen(action.at, 'ElectionTimeout');
@@ -132,12 +132,16 @@ class Run {
     this.safety.check();
   }
 
-  private round(server: number, type: 'ElectionTimeout' | 'HeartbeatTimeout', whom: Whom): void {
+  private round(
+    server: number,
+    type: 'ElectionTimeout' | 'HeartbeatTimeout',
+    whom: ServerMask,
+  ): void {
     const at = server % this.size;
     const before = this.sent.length;
     this.happen(at, type);
     this.write(at);
-    // What is sent on an answer belongs to the round, for some time.
+    // Requests triggered by replies are part of the round too, up to a limit.
     const most = before + 3 * this.size;
     for (let n = before; n < Math.min(this.sent.length, most); n++) {
       const message = this.sent[n]!;

@@ -1,8 +1,8 @@
 import type { ApplyMessage, Command } from '../contract.ts';
 import type { State } from '../core/state.ts';
-import type { Cores, Happening } from './cores.ts';
+import type { Cores, ObservedEvent } from './cores.ts';
 
-/** A property of Figure 3 does not hold. */
+/** Thrown when one of the safety properties in Figure 3 is violated. */
 export class SafetyViolation extends Error {
   override readonly name = 'SafetyViolation';
 }
@@ -12,51 +12,55 @@ interface Place {
   readonly term: number;
 }
 
-/** An entry, and the term of the one before it: thus each stands for all before it. */
+/**
+ * An entry's command and the previous entry's term. By induction, this identifies the whole prefix.
+ */
 interface Entry {
   readonly command: Command;
   readonly before: number;
 }
 
-/** What a leader has been seen to be. */
+/** The leader of a term, as observed at its election. */
 interface Leadership {
   readonly server: number;
-  /** Terms of its log when it was elected, from index 1; a hole = covered by its snapshot. */
+  /**
+   * The terms in its log when it was elected, by index. Undefined where its snapshot covers them.
+   */
   readonly terms: readonly (number | undefined)[];
 }
 
 /**
- * The properties of Figure 3, checked from outside after every step of {@link Cores}: it remembers
- * what was ever seen, whatever servers have forgotten since.
+ * Checks the safety properties of Figure 3 after every step of {@link Cores}. It remembers
+ * everything that it has observed, even after the servers have discarded it.
  */
 export class Safety {
   private readonly leaders = new Map<number, Leadership>();
-  /** By index and term. */
+  /** Every entry ever observed, by index and term. */
   private readonly entries = new Map<string, Entry>();
   /** Term of the committed entry at each index, and the term in which it was first committed. */
   private readonly committed = new Map<number, { readonly term: number; readonly in: number }>();
   private readonly applied = new Map<number, Command>();
-  private readonly lastSeen = new Map<number, Seen>();
-  /** Servers that have changed their log since it was looked at. */
+  private readonly lastSeen = new Map<number, ServerSnapshot>();
+  /** Servers whose log has changed since it was last checked. */
   private readonly changed = new Set<number>();
   private cores!: Cores;
 
-  /** Watch servers; call it once. */
+  /** Starts watching the servers. Call this once. */
   watch(cores: Cores): void {
     this.cores = cores;
-    cores.members.forEach(({ core }, at) => this.look(at, core.state));
+    cores.members.forEach(({ core }, at) => this.checkServer(at, core.state));
   }
 
-  /** Take note of what a server shows. */
-  see(happening: Happening): void {
-    if (happening.type === 'writes') this.changed.add(happening.server);
-    if (happening.type === 'leads') this.elected(happening.server);
-    if (happening.type === 'applies') this.apply(happening.server, happening.message);
+  /** Records an observable action of a server. */
+  see(observed: ObservedEvent): void {
+    if (observed.type === 'writes') this.changed.add(observed.server);
+    if (observed.type === 'leads') this.elected(observed.server);
+    if (observed.type === 'applies') this.apply(observed.server, observed.message);
   }
 
-  /** Look at all servers, after a step. */
+  /** Checks all servers. Call this after each step. */
   check(): void {
-    this.cores.members.forEach(({ core }, at) => this.look(at, core.state));
+    this.cores.members.forEach(({ core }, at) => this.checkServer(at, core.state));
   }
 
   private elected(server: number): void {
@@ -96,12 +100,12 @@ export class Safety {
     }
   }
 
-  private look(at: number, state: State): void {
+  private checkServer(at: number, state: State): void {
     const { life } = this.cores.members[at]!;
     const { currentTerm, commitIndex, lastApplied, role } = state;
     const before = this.lastSeen.get(at);
     const isSameLog = before?.life === life && !this.changed.has(at);
-    const terms = isSameLog ? before.terms : this.lookAtLog(at, state);
+    const terms = isSameLog ? before.terms : this.checkLog(at, state);
     this.changed.delete(at);
     const now = { life, currentTerm, commitIndex, lastApplied, role, terms };
     this.lastSeen.set(at, now);
@@ -111,7 +115,7 @@ export class Safety {
     }
   }
 
-  private compare(at: number, before: Seen, now: Seen): void {
+  private compare(at: number, before: ServerSnapshot, now: ServerSnapshot): void {
     for (const name of ['currentTerm', 'commitIndex', 'lastApplied'] as const) {
       if (now[name] < before[name]) fail('Monotony', `${name} of n${at} went back`);
     }
@@ -124,8 +128,8 @@ export class Safety {
     if (lost >= 0) fail('Leader Append-Only', `n${at} has deleted entry ${lost} while it led`);
   }
 
-  /** "If two logs contain an entry with the same index and term": the same entry, and before it. */
-  private lookAtLog(at: number, { log }: State): (number | undefined)[] {
+  /** Checks Log Matching: entries with the same index and term have the same command and prefix. */
+  private checkLog(at: number, { log }: State): (number | undefined)[] {
     const terms: (number | undefined)[] = [];
     terms.length = log.snapshotIndex;
     terms.push(log.snapshotTerm);
@@ -136,7 +140,7 @@ export class Safety {
       const known = this.entries.get(key) ?? entry;
       this.entries.set(key, known);
       if (known.command !== entry.command || known.before !== entry.before) {
-        const two = `${inWords(entry)}, elsewhere ${inWords(known)}`;
+        const two = `${formatEntry(entry)}, elsewhere ${formatEntry(known)}`;
         fail('Log Matching', `entry ${key} of n${at} is ${two}`);
       }
       terms.push(term);
@@ -160,7 +164,7 @@ export class Safety {
   }
 }
 
-interface Seen {
+interface ServerSnapshot {
   readonly life: number;
   readonly currentTerm: number;
   readonly commitIndex: number;
@@ -173,6 +177,6 @@ function fail(property: string, what: string): never {
   throw new SafetyViolation(`${property}: ${what}`);
 }
 
-function inWords({ command, before }: Entry): string {
+function formatEntry({ command, before }: Entry): string {
   return `${String(command)} after term ${before}`;
 }

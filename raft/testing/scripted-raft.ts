@@ -1,16 +1,16 @@
 import type { Apply, Command, MakeRaft, StartResult } from '../contract.ts';
 
-/** A Raft that says and does what a test wants. It leads term 1 until it is told otherwise. */
+/** A fake Raft that a test controls directly. It starts as the leader of term 1. */
 export class ScriptedRaft {
   term = 1;
   isLeader = true;
   leader: number | undefined = 0;
-  /** Index of the last command that was started, or is said to be there. */
+  /** Index of the last started command. Tests may also set it directly. */
   lastIndex = 0;
-  /** What was started, by its index; a later command at an index replaces an earlier one. */
+  /** The started commands by index. A later command overwrites an earlier one at the same index. */
   readonly log: Command[] = [];
   readonly snapshots: { readonly index: number; readonly snapshot: string }[] = [];
-  /** Thrown by the next start. */
+  /** If set, `start` throws this error. */
   error: Error | undefined = undefined;
   apply!: Apply;
   readonly make: MakeRaft;
@@ -28,26 +28,26 @@ export class ScriptedRaft {
     this.make = Object.assign(make, { isSynchronous });
   }
 
-  /** Somebody else leads a new term. */
+  /** Starts a new term with a different leader. */
   depose(leader?: number): void {
     this.term++;
     this.isLeader = false;
     this.leader = leader;
   }
 
-  /** This server leads a new term. */
+  /** Starts a new term with this server as the leader. */
   elect(): void {
     this.term++;
     this.isLeader = true;
     this.leader = 0;
   }
 
-  /** What was started at an index is committed. */
+  /** Commits the command that was started at `index`. */
   commit(index: number): void {
     this.commitOther(index, this.log[index]);
   }
 
-  /** Something is committed at an index. */
+  /** Commits an arbitrary command at `index`. */
   commitOther(index: number, command: Command): void {
     void this.apply({ kind: 'command', index, command });
   }

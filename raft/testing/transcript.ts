@@ -3,27 +3,31 @@ import { type Rules, rules as ourRules } from '../core/rules.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
 import { Cores, type Message } from './cores.ts';
 import { Safety, SafetyViolation } from './safety.ts';
-import { inWords, stateInWords, usualCommand } from './words.ts';
+import { formatEvent, formatState, defaultCommand } from './transcript-lines.ts';
 
 /**
- * Transcripts: small texts that say what happens to some servers and what comes of it.
+ * Thrown for an invalid transcript. A transcript is a text file that lists inputs to some servers
+ * and the expected output of each input:
  *
  * ```
  * # A comment, or the title.
  * servers 3
- * n1 log 1 1 4 term 5 vote n0     what n1 finds of an earlier life: terms of entries, from index 1
+ * n1 log 1 1 4 term 5 vote n0       n1's initial state, with the term of each log entry
  *
- * > n0 ElectionTimeout            an input; the lines under it are what can be seen of it
+ * > n0 ElectionTimeout              an input, followed by its indented output
  *   n0 writes term 1, vote n0
  *   v1 n0 -> n1 RequestVote term 1, last 0/0
- * > v1 arrives                    a message does what a line says, and nothing else
+ * > v1 arrives                      a message is only delivered when an input says so
  * ```
  *
- * Inputs: `nX ElectionTimeout`, `nX HeartbeatTimeout`, `nX Start COMMAND`, `nX Snapshot INDEX`,
- * `nX crashes` (and is there again), `nX disk` (with `slow disks`: the first write that waits is
- * durable), `MESSAGE arrives` (again, if it has before), `MESSAGE answered`, `MESSAGE lost` (the
- * sender learns that), `state` of all servers or `state nX`. If a property of Figure 3 is
- * violated, a line says so, and is the last one.
+ * The inputs are:
+ * - `nX ElectionTimeout`, `nX HeartbeatTimeout`, `nX Start COMMAND` and `nX Snapshot INDEX`.
+ * - `nX crashes`, which crashes and restarts the server.
+ * - `nX disk`, which completes its oldest pending write if the header says `slow disks`.
+ * - `MESSAGE arrives` (repeat it for a duplicate), `MESSAGE answered` and `MESSAGE lost`.
+ * - `state` or `state nX`, which prints the state of all servers or of one.
+ *
+ * If a property of Figure 3 is violated, the transcript ends with a line that says so.
  */
 export class TranscriptError extends Error {
   override readonly name = 'TranscriptError';
@@ -34,9 +38,9 @@ export class TranscriptError extends Error {
 }
 
 /**
- * Carry a transcript out, and give it back with what really came of each input: the same text if
- * all that it expects is so.
- * @throws TranscriptError
+ * Runs a transcript and returns it with the actual output of each input. The result equals `text`
+ * if all expectations hold.
+ * @throws TranscriptError if the transcript is invalid
  */
 export function runTranscript(text: string, rules?: Rules): string {
   const lines = text.replace(/\n$/, '').split('\n');
@@ -49,7 +53,11 @@ export function runTranscript(text: string, rules?: Rules): string {
     if (session.isOver) break;
     if (line.startsWith('> ')) output.push(line, ...session.run(number, line.slice(2)));
     else if (line === '' || line.startsWith('#')) output.push(line);
-    else if (!line.startsWith('  ')) throw new TranscriptError(number, `what is "${line}"?`);
+    else if (!line.startsWith('  '))
+      throw new TranscriptError(
+        number,
+        `cannot parse "${line}"; start a line with "> ", "#" or two spaces`,
+      );
   }
   return `${output.join('\n')}\n`;
 }
@@ -58,7 +66,7 @@ class Session {
   private readonly cores: Cores;
   private readonly safety = new Safety();
   private seen: string[] = [];
-  /** A property has been violated: what would follow means nothing. */
+  /** True once a safety property was violated. The remaining inputs are then skipped. */
   isOver = false;
 
   constructor(head: readonly string[], rules: Rules = ourRules) {
@@ -68,15 +76,15 @@ class Session {
       rules,
       durable,
       areDisksSlow,
-      see: (happening) => {
-        this.seen.push(inWords(happening));
-        this.safety.see(happening);
+      see: (observed) => {
+        this.seen.push(formatEvent(observed));
+        this.safety.see(observed);
       },
     });
     this.safety.watch(this.cores);
   }
 
-  /** What came of an input. */
+  /** Executes one input and returns its output lines. */
   run(number: number, input: string): string[] {
     this.seen = [];
     const [subject = '', verb = '', ...rest] = input.split(' ');
@@ -96,7 +104,7 @@ class Session {
 
   private showState(name: string): void {
     const chosen = name === '' ? this.cores.members : [this.cores.members[this.place(name)]!];
-    this.seen = chosen.map(({ core }) => stateInWords(core.state));
+    this.seen = chosen.map(({ core }) => formatState(core.state));
   }
 
   private toServer(name: string, verb: string, argument: string): void {
@@ -107,22 +115,23 @@ class Session {
     else if (verb === 'Snapshot') cores.snapshot(at, Number(argument));
     else if (verb === 'crashes') cores.crash(at);
     else if (verb === 'disk') cores.write(at);
-    else throw new Error(`a server knows no "${verb}"`);
+    else throw new Error(`unknown server input "${verb}"`);
   }
 
   private toMessage(name: string, verb: string): void {
     const message = this.cores.messages.get(name);
-    if (message === undefined) throw new Error(`nobody has sent "${name}"`);
+    if (message === undefined) throw new Error(`no message named "${name}" has been sent`);
     if (verb === 'arrives') return this.cores.arrive(message);
     this.assertWaiting(message);
     if (verb === 'lost') return this.cores.lose(message);
-    if (verb !== 'answered') throw new Error(`a message knows no "${verb}"`);
-    if (message.replies.length === 0) throw new Error(`${name} has no answer`);
+    if (verb !== 'answered')
+      throw new Error(`unknown message input "${verb}"; use arrives, answered or lost`);
+    if (message.replies.length === 0) throw new Error(`${name} has no reply yet`);
     this.cores.answer(message);
   }
 
   private assertWaiting({ name, from, life, isSettled }: Message): void {
-    if (isSettled) throw new Error(`n${from} knows already what became of ${name}`);
+    if (isSettled) throw new Error(`n${from} has already received the outcome of ${name}`);
     if (this.cores.members[from]!.life !== life) {
       throw new Error(`n${from} has crashed since it sent ${name}`);
     }
@@ -149,18 +158,21 @@ function readHead(lines: readonly string[]): Head {
     if (word === 'servers') head.durable.push(...Array<Durable>(Number(rest[0])).fill(NOTHING));
     else if (line === 'slow disks') head.areDisksSlow = true;
     else if (head.durable[at] !== undefined) head.durable[at] = readServer(offset + 1, rest);
-    else throw new TranscriptError(offset + 1, `what is "${line}"?`);
+    else throw new TranscriptError(offset + 1, `cannot parse the header line "${line}"`);
   }
   return head;
 }
 
-/** `log 1 1 4 term 5 vote n0`; the term is that of the last entry if it is not said. */
+/**
+ * Parses a server's initial state, such as `log 1 1 4 term 5 vote n0`. The term defaults to that of
+ * the last entry.
+ */
 function readServer(number: number, words: readonly string[]): Durable {
   const fields = words.join(' ').matchAll(/(log|term|vote) ([\dn ]+)/g);
   const { log = '', term, vote } = Object.fromEntries([...fields].map((field) => field.slice(1)));
   const terms = String(log).split(' ').filter(Boolean).map(Number);
   const entries = terms.map((each, place): LogEntry => {
-    return { term: each, command: usualCommand(place + 1, each) };
+    return { term: each, command: defaultCommand(place + 1, each) };
   });
   const currentTerm = Number(term ?? terms.at(-1) ?? 0);
   const votedFor = vote === undefined ? undefined : Number(String(vote).trim().slice(1));

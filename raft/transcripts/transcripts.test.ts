@@ -11,19 +11,19 @@ function read(name: string): string {
   return fs.readFileSync(path.join(folder, name), 'utf8');
 }
 
-/** To write anew what is expected: `npx vitest run --project unit raft/transcripts -u`. */
+/** To update the expected output, run `npx vitest run --project unit raft/transcripts -u`. */
 describe('the transcript', () => {
   test.each(files)('%s', async (name) => {
     await expect(runTranscript(read(name))).toMatchFileSnapshot(path.join(folder, name));
   });
 });
 
-/** What goes wrong in a transcript if one rule does. */
+/** Each entry breaks one rule, and gives the violation that a transcript must then report. */
 const wrong: [name: string, change: Partial<Rules>, violation: string][] = [
   [
     'figure-8-d.txt',
     {
-      // Without the condition on the term: two of the others and the leader.
+      // Commit whatever three of the five servers have, without checking the term.
       leaderCommitIndex: ({ progress }) =>
         progress.map(({ matchIndex }) => matchIndex).toSorted((a, b) => b - a)[2]!,
     },
@@ -45,25 +45,25 @@ describe('with a wrong rule there is a violation in', () => {
   });
 });
 
-describe('a transcript that cannot be carried out names the line', () => {
+describe('an invalid transcript is rejected with its line number', () => {
   const cases: [text: string, problem: string][] = [
-    ['servers 1\nnonsense\n', 'line 2: what is "nonsense"?'],
-    ['servers 1\nn1 log 1\n', 'line 2: what is "n1 log 1"?'],
+    ['servers 1\nnonsense\n', 'line 2: cannot parse the header line "nonsense"'],
+    ['servers 1\nn1 log 1\n', 'line 2: cannot parse the header line "n1 log 1"'],
     ['servers 1\nn0 lug 1\n', 'line 2: a server needs a log, a term or a vote'],
     ['servers 1\n\n> n1 crashes\n', 'line 3: there is no server n1'],
-    ['servers 1\n> n0 dances\n', 'line 2: a server knows no "dances"'],
-    ['servers 1\n> v1 arrives\n', 'line 2: nobody has sent "v1"'],
-    ['servers 2\n> n0 ElectionTimeout\n> v1 flies\n', 'line 3: a message knows no "flies"'],
-    ['servers 2\n> n0 ElectionTimeout\n> v1 answered\n', 'line 3: v1 has no answer'],
+    ['servers 1\n> n0 dances\n', 'line 2: unknown server input "dances"'],
+    ['servers 1\n> v1 arrives\n', 'line 2: no message named "v1"'],
+    ['servers 2\n> n0 ElectionTimeout\n> v1 flies\n', 'line 3: unknown message input "flies"'],
+    ['servers 2\n> n0 ElectionTimeout\n> v1 answered\n', 'line 3: v1 has no reply yet'],
     [
       'servers 2\n> n0 ElectionTimeout\n> v1 lost\n> v1 lost\n',
-      'line 4: n0 knows already what became of v1',
+      'line 4: n0 has already received the outcome of v1',
     ],
     [
       'servers 2\n> n0 ElectionTimeout\n> n0 crashes\n> v1 lost\n',
       'line 4: n0 has crashed since it sent v1',
     ],
-    ['servers 1\n> state\nnonsense\n', 'line 3: what is "nonsense"?'],
+    ['servers 1\n> state\nnonsense\n', 'line 3: cannot parse "nonsense"'],
   ];
   test.each(cases)('%j', (text, problem) => {
     expect(() => runTranscript(text)).toThrow(problem);

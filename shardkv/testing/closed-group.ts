@@ -1,6 +1,6 @@
 import type { MakeShardGroup } from '../contract.ts';
 
-/** The same servers of a group, which show nothing of their shards. */
+/** Wraps a group's servers so that they expose no `view`, like a black-box implementation. */
 export function closedGroup(make: MakeShardGroup): MakeShardGroup {
   const closed: MakeShardGroup = (env, host) => {
     const { handlers, getState } = make(env, host);

@@ -1,31 +1,32 @@
 import type { Changes } from '../core/effects.ts';
 import type { LogEntry, Request } from '../core/messages.ts';
 import type { State } from '../core/state.ts';
-import type { Happening, Reply } from './cores.ts';
+import type { ObservedEvent, Reply } from './cores.ts';
 
-/** What can be seen of servers, each as a line of a transcript. */
-export function inWords(happening: Happening): string {
-  switch (happening.type) {
+/** Formats an observable action of a server as a transcript line. */
+export function formatEvent(observed: ObservedEvent): string {
+  switch (observed.type) {
     case 'restarts timer':
-      return `n${happening.server} restarts its election timer`;
+      return `n${observed.server} restarts its election timer`;
     case 'leads':
-      return `n${happening.server} leads`;
+      return `n${observed.server} leads`;
     case 'writes':
-      return `n${happening.server} writes ${changesInWords(happening.changes)}`;
+      return `n${observed.server} writes ${formatChanges(observed.changes)}`;
     case 'started': {
-      const { isLeader, index, term } = happening.result;
-      return `n${happening.server} ${isLeader ? `takes it as ${index}/${term}` : 'is no leader'}`;
+      const { isLeader, index, term } = observed.result;
+      const outcome = isLeader ? `appends it as ${index}/${term}` : 'is not the leader';
+      return `n${observed.server} ${outcome}`;
     }
     case 'sends': {
-      const { name, from, request } = happening.message;
-      return `${name} n${from} -> n${request.to} ${requestInWords(request)}`;
+      const { name, from, request } = observed.message;
+      return `${name} n${from} -> n${request.to} ${formatRequest(request)}`;
     }
     case 'answers': {
-      const { name, request } = happening.message;
-      return `n${request.to} answers ${name}: ${replyInWords(happening.reply)}`;
+      const { name, request } = observed.message;
+      return `n${request.to} answers ${name}: ${formatReply(observed.reply)}`;
     }
     case 'applies': {
-      const { message, server } = happening;
+      const { message, server } = observed;
       if (message.kind === 'command') {
         return `n${server} applies ${message.index}: ${String(message.command)}`;
       }
@@ -34,12 +35,15 @@ export function inWords(happening: Happening): string {
   }
 }
 
-/** Command of an entry of which a transcript gives the term only: `c4` at index 3 of term 4. */
-export function usualCommand(index: number, term: number): string {
+/**
+ * Returns the default command for an entry that is given only by its term: `c4` for index 3, term
+ * 4.
+ */
+export function defaultCommand(index: number, term: number): string {
   return String.fromCharCode(96 + index) + term;
 }
 
-export function stateInWords(state: State): string {
+export function formatState(state: State): string {
   const { me, role, currentTerm, votedFor, commitIndex, lastApplied, log } = state;
   const { snapshotIndex, snapshotTerm } = log;
   return [
@@ -47,42 +51,42 @@ export function stateInWords(state: State): string {
     `term ${currentTerm}`,
     ...(votedFor === undefined ? [] : [`vote n${votedFor}`]),
     ...(snapshotIndex === 0 ? [] : [`snapshot ${snapshotIndex}/${snapshotTerm}`]),
-    `log ${entriesInWords(snapshotIndex + 1, log.from(snapshotIndex + 1))}`,
+    `log ${formatEntries(snapshotIndex + 1, log.from(snapshotIndex + 1))}`,
     `committed ${commitIndex}`,
     ...(lastApplied === commitIndex ? [] : [`applied ${lastApplied}`]),
-    ...(role === 'leader' ? [`followers ${progressInWords(state)}`] : []),
+    ...(role === 'leader' ? [`followers ${formatProgress(state)}`] : []),
   ].join(', ');
 }
 
-/** For each follower the next entry to send, and what it surely has. */
-function progressInWords({ me, progress }: State): string {
+/** Formats each follower's nextIndex and matchIndex. */
+function formatProgress({ me, progress }: State): string {
   const words = progress.map(
     ({ nextIndex, matchIndex }, at) => `n${at} next ${nextIndex} match ${matchIndex}`,
   );
   return words.filter((_, at) => at !== me).join(' | ');
 }
 
-function entriesInWords(from: number, entries: readonly LogEntry[]): string {
+function formatEntries(from: number, entries: readonly LogEntry[]): string {
   const words = entries.map(({ term, command }, offset) =>
-    command === usualCommand(from + offset, term) ? String(term) : `${term}:${String(command)}`,
+    command === defaultCommand(from + offset, term) ? String(term) : `${term}:${String(command)}`,
   );
   return words.length === 0 ? 'empty' : words.join(' ');
 }
 
-function changesInWords({ vote, log, snapshot, lastIndex }: Changes): string {
+function formatChanges({ vote, log, snapshot, lastIndex }: Changes): string {
   return [
     ...(vote === undefined ? [] : [`term ${vote.currentTerm}`]),
     ...(vote === undefined
       ? []
       : [vote.votedFor === undefined ? 'no vote' : `vote n${vote.votedFor}`]),
-    ...(log === undefined
+    ...(log === undefined ? [] : [`log from ${log.from}: ${formatEntries(log.from, log.entries)}`]),
+    ...(snapshot === undefined
       ? []
-      : [`log from ${log.from}: ${entriesInWords(log.from, log.entries)}`]),
-    ...(snapshot === undefined ? [] : [`all anew with the snapshot, last index ${lastIndex}`]),
+      : [`its whole state with the snapshot, last index ${lastIndex}`]),
   ].join(', ');
 }
 
-function requestInWords({ method, args }: Request): string {
+function formatRequest({ method, args }: Request): string {
   const start = `${method} term ${args.term}`;
   switch (method) {
     case 'RequestVote':
@@ -90,7 +94,7 @@ function requestInWords({ method, args }: Request): string {
     case 'AppendEntries': {
       const { prevLogIndex, prevLogTerm, entries, leaderCommit } = args;
       const brought =
-        entries.length === 0 ? 'heartbeat' : `entries ${entriesInWords(prevLogIndex + 1, entries)}`;
+        entries.length === 0 ? 'heartbeat' : `entries ${formatEntries(prevLogIndex + 1, entries)}`;
       const previous = `previous ${prevLogIndex}/${prevLogTerm}`;
       return `${start}, ${previous}, ${brought}, commit ${leaderCommit}`;
     }
@@ -99,7 +103,7 @@ function requestInWords({ method, args }: Request): string {
   }
 }
 
-function replyInWords(reply: Reply): string {
+function formatReply(reply: Reply): string {
   const term = `term ${reply.term}`;
   if ('voteGranted' in reply) return `${term}, ${reply.voteGranted ? 'granted' : 'refused'}`;
   if (!('success' in reply)) return term;
