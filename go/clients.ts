@@ -167,7 +167,10 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
       return { get: refuse, put: refuse };
     },
     ctrler: (env) => clientOf(env).ctrler(storeOf(env), choosesOwners),
-    shardClerk: (env) => clientOf(env).clerk(storeOf(env)),
+    shardClerk: (env) => {
+      const store = storeOf(env);
+      return createdOnFirstUse(() => clientOf(env).clerk(store));
+    },
   };
 }
 
@@ -182,6 +185,18 @@ export const silentClerk: MakeGroupClerk = (env) => {
   };
   return { get: ask, put: ask, freezeShard: ask, installShard: ask, deleteShard: ask };
 };
+
+/**
+ * Defers the creation of a clerk. The course creates clerks after InitConfig, so MakeClerk may
+ * query the configuration. Scenarios create their client nodes earlier.
+ */
+function createdOnFirstUse(create: () => KvClerk): KvClerk {
+  let clerk: KvClerk | undefined;
+  return {
+    get: (key) => (clerk ??= create()).get(key),
+    put: (key, value, version) => (clerk ??= create()).put(key, value, version),
+  };
+}
 
 function namesOf(servers: Peer | readonly Peer[]): string {
   return [servers]

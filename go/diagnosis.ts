@@ -16,6 +16,9 @@ const MAX_SOURCE_LINES = 4;
 /** A call counts as repeated if one operation has made it at least this often. */
 const MIN_REPEATS = 10;
 
+/** A causal chain is not followed past the start of an operation or of a process. */
+const ORIGINS: readonly string[] = ['invocation', 'start', 'restart'];
+
 /** Checks on Raft itself, which a service's Snapshot and Restore cannot cause to fail. */
 const RAFT_CHECK = /^(Election|Leader|Log|State Machine|Commit|Monotone|one leader|apply order)/;
 
@@ -49,7 +52,7 @@ export function diagnose(run: FailedRun): string[] {
   const named = namedNodes(result, lines);
   const involved = new Set([...named, ...chain.map(({ node }) => node)]);
   const blocked = lines.filter(({ text }) => /^at \S+: .* has not returned for /.test(text));
-  const repeated = isTimeout || result.verdict === 'crash' ? repeatedCalls(run, lines) : [];
+  const repeated = isTimeout || isClientCrash(run) ? repeatedCalls(run, lines) : [];
   // If nothing happened in time, there is no chain of causes. The last changes are the best lead.
   const needsFallback = isTimeout && blocked.length + repeated.length === 0;
   const causes = needsFallback
@@ -61,6 +64,10 @@ export function diagnose(run: FailedRun): string[] {
     ...persistenceProblems(result, lines),
     ...snapshotRestart(result, lines, involved),
   ];
+}
+
+function isClientCrash({ result: { verdict, where = '' }, history }: FailedRun): boolean {
+  return verdict === 'crash' && history.some(({ client }) => where.startsWith(`${client}#`));
 }
 
 function lineOf({ kind, node, text, event, timeUs }: TraceRecord): Line[] {
@@ -87,7 +94,7 @@ function causalLines(trace: Trace, event: number): Line[] {
     const records = trace.of(number);
     const cause = records[0]?.cause ?? 0;
     chain.push(records);
-    if (cause >= number || records.some(({ kind }) => kind === 'invocation')) break;
+    if (cause >= number || records.some(({ kind }) => ORIGINS.includes(kind))) break;
     number = cause;
   }
   return chain.toReversed().flat().flatMap(lineOf);
@@ -171,7 +178,7 @@ function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[])
   const emptied = lines.find(({ text }) => /^at \S+: saved an empty snapshot$/.test(text));
   const isAboutSnapshots = /snapshot/i.test(reason) || lines.some(isRestartedLater(emptied));
   return [
-    ...(decode === undefined ? [] : [`${format(decode)}; check that it mirrors Encode`]),
+    ...(decode === undefined ? [] : [`${format(decode)}; check the order of Encode calls and labgob.Register`]),
     ...(emptied === undefined || !isAboutSnapshots
       ? []
       : [`${format(emptied)}; every Save must pass the current snapshot`]),

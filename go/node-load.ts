@@ -69,7 +69,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       // The store is Faultlab's, because the server of lab 2 loses its data in a crash.
       makeKvClerk: store,
       makeShardGroup: shardGroupOf(program),
-      makeShardCtrler: ctrler,
+      makeShardCtrler: Object.assign(ctrler, { needsFirstConfig: true }),
       makeShardClerk: shardClerk,
     };
   },

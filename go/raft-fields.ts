@@ -56,5 +56,10 @@ export interface SnapshotFields {
 
 /** Returns the field of a log entry that holds its term, or undefined if `list` is not a log. */
 export function entryTermField({ entry = [] }: Field): Field | undefined {
-  return entry.find(({ kind, name }) => kind === 'int' && /term/i.test(name));
+  const integers = entry.filter(({ kind }) => kind === 'int');
+  const named = integers.find(({ name }) => /term/i.test(name));
+  // An entry with a command needs a term, so its only other integer is the term, whatever its name.
+  const others = integers.filter(({ name }) => !/index|idx/i.test(name));
+  const hasCommand = entry.some(({ kind }) => kind === 'any');
+  return named ?? (hasCommand && others.length === 1 ? others[0] : undefined);
 }

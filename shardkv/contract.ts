@@ -211,6 +211,8 @@ export interface MakeShardCtrler {
    * the shards. Such changes have no number, so late ones are not rejected.
    */
   readonly choosesOwners?: boolean;
+  /** True if clerks and controllers must not be used before `initConfig` has returned. */
+  readonly needsFirstConfig?: boolean;
 }
 
 /**

@@ -32,6 +32,7 @@ import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
 import { type Booted, Replicas } from '../lab4-kvraft/replicas.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Moves } from './shard-moves.ts';
+import { FirstConfigGate } from './first-config.ts';
 import { Ownership } from './ownership.ts';
 import type { StepsUnderWay } from './ctrler-steps.ts';
 import { ShardTimeline } from './shard-timeline.ts';
@@ -113,6 +114,7 @@ export class ShardCluster {
   readonly ownership: Ownership;
   readonly moves: Moves;
   readonly groups: Map<Gid, GroupReplicas> = new Map();
+  private readonly firstConfigGate = new FirstConfigGate();
   private readonly acknowledged: Acknowledged;
   private readonly options: Required<ClusterOptions>;
   private readonly store: readonly string[];
@@ -205,11 +207,12 @@ export class ShardCluster {
    */
   ctrler(env: Env, underWay?: StepsUnderWay): ShardCtrler {
     const { makeShardCtrler: make, makeGroupClerk: makeGroup } = this.t.layers(env);
-    return make(env, this.storeClerk(env), (gid, servers) => {
+    const ctrler = make(env, this.storeClerk(env), (gid, servers) => {
       const peers = servers.map((id) => env.peer(id));
       const clerk = this.moves.heard(gid, makeGroup(env, peers));
       return underWay?.watched(clerk) ?? clerk;
     });
+    return make.needsFirstConfig === true ? this.firstConfigGate.ctrler(env, ctrler) : ctrler;
   }
 
   /** A clerk of the implementation under test, recorded, and whose requests are watched. */
@@ -221,7 +224,9 @@ export class ShardCluster {
         env,
         servers.map((id) => guard.peer(env.peer(id))),
       );
-    const clerk = guard.clerk(make(env, this.ctrler(env), groups, options));
+    const made = make(env, this.ctrler(env), groups, options);
+    const isGated = this.t.layers(env).makeShardCtrler.needsFirstConfig === true;
+    const clerk = guard.clerk(isGated ? this.firstConfigGate.clerk(env, made) : made);
     return recordedClerk(this.t, env, clerk, (...put) => this.acknowledged.add(...put));
   }
 

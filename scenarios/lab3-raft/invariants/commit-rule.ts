@@ -21,8 +21,16 @@ export function commitRule(size: number): RaftInvariant {
       const term = log.term(commitIndex);
       const what = (): string =>
         `${server.id}, leader of term ${currentTerm}, commits index ${commitIndex}`;
-      if (term !== currentTerm) return `${what()} of term ${term} by counting replicas`;
       const hash = server.hash(commitIndex);
+      if (term !== currentTerm) {
+        // An older entry that is stored on every server is safe to commit (§5.4.2). The course
+        // accepts solutions in Go that do so.
+        const has = (other: ObservedServer): boolean =>
+          other.view.inspection?.isStale === true || holds(other, commitIndex, hash);
+        const isEverywhere = all.size === size && [...all.values()].every(has);
+        if (isEverywhere && view.inspection !== undefined) return undefined;
+        return `${what()} of term ${term} by counting replicas`;
+      }
       // A server that is down may have the entry on its disk, and a stale view may not show it yet.
       const mayHold = (other: ObservedServer): boolean => {
         const isUnknown = !other.isUp() || other.view.inspection?.isStale === true;

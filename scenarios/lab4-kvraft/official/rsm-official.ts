@@ -196,7 +196,7 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   replicas.heal();
   const isDone = await t.inTime(1000, Promise.all(decs));
   t.expectInTime('a deposed leader answers all requests within 1 s', isDone, () => {
-    return `${MANY - answers.length} of ${MANY} decs have no answer`;
+    return { kind: `${MANY - answers.length} of ${MANY} decs have no answer`, message: `the deposed leader did not answer ${MANY - answers.length} of ${MANY} requests in 1 s` };
   });
   const wrong = answers.find((answer) => answer?.err !== 'ErrWrongLeader');
   t.expect('a deposed leader answers with an error', wrong === undefined, () => {
@@ -244,7 +244,7 @@ async function shutDownUnderRequests(
   t.expectInTime(
     'all requests return within 11 s of a shutdown',
     isDone,
-    () => `${waiting} of ${clients.length} have not`,
+    () => ({ kind: `${waiting} of ${clients.length} have not`, message: `${waiting} of ${clients.length} calls to Submit did not return in time` }),
   );
 }
 
@@ -261,6 +261,6 @@ async function shutDownByCourse(cluster: RsmCluster, t: Tester<unknown, unknown>
   t.expectInTime(
     'all requests return within 11 s of a shutdown',
     isDone,
-    () => `${waiting} of ${MANY} have not`,
+    () => ({ kind: `${waiting} of ${MANY} have not`, message: `${waiting} of ${MANY} calls to Submit did not return in time` }),
   );
 }

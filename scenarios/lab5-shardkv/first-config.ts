@@ -1,0 +1,38 @@
+import type { KvClerk } from '../../kvsrv/index.ts';
+import type { ShardCtrler } from '../../shardkv/index.ts';
+import type { Env } from '../../sim/index.ts';
+
+const POLL_MS = 5;
+
+/**
+ * Delays the calls of clerks and controllers until the first configuration has been stored. The
+ * course's tests always call InitConfig first, so its solutions need not handle an empty store.
+ */
+export class FirstConfigGate {
+  private isOpen = false;
+
+  /** Wraps a controller. Its `initConfig` opens the gate for all clerks and controllers. */
+  ctrler(env: Env, ctrler: ShardCtrler): ShardCtrler {
+    return {
+      initConfig: async (config) => {
+        await ctrler.initConfig(config);
+        this.isOpen = true;
+      },
+      query: () => this.whenOpen(env, () => ctrler.query()),
+      initController: () => this.whenOpen(env, () => ctrler.initController()),
+      changeConfigTo: (config) => this.whenOpen(env, () => ctrler.changeConfigTo(config)),
+    };
+  }
+
+  clerk(env: Env, clerk: KvClerk): KvClerk {
+    return {
+      get: (key) => this.whenOpen(env, () => clerk.get(key)),
+      put: (key, value, version) => this.whenOpen(env, () => clerk.put(key, value, version)),
+    };
+  }
+
+  private async whenOpen<T>(env: Env, call: () => Promise<T>): Promise<T> {
+    while (!this.isOpen) await env.sleep(POLL_MS);
+    return await call();
+  }
+}
