@@ -178,7 +178,9 @@ function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[])
   const emptied = lines.find(({ text }) => /^at \S+: saved an empty snapshot$/.test(text));
   const isAboutSnapshots = /snapshot/i.test(reason) || lines.some(isRestartedLater(emptied));
   return [
-    ...(decode === undefined ? [] : [`${format(decode)}; check the order of Encode calls and labgob.Register`]),
+    ...(decode === undefined
+      ? []
+      : [`${format(decode)}; check the order of Encode calls and labgob.Register`]),
     ...(emptied === undefined || !isAboutSnapshots
       ? []
       : [`${format(emptied)}; every Save must pass the current snapshot`]),

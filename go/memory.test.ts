@@ -51,7 +51,6 @@ test('a command that is a struct is read by the type that an interface names', (
     { name: 'Req', kind: 'any', at: 8, size: 16 },
   ];
   const shape = {
-    hasSnapshotMethod: true,
     service: 'Raft',
     fields: [],
     types: { int: 1, string: text, json: 3 },

@@ -18,8 +18,6 @@ export interface Shape {
   /** What its remote methods begin with: `Raft`. */
   readonly service: string;
   readonly fields: readonly Field[];
-  /** False in the 2020 edition, where students chose their own way to compact the log. */
-  readonly hasSnapshotMethod: boolean;
   /** Of commands: the word that stands for their type. */
   readonly types: Readonly<Record<'int' | 'string' | 'json', number>>;
   /** Fields of the structs that may be commands, or stand in them, by the word for their type. */

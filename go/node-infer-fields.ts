@@ -6,6 +6,7 @@
  * servers apply and return.
  */
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
+import type { Edition } from './edition.ts';
 import {
   FieldMatcher,
   hasSuitableType,
@@ -57,23 +58,22 @@ export async function inferRaftFields(
   start: Start,
   { file, raftFields: names }: GoConfig,
   watch: WatchInvariants,
+  edition: Edition,
 ): Promise<Inference> {
   if (names === false) return withoutFields(`${CONFIG_FILE} sets "raftFields" to false`);
+  const skipped = snapshotsSkipped(edition, names);
   let matcher: FieldMatcher;
   let fields: RaftFields;
-  let shape: Shape;
   let rejection: Rejection | undefined;
   try {
-    const { observed, failure } = await observe(start);
-    ({ shape } = observed);
-    checkNames(shape, names, file!);
+    const { observed, failure } = await observe(start, skipped === undefined);
+    checkNames(observed.shape, names, file!);
     matcher = new FieldMatcher(observed, names);
     fields = matcher.withoutSnapshots();
     rejection = failure && { stage: 'snapshot', error: failure };
   } catch (error) {
     return limited(undefined, rejectionOf('replication', error));
   }
-  const skipped = snapshotsSkipped(shape, names);
   if (rejection === undefined && skipped === undefined) {
     try {
       for (const candidate of matcher.withSnapshots().slice(0, MAX_CANDIDATES)) {
@@ -96,12 +96,9 @@ export async function inferRaftFields(
 }
 
 /** Returns the reason not to look for the snapshot's fields, or undefined if there is none. */
-function snapshotsSkipped(
-  { service, hasSnapshotMethod }: Shape,
-  names: FieldNames,
-): string | undefined {
+function snapshotsSkipped(edition: Edition, names: FieldNames): string | undefined {
   if (names.snapshotIndex === false) return `${CONFIG_FILE} sets "snapshotIndex" to false`;
-  return hasSnapshotMethod ? undefined : `${service} has no Snapshot method to try them with`;
+  return edition > 2020 ? undefined : 'the 2020 edition has no common interface for snapshots';
 }
 
 /** Restricts a mapping to the stages before the one that has failed. */
@@ -121,7 +118,10 @@ function limited(fields: RaftFields | undefined, { stage, error }: Rejection): I
  * @returns the samples, and the failure if the run has failed after the first snapshot
  * @throws TrialFailure if the run fails earlier
  */
-async function observe(start: Start): Promise<{ observed: Observations; failure?: TrialFailure }> {
+async function observe(
+  start: Start,
+  hasSnapshots: boolean,
+): Promise<{ observed: Observations; failure?: TrialFailure }> {
   const trial = new Trial(start);
   const sampleAfter = async (commands: number): Promise<Sample> => {
     await trial.commit(commands);
@@ -134,6 +134,7 @@ async function observe(start: Start): Promise<{ observed: Observations; failure?
   const uncompacted = [await sampleAfter(5), await sampleAfter(2)];
   const { shape, initialValues, usedLocks } = trial;
   const observed = { shape: shape!, initial: initialValues[0]!, uncompacted, usedLocks };
+  if (!hasSnapshots) return { observed: { ...observed, compacted: [] } };
   trial.snapshotEvery = SNAPSHOT_EVERY;
   try {
     const compacted = [await sampleAfter(5), await sampleAfter(11)];

@@ -18,7 +18,7 @@ import { aboutOf, findModule, type Lab, type LabModule } from './node-module.ts'
 import { findToolchain } from './node-toolchain.ts';
 import type { WatchInvariants } from './node-trial.ts';
 import { coordinatorOf, workerOf } from './mapreduce.ts';
-import { raftOf } from './raft.ts';
+import { raftOf, START_BLOCKED } from './raft.ts';
 import {
   embeddedRaft,
   fetchingGroupOf,
@@ -44,7 +44,11 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
   }),
   lab3: ({ start, fields }, { edition }) => ({
     // The Raft tests of 2021 never read the persisted snapshot.
-    makeRaft: raftOf(start, { fields, mayWrapSnapshot: edition <= 2021 }),
+    makeRaft: raftOf(start, {
+      fields,
+      mayWrapSnapshot: edition <= 2021,
+      hasSnapshots: edition > 2020,
+    }),
   }),
   lab4: (program) => {
     const { clerk, lock } = clientsOf(program.start);
@@ -177,7 +181,7 @@ export async function loadGo(
     frameOf: () => undefined,
     variables: () => [],
     refuseChanges: () => {},
-    rejectUnsupported: (result) => rejectInternalPanic(path, result),
+    rejectUnsupported: (result) => rejectUnsupported(path, result),
   };
 }
 
@@ -188,7 +192,14 @@ function hashWithConfig(module: LabModule, { file, raftFields }: GoConfig): stri
   return combined.digest('hex').slice(0, hash.length);
 }
 
-function rejectInternalPanic(path: string, { verdict, reason = '' }: RunResult): void {
+/** Throws if a run has crashed because of a limitation of Faultlab. */
+function rejectUnsupported(path: string, { verdict, reason = '' }: RunResult): void {
+  if (verdict === 'crash' && reason === START_BLOCKED) {
+    throw new UserCodeError(
+      `${path}: there is no verdict. This scenario runs Faultlab's service on your Raft. That ` +
+        'service cannot wait while Start is blocked on a lock. Your own service can.',
+    );
+  }
   if (verdict !== 'crash' || !reason.startsWith(INTERNAL_PANIC)) return;
   throw new UserCodeError(
     `${path}: Faultlab's own Go code failed while calling this solution, so there is no verdict: ` +
@@ -279,6 +290,6 @@ async function infer(
 ): Promise<Inference> {
   const { folder } = await buildModule(module, 'lab3');
   return await cachedInference(folder, config, async () =>
-    inferRaftFields(await startOf(module, 'lab3'), config, watch),
+    inferRaftFields(await startOf(module, 'lab3'), config, watch, module.edition),
   );
 }

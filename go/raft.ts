@@ -19,7 +19,12 @@ import { GoRaftView, type RaftProgram } from './raft-view.ts';
 import { decodeServiceSnapshot, encodeServiceSnapshot, saverOf } from './saver.ts';
 import { commandIn, commandText, textIn, utf8 } from './text.ts';
 
+/** The error if one of Faultlab's services calls Start, and the call does not return at once. */
+export const START_BLOCKED = 'Start waits for a lock';
+
 export interface GoRaftOptions {
+  /** False for the 2020 edition, whose Raft has no method for snapshots. Default: true. */
+  readonly hasSnapshots?: boolean;
   /** Where the Raft stores its state. If undefined, the servers have no view. */
   readonly fields?: RaftFields | undefined;
   /** See {@link MakeRaft.mayWrapSnapshot}. */
@@ -30,7 +35,7 @@ export interface GoRaftOptions {
 
 /** Returns a factory for Raft servers that run a Go program below one of Faultlab's services. */
 export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
-  const { fields, onStart, mayWrapSnapshot = false } = options;
+  const { fields, onStart, mayWrapSnapshot = false, hasSnapshots = true } = options;
   const make: MakeRaft = (env, peers, me, persister, apply): Raft => {
     const life = new Life(env, start, {
       save: saverOf(persister, encodeServiceSnapshot),
@@ -54,11 +59,12 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
         let result: StartResult | undefined;
         startInTime(command, (returned) => void (result = returned));
         if (result !== undefined) return result;
-        throw new Error('Start is blocked, because another goroutine holds the lock');
+        throw new Error(START_BLOCKED);
       },
       startInTime,
       getState: stateOf(life),
       snapshot(index, content): void {
+        if (!hasSnapshots) return;
         if (fields?.snapshot === undefined) view?.distrustLog();
         life.ask('snapshot', index, [utf8(content)]);
       },

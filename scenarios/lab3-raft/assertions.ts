@@ -60,7 +60,10 @@ export class Official {
       const last = Math.max(...leaders.keys());
       if (leaders.size > 0) return leaders.get(last)![0]!;
     }
-    t.expectInTime('a leader within 5 s', false, () => ({ kind: 'no leader among the connected servers', message: 'no leader was elected among the connected servers within 5 s' }));
+    t.expectInTime('a leader within 5 s', false, () => ({
+      kind: 'no leader among the connected servers',
+      message: 'no leader was elected among the connected servers within 5 s',
+    }));
     return -1;
   }
 
@@ -141,7 +144,10 @@ export class Official {
     }
     const text = JSON.stringify(command)?.slice(0, 30);
     t.expectInTime('agreement within 10 s', false, () => {
-      return { kind: `${text} was not applied by ${servers} servers`, message: `command ${text} was not applied by ${servers} servers in time` };
+      return {
+        kind: `${text} was not applied by ${servers} servers`,
+        message: `command ${text} was not applied by ${servers} servers in time`,
+      };
     });
     return -1;
   }

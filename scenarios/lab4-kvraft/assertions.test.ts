@@ -170,7 +170,7 @@ const rsmCases: readonly Guard[] = [
     check: 'replicas come to the same value',
     class: 'liveness',
     seeds: 5,
-    says: /expected 1 on 3 servers: s0 1, s1 1, s2 0/,
+    says: /fewer than 3 servers reached the value 1: s0 1, s1 1, s2 0/,
   },
   {
     broken: 'a layer that never answers',
@@ -233,7 +233,7 @@ const rsmCases: readonly Guard[] = [
     layers: rsm({ hasLostLeadership: () => false }),
     check: 'a deposed leader answers all requests within 1 s',
     class: 'liveness',
-    says: /\d+ of 100 decs have no answer/,
+    says: /\d+ of 100 calls on the deposed leader did not return/,
   },
   {
     broken: 'a leader that looks at indices only',
@@ -263,7 +263,7 @@ const rsmCases: readonly Guard[] = [
     layers: answers((env, done) => (env.incarnation === 1 ? done : () => {})),
     check: 'all requests return within 11 s of a shutdown',
     class: 'liveness',
-    says: /100 of 200 have not/,
+    says: /100 of 200 calls to Submit did not return/,
   },
   {
     broken: 'a server that is mute after a second restart',

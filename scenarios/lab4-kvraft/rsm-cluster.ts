@@ -89,7 +89,10 @@ export class RsmCluster {
     }
     t.expectInTime('replicas come to the same value', this.replicasAt(value) >= servers, () => {
       const values = this.replicas.ids.map((id, i) => `${id} ${this.value(i) ?? 'is down'}`);
-      return { kind: `expected ${value} on ${servers} servers: ${values.join(', ')}`, message: `fewer than ${servers} servers reached the value ${value}: ${values.join(', ')}` };
+      return {
+        kind: `expected ${value} on ${servers} servers: ${values.join(', ')}`,
+        message: `fewer than ${servers} servers reached the value ${value}: ${values.join(', ')}`,
+      };
     });
   }
 

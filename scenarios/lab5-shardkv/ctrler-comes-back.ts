@@ -30,7 +30,10 @@ export async function comesBackTooLate(
   await fresh.takeOver(RECOVERY_MS);
   const now = await fresh.query();
   t.expect('the group is a member', gid in now.groups, () => {
-    return { kind: `group ${gid} is not among ${gidsOf(now).join(', ')}`, message: `the new controller did not finish the join of group ${gid}` };
+    return {
+      kind: `group ${gid} is not among ${gidsOf(now).join(', ')}`,
+      message: `the new controller did not finish the join of group ${gid}`,
+    };
   });
   await client.checkAll();
   if (hasCourseRules(t.params)) {

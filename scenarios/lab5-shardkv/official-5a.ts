@@ -260,10 +260,16 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   })();
   await t.inTime(JOIN_MS, Promise.all([changing, getting]));
   t.expectInTime('shards that do not move are served', stage.gets >= JOIN_GETS, () => {
-    return { kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`, message: `only ${stage.gets} gets finished in ${JOIN_MS} ms; at least ${JOIN_GETS} are required` };
+    return {
+      kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
+      message: `only ${stage.gets} gets finished in ${JOIN_MS} ms; ${JOIN_GETS} are required`,
+    };
   });
   await Promise.all([changing, getting]);
-  t.expect('groups come and go meanwhile', stage.changes > 4, () => ({ kind: `${stage.changes} changes`, message: `only ${stage.changes} configuration changes finished while the gets were running` }));
+  t.expect('groups come and go meanwhile', stage.changes > 4, () => ({
+    kind: `${stage.changes} changes`,
+    message: `only ${stage.changes} configuration changes finished while the gets were running`,
+  }));
 }
 
 function staysPut(configs: readonly ShardConfig[], key: string): boolean {

@@ -72,7 +72,10 @@ async function recover(
   const work = ctrler.recover().then((hadWork) => void (outcome.hadWork = hadWork));
   const ms = patience(t, RECOVERY_MS);
   await t.expectDone('a new controller finishes the change', ms, work, () => {
-    return { kind: `it has not, ${ms} ms after the group is back`, message: `InitController did not return within ${ms} ms after the group restarted` };
+    return {
+      kind: `it has not, ${ms} ms after the group is back`,
+      message: `InitController did not return within ${ms} ms after the group restarted`,
+    };
   });
   t.expect('the change was left half-done', outcome.hadWork, () => {
     return `configuration ${stuck.num} was in force, and there was nothing to finish`;

@@ -64,7 +64,10 @@ export const scale: Scenario = defineScenario({
   setup: prepare,
   async run(t, stage) {
     await t.expectDone('the first groups get their shards', SPREAD_MS, begun(stage, t), () => {
-      return { kind: `they have not, ${SPREAD_MS} ms later`, message: `the first groups did not get their shards within ${SPREAD_MS} ms` };
+      return {
+        kind: `they have not, ${SPREAD_MS} ms later`,
+        message: `the first groups did not get their shards within ${SPREAD_MS} ms`,
+      };
     });
     await t.sleep(t.params.forMs);
     stage.isOver = true;

@@ -66,7 +66,10 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   async takeOver(ms: number): Promise<boolean> {
     const work = this.recover();
     await this.run.t.expectDone('a new controller finishes the change', ms, work, () => {
-      return { kind: `it has not, ${ms} ms after it has begun`, message: `the new controller did not finish the interrupted change within ${ms} ms` };
+      return {
+        kind: `it has not, ${ms} ms after it has begun`,
+        message: `the new controller did not finish the interrupted change within ${ms} ms`,
+      };
     });
     return await work;
   }

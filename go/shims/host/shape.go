@@ -42,7 +42,7 @@ func Shape(service interface{}) []byte {
 	}
 	text, err := json.Marshal(map[string]interface{}{
 		"fields": fieldsOf(v.Elem().Type(), v.Pointer(), 0), "types": types, "structs": structs,
-		"service": v.Elem().Type().Name(), "hasSnapshotMethod": v.MethodByName("Snapshot").IsValid(),
+		"service": v.Elem().Type().Name(),
 	})
 	if err != nil {
 		panic(err)

@@ -87,12 +87,10 @@ func (s *service) snapshot(f host.Frame) {
 	}
 }
 
-// compact passes a snapshot to Raft. The 2020 edition has no method for that, so the log stays.
+// compact passes a snapshot to Raft.
 func (s *service) compact(f host.Frame) {
-	if program.HasMethod(s.raft, "Snapshot") {
-		host.HasSnapshot = true
-		program.Call(s.raft, "Snapshot", int(f.N), f.Parts[1])
-	}
+	host.HasSnapshot = true
+	program.Call(s.raft, "Snapshot", int(f.N), f.Parts[1])
 }
 
 // apply sends a message to the simulator. It returns false if the course's tester would ignore it.

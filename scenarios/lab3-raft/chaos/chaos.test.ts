@@ -71,7 +71,7 @@ describe('clients of a chaos scenario', () => {
 
     expect(result).toMatchObject({ check: 'all servers agree once the world has healed' });
     expect(result.reason).toMatch(
-      /^10 ms after healing they have applied: s0 \d+, s1 \d+, s2 \d+; not finished: c\d/,
+      /^10 ms after healing .* applied: s0 \d+, s1 \d+, s2 \d+; not finished: c\d/,
     );
   });
 });

@@ -109,7 +109,10 @@ export async function throughChaos(
   t.expectInTime('all servers agree once the world has healed', isDone, () => {
     const when = `${t.params.convergeMs} ms after healing`;
     const others = busy.size === 0 ? '' : `; not finished: ${[...busy].join(', ')}`;
-    return { kind: `${when} they have applied: ${appliedText(cluster)}${others}`, message: `${when} the servers still disagree. They applied: ${appliedText(cluster)}${others}` };
+    return {
+      kind: `${when} they have applied: ${appliedText(cluster)}${others}`,
+      message: `${when} the servers still disagree. They applied: ${appliedText(cluster)}${others}`,
+    };
   });
 }
 

@@ -26,7 +26,10 @@ export const onlySnapshot: ScriptedTest = {
       const deadline = t.world.now() + PATIENCE_MS;
       while (applied() < index && t.world.now() < deadline) await t.sleep(POLL_MS);
       t.expectInTime('a follower catches up without a new command', applied() >= index, () => {
-        return { kind: `s${follower} has applied ${applied()} of ${index}, ${PATIENCE_MS} ms later`, message: `s${follower} did not catch up in ${PATIENCE_MS} ms: it applied ${applied()} of ${index}` };
+        return {
+          kind: `s${follower} has applied ${applied()} of ${index}, ${PATIENCE_MS} ms later`,
+          message: `s${follower} applied only ${applied()} of ${index} in ${PATIENCE_MS} ms`,
+        };
       });
     }
   },

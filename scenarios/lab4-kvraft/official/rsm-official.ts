@@ -196,7 +196,10 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   replicas.heal();
   const isDone = await t.inTime(1000, Promise.all(decs));
   t.expectInTime('a deposed leader answers all requests within 1 s', isDone, () => {
-    return { kind: `${MANY - answers.length} of ${MANY} decs have no answer`, message: `the deposed leader did not answer ${MANY - answers.length} of ${MANY} requests in 1 s` };
+    return {
+      kind: `${MANY - answers.length} of ${MANY} decs have no answer`,
+      message: `${MANY - answers.length} of ${MANY} calls on the deposed leader did not return`,
+    };
   });
   const wrong = answers.find((answer) => answer?.err !== 'ErrWrongLeader');
   t.expect('a deposed leader answers with an error', wrong === undefined, () => {
@@ -241,11 +244,10 @@ async function shutDownUnderRequests(
   await t.sleep(DOWN_MS);
   replicas.startAgain();
   const isDone = await t.inTime(SHUTDOWN_MS - DOWN_MS, Promise.all(clients));
-  t.expectInTime(
-    'all requests return within 11 s of a shutdown',
-    isDone,
-    () => ({ kind: `${waiting} of ${clients.length} have not`, message: `${waiting} of ${clients.length} calls to Submit did not return in time` }),
-  );
+  t.expectInTime('all requests return within 11 s of a shutdown', isDone, () => ({
+    kind: `${waiting} of ${clients.length} have not`,
+    message: `${waiting} of ${clients.length} calls to Submit did not return in time`,
+  }));
 }
 
 /** The course asks once, whether or not there is a leader, and leaves the servers down. */
@@ -258,9 +260,8 @@ async function shutDownByCourse(cluster: RsmCluster, t: Tester<unknown, unknown>
   await t.sleep(20);
   cluster.replicas.shutDown();
   const isDone = await t.inTime(SHUTDOWN_MS, Promise.all(requests));
-  t.expectInTime(
-    'all requests return within 11 s of a shutdown',
-    isDone,
-    () => ({ kind: `${waiting} of ${MANY} have not`, message: `${waiting} of ${MANY} calls to Submit did not return in time` }),
-  );
+  t.expectInTime('all requests return within 11 s of a shutdown', isDone, () => ({
+    kind: `${waiting} of ${MANY} have not`,
+    message: `${waiting} of ${MANY} calls to Submit did not return in time`,
+  }));
 }

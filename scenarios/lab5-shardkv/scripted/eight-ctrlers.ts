@@ -35,7 +35,10 @@ export const eightCtrlers: ScriptedTest = {
     });
     const all = Promise.all(work);
     await t.expectDone('every controller gets its changes in', ALL_MADE_MS, all, () => {
-      return { kind: `not all have, ${ALL_MADE_MS} ms later`, message: `some controllers did not complete their changes within ${ALL_MADE_MS} ms` };
+      return {
+        kind: `not all have, ${ALL_MADE_MS} ms later`,
+        message: `some controllers did not complete their changes within ${ALL_MADE_MS} ms`,
+      };
     });
     const now = await ctrler.query();
     const wanted = [FIRST_GID, ...staying].join(', ');

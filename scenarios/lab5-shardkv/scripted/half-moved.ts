@@ -96,7 +96,10 @@ async function changeWithout(
   cluster.group(dead).startAgain();
   const all = Promise.all([work, asked]);
   await t.expectDone('a change ends when the group is back', BACK_MS, all, () => {
-    return { kind: `not all is done ${BACK_MS} ms after group ${dead} is back`, message: `the change or a request was still pending ${BACK_MS} ms after group ${dead} restarted` };
+    return {
+      kind: `not all is done ${BACK_MS} ms after group ${dead} is back`,
+      message: `requests were still pending ${BACK_MS} ms after group ${dead} restarted`,
+    };
   });
   await client.checkAll();
 }
