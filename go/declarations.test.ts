@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { packageOf, withOnly } from './declarations.ts';
+import {
+  declaredNames,
+  extractDeclarations,
+  packageOf,
+  removeDeclarations,
+} from './declarations.ts';
 
 const FILE = `// Tests of package other.
 package raft
@@ -32,9 +37,9 @@ func (p *pair) check(t *testing.T) {}
 `;
 
 const linesOf = (name: string): string[] | undefined =>
-  withOnly(new Set([name]), FILE)?.match(/^\w+ [^\n(]*/gm) ?? undefined;
+  extractDeclarations(FILE, new Set([name])).match(/^\w+ [^\n(]*/gm) ?? undefined;
 
-test('a declaration comes with the imports that it needs, and a type with its methods', () => {
+test('a declaration is extracted with the imports it needs, and a type with its methods', () => {
   expect(packageOf(FILE)).toBe('raft');
   expect(linesOf('Gid')).toEqual(['package raft', 'import "6.5840/tester1"', 'const ']);
   expect(linesOf('word')).toEqual([
@@ -49,5 +54,11 @@ test('a declaration comes with the imports that it needs, and a type with its me
     'type pair struct {',
     'func ',
   ]);
-  expect(linesOf('check')).toBeUndefined();
+  expect(linesOf('check')).toEqual(['package raft']);
+});
+
+test('a method is extracted and removed under the name Type.Method', () => {
+  expect(linesOf('pair.check')).toEqual(['package raft', 'import "testing"', 'func ']);
+  const rest = removeDeclarations(FILE, new Set(['pair.check']));
+  expect(declaredNames(rest)).toEqual(['Gid', 'Other', 'usage', 'word', 'pair']);
 });

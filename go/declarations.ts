@@ -1,74 +1,92 @@
-/** What stands at the top level of a file in Go. */
+/** Finds, extracts and removes the top-level declarations of a Go file. */
+import { formatImport, importsIn, type GoImport } from './imports.ts';
+import { maskCommentsAndLiterals } from './source-text.ts';
+
 interface Declaration {
-  readonly kind: string;
-  /** What it declares; of a method: its type. */
+  readonly keyword: string;
+  /** The declared names. A method is written as `Type.Method`. */
   readonly names: readonly string[];
+  /** The source text, up to the next declaration. */
   readonly text: string;
-  /** The same without comments and texts. */
+  /** The source text with its comments and literals masked. */
   readonly code: string;
 }
 
-const COMMENT_OR_TEXT = /\/\/.*|\/\*[^]*?\*\/|`[^`]*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/g;
+const KEYWORD = /^\s*(package|import|const|var|type|func)\b/;
 
-const BEGINNING = /^\s*(package|import|const|var|type|func)\b/;
+/** Returns the name in a file's package clause. */
+export function packageOf(source: string): string | undefined {
+  return declarationsIn(source).find(({ keyword }) => keyword === 'package')?.names[0];
+}
 
-/** The name that a file gives to its package. */
-export function packageOf(text: string): string | undefined {
-  return declarationsIn(text).find(({ kind }) => kind === 'package')?.names[0];
+/** Lists the constants, variables, types, functions and methods (`Type.Method`) of a file. */
+export function declaredNames(source: string): string[] {
+  return definitionsIn(source).flatMap(({ names }) => names);
 }
 
 /**
- * A file with nothing but the declarations of some names, and the imports that they need.
- * @returns undefined if it declares none of them
+ * Returns a file that contains only the declarations of the given names and the imports that they
+ * use. A type is extracted together with its methods.
  */
-export function withOnly(names: ReadonlySet<string>, text: string): string | undefined {
-  const all = declarationsIn(text);
-  const kept = all.filter(
-    (one) => !['package', 'import'].includes(one.kind) && one.names.some((name) => names.has(name)),
-  );
-  if (kept.length === 0) return undefined;
-  const used = new Set(kept.flatMap(({ code }) => code.match(/\w+(?=\.)/g) ?? []));
-  const imports = all
-    .filter(({ kind }) => kind === 'import')
-    .flatMap((one) => [...one.text.matchAll(/^(?:\s*import)?[\s(]*?((\w+ +)?"([^"]+)")/gm)])
-    // The course's folders end in a digit, and their packages do not.
-    .filter(([, , alias, path = '']) => {
-      const last = path.split('/').at(-1)!;
-      return alias === undefined
-        ? used.has(last) || used.has(last.replace(/1$/, ''))
-        : used.has(alias.trim());
-    })
-    .map(([, line]) => `import ${line}`);
-  return [`package ${packageOf(text)}`, ...imports, ...kept.map((one) => one.text), ''].join('\n');
+export function extractDeclarations(source: string, names: ReadonlySet<string>): string {
+  const isWanted = (name: string): boolean => names.has(name) || names.has(name.split('.')[0]!);
+  const extracted = definitionsIn(source).filter((one) => one.names.some(isWanted));
+  const qualifiers = new Set(extracted.flatMap(({ code }) => code.match(/\w+(?=\.)/g) ?? []));
+  const imports = importsIn(source)
+    .filter((imported) => possibleNames(imported).some((name) => qualifiers.has(name)))
+    .map((imported) => `import ${formatImport(imported)}`);
+  const texts = extracted.map(({ text }) => text);
+  return [`package ${packageOf(source)}`, ...imports, ...texts, ''].join('\n');
 }
 
-function declarationsIn(text: string): Declaration[] {
-  const lines = text.split('\n');
-  const blanked = text.replace(COMMENT_OR_TEXT, (found) => found.replace(/[^\n]/g, ' '));
-  const found: { kind: string; from: number; outer: string[] }[] = [];
-  const codes = blanked.split('\n');
+/** Returns a file without the declarations of the given names. Its imports are not changed. */
+export function removeDeclarations(source: string, names: ReadonlySet<string>): string {
+  return definitionsIn(source)
+    .filter((one) => one.names.some((name) => names.has(name)))
+    .reduce((rest, { text }) => rest.replace(text, ''), source);
+}
+
+/** Lists the names by which a file may refer to an import. The folder raft1 holds package raft. */
+function possibleNames({ alias, path }: GoImport): string[] {
+  const folder = path.split('/').at(-1)!;
+  return alias === undefined ? [folder, folder.replace(/1$/, '')] : [alias];
+}
+
+function definitionsIn(source: string): Declaration[] {
+  return declarationsIn(source).filter(({ keyword }) => !['package', 'import'].includes(keyword));
+}
+
+function declarationsIn(source: string): Declaration[] {
+  const lines = source.split('\n');
+  const codeLines = maskCommentsAndLiterals(source).split('\n');
+  const starts: { keyword: string; line: number; outerLines: string[] }[] = [];
   let depth = 0;
-  for (const [at, code] of codes.entries()) {
-    const kind = depth === 0 ? BEGINNING.exec(code)?.[1] : undefined;
-    if (kind !== undefined) found.push({ kind, from: at, outer: [] });
-    if (depth <= 1) found.at(-1)?.outer.push(code);
+  for (const [line, code] of codeLines.entries()) {
+    const keyword = depth === 0 ? KEYWORD.exec(code)?.[1] : undefined;
+    if (keyword !== undefined) starts.push({ keyword, line, outerLines: [] });
+    if (depth <= 1) starts.at(-1)?.outerLines.push(code);
     depth += code.replace(/[^([{]/g, '').length - code.replace(/[^)\]}]/g, '').length;
   }
-  return found.map(({ kind, from, outer }, i) => {
-    const to = found[i + 1]?.from;
+  return starts.map(({ keyword, line, outerLines }, i) => {
+    const end = starts[i + 1]?.line;
     return {
-      kind,
-      names: namesIn(kind, outer),
-      text: lines.slice(from, to).join('\n'),
-      code: codes.slice(from, to).join('\n'),
+      keyword,
+      names: namesIn(keyword, outerLines),
+      text: lines.slice(line, end).join('\n'),
+      code: codeLines.slice(line, end).join('\n'),
     };
   });
 }
 
-/** @param lines those of a declaration that are within one bracket at most */
-function namesIn(kind: string, [first = '', ...others]: readonly string[]): string[] {
-  const head = first.replace(BEGINNING, '').trim();
-  if (kind === 'func') return /^(?:\(\s*(?:\w+\s+)?\*?)?(\w+)/.exec(head)?.slice(1) ?? [];
-  const lines = head.startsWith('(') ? [head.slice(1), ...others] : [head];
-  return lines.flatMap((line) => /^\s*(\w+(?:\s*,\s*\w+)*)/.exec(line)?.[1]?.match(/\w+/g) ?? []);
+/** @param outerLines the lines of a declaration that are inside at most one bracket */
+function namesIn(keyword: string, outerLines: readonly string[]): string[] {
+  const [first = '', ...others] = outerLines;
+  const head = first.replace(KEYWORD, '').trim();
+  if (keyword === 'func') {
+    const [, receiver, name] = /^(?:\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*)?(\w+)/.exec(head) ?? [];
+    if (name === undefined) return [];
+    return [receiver === undefined ? name : `${receiver}.${name}`];
+  }
+  const specs = head.startsWith('(') ? [head.slice(1), ...others] : [head];
+  return specs.flatMap((spec) => /^\s*(\w+(?:\s*,\s*\w+)*)/.exec(spec)?.[1]?.match(/\w+/g) ?? []);
 }

@@ -191,7 +191,7 @@ describe.skipIf(!hasGo)(
       ['waits in Make', 'the function that makes the server has not returned', /habits\.go:30/],
       ['loops', 'Start has not returned for 10 s', /habits\.go:67\).*a loop that does not wait/s],
       ['jumps back', 'a loop does not end', /habits\.go:72/],
-      ['calls itself', 'stack overflow: a function calls itself without end', /^/],
+      ['calls itself', 'stack overflow, probably caused by infinite recursion', /^/],
       ['reads a file', 'open /etc/hosts: there are no files here', /habits\.go:80/],
       ['dials', 'there are no sockets here', /habits\.go:83/],
     ])('that %s is told so, with the line', async (habit, told, place) => {

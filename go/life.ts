@@ -1,9 +1,11 @@
+import { perRun } from '../harness/define/per-run.ts';
 import type { Env, Peer, Timer } from '../sim/index.ts';
-import type { Files } from './files.ts';
+import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-view.ts';
-import type { Bytes, FileCall, Frame, Instance, Surroundings } from './node-instance.ts';
+import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
 import type { Memory, Shape } from './memory.ts';
 import { beforeEnd, GoPanic, Standstill } from './panic.ts';
+import type { ProcessFiles } from './process-files.ts';
 import { textIn, utf8 } from './text.ts';
 
 /** Frames to a program and from it; the same numbers as in shims/host/host.go. */
@@ -19,13 +21,12 @@ const SLOW_MS = 1000;
 /** The largest number of a process on Linux. */
 const MOST_PID = 4_000_000;
 
-/** The exit code of a panic. */
-const PANIC = 2;
+const gobTypesOf = perRun(() => new Map<string, number>());
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Makes a program for a node; it is running when it is returned. */
-export type Start = (around: Surroundings) => Instance;
+export type Start = (around: InstanceHost) => Instance;
 
 /** Something of ours that a program calls; `done` may be called at once. */
 export type Target = (
@@ -44,11 +45,11 @@ export interface Receiver {
 
 /** A program that has files, and may end by itself. */
 export interface Process {
-  readonly files: Files;
-  /** It has ended, not by a panic. Absent = it must not. */
-  readonly ended?: () => void;
+  readonly files: ProcessFiles;
+  bind(network: string, address: string): string;
+  onExit(exit: GoPanic): void;
   /** It has failed after something that this took time for. */
-  failed(error: unknown): void;
+  onError(error: unknown): void;
 }
 
 /**
@@ -69,7 +70,8 @@ export class Life implements LockWatcher {
   private readonly receiver: Receiver | undefined;
   private readonly process: Process | undefined;
   private readonly fileCalls: FileCall[] = [];
-  private isOver = false;
+  hasExited = false;
+  afterExit: (() => void) | undefined = undefined;
   /** It has been told that this program does not answer. */
   private isSlow = false;
   private readonly peers = new Map<string, Peer>();
@@ -79,7 +81,7 @@ export class Life implements LockWatcher {
   /** Nor does a clock show the same in two entries: programs name requests by it. */
   private entries = 0;
   /** What the program reads is that of the event, however often it looks. */
-  private readonly around: Writable<Surroundings>;
+  private readonly around: Writable<InstanceHost>;
   private moments: number;
   private isSwitching = false;
   /** What an invariant has said in the middle of an event. */
@@ -110,7 +112,12 @@ export class Life implements LockWatcher {
           this.broken = { error };
         }
       },
-      files: process && ((call) => void this.fileCalls.push(call)),
+      gobTypes: gobTypesOf(env),
+      system: process && {
+        files: process.files,
+        bind: (network, address) => process.bind(network, address),
+        queueFileCall: (call) => void this.fileCalls.push(call),
+      },
     };
     this.readClocks();
     this.program = start(this.around);
@@ -179,7 +186,7 @@ export class Life implements LockWatcher {
     });
     if (isAnswered) return;
     this.env.setTimer(SLOW_MS, () => {
-      if (isAnswered || this.isSlow) return;
+      if (isAnswered || this.isSlow || this.hasExited) return;
       this.isSlow = true;
       this.env.log(() => {
         const standstill = this.standstill(question, SLOW_MS);
@@ -187,7 +194,7 @@ export class Life implements LockWatcher {
       });
     });
     this.env.setTimer(STUCK_MS, () => {
-      if (isAnswered) return;
+      if (isAnswered || this.hasExited) return;
       const standstill = this.standstill(question, STUCK_MS);
       if (!standstill.isAllowed) throw standstill;
     });
@@ -204,8 +211,10 @@ export class Life implements LockWatcher {
 
   /** The process is over: from now on nothing happens in it. */
   end(): void {
-    this.isOver = true;
+    if (this.hasExited) return;
+    this.hasExited = true;
     this.timer?.cancel();
+    this.afterExit?.();
   }
 
   private standstill(question: string, ms: number): Standstill {
@@ -226,7 +235,7 @@ export class Life implements LockWatcher {
 
   /** Let the program run by something that happens, and carry out what it asks for. */
   private during(happens: () => void): void {
-    if (this.isOver) return;
+    if (this.hasExited) return;
     this.readClocks();
     this.drawSwitches();
     happens();
@@ -245,7 +254,7 @@ export class Life implements LockWatcher {
   private drawSwitches(): void {
     const isSwitching = this.env.buggify('goroutine switches');
     if (isSwitching) this.moments = (Math.imul(this.moments, 1_664_525) + 1_013_904_223) >>> 0;
-    if (isSwitching || this.isSwitching) this.program.switchBy(isSwitching ? this.moments : 0);
+    if (isSwitching || this.isSwitching) this.program.setSwitchSeed(isSwitching ? this.moments : 0);
     this.isSwitching = isSwitching;
   }
 
@@ -253,36 +262,35 @@ export class Life implements LockWatcher {
   private settle(): void {
     if (this.broken !== undefined) throw this.broken.error;
     if (this.process !== undefined) this.useFiles(this.process);
-    for (const frame of this.program.frames()) this.carryOut(frame);
+    for (const frame of this.program.takeFrames()) this.carryOut(frame);
     const { exitCode } = this.program;
     const printed = this.printed.splice(0);
     this.env.log(() => beforeEnd(printed));
-    const ended = exitCode === PANIC ? undefined : this.process?.ended;
-    if (exitCode !== undefined && ended === undefined) {
-      throw new GoPanic(exitCode, printed, this.program.module);
-    }
-    if (exitCode !== undefined) {
+    if (exitCode !== undefined && !this.hasExited) {
+      const exit = new GoPanic(exitCode, printed, this.program.module);
+      if (this.process === undefined) throw exit;
       this.end();
-      return ended!();
+      this.process.onExit(exit);
     }
+    if (this.hasExited) return;
     // In an entry of its own, when all goroutines wait: it must not come between any two of them.
-    if (this.program.isFull()) this.program.enter(TO.collect, 0, 0, []);
+    if (this.program.takeGcRequest()) this.program.enter(TO.collect, 0, 0, []);
     this.setTimer();
     this.looked?.();
   }
 
   /** Carry out what it asks of files, until it asks for nothing more. */
-  private useFiles({ files, failed }: Process): void {
+  private useFiles({ files, onError }: Process): void {
     for (let call = this.fileCalls.shift(); call !== undefined; call = this.fileCalls.shift()) {
       const { name, args, done } = call;
       try {
-        const result = files.call(name, args);
+        const result = files.call(name, args, this.program.wallClockMs);
         if (result instanceof Promise) {
-          result.then((value) => this.during(() => done(null, value))).catch(failed);
+          result.then((value) => this.during(() => done(null, value))).catch(onError);
         } else done(null, result);
       } catch (error) {
         // What has a code is for the program to deal with.
-        if (typeof (error as { code?: unknown }).code !== 'string') throw error;
+        if (!(error instanceof FileError)) throw error;
         done(error);
       }
     }
@@ -290,7 +298,7 @@ export class Life implements LockWatcher {
   }
 
   private setTimer(): void {
-    const atNs = this.program.alarm?.atNs ?? Infinity;
+    const atNs = this.program.wakeAtNs;
     if (atNs === this.timerNs) return;
     this.timer?.cancel();
     this.timerNs = atNs;

@@ -1,158 +1,195 @@
+/** Runs the coordinator and the workers of a Go solution of lab 1 as nodes of a scenario. */
+import path from 'node:path';
+import { perRun } from '../harness/define/per-run.ts';
 import {
   mapOf,
   reduceOf,
   type Application,
   type MakeCoordinator,
   type MakeWorker,
+  type MapReduceLayers,
   type Split,
   type WorkerHost,
 } from '../mapreduce/index.ts';
-import { LaterReply, type Env } from '../sim/index.ts';
-import { Files } from './files.ts';
-import { Life, type Process, type Start, type Target } from './life.ts';
-import type { Bytes } from './node-instance.ts';
+import type { Env } from '../sim/index.ts';
+import type { Edition } from './edition.ts';
+import { FileSystem } from './file-system.ts';
+import { Life, type Start, type Target } from './life.ts';
+import type { GoPanic } from './panic.ts';
+import { ProcessFiles, type FileHooks } from './process-files.ts';
+import { socketHandlers, socketService, SocketTable } from './sockets.ts';
 import { textIn, utf8 } from './text.ts';
 
-/** A call through the socket, as it travels. */
-interface Call {
-  /** Sent again until it is answered: a socket loses nothing, and carries nothing twice. */
-  readonly id: string;
-  readonly method: Bytes;
-  readonly args: Bytes;
-}
-
-/** Pause before a call is sent again, in ms. */
-const RETRY_MS = 20;
-
-/** The socket of the coordinator; the editions until 2025 have a name for it themselves. */
+/** The socket name that the 2026 edition passes in. Earlier editions choose their own. */
 const SOCKET = '/var/tmp/mr-socket';
 
-/** The coordinator of lab 1. */
-export function coordinatorOf(start: Start): MakeCoordinator {
-  return (env, { splits, reduces }, files, input) => {
-    const process: Process = {
-      files: filesOf(env, { files, splits, input }),
-      failed: (error) => {
-        throw error;
-      },
-    };
-    const life = new Life(env, start, undefined, process);
-    const names = splits.map(nameOf);
-    life.make('coordinator', reduces, SOCKET, utf8(JSON.stringify(names)));
-    const answers = new Map<string, LaterReply>();
+/** The course's tests start the workers this long after the coordinator, in ms. */
+const COORDINATOR_START_MS = 1000;
+
+/** How often a worker that is about to start checks whether the coordinator listens, in ms. */
+const START_POLL_MS = 5;
+
+/** The directories of the simulated machine, besides the working directory and its parents. */
+const DIRECTORIES = ['/tmp', '/var/tmp', '/labs/src/main', '/labs/src/mr', '/labs/src/mrapps'];
+
+/** The working directory of the course's tests, and the prefix of the input paths they pass in. */
+const SCRIPT_LAYOUT = { home: '/labs/src/main/mr-tmp', inputPrefix: '../pg-' };
+const LAYOUT_OF_2026 = { home: '/labs/src/mr/mr-tmp', inputPrefix: '../../main/pg-' };
+
+/** What the processes of one run share. */
+interface Machine {
+  readonly fileSystem: FileSystem;
+  readonly sockets: SocketTable;
+}
+
+/** The settings that the coordinator and the workers have in common. */
+interface Lab1 {
+  readonly start: Start;
+  readonly edition: Edition;
+  readonly outputPattern: RegExp;
+  machineOf(env: Env): Machine;
+  /** Returns the path under which the solution finds a piece of input. */
+  pathOf(split: Split): string;
+}
+
+/**
+ * Creates the layers of lab 1.
+ * @param outputPattern matches the names of the files that the course's tests read as the output
+ */
+export function mapReduceLayers(
+  start: Start,
+  edition: Edition,
+  outputPattern: RegExp,
+): MapReduceLayers {
+  const { home, inputPrefix } = edition === 2026 ? LAYOUT_OF_2026 : SCRIPT_LAYOUT;
+  const lab: Lab1 = {
+    start,
+    edition,
+    outputPattern,
+    machineOf: perRun(() => {
+      const fileSystem = new FileSystem(home, DIRECTORIES);
+      return { fileSystem, sockets: new SocketTable(fileSystem) };
+    }),
+    pathOf: ({ file, from }) => inputPrefix + (from === undefined ? file : `${file}.${from}`),
+  };
+  return {
+    makeCoordinator: coordinatorLayer(lab),
+    makeWorker: Object.assign(workerLayer(lab), { outputPattern }),
+  };
+}
+
+function coordinatorLayer(lab: Lab1): MakeCoordinator {
+  return (env, { splits, reduces }, _files, input) => {
+    const { fileSystem, sockets } = lab.machineOf(env);
     let isDone = false;
-    let isAsked = false;
-    let hasLeft = false;
+    let isAsking = false;
+    const onExit = (exit: GoPanic): void => {
+      // The test script ignores the coordinator's exit code. The Go tests of 2026 do not.
+      const hasOutput = fileSystem.list(fileSystem.home).some((f) => lab.outputPattern.test(f));
+      const isIgnored = lab.edition < 2026 && (isDone || (hasOutput && !exit.isPanic));
+      if (exit.exitCode !== 0 && !isIgnored) throw exit;
+      isDone = true;
+    };
+    const process = startProcess(lab, env, { inputs: inputsOf(lab, splits, input) }, onExit, fail);
+    process.offer('socket', socketService(env, sockets));
+    const paths = splits.map((split) => lab.pathOf(split));
+    process.make('coordinator', reduces, SOCKET, utf8(JSON.stringify(paths)));
     return {
-      handlers: {
-        dial: () => ({ isOpen: !hasLeft }),
-        call({ id, method, args }: Call): unknown {
-          if (hasLeft) return { answer: '' };
-          const before = answers.get(id);
-          if (before !== undefined) return before;
-          const reply = new LaterReply();
-          answers.set(id, reply);
-          life.ask('call', 0, [method, args], ({ parts: [answer] }) => reply.answer({ answer }));
-          return reply;
-        },
-      },
+      handlers: socketHandlers(env, process),
       done() {
-        // One call at a time, as in the course: some answer only when the job is done.
-        if (isDone || isAsked) return isDone;
-        isAsked = true;
-        life.askSoon('done', [], ({ n }) => {
-          isAsked = false;
-          isDone = n === 1;
+        // As in the course, there is one call at a time. Some solutions block until the job ends.
+        if (isDone || isAsking) return isDone;
+        isAsking = true;
+        process.askSoon('done', [], ({ n }) => {
+          isAsking = false;
+          isDone ||= n === 1;
         });
         return isDone;
       },
-      leave() {
-        hasLeft = true;
-        life.end();
-      },
+      leave: () => process.end(),
     };
   };
 }
 
-/** A worker of lab 1. It ends when its function returns, or its process does. */
-export function workerOf(start: Start): MakeWorker {
-  return (env, host, app) =>
-    new Promise((resolve, reject) => {
-      if (host.holder === env.id) {
-        throw new Error('workers in Go share their files: --set intermediate=shared');
-      }
-      const process: Process = {
-        files: filesOf(env, host),
-        ended: resolve,
-        failed: reject,
+function fail(error: unknown): never {
+  throw error;
+}
+
+/** The worker's promise resolves when the function `Worker` returns or its process exits. */
+function workerLayer(lab: Lab1): MakeWorker {
+  return async (env, host, app) => {
+    if (host.holder === env.id) {
+      throw new Error('workers written in Go need a shared disk. Add --set intermediate=shared');
+    }
+    const { fileSystem, sockets } = lab.machineOf(env);
+    while (!sockets.isListening(host.coordinator.id) && env.monotonic() < COORDINATOR_START_MS) {
+      await env.sleep(START_POLL_MS);
+    }
+    const hooks: FileHooks = {
+      inputs: inputsOf(lab, host.splits ?? [], host.input),
+      onRename(file) {
+        const name = path.posix.relative(fileSystem.home, file);
+        if (lab.outputPattern.test(name)) host.events?.outputRenamed(name);
+      },
+    };
+    await new Promise<void>((resolve, reject) => {
+      const onExit = (exit: GoPanic): void => {
+        if (exit.exitCode !== 0) host.events?.failed(exit.summary, exit.isPanic);
+        resolve();
       };
-      const life = new Life(env, start, undefined, process);
-      life.offer('coordinator', socketOf(env, host));
-      life.offer('application', applicationOf(host, app, reject));
-      life.ask('work', 0, [SOCKET], () => {
-        life.end();
+      const process = startProcess(lab, env, hooks, onExit, reject);
+      env.serve(socketHandlers(env, process));
+      process.offer('socket', socketService(env, sockets, host.coordinator));
+      process.offer('application', applicationService(lab, host, app, reject));
+      process.ask('work', 0, [SOCKET], () => {
+        process.end();
         resolve();
       });
     });
-}
-
-/** The way to the coordinator. No answer = it has left. */
-function socketOf(env: Env, { coordinator }: WorkerHost): Target {
-  let sent = 0;
-  return (method, [args = ''], _n, done) => {
-    const id = `${env.id} ${env.incarnation} ${++sent}`;
-    const isDial = method === 'dial';
-    const call: Call = { id, method, args };
-    const send = (): void =>
-      coordinator.request(isDial ? 'dial' : 'call', isDial ? {} : call, (reply) => {
-        if (reply === undefined) env.setTimer(RETRY_MS, send);
-        else if (isDial) done((reply as { isOpen: boolean }).isOpen ? 'open' : '');
-        else done((reply as { answer: Bytes }).answer);
-      });
-    send();
   };
 }
 
-function applicationOf(
-  { splits = [] }: WorkerHost,
-  app: Application,
-  failed: (error: unknown) => void,
-): Target {
-  const answer = async (what: string, name: string, text: string): Promise<string> => {
-    if (what === 'reduce') return await reduceOf(app, name, JSON.parse(text) as string[]);
-    const split = splits.find((candidate) => nameOf(candidate) === name) ?? { file: name };
-    const pairs = await mapOf(app, split, text);
-    return JSON.stringify([...pairs].flatMap(({ key, value }) => [key, value]));
-  };
-  return (what, [name = '', text = ''], _n, done) => {
-    const answered = answer(what, textIn(name), textIn(text));
-    answered.then((result) => done(utf8(result))).catch(failed);
-  };
-}
-
-/** What a program of lab 1 finds besides its disk. */
-type Shared = { readonly [Name in 'files' | 'splits' | 'input']?: WorkerHost[Name] | undefined };
-
-/** Outputs are recorded, whoever gives them their names. */
-function filesOf(env: Env, { files: shared, splits, input }: Shared): Files {
-  let published = 0;
-  return new Files(env.disk, {
-    input(name) {
-      const split = splits?.find((candidate) => nameOf(candidate) === name);
-      return split && input?.(split);
-    },
-    async publish(content, to) {
-      if (shared !== undefined && typeof content === 'string' && to.startsWith('mr-out-')) {
-        const from = `${to} of ${env.id} ${env.incarnation} ${++published}`;
-        await shared.write(from, content);
-        if ((await shared.commit(from, to)) || env.disk.read(to) === content) return;
-      }
-      env.disk.save(to, content);
-    },
+function startProcess(
+  lab: Lab1,
+  env: Env,
+  hooks: FileHooks,
+  onExit: (exit: GoPanic) => void,
+  onError: (error: unknown) => void,
+): Life {
+  const { fileSystem, sockets } = lab.machineOf(env);
+  return new Life(env, lab.start, undefined, {
+    files: new ProcessFiles(env, fileSystem, hooks),
+    bind: (network, address) => sockets.bind(env, network, address),
+    onExit,
+    onError,
   });
 }
 
-/** A piece of input is a file of its own. */
-function nameOf({ file, from }: Split): string {
-  return from === undefined ? file : `${file}.${from}`;
+function inputsOf(
+  lab: Lab1,
+  splits: readonly Split[],
+  read: WorkerHost['input'] | undefined,
+): FileHooks['inputs'] {
+  if (read === undefined) return new Map();
+  return new Map(splits.map((split) => [lab.pathOf(split), () => read(split)]));
+}
+
+/** Returns the service that runs the scenario's map and reduce functions for a worker. */
+function applicationService(
+  lab: Lab1,
+  { splits = [] }: WorkerHost,
+  app: Application,
+  onError: (error: unknown) => void,
+): Target {
+  const run = async (phase: string, key: string, value: string): Promise<string> => {
+    if (phase === 'reduce') return await reduceOf(app, key, (JSON.parse(value) ?? []) as string[]);
+    const split = splits.find((candidate) => lab.pathOf(candidate) === key) ?? { file: key };
+    const pairs = await mapOf(app, split, value);
+    return JSON.stringify([...pairs].flatMap((pair) => [pair.key, pair.value]));
+  };
+  return (phase, [key = '', value = ''], _n, done) => {
+    run(phase, textIn(key), textIn(value))
+      .then((result) => done(utf8(result)))
+      .catch(onError);
+  };
 }

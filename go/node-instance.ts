@@ -1,7 +1,11 @@
+/** Runs a compiled Go program as a WebAssembly instance whose clocks and I/O are simulated. */
 import { Script } from 'node:vm';
+import { OPEN_FLAGS, type FileCall } from './file-call.ts';
+import { callWithoutFileSystem } from './no-file-system.ts';
 import type { Program } from './node-build.ts';
+import type { ProcessFiles } from './process-files.ts';
 
-/** A message over the border; see shims/host/host.go. */
+/** A message between the simulator and a program. See shims/host/host.go. */
 export interface Frame {
   readonly op: number;
   readonly id: number;
@@ -9,48 +13,49 @@ export interface Frame {
   readonly parts: readonly Bytes[];
 }
 
-/** Bytes as a string in which each is a character: cheaper to make and to keep than an array. */
+/** Binary data as a string with one character per byte, which is cheaper than a typed array. */
 export type Bytes = string;
 
-/** What Node's types leave out. */
+/** Methods of Buffer that Node's type declarations leave out. */
 type RawBuffer = Buffer & {
   latin1Slice(start: number, end: number): string;
-  latin1Write(text: string, at: number): number;
+  latin1Write(text: string, offset: number): number;
 };
 
-/** A function of Node's `fs` that a program calls, with its arguments and what takes the result. */
-export interface FileCall {
-  readonly name: string;
-  readonly args: readonly unknown[];
-  readonly done: (error: unknown, value?: unknown) => void;
-}
-
-/** What a program sees of the world around it; all of it must be the same in every run. */
-export interface Surroundings {
-  /** Time that has passed, in ns. */
+/** Everything that a program can observe of the outside. All of it must be deterministic. */
+export interface InstanceHost {
+  /** The monotonic clock, in ns. */
   readonly elapsedNs: number;
-  /** What the clock shows, in ns since {@link EPOCH_S}: since 1970 they would not be exact. */
+  /** The wall clock, in ns since {@link EPOCH_S}. Nanoseconds since 1970 would not be exact. */
   readonly clockNs: number;
-  uint32(): number;
-  /** It has printed a line. */
-  print(line: string): void;
-  /** See {@link Instance.watch}: the integer is another one, and this lock has been taken. */
-  changed(lock: number): void;
-  /** The number of its process. */
   readonly pid: number;
-  /** Takes what it asks of files, carried out when all goroutines wait. Absent = it has none. */
-  readonly files?: ((call: FileCall) => void) | undefined;
+  /** Returns the next random number. */
+  uint32(): number;
+  /** Receives each line that the program prints. */
+  print(line: string): void;
+  /** Called when the program takes a lock after the integer of {@link Instance.watch} changed. */
+  changed(lock: number): void;
+  /** The address of each type that any process of the run has registered with gob, by name. */
+  readonly gobTypes: Map<string, number>;
+  /** The files and sockets of the process. Undefined outside lab 1. */
+  readonly system?: SystemCalls | undefined;
 }
 
-/** Go's own support code: an object for each instance. */
-interface Support {
+interface SystemCalls {
+  readonly files: ProcessFiles;
+  /** Stores a file call, to be executed once all goroutines are blocked. */
+  queueFileCall(call: FileCall): void;
+  /** Registers a listener, and returns the address that it must use. */
+  bind(network: string, address: string): string;
+}
+
+/** An object of the class `Go` in the toolchain's wasm_exec.js. Each instance needs its own. */
+interface GoGlue {
   readonly importObject: { readonly gojs: Record<string, (sp: number) => void> };
-  readonly argv: string[];
+  argv: string[];
   env: Record<string, string>;
   exit: (code: number) => void;
-  exited: boolean;
   mem: DataView;
-  _inst: { readonly exports: Exports };
   run(instance: object): void;
 }
 
@@ -59,7 +64,7 @@ interface Exports {
   resume(): void;
 }
 
-/** What is used of it: Node's types name no more than its namespace. */
+/** The part of the WebAssembly API that is used here. Node's type declarations lack it. */
 const { WebAssembly: wasm } = globalThis as unknown as {
   readonly WebAssembly: {
     readonly Module: new (code: Uint8Array) => object;
@@ -67,157 +72,152 @@ const { WebAssembly: wasm } = globalThis as unknown as {
   };
 };
 
-type MakeSupport = (world: object, ...names: unknown[]) => new () => Support;
-
-/** Wake up once time has come so far. */
-export interface Alarm {
-  readonly atNs: number;
-}
-
-const BOX = {
+/** The offsets of the fields of `mailbox` in shims/host/host.go. */
+const MAILBOX = {
   outPtr: 0,
   outLen: 4,
   inPtr: 8,
   inLen: 12,
   inCap: 16,
-  garbage: 20,
-  switches: 24,
+  needsGC: 20,
+  switchSeed: 24,
   watched: 28,
   seen: 32,
+  iterations: 36,
 };
-/** What all files are to a program that only writes them; node-patches.ts has the same number. */
-const LOG_FILE = 1000;
 
-/** What programs do with their logs, besides writing them. */
-const WITHOUT_EFFECT = ['close', 'mkdir', 'fsync', 'unlink', 'rename', 'truncate', 'ftruncate'];
+/** The size of a frame's fields op, id, n and the number of parts, in bytes. */
+const FRAME_HEADER_BYTES = 16;
 
-/** When virtual time begins, on the clocks of programs: the first day of 2026. */
+/** The Unix time at which virtual time starts: January 1, 2026. */
 const EPOCH_S = 1_767_225_600;
 
-/** What a server may take: those of the labs take a hundredth. */
-const MOST_BYTES = 1 << 30;
+/**
+ * Within one entry the wall clock advances by 1 µs per this many loop iterations, so that a long
+ * computation does not take zero time. Prints and short debugging loops do not move the clock.
+ */
+const ITERATIONS_PER_MICROSECOND = 8192;
 
-const NOTHING: readonly Frame[] = [];
+/** The memory limit of one process. A typical server of the labs uses 1% of it. */
+const MAX_MEMORY_BYTES = 1 << 30;
+
+const NO_FRAMES: readonly Frame[] = [];
 const decoder = new TextDecoder();
 
-/** Names that Go's support code takes from the page or from Node, given to it as parameters. */
-const NAMES = ['globalThis', 'fs', 'process', 'path', 'crypto', 'performance', 'Date', 'console'];
+/** The globals that wasm_exec.js uses. They are shadowed by parameters with simulated values. */
+const GLOBALS = ['fs', 'process', 'path', 'crypto', 'performance', 'Date', 'console'];
 
-/** Compiled code of a program, for any number of instances. */
+/** A program compiled to machine code, from which any number of instances can be started. */
 export class Template {
   readonly code: object;
-  /** The name of the module in Go that it was built of. */
-  readonly module: string;
-  readonly variables: Program['variables'];
-  private readonly makeSupport: MakeSupport;
+  readonly program: Omit<Program, 'code' | 'support'>;
+  private readonly defineGlue: (...globals: unknown[]) => new () => GoGlue;
 
-  constructor({ code, support, variables, module }: Program) {
+  constructor({ code, support, ...program }: Program) {
     this.code = new wasm.Module(code);
-    this.module = module;
-    this.variables = variables;
-    // It would leave a promise behind that nobody needs.
-    const text = support
+    this.program = program;
+    // run() is made synchronous, so that it leaves no pending promise behind.
+    const glue = support
       .replace('async run(instance)', 'run(instance)')
       .replace('await this._exitPromise;', '');
-    const source = `(function (${NAMES.join(', ')}) {${text}\nreturn globalThis.Go;\n})`;
-    this.makeSupport = new Script(source, {
-      filename: 'wasm_exec.js',
-    }).runInThisContext() as MakeSupport;
+    const parameters = ['globalThis', ...GLOBALS].join(', ');
+    const source = `(function (${parameters}) {${glue}\nreturn globalThis.Go;\n})`;
+    const script = new Script(source, { filename: 'wasm_exec.js' });
+    this.defineGlue = script.runInThisContext() as typeof this.defineGlue;
   }
 
-  support(world: Record<string, unknown>): Support {
-    const Go = this.makeSupport(world, ...NAMES.slice(1).map((name) => world[name]));
+  createGlue(globals: Record<string, unknown>): GoGlue {
+    const Go = this.defineGlue(globals, ...GLOBALS.map((name) => globals[name]));
     return new Go();
   }
 }
 
-/** A running program. It does something only while it is entered. */
+/** A running program. It executes only during an entry, which ends when all goroutines block. */
 export class Instance {
-  /** The code with which it has ended. */
+  /** Undefined until the program exits. */
   exitCode: number | undefined = undefined;
-  /** When it wants to be woken up; undefined = never. */
-  alarm: Alarm | undefined = undefined;
+  /** The monotonic time at which {@link wake} must be called, in ns. Infinity if no timer is set. */
+  wakeAtNs: number = Infinity;
+  /** The import path of the student's module. */
   readonly module: string;
-  private readonly go: Support;
-  private readonly around: Surroundings;
+  private readonly go: GoGlue;
+  private readonly host: InstanceHost;
   private readonly exports: Exports;
-  private seen = Buffer.alloc(0) as RawBuffer;
-  private box = 0;
-  private alarms = 0;
-  private alarmId = 0;
-  private line = '';
+  private memoryView = Buffer.alloc(0) as RawBuffer;
+  /** The address of the mailbox, or 0 until the program has reported it. */
+  private mailbox = 0;
+  private timeoutId = 0;
+  private unfinishedLine = '';
 
-  constructor(template: Template, around: Surroundings) {
-    this.around = around;
-    this.module = template.module;
-    this.go = template.support(this.world());
-    this.go.argv.splice(0, this.go.argv.length, 'faultlab');
-    this.go.env = { ...template.variables, GODEBUG: 'randautoseed=1' };
+  /** Starts the program and runs its initialization. */
+  constructor(template: Template, host: InstanceHost) {
+    const { module, variables, sharesGobTypes } = template.program;
+    this.host = host;
+    this.module = module;
+    this.go = template.createGlue(this.createGlobals(sharesGobTypes ? host.gobTypes : new Map()));
+    this.go.argv = ['faultlab'];
+    this.go.env = { ...variables, GODEBUG: 'randautoseed=1' };
     this.go.exit = (code) => void (this.exitCode = code);
-    Object.assign(this.go.importObject.gojs, this.imports());
+    Object.assign(this.go.importObject.gojs, this.createClockImports());
     const instance = new wasm.Instance(template.code, this.go.importObject);
     this.exports = instance.exports;
     this.go.run(instance);
   }
 
-  /** Time has come so far that it should look at its timers. */
+  /** The program's wall clock, in ms since 1970. */
+  get wallClockMs(): number {
+    return EPOCH_S * 1000 + Math.floor(this.host.clockNs / 1e6);
+  }
+
+  /** Runs the timers that are due. */
   wake(): void {
-    this.alarm = undefined;
+    this.wakeAtNs = Infinity;
     this.resume();
   }
 
-  /** Hand it a frame, and let it run until all its goroutines wait. */
+  /** Passes a frame to the program and runs it until all its goroutines are blocked. */
   enter(op: number, id: number, n: number, parts: readonly Bytes[]): void {
     if (this.exitCode !== undefined) return;
-    let size = 16;
+    let size = FRAME_HEADER_BYTES;
     for (const part of parts) size += 4 + part.length;
-    if (size > this.memory().readUInt32LE(this.box + BOX.inCap)) {
-      this.memory().writeUInt32LE(size, this.box + BOX.inLen);
+    if (size > this.memory().readUInt32LE(this.mailbox + MAILBOX.inCap)) {
+      // A length above the capacity makes the program grow its buffer and do nothing else.
+      this.memory().writeUInt32LE(size, this.mailbox + MAILBOX.inLen);
       this.exports.resume();
     }
     const memory = this.memory();
-    let at = memory.readUInt32LE(this.box + BOX.inPtr);
+    let at = memory.readUInt32LE(this.mailbox + MAILBOX.inPtr);
     memory.writeInt32LE(op, at);
     memory.writeInt32LE(id, at + 4);
     memory.writeInt32LE(n, at + 8);
     memory.writeInt32LE(parts.length, at + 12);
-    at += 16;
+    at += FRAME_HEADER_BYTES;
     for (const part of parts) {
       memory.writeInt32LE(part.length, at);
       memory.latin1Write(part, at + 4);
       at += 4 + part.length;
     }
-    memory.writeUInt32LE(size, this.box + BOX.inLen);
+    memory.writeUInt32LE(size, this.mailbox + MAILBOX.inLen);
     this.resume();
   }
 
-  /** Let it run until all its goroutines wait. */
-  private resume(): void {
-    try {
-      this.exports.resume();
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-      throw failure('stack overflow: a function calls itself without end');
-    }
-  }
-
-  /** What it has sent since this was last asked. */
-  frames(): readonly Frame[] {
+  /** Removes and returns the frames that the program has sent. */
+  takeFrames(): readonly Frame[] {
     const memory = this.memory();
-    const sent = memory.readUInt32LE(this.box + BOX.outLen);
-    if (sent === 0) return NOTHING;
-    memory.writeUInt32LE(0, this.box + BOX.outLen);
-    let at = memory.readUInt32LE(this.box + BOX.outPtr);
-    const end = at + sent;
+    const size = this.mailbox === 0 ? 0 : memory.readUInt32LE(this.mailbox + MAILBOX.outLen);
+    if (size === 0) return NO_FRAMES;
+    memory.writeUInt32LE(0, this.mailbox + MAILBOX.outLen);
+    let at = memory.readUInt32LE(this.mailbox + MAILBOX.outPtr);
+    const end = at + size;
     const frames: Frame[] = [];
     while (at < end) {
       const op = memory.readUInt32LE(at);
       const id = memory.readUInt32LE(at + 4);
       const n = memory.readInt32LE(at + 8);
       const parts: Bytes[] = [];
-      let left = memory.readUInt32LE(at + 12);
-      at += 16;
-      for (; left > 0; left--) {
+      let remaining = memory.readUInt32LE(at + 12);
+      at += FRAME_HEADER_BYTES;
+      for (; remaining > 0; remaining--) {
         const next = at + 4 + memory.readUInt32LE(at);
         parts.push(memory.latin1Slice(at + 4, next));
         at = next;
@@ -227,74 +227,92 @@ export class Instance {
     return frames;
   }
 
-  /** Goroutines switch at moments that follow from a seed, in what is entered next; 0 = at none. */
-  switchBy(seed: number): void {
-    this.memory().writeUInt32LE(seed, this.box + BOX.switches);
+  /** Sets the seed for extra goroutine switches in the following entries. 0 turns them off. */
+  setSwitchSeed(seed: number): void {
+    this.memory().writeUInt32LE(seed, this.mailbox + MAILBOX.switchSeed);
   }
 
-  /** Look at an integer whenever a lock is taken, and tell if it has changed. */
-  watch(at: number): void {
+  /** Makes the program check an integer at each lock. See {@link InstanceHost.changed}. */
+  watch(address: number): void {
     const memory = this.memory();
-    memory.writeUInt32LE(at, this.box + BOX.watched);
-    memory.writeInt32LE(memory.readInt32LE(at), this.box + BOX.seen);
+    memory.writeUInt32LE(address, this.mailbox + MAILBOX.watched);
+    memory.writeInt32LE(memory.readInt32LE(address), this.mailbox + MAILBOX.seen);
   }
 
-  /** Is it time to collect garbage? Says so once. */
-  isFull(): boolean {
+  /** Returns true if the program has asked for a garbage collection, and clears that request. */
+  takeGcRequest(): boolean {
     const memory = this.memory();
-    if (memory.readUInt32LE(this.box + BOX.garbage) === 0) return false;
-    memory.writeUInt32LE(0, this.box + BOX.garbage);
+    if (memory.readUInt32LE(this.mailbox + MAILBOX.needsGC) === 0) return false;
+    memory.writeUInt32LE(0, this.mailbox + MAILBOX.needsGC);
     return true;
   }
 
-  /** Its memory; growing makes another object of it. */
+  /** Returns a view of the program's memory. The view becomes invalid when the memory grows. */
   memory(): RawBuffer {
-    // The old one is emptied then, which is quicker to see than to ask for the present one.
-    if (this.seen.length === 0) {
+    // Growing detaches the old buffer. Checking for that is faster than fetching the current one.
+    if (this.memoryView.length === 0) {
       const { buffer } = this.exports.mem;
-      if (buffer.byteLength > MOST_BYTES) {
-        throw failure(`the program takes more than ${MOST_BYTES >> 20} MB of memory`);
+      if (buffer.byteLength > MAX_MEMORY_BYTES) {
+        throw programError(`the process uses more than ${MAX_MEMORY_BYTES >> 20} MB of memory`);
       }
-      this.seen = Buffer.from(buffer) as RawBuffer;
+      this.memoryView = Buffer.from(buffer) as RawBuffer;
       this.go.mem = new DataView(buffer);
     }
-    return this.seen;
+    return this.memoryView;
   }
 
-  /** What stands in for clocks, timers and randomness of the host. */
-  private imports(): Record<string, (sp: number) => void> {
-    const { go, around } = this;
+  private resume(): void {
+    try {
+      this.exports.resume();
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      throw programError('stack overflow, probably caused by infinite recursion');
+    }
+  }
+
+  /** Returns the functions that replace the real clocks and timers of wasm_exec.js. */
+  private createClockImports(): Record<string, (sp: number) => void> {
+    const { go, host } = this;
     const setInt64 = (at: number, value: number): void => {
       go.mem.setUint32(at, value, true);
       go.mem.setUint32(at + 4, Math.floor(value / 2 ** 32), true);
     };
     return {
-      'runtime.nanotime1': (sp) => setInt64((sp >>> 0) + 8, around.elapsedNs),
+      'runtime.nanotime1': (sp) => setInt64((sp >>> 0) + 8, host.elapsedNs),
       'runtime.walltime': (sp) => {
-        const seconds = Math.floor(around.clockNs / 1e9);
+        const clockNs = host.clockNs + this.computationNs();
+        const seconds = Math.floor(clockNs / 1e9);
         setInt64((sp >>> 0) + 8, EPOCH_S + seconds);
-        go.mem.setInt32((sp >>> 0) + 16, around.clockNs - seconds * 1e9, true);
+        go.mem.setInt32((sp >>> 0) + 16, clockNs - seconds * 1e9, true);
       },
       'runtime.scheduleTimeoutEvent': (sp) => {
         const delayMs = go.mem.getUint32((sp >>> 0) + 8, true);
-        this.alarm = { atNs: around.elapsedNs + delayMs * 1e6 };
-        this.alarmId = ++this.alarms;
-        go.mem.setInt32((sp >>> 0) + 16, this.alarmId, true);
+        this.wakeAtNs = host.elapsedNs + delayMs * 1e6;
+        go.mem.setInt32((sp >>> 0) + 16, ++this.timeoutId, true);
       },
       'runtime.clearTimeoutEvent': (sp) => {
-        if (go.mem.getInt32((sp >>> 0) + 8, true) === this.alarmId) this.alarm = undefined;
+        if (go.mem.getInt32((sp >>> 0) + 8, true) === this.timeoutId) this.wakeAtNs = Infinity;
       },
     };
   }
 
-  /** What the program finds in place of a page. */
-  private world(): Record<string, unknown> {
-    const { around } = this;
+  private computationNs(): number {
+    if (this.mailbox === 0) return 0;
+    const iterations = this.go.mem.getUint32(this.mailbox + MAILBOX.iterations, true);
+    return Math.floor(iterations / ITERATIONS_PER_MICROSECOND) * 1000;
+  }
+
+  /** Returns the object that the program sees as JavaScript's global object. */
+  private createGlobals(gobTypes: Map<string, number>): Record<string, unknown> {
+    const { host } = this;
+    const files = host.system?.files;
     const getRandomValues = (bytes: Uint8Array): Uint8Array => {
-      for (let i = 0; i < bytes.length; i++) bytes[i] = around.uint32();
+      for (let i = 0; i < bytes.length; i++) bytes[i] = host.uint32();
       return bytes;
     };
-    const world: Record<string, unknown> = {
+    const log = (text: string): void => this.write(`${text}\n`);
+    const id = (): number => 0;
+    return {
       Object,
       Array,
       Uint8Array,
@@ -303,69 +321,69 @@ export class Instance {
       TextEncoder,
       TextDecoder,
       crypto: { getRandomValues },
-      performance: { now: () => around.elapsedNs / 1e6 },
-      Date: Calendar,
-      console: { log: this.print, warn: this.print, error: this.print },
-      fs: this.files(),
-      process: { pid: around.pid, ppid: 1, cwd: () => '/', getuid: () => 0, getgid: () => 0 },
-      path: { resolve: (...parts: string[]) => parts.join('/') },
-      changed: (lock: number) => around.changed(lock),
-      box: (address: number) => void (this.box = address),
+      performance: { now: () => host.elapsedNs / 1e6 },
+      Date: UtcDate,
+      console: { log, warn: log, error: log },
+      fs: this.createFs(),
+      process: {
+        pid: host.pid,
+        ppid: 1,
+        cwd: () => files?.cwd ?? '/',
+        chdir: (folder: string) => files?.changeDirectory(folder),
+        umask: () => 0o022,
+        getuid: id,
+        geteuid: id,
+        getgid: id,
+        getegid: id,
+      },
+      path: { resolve: (file: string) => files?.resolve(file) ?? file },
+      // The remaining functions are called by Faultlab's shims.
+      changed: (lock: number) => host.changed(lock),
+      setMailbox: (address: number) => void (this.mailbox = address),
+      shareType: (name: string, address: number) => void gobTypes.set(name, address),
+      sharedTypes: () => [...gobTypes],
+      bind: (network: string, address: string) => host.system?.bind(network, address) ?? address,
     };
-    return world;
   }
 
-  private readonly print = (text: string): void => this.say(`${text}\n`);
-
-  private say(text: string): void {
-    const lines = (this.line + text).split('\n');
-    this.line = lines.pop()!;
-    for (const line of lines) this.around.print(line);
-  }
-
-  /**
-   * Where there are no files, programs may still keep a log: what they write stands in the trace.
-   * Who reads one is told that there is none, as a program is by its system.
-   */
-  private files(): object {
-    const flags = { O_WRONLY: 1, O_RDWR: 2, O_CREAT: 64, O_TRUNC: 512, O_APPEND: 1024 };
+  /** Returns the object that the program sees as Node's `fs` module. */
+  private createFs(): object {
+    const { host } = this;
     const fs = {
-      constants: { ...flags, O_EXCL: 128, O_DIRECTORY: 65536 },
+      constants: OPEN_FLAGS,
       writeSync: (_fd: number, bytes: Uint8Array) => {
-        this.say(decoder.decode(bytes));
+        this.write(decoder.decode(bytes));
         return bytes.length;
       },
     };
-    const isForWriting = (mode: unknown): boolean =>
-      (Number(mode) & (flags.O_WRONLY | flags.O_RDWR)) !== 0;
     return new Proxy(fs, {
       get: (target, name): unknown => {
         if (name in target) return target[name as keyof typeof fs];
         return (...args: unknown[]) => {
           const done = args.pop() as FileCall['done'];
-          const { files } = this.around;
-          if (files !== undefined) return files({ name: String(name), args, done });
-          if (name === 'open' && isForWriting(args[1])) return done(null, LOG_FILE);
-          if (WITHOUT_EFFECT.includes(String(name))) return done(null);
-          if (name === 'open') {
-            this.around.print(`opens ${String(args[0])}: there are no files here`);
-          }
-          // Who makes room for a log asks first whether there is one.
-          const code = name === 'stat' || name === 'lstat' ? 'ENOENT' : 'ENOSYS';
-          done(Object.assign(new Error('there are no files here'), { code }));
+          const call = { name: String(name), args, done };
+          if (host.system === undefined) callWithoutFileSystem(call, (line) => host.print(line));
+          else host.system.queueFileCall(call);
         };
       },
     });
   }
+
+  /** Splits the program's output into lines. */
+  private write(text: string): void {
+    const lines = (this.unfinishedLine + text).split('\n');
+    this.unfinishedLine = lines.pop()!;
+    for (const line of lines) this.host.print(line);
+  }
 }
 
-/** An error of the program, of which our own frames say nothing. */
-function failure(text: string): Error {
-  return Object.assign(new Error(text), { stack: text });
+/** Creates an error without a JavaScript stack, which would show only Faultlab's own frames. */
+function programError(message: string): Error {
+  return Object.assign(new Error(message), { stack: message });
 }
 
-/** All that Go asks of a date: the time zone, which is UTC. */
-class Calendar {
+/** Replaces `Date`. Go uses it only to find the time zone. */
+class UtcDate {
   getTimezoneOffset(): number {
     return 0;
   }

@@ -7,17 +7,19 @@ import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
 import type { Start } from './life.ts';
-import { buildModule, hashOf } from './node-build.ts';
+import { buildModule } from './node-build.ts';
 import { readConfig, type GoConfig } from './node-config.ts';
 import { describeIdCounter, findIdCounters } from './node-counters.ts';
+import { editionParam, outputPattern } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
 import { cachedInference } from './node-field-cache.ts';
 import { inferRaftFields, type Inference } from './node-infer-fields.ts';
 import { Instance, Template } from './node-instance.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from './node-module.ts';
+import { hashSources } from './node-source-hash.ts';
 import { findToolchain } from './node-toolchain.ts';
 import type { WatchInvariants } from './node-trial.ts';
-import { coordinatorOf, workerOf } from './mapreduce.ts';
+import { mapReduceLayers } from './mapreduce.ts';
 import { raftOf, START_BLOCKED } from './raft.ts';
 import {
   embeddedRaft,
@@ -33,7 +35,9 @@ type Layers = Record<string, unknown>;
 
 /** Creates the layers of each lab's program, under the names that the scenarios use. */
 const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) => Layers>> = {
-  lab1: ({ start }) => ({ makeCoordinator: coordinatorOf(start), makeWorker: workerOf(start) }),
+  lab1: ({ start }, module) => ({
+    ...mapReduceLayers(start, module.edition, outputPattern(module)),
+  }),
   lab2: ({ start }) => {
     const { clerk, lock } = clientsOf(start);
     return { makeKvServer: kvServerOf(start), makeKvClerk: clerk, makeLock: lock };
@@ -101,6 +105,8 @@ const CTRLER_PROBES = ['freezing', 'installing', 'deleting'].map(
 
 /** The probes that the program of a lab can never hit. */
 const NEVER_HIT: Partial<Readonly<Record<Lab, readonly string[]>>> = {
+  // A rename replaces an existing output instead of being refused.
+  lab1: ['an output was refused'],
   'lab2-2024': MAYBE_PROBES,
   'lab4-2024': MAYBE_PROBES,
   lab5: CTRLER_PROBES,
@@ -171,7 +177,7 @@ export async function loadGo(
     name: path,
     hash: hashWithConfig(module, config),
     ...details,
-    needs: requiredStore(layers),
+    needs: requiredStore(layers) ?? editionParam(module),
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
     runtime: describeRuntime(module, version),
     isSlow: true,
@@ -186,7 +192,7 @@ export async function loadGo(
 }
 
 function hashWithConfig(module: LabModule, { file, raftFields }: GoConfig): string {
-  const hash = hashOf(module);
+  const hash = hashSources(module);
   if (file === undefined) return hash;
   const combined = createHash('sha256').update(`${hash} ${JSON.stringify(raftFields)}`);
   return combined.digest('hex').slice(0, hash.length);

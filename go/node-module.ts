@@ -122,7 +122,9 @@ function detectEdition(root: string, name: string, raft: string | undefined): Ed
   const mentions = (folder: string, text: string): boolean =>
     readPackage(root, folder).some((source) => source.includes(text));
   if (raft === 'raft1' || (raft === undefined && ['kvsrv1', 'tester1'].some(has))) {
-    return ['kvsrv1', 'tester1'].some((folder) => mentions(folder, 'TesterClnt')) ? 2026 : 2025;
+    return mentions(mentions('kvsrv1', 'func StartKVServer(') ? 'kvsrv1' : 'tester1', 'TesterClnt')
+      ? 2026
+      : 2025;
   }
   if (has('kvsrv')) return 2024;
   if (!has('shardctrler') && (has('shardmaster') || mentions('mr', 'func MakeMaster(')))

@@ -28,6 +28,18 @@ export interface OverlayBuild {
  * @returns undefined if it succeeded, or else Go's messages, with paths relative to the module
  */
 export async function buildWithOverlay(build: OverlayBuild): Promise<string | undefined> {
+  const errors = await runBuild(build, true);
+  if (errors?.includes('GOPROXY=off') !== true) return errors;
+  // Go wants every required module to be downloaded, even one that only an unrelated test imports
+  // or that an editor has added. Most labs import none of them.
+  const retried = await runBuild(build, false);
+  return retried?.includes('GOPROXY=off') === true ? errors : retried;
+}
+
+/** Matches a `require` directive of go.mod, with or without parentheses. */
+const REQUIRE = /^\s*require\s*(?:\([^)]*\)|.*)/gm;
+
+async function runBuild(build: OverlayBuild, hasRequires: boolean): Promise<string | undefined> {
   const { module, overlay, workFolder, command, target, variables, signal } = build;
   const { root, modFolder = root } = module;
   const copies = [...overlay].map(([file, text], i): [string, string] => {
@@ -37,6 +49,7 @@ export async function buildWithOverlay(build: OverlayBuild): Promise<string | un
     return [file, copy];
   });
   const modFile = copyModFiles(module, workFolder);
+  if (!hasRequires) writeFileSync(modFile, readFileSync(modFile, 'utf8').replace(REQUIRE, ''));
   if (module.modFolder === undefined) copies.push([path.join(root, 'go.mod'), modFile]);
   const overlayFile = path.join(workFolder, 'overlay.json');
   writeFileSync(overlayFile, JSON.stringify({ Replace: Object.fromEntries(copies) }));

@@ -1,45 +1,42 @@
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import { UserCodeError } from '../harness/user-code/user-code-error.ts';
-import type { Toolchain } from './node-toolchain.ts';
+/**
+ * Patches Go's runtime and standard library so that programs run deterministically inside the
+ * simulator. The build applies the patched files as an overlay; the installation is not modified.
+ */
+import { LOG_FD } from './no-file-system.ts';
+import { applyPatches, type Patch } from './node-library-patch.ts';
+import { compareVersions, type Toolchain } from './node-toolchain.ts';
 
-/** An edit of a file of Go's own library; the overlay of the build puts it in place. */
-interface Patch {
-  readonly file: string;
-  /** What occurs once, and what stands there instead. */
-  readonly edits: readonly (readonly [find: string, replace: string])[];
-  readonly appended?: string;
-}
-
-const PATCHES: readonly Patch[] = [
+/** Patches that connect a program to the simulator. */
+const HOST_PATCHES: readonly Patch[] = [
   {
+    // The simulator enters the program without creating JavaScript values, which is ten times
+    // faster than a normal event.
     file: 'syscall/js/func.go',
     edits: [
-      // An entry without values of JavaScript takes a tenth of the time.
       [
         'func handleEvent() bool {\n',
         'func handleEvent() bool {\n\tif Event != nil && Event() {\n\t\treturn true\n\t}\n',
       ],
     ],
     appended: `
-// Event is asked first whenever the host enters.
+// Event is called first whenever the host enters. It returns true if it has handled the entry.
 var Event func() bool
 
-// Seed makes everything random of the runtime begin anew.
+// Seed resets all random number generators of the runtime.
 func Seed(a, b uint32)
 
-// Heap is how many bytes are in use, at most, and how many were after the last collection.
+// Heap returns an upper bound of the bytes in use, and the bytes in use after the last collection.
 func Heap() (used, marked uint64)
 `,
   },
   {
+    // A normal write waits for a callback, so other goroutines would run during each print.
     file: 'syscall/fs_js.go',
     edits: [
-      // Through a callback other goroutines would run in the middle of each print.
       [
         'func Write(fd int, b []byte) (int, error) {\n',
         `func Write(fd int, b []byte) (int, error) {
-	if fd == 1 || fd == 2 || fd == 1000 {
+	if fd == 1 || fd == 2 || fd == ${LOG_FD} {
 		buf := uint8Array.New(len(b))
 		js.CopyBytesToJS(buf, b)
 		jsFS.Call("writeSync", fd, buf)
@@ -47,10 +44,28 @@ func Heap() (used, marked uint64)
 	}
 `,
       ],
+      // Go rejects O_SYNC in WebAssembly. Every simulated write is durable anyway.
+      ['openmode&O_SYNC != 0', 'false'],
     ],
   },
   {
-    // Who ends the program says where, as a panic does.
+    // Error messages read as on Linux. Some solutions compare them with a string.
+    file: 'syscall/syscall_js.go',
+    edits: [
+      [
+        'func (e Errno) Error() string {\n',
+        `$&	if e == EBADF {
+		return "bad file descriptor"
+	}
+	if int(e) < len(errorstr) && errorstr[e] != "" {
+		return string(rune(errorstr[e][0]|0x20)) + errorstr[e][1:]
+	}
+`,
+      ],
+    ],
+  },
+  {
+    // os.Exit prints the stack of its caller, as a panic does. panic.ts parses it.
     file: 'os/proc.go',
     edits: [
       [
@@ -64,64 +79,99 @@ func Heap() (used, marked uint64)
     ],
   },
   {
-    // Goroutines take turns in one order, however many there have been: a print, a trace and a
-    // collection of garbage have turns of their own.
+    // The codec must also know the types that gob itself and third-party packages register.
+    file: 'encoding/gob/type.go',
+    edits: [],
+    appended: `
+// FaultlabEachType calls visit for each registered type.
+func FaultlabEachType(visit func(name string, t reflect.Type)) {
+	nameToConcreteType.Range(func(name, t any) bool {
+		visit(name.(string), t.(reflect.Type))
+		return true
+	})
+}
+`,
+  },
+  {
+    // There is no name server. With this patch a debugging listener such as pprof can open a port
+    // on localhost, although it never receives a connection.
+    file: 'net/lookup.go',
+    edits: [
+      [
+        'lookupIPAddr(ctx context.Context, network, host string) ([]IPAddr, error) {\n',
+        `lookupIPAddr(ctx context.Context, network, host string) ([]IPAddr, error) {
+	if host == "localhost" {
+		return []IPAddr{{IP: IPv4(127, 0, 0, 1)}}, nil
+	}
+`,
+      ],
+    ],
+  },
+  {
+    // In lab 1 the simulator must know which process listens on which address.
+    file: 'net/dial.go',
+    edits: [
+      [
+        'func Listen(network, address string) (Listener, error) {\n',
+        `// FaultlabBind is called before a listener is opened. It returns the address to listen on.
+var FaultlabBind = func(network, address string) string { return address }
+
+func Listen(network, address string) (Listener, error) {
+	address = FaultlabBind(network, address)
+`,
+      ],
+    ],
+  },
+  {
+    // Most goroutines of a lab encode a message, and would have to grow their stack to do so.
+    file: 'runtime/stack.go',
+    edits: [['StackSize uint32 = fixedStack', 'StackSize uint32 = 4 * fixedStack']],
+  },
+];
+
+/** Patches that make the order of goroutines independent of prints and garbage collections. */
+const SCHEDULER_PATCHES: readonly Patch[] = [
+  {
+    // Go polls the global run queue on every 61st switch. Prints, traces and garbage collections
+    // add switches, which would then change the order of the student's goroutines.
     file: 'runtime/proc.go',
     edits: [['pp.schedtick%61 == 0', 'false']],
   },
   {
-    // Most goroutines of a lab encode something, and would move to a larger stack for it.
-    file: 'runtime/stack.go',
-    edits: [['StackSize uint32 = fixedStack', 'StackSize uint32 = 4 * fixedStack']],
-  },
-  {
-    // It gives memory back from time to time, and its timers would be events of the world.
+    // The scavenger returns memory to the system. Its timers would become simulator events.
     file: 'runtime/mgcscavenge.go',
     edits: [
       ['func (s *scavengerState) wake() {\n', 'func (s *scavengerState) wake() {\n\treturn\n'],
     ],
   },
   {
-    // In the course all servers draw from one source. Here each has its own, and two that seed it
-    // alike would stand for election at the same moments for ever.
-    file: 'math/rand/rand.go',
-    edits: [['func Seed(seed int64) {\n', 'func Seed(seed int64) {\n\treturn\n']],
-  },
-  {
-    // In the course it is all the same whether a type is registered with gob or with labgob.
-    file: 'encoding/gob/type.go',
-    edits: [
-      [
-        'func RegisterName(name string, value any) {\n',
-        'func RegisterName(name string, value any) {\n\tOnRegister(name, value)\n',
-      ],
-    ],
-    appended: `
-// OnRegister is told of each type that is registered.
-var OnRegister = func(name string, value any) {}
-`,
-  },
-  {
-    // Each channel counts in how many of them it was: the order of a select follows from that.
+    // Each channel counts the select statements that it was part of. The order in which a select
+    // tries its cases depends on that count, and not on any other select.
     file: 'runtime/chan.go',
     edits: [['\telemsize uint16\n', '\telemsize uint16\n\tselects  uint16\n']],
   },
   {
     file: 'runtime/select.go',
-    edits: [['cheaprandn(uint32(norder + 1))', 'faultlabPlace(cas.c, norder+1)']],
+    edits: [['cheaprandn(uint32(norder + 1))', 'faultlabSelectPosition(cas.c, norder+1)']],
   },
+];
+
+/**
+ * Patches that split Go's random source in two. The runtime's own random values, such as the seed
+ * of a map, are a hash of the process seed and the time. Only the values that the program asks for
+ * come from a generator. Debugging code that creates a map therefore does not shift them.
+ */
+const RANDOM_PATCHES: readonly Patch[] = [
   {
-    // What the runtime draws for itself, as the seed of a map, follows from the life and the time:
-    // code that is added to a solution must not shift what the solution draws.
     file: 'runtime/rand.go',
     edits: [
       [
         'func rand() uint64 {\n',
         `func rand() uint64 {
-	return faultlabMix(0)
+	return faultlabMix(faultlabMapSalt)
 }
 
-// What a program draws.
+// faultlabDraw returns the next random value for the program.
 //
 //go:nosplit
 //go:linkname faultlabDraw
@@ -136,22 +186,58 @@ func faultlabDraw() uint64 {
       ['fastrand64() uint64 {\n\treturn rand()', 'fastrand64() uint64 {\n\treturn faultlabDraw()'],
     ],
     appended: `
-var faultlabLife uint64 = 1
+var faultlabProcessSeed uint64 = 1
 
 //go:nosplit
 func faultlabMix(x uint64) uint64 {
-	x = (x ^ faultlabLife ^ uint64(nanotime())) * 0x9e3779b97f4a7c15
+	x = (x ^ faultlabProcessSeed ^ uint64(nanotime())) * 0x9e3779b97f4a7c15
 	x = (x ^ x>>32) * 0xd6e8feb86659fd93
 	return x ^ x>>32
 }
 
-// Where among so many a case of a select is tried.
-func faultlabPlace(c *hchan, n int) int {
+// faultlabSelectPosition returns the position, below n, at which a select tries the case of c.
+func faultlabSelectPosition(c *hchan, n int) int {
 	c.selects++
 	if n == 1 {
 		return 0
 	}
 	return int(faultlabMix(uint64(c.selects)<<48) >> 33 % uint64(n))
+}
+
+var (
+	// faultlabMapSalt is nonzero only while a loop over a map chooses its starting point.
+	faultlabMapSalt uint64
+	// faultlabInReflect is true while package reflect starts to iterate over a map.
+	faultlabInReflect bool
+	// faultlabMapLoops counts how often each loop over a map has started at the current time.
+	faultlabMapLoops struct {
+		time  int64
+		used  int
+		loops [64]struct{ pc, count uintptr }
+	}
+)
+
+// faultlabNextMapSalt returns a different value each time the loop at pc starts, so that its order
+// varies as in native Go. Each loop has its own count, so adding a loop does not affect the others.
+func faultlabNextMapSalt(pc uintptr) uint64 {
+	table := &faultlabMapLoops
+	if faultlabInReflect {
+		return 0
+	}
+	if now := nanotime(); now != table.time {
+		table.time, table.used = now, 0
+	}
+	for i := 0; i < table.used; i++ {
+		if loop := &table.loops[i]; loop.pc == pc {
+			loop.count++
+			return uint64(loop.count) << 40
+		}
+	}
+	if table.used < len(table.loops) {
+		table.loops[table.used].pc, table.loops[table.used].count = pc, 0
+		table.used++
+	}
+	return 0
 }
 
 //go:linkname faultlabHeap syscall/js.Heap
@@ -161,38 +247,65 @@ func faultlabHeap() (used, marked uint64) {
 
 //go:linkname faultlabSeed syscall/js.Seed
 func faultlabSeed(a, b uint32) {
-	faultlabLife = uint64(a)<<32 | uint64(b)
+	faultlabProcessSeed = uint64(a)<<32 | uint64(b)
 	getg().m.chacha8.Init64([4]uint64{uint64(a), uint64(b), 1, 2})
 }
 `,
   },
-  ...[
-    'math/rand/rand.go',
-    'math/rand/v2/rand.go',
-    'hash/maphash/maphash_runtime.go',
-    'os/tempfile.go',
-  ].map((file): Patch => ({
-    file,
-    edits: [['runtime_rand runtime.rand\n', 'runtime_rand runtime.faultlabDraw\n']],
-  })),
+  drawFromGenerator('math/rand/rand.go'),
+  drawFromGenerator('math/rand/v2/rand.go'),
+  drawFromGenerator('os/tempfile.go'),
+  {
+    // rand.Seed does nothing. In the course's tests all servers share one generator. Here each has
+    // its own, and servers that used the same seed would draw the same election timeouts forever.
+    file: 'math/rand/rand.go',
+    edits: [['func Seed(seed int64) {\n', 'func Seed(seed int64) {\n\treturn\n']],
+  },
 ];
 
-/**
- * The patched files, by their path in the toolchain.
- * @throws UserCodeError if this Go is none that the patches are for
- */
-export function patchedLibrary({ root, version }: Toolchain): Map<string, string> {
-  const patched = PATCHES.map(({ file, edits, appended = '' }): [string, string] => {
-    const place = path.join(root, 'src', file);
-    let text = readFileSync(place, 'utf8').replaceAll('\r\n', '\n');
-    for (const [find, replace] of edits) {
-      const parts = text.split(find);
-      if (parts.length !== 2) {
-        throw new UserCodeError(`${version} is not supported: its ${file} has another form`);
+function drawFromGenerator(file: string): Patch {
+  return {
+    file,
+    edits: [['runtime_rand runtime.rand\n', 'runtime_rand runtime.faultlabDraw\n']],
+  };
+}
+
+/** Returns the patches that differ between Go releases. */
+function versionPatches(version: string): Patch[] {
+  const isAtLeast = (release: string): boolean => compareVersions(version, release) >= 0;
+  const mapLoops: Patch = isAtLeast('1.24')
+    ? {
+        file: isAtLeast('1.26') ? 'runtime/map.go' : 'runtime/map_swiss.go',
+        edits: [
+          [
+            'it.Init(t, m)',
+            'faultlabMapSalt = faultlabNextMapSalt(sys.GetCallerPC()); $&; faultlabMapSalt = 0',
+          ],
+        ],
       }
-      text = parts.join(replace);
-    }
-    return [place, text + appended];
-  });
-  return new Map(patched);
+    : {
+        file: 'runtime/map.go',
+        edits: [
+          ['r := uintptr(rand())', 'r := uintptr(faultlabMix(faultlabNextMapSalt(getcallerpc())))'],
+          [
+            '\tmapiterinit(t, h, it)\n',
+            '\tfaultlabInReflect = true; mapiterinit(t, h, it); faultlabInReflect = false\n',
+          ],
+        ],
+      };
+  const maphash = isAtLeast('1.27') ? 'maphash.go' : 'maphash_runtime.go';
+  return [mapLoops, drawFromGenerator(`hash/maphash/${maphash}`)];
+}
+
+/**
+ * Returns the contents of the patched files, by their absolute path in the toolchain.
+ * @throws UnsupportedGoError if a patch does not fit this Go release
+ */
+export function patchedLibrary(toolchain: Toolchain): Map<string, string> {
+  return applyPatches(toolchain, [
+    ...HOST_PATCHES,
+    ...SCHEDULER_PATCHES,
+    ...RANDOM_PATCHES,
+    ...versionPatches(toolchain.version),
+  ]);
 }

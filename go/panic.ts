@@ -1,3 +1,5 @@
+import { READ_ATTEMPT } from './no-file-system.ts';
+
 /** A goroutine, as Go prints it. */
 interface Goroutine {
   /** `goroutine 7 [sync.Mutex.Lock]` */
@@ -26,6 +28,10 @@ const BLOCKED = /\[(a loop|sync\.(RW)?Mutex\.R?Lock|semacquire|chan send|chan re
 const LACKS: readonly (readonly [RegExp, string])[] = [
   [/: not implemented on js$/, ': there are no files here'],
   [/ on \[::1\]:53: .*$/, ': there are no sockets here, and no network but labrpc'],
+  [
+    /(?<=dial \w+ \S+): .*connection refused$/i,
+    ': there are no sockets here, and no network but labrpc',
+  ],
   [/: executable file not found in \$PATH$/, ': there are no other programs here'],
 ];
 
@@ -46,12 +52,16 @@ export function beforeEnd(printed: readonly string[]): readonly string[] {
 
 /** A program in Go has ended by itself: an error of its node, with what it said. */
 export class GoPanic extends Error {
+  readonly exitCode: number;
+  readonly isPanic: boolean;
+  readonly summary: string;
+
   /** @param module the name of the solution's module, with which its places begin */
   constructor(exitCode: number, printed: readonly string[], module: string) {
     const from = endIn(printed);
     const cause = inWords(printed[from] ?? 'exit code');
     const own = beforeEnd(printed);
-    const said = [own.find((line) => line.startsWith('opens ')), inWords(own.at(-1) ?? '')];
+    const said = [own.find((line) => line.startsWith(READ_ATTEMPT)), inWords(own.at(-1) ?? '')];
     const ends = [`the program ends itself with exit code ${exitCode}`, ...said];
     const isExit = cause.startsWith('exit code');
     super(isExit ? ends.filter((part) => part !== undefined && part !== '').join('; ') : cause);
@@ -60,6 +70,11 @@ export class GoPanic extends Error {
     const [failed] = goroutinesIn(printed.slice(Math.max(0, from)), module);
     const where = failed === undefined ? [] : [...failed.frames, `    in ${failed.title}`];
     this.stack = [this.message, ...where].join('\n');
+    this.exitCode = exitCode;
+    this.isPanic = !isExit;
+    this.summary = [this.message, ...(failed?.frames.slice(0, 1) ?? [])]
+      .map((line) => line.trim())
+      .join(' ');
   }
 }
 

@@ -229,10 +229,27 @@ export interface WorkerHost {
   readonly splits?: readonly Split[] | undefined;
   /** The shared file system for final outputs, which plays the role of GFS. */
   readonly files: Files;
+  /** Used only by workers that have an {@link MakeWorker.outputPattern}. */
+  readonly events?: WorkerEvents | undefined;
+}
+
+/** Events that a worker reports if it runs as a process with its own file system calls. */
+export interface WorkerEvents {
+  /** The worker has given an output file its final name. */
+  outputRenamed(name: string): void;
+  /** The process is about to exit because of a panic, or with a nonzero exit code. */
+  failed(reason: string, isPanic: boolean): void;
 }
 
 /** Runs a worker, and resolves when the job is done. The worker may serve RPCs with `env.serve`. */
-export type MakeWorker = (env: Env, host: WorkerHost, app: Application) => Promise<void>;
+export interface MakeWorker {
+  (env: Env, host: WorkerHost, app: Application): Promise<void>;
+  /**
+   * Set if the worker writes to the shared disk directly instead of committing its outputs through
+   * {@link WorkerHost.files}, as solutions in Go do. Matches the names of its output files.
+   */
+  readonly outputPattern?: RegExp;
+}
 
 /** The replaceable layers of lab 1. A user's file may export any subset of these names. */
 export interface MapReduceLayers {

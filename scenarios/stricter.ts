@@ -9,6 +9,7 @@ export const stricter: readonly string[] = [
   // Lab 1.
   'outputs are written once',
   'nobody leaves before the job is done',
+  'workers do not panic',
   // Lab 2.
   'mutual exclusion',
   'no request storm',

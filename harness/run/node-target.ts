@@ -183,7 +183,7 @@ export class Target {
   }
 }
 
-function withParam(spec: TargetSpec, name: string, value: string): TargetSpec {
+function withParam(spec: TargetSpec, name: string, value: string | number): TargetSpec {
   const { overrides } = spec;
   return { ...spec, overrides: { ...overrides, params: { ...overrides.params, [name]: value } } };
 }

@@ -21,6 +21,7 @@ import type { Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
+import { assignToRun } from '../define/per-run.ts';
 
 /** Name of the node that the scenario itself runs on. It is never harmed. */
 export const TESTER = 'tester';
@@ -131,6 +132,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   layers(env: Env): Layers {
     let layers = this.evaluated.get(env);
     if (layers === undefined) {
+      assignToRun(env, this);
       layers = this.evaluate();
       this.evaluated.set(env, layers);
     }

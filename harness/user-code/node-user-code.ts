@@ -74,7 +74,7 @@ export interface LayerOrigin {
 
 interface NeededParam {
   readonly param: string;
-  readonly value: string;
+  readonly value: string | number;
   readonly why: string;
 }
 

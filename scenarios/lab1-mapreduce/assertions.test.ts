@@ -126,7 +126,7 @@ const cases: Guard[] = [
     scenario: 'mapreduce/wc',
     layers: forgetful,
     check: OUTPUT,
-    says: /\d+ lines instead of \d+; line \d+ is .* instead of /,
+    says: /has \d+ lines, and the expected output has \d+\. .* line \d+ is .* instead of /,
   },
   { broken: 'a line too many', scenario: 'mapreduce/wc', layers: talkative, check: OUTPUT },
   {
@@ -157,7 +157,7 @@ const cases: Guard[] = [
     scenario: 'mapreduce/reduce-parallelism',
     layers: inTurn,
     check: 'reduce tasks run in parallel',
-    says: /0 reduces/,
+    says: /0 reduce calls overlapped/,
   },
   ...['mapreduce/job-count', 'mapreduce/long-job'].map((scenario) => ({
     broken: 'backups of everything',

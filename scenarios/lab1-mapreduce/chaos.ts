@@ -22,7 +22,6 @@ import { drawJobChaos, drawLostDisks, drawPowerCuts, READER } from './chaos-plan
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';
-import { readOutput } from './recorded-files.ts';
 
 /** Defaults, as far as scenarios differ in them. */
 const USUAL = {
@@ -190,30 +189,42 @@ function underFaults(
 
 function addReader(t: Run, cluster: Cluster, client: Plan['clients'][number]): void {
   const intents = t.intentsOf(client, readIntent);
-  cluster.addReader(client.id, async (env, files) => {
+  cluster.addReader(client.id, async (env, read) => {
     for (const { file, thinkMs } of intents) {
       await env.sleep(thinkMs);
-      await readOutput(t, env, files, file);
+      await read(file);
     }
   });
 }
 
 async function throughChaos(t: Run, cluster: Cluster): Promise<void> {
-  const isDone = await throughPhases(t, () => cluster.over());
+  let isDone = await throughPhases(t, () => cluster.untilDone());
+  // A solution in Go has the lab's task timeout of 10 s, and may sleep for seconds between tasks.
+  // It gets more time for as long as the job makes progress.
+  let progress = 0;
+  while (!isDone && cluster.direct !== undefined && cluster.progress() > progress) {
+    progress = cluster.progress();
+    isDone = await t.inTime(t.params.convergeMs, cluster.untilDone());
+  }
   t.expectInTime('the job is done once the world has healed', isDone, () => {
     const missing = cluster.outputs().filter((output) => output === undefined).length;
-    return `${t.params.convergeMs} ms after healing ${missing} outputs are missing`;
+    const waitedMs = t.world.now() - t.params.warmUpMs - t.params.chaosMs;
+    return {
+      kind: `${t.params.convergeMs} ms after healing ${missing} outputs are missing`,
+      message: `${Math.round(waitedMs)} ms after healing ${cluster.describeUnfinished()}`,
+    };
   });
-  cluster.tally();
+  cluster.recordCounts();
   if (t.params.safetyOnly) return;
+  cluster.checkNoEarlyExit();
   await readAll(t, cluster);
-  await cluster.judgeOutput(apps[t.params.app]);
+  await cluster.checkOutput(apps[t.params.app]);
 }
 
 /** Read all outputs once more, for the history. */
 async function readAll(t: Run, cluster: Cluster): Promise<void> {
-  cluster.addReader(`${READER} of the end`, async (env, files) => {
-    for (let i = 0; i < t.params.reduces; i++) await readOutput(t, env, files, outputName(i));
+  cluster.addReader(`${READER} of the end`, async (_env, read) => {
+    for (let i = 0; i < t.params.reduces; i++) await read(outputName(i));
   });
-  await cluster.over();
+  await cluster.untilDone();
 }

@@ -127,7 +127,7 @@ export const clusterSort: Scenario = defineScenario({
       return `after ${LIMIT_MS} ms the job is not done`;
     });
     t.count('job seconds', Math.round((doneMs ?? 0) / SECOND));
-    cluster.tally();
+    cluster.recordCounts();
     const expected = bulkOutput(shareOf(t.params) * t.params.maps);
     const wrong = cluster.outputs().filter((output) => output !== expected).length;
     t.expect('every output has the records of each map task once', wrong === 0, () => {

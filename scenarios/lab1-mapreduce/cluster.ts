@@ -18,23 +18,27 @@ import {
 } from '../../mapreduce/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { DirectOutputs } from './direct-outputs.ts';
 import { Timeline } from './timeline.ts';
-import { recordedFiles } from './recorded-files.ts';
+import { readOutput, recordedFiles } from './recorded-files.ts';
 
-/** Our implementation of lab 1. */
+/** The reference implementation of lab 1. */
 export const mapReduceLayers: MapReduceLayers = { makeCoordinator, makeWorker };
 
 export const COORDINATOR = 'coordinator';
-/** The machine with all files, if each worker has a disk of its own. */
+/** The file server. It exists only if each worker has its own disk. */
 export const FILES = 'files';
-/** The one disk of all workers, if they share one. */
+/** The name of the disk that all nodes use if they share one. */
 const SHARED = 'shared';
+
+const NO_EARLY_EXIT = 'nobody leaves before the job is done';
 
 export function workerIds(workers: number): string[] {
   return Array.from({ length: workers }, (_, i) => `w${i}`);
 }
 
-export interface Setting {
+/** The job and the machines that run it. */
+export interface ClusterOptions {
   readonly workers: number;
   readonly splits: readonly Split[];
   readonly read: (split: Split) => string;
@@ -43,235 +47,323 @@ export interface Setting {
   readonly intermediate: Intermediate;
   readonly expiryMs: number;
   readonly backups: boolean;
-  /** Leave out records on which the application throws twice. */
+  /** If true, the job skips records on which the application throws twice. */
   readonly skipBadRecords?: boolean;
   /** Called when the application throws, before the run ends. */
   readonly onBadRecord?: (error: RecordError) => void;
-  /** How often the coordinator looks whether the job is done, in ms. */
+  /** How often the coordinator's main program checks whether the job is done, in ms. */
   readonly pollMs: number;
-  /** How long it stays afterwards, in ms. */
+  /** How long the coordinator keeps running after the job is done, in ms. */
   readonly lingerMs: number;
-  /** Hardware of {@link FILES}. Default: that of the plan. */
+  /** The hardware of {@link FILES}. Default: the plan's hardware. */
   readonly filesHardware?: string;
-  /** Changes the host of a worker. */
+  /** Wraps or replaces the host that a worker receives. */
   readonly hostOf?: (env: Env, host: WorkerHost) => WorkerHost;
+  /** Called and awaited after a worker has exited on its own. */
+  readonly afterWorkerExit?: ((env: Env) => Promise<void>) | undefined;
+  /** If true, every file that matches the worker's `outputPattern` counts, as in the course. */
+  readonly readsAllOutputs?: boolean;
 }
 
 type Run = Tester<unknown, MapReduceLayers>;
 
-/** A coordinator and its workers, with their job. */
+/** A coordinator and its workers, running one job. */
 export class Cluster {
   readonly t: Run;
-  readonly setting: Setting;
-  /** The outputs when the first node exited; undefined = none has. */
+  readonly options: ClusterOptions;
+  /** Set if the workers write their output files directly, as solutions in Go do. */
+  readonly direct: DirectOutputs | undefined;
+  /** The outputs at the moment when the first node exited. Undefined until then. */
   atFirstExit: readonly (string | undefined)[] | undefined = undefined;
-  /** When the job was done, in ms; undefined = not yet. */
+  /** The time at which the coordinator reported that the job is done, in ms. */
   doneMs: number | undefined = undefined;
   private coordinator: Coordinator | undefined = undefined;
-  /** The nodes that have exited. */
-  private readonly gone = new Set<string>();
-  /** Calls of the application under way, by worker. */
+  private readonly exited = new Set<string>();
+  /** The number of application calls in progress, by worker. */
   private readonly calls = new Map<string, number>();
-  private readonly reading = new Set<string>();
-  private readonly seen = new Set<string>();
+  private readonly activeReaders = new Set<string>();
+  private readonly startedSplits = new Set<string>();
+  private readonly startedKeys = new Set<string>();
+  private readonly renamedOutputs = new Set<string>();
+  /** Describes the first worker process that failed before the job was done. */
+  private firstFailure: string | undefined = undefined;
   private readonly timeline: Timeline;
-  private readonly outputNames: readonly string[];
-  private readonly names: ReadonlySet<string>;
+  private readonly outputNames: ReadonlySet<string>;
 
-  constructor(t: Run, setting: Setting) {
+  constructor(t: Run, options: ClusterOptions) {
     this.t = t;
-    this.setting = setting;
+    this.options = options;
     this.timeline = new Timeline(t);
-    this.outputNames = Array.from({ length: setting.reduces }, (_, i) => outputName(i));
-    this.names = new Set(this.outputNames);
-    const { intermediate, filesHardware: hardware } = setting;
+    this.outputNames = new Set(Array.from({ length: options.reduces }, (_, i) => outputName(i)));
+    const { intermediate, filesHardware: hardware, readsAllOutputs = false } = options;
+    const { outputPattern } = t.declaredLayers().makeWorker;
+    this.direct = outputPattern && new DirectOutputs(t, 'w0', outputPattern, !readsAllOutputs);
     if (intermediate === 'local') {
-      const options = hardware === undefined ? {} : { hardware };
-      t.addNode(FILES, (env) => env.serve(fileServer(env)), options);
+      const nodeOptions = hardware === undefined ? {} : { hardware };
+      t.addNode(FILES, (env) => env.serve(fileServer(env)), nodeOptions);
     }
-    this.add(COORDINATOR, (env) => this.coordinate(env));
-    for (const id of workerIds(setting.workers)) this.add(id, (env) => this.work(env));
+    this.addNode(COORDINATOR, (env) => this.runCoordinator(env));
+    for (const id of workerIds(options.workers)) this.addNode(id, (env) => this.runWorker(env));
   }
 
-  /** Add a client that reads files. */
-  addReader(id: string, program: (env: Env, files: Files) => Promise<void>): void {
-    this.reading.add(id);
-    this.add(id, async (env) => {
-      await program(env, this.filesOf(env));
-      this.reading.delete(id);
+  /** Adds a client that reads output files. Each read is recorded in the history. */
+  addReader(
+    id: string,
+    program: (env: Env, read: (name: string) => Promise<void>) => Promise<void>,
+  ): void {
+    const { t, direct } = this;
+    this.activeReaders.add(id);
+    this.addNode(id, async (env) => {
+      const files = this.filesOf(env);
+      await program(
+        env,
+        (name) => direct?.read(env, files, name) ?? readOutput(t, env, files, name),
+      );
+      this.activeReaders.delete(id);
     });
   }
 
   /**
-   * Resolves when the job is done, all readers are, and all workers have exited but those whose
-   * application is running: on a slow machine that may take long, and nothing depends on it.
-   * @param workers those who matter. Default: all
+   * Resolves when the coordinator, the readers and the workers have exited. It does not wait for a
+   * worker that is inside the application: on a slow machine that can take long, and nothing
+   * depends on the result.
+   * @param workers the workers to wait for. Default: all
    */
-  async over(workers: readonly string[] = workerIds(this.setting.workers)): Promise<void> {
-    const { t, gone, calls, reading, setting } = this;
-    const isFree = (id: string): boolean => gone.has(id) || (calls.get(id) ?? 0) > 0;
-    while (!gone.has(COORDINATOR) || reading.size > 0 || !workers.every(isFree)) {
-      await t.sleep(setting.pollMs);
+  async untilDone(workers: readonly string[] = workerIds(this.options.workers)): Promise<void> {
+    const { t, exited, calls, activeReaders, options } = this;
+    const isFinished = (id: string): boolean => exited.has(id) || (calls.get(id) ?? 0) > 0;
+    while (!exited.has(COORDINATOR) || activeReaders.size > 0 || !workers.every(isFinished)) {
+      await t.sleep(options.pollMs);
     }
   }
 
-  /** The outputs; undefined = there is no such file. */
+  /** Returns a number that grows when a task starts for the first time or a node exits. */
+  progress(): number {
+    return this.startedSplits.size + this.startedKeys.size + this.exited.size;
+  }
+
+  /** Says why the job has not finished, for the message of a timeout. */
+  describeUnfinished(): string {
+    const running = workerIds(this.options.workers).filter((id) => !this.exited.has(id));
+    if (this.doneMs !== undefined) {
+      const nodes = [...running, ...this.activeReaders].join(', ') || COORDINATOR;
+      return `the job is done, but these nodes have not exited: ${nodes}`;
+    }
+    const present = this.outputs().filter((output) => output !== undefined).length;
+    const files = `${present} of ${this.outputNames.size} output files exist`;
+    const workers = running.length === 0 ? ', and all workers have exited' : '';
+    const details = `${files}${workers}${this.failureNote()}`;
+    return `the coordinator has not reported that the job is done; ${details}`;
+  }
+
+  /** Returns the content of each reduce task's output, or undefined if the file does not exist. */
   outputs(): readonly (string | undefined)[] {
     const { files } = this.outputDisk();
-    return this.outputNames.map((name) => {
+    return [...this.outputNames].map((name) => {
       const content = files.get(name)?.content;
       return content === undefined ? undefined : String(content);
     });
   }
 
-  private outputDisk(): ReturnType<World['disk']> {
-    return this.t.world.disk(this.setting.intermediate === 'local' ? FILES : 'w0');
+  /**
+   * Checks that no process exited before the output was final. Call it at the end of the run. It is
+   * needed only with {@link direct}, where the set of output files is not known in advance.
+   */
+  checkNoEarlyExit(check: string = NO_EARLY_EXIT): void {
+    const change = this.direct?.describeChangeAfterExit();
+    this.t.expect(check, change === undefined, () => ({
+      kind: 'a process exited before the output was final',
+      message: `${change}${this.failureNote()}`,
+    }));
   }
 
   /**
-   * Compare all outputs with those of a sequential run.
-   * @param read reads the input, perhaps with a pause before each piece. Default: as the job does
+   * Checks that the output has the same lines as that of a sequential run.
+   * @param read reads the input, and may pause before each split. Default: as the job reads it
    */
-  async judgeOutput(
+  async checkOutput(
     app: Application,
-    read: (split: Split) => string | Promise<string> = this.setting.read,
+    read: (split: Split) => string | Promise<string> = this.options.read,
   ): Promise<void> {
-    const { splits, skipBadRecords } = this.setting;
+    const { splits, skipBadRecords } = this.options;
     const expected = (await sequential(app, splits, read, skipBadRecords)).toSorted();
-    const lines = this.outputs()
-      .flatMap((text) => (text ?? '').split(/(?<=\n)/))
-      .toSorted();
-    const found = lines.filter((line) => line !== '');
-    const at = expected.findIndex((line, i) => line !== found[i]);
-    const isEqual = at === -1 && found.length === expected.length;
+    const found = this.direct?.lines() ?? this.committedLines();
+    const firstDifference = expected.findIndex((line, i) => line !== found[i]);
+    const isEqual = firstDifference === -1 && found.length === expected.length;
     this.t.expect('the output is that of the sequential run', isEqual, () => {
-      const shown = (line: string | undefined): string =>
+      const quote = (line: string | undefined): string =>
         line === undefined ? 'nothing' : JSON.stringify(line.slice(0, 60));
-      const place = at === -1 ? expected.length : at;
-      return (
-        `${found.length} lines instead of ${expected.length}; ` +
-        `line ${place + 1} is ${shown(found[place])} instead of ${shown(expected[place])}`
-      );
+      const at = firstDifference === -1 ? expected.length : firstDifference;
+      const lines = `${quote(found[at])} instead of ${quote(expected[at])}`;
+      const files = this.direct === undefined ? '' : `. ${this.direct.describeFiles()}`;
+      return {
+        kind: `${found.length} lines instead of ${expected.length}; line ${at + 1} is ${lines}`,
+        message:
+          `the output has ${found.length} lines, and the expected output has ${expected.length}. ` +
+          `After sorting, line ${at + 1} is ${lines}${files}${this.failureNote()}`,
+      };
     });
   }
 
-  private add(id: string, program: (env: Env) => Promise<void>): void {
-    if (this.setting.intermediate === 'local') this.t.addClient(id, program);
-    else this.t.addClient(id, program, { disk: SHARED });
-  }
-
-  private filesOf(env: Env): Files {
-    return this.setting.intermediate === 'local'
-      ? remoteFiles(env, env.peer(FILES))
-      : sharedFiles(env);
-  }
-
-  private recorded(env: Env): Files {
-    return recordedFiles(this.t, env, this.filesOf(env), this.names);
-  }
-
-  private async coordinate(env: Env): Promise<void> {
-    const { pollMs, lingerMs, read } = this.setting;
-    const { splits, reduces, intermediate, expiryMs, backups, skipBadRecords } = this.setting;
-    const job = { splits, reduces, intermediate, expiryMs, backups, skipBadRecords };
-    const input = (split: Split): Promise<string> => Promise.resolve(read(split));
-    const coordinator = this.t.layers(env).makeCoordinator(env, job, this.recorded(env), input);
-    this.coordinator = coordinator;
-    env.serve(coordinator.handlers);
-    while (!coordinator.done()) await env.sleep(pollMs);
-    this.doneMs = this.t.world.now();
-    this.left(env.id);
-    await env.sleep(lingerMs);
-    coordinator.leave?.();
-  }
-
-  private async work(env: Env): Promise<void> {
-    const { makeApplication, intermediate, splits, read, hostOf } = this.setting;
-    const { t, timeline } = this;
-    timeline.begins(env);
-    const files = this.recorded(env);
-    const host: WorkerHost = {
-      coordinator: env.peer(COORDINATOR),
-      peer: (holder) => (holder === env.id || holder === SHARED ? undefined : env.peer(holder)),
-      splits,
-      input: (split: Split) => {
-        this.sees(split);
-        timeline.maps(env.id, split);
-        return Promise.resolve(read(split));
-      },
-      files: {
-        ...files,
-        async commit(from: string, to: string) {
-          const isFirst = await files.commit(from, to);
-          timeline.commits(env.id, to, isFirst);
-          return isFirst;
-        },
-      },
-      holder: intermediate === 'local' ? env.id : SHARED,
-    };
-    const app = this.counted(env, timeline.watched(env, makeApplication(env)));
-    try {
-      await t.layers(env).makeWorker(env, hostOf?.(env, host) ?? host, app);
-    } catch (error) {
-      if (error instanceof RecordError) this.setting.onBadRecord?.(error);
-      throw error;
-    }
-    this.left(env.id);
-  }
-
-  /** The same application, with its calls under way counted. */
-  private counted({ id }: Env, app: Application): Application {
-    const { calls } = this;
-    // Calls from before a crash never end.
-    calls.set(id, 0);
-    const during = async <T>(work: () => T | Promise<T>): Promise<T> => {
-      calls.set(id, calls.get(id)! + 1);
-      try {
-        return await work();
-      } finally {
-        calls.set(id, calls.get(id)! - 1);
-      }
-    };
-    return {
-      ...app,
-      map: (file, content) => during(() => app.map(file, content)),
-      reduce: (key, values) => during(() => app.reduce(key, values)),
-    };
-  }
-
-  /** A map task begins: for the first time, or again. */
-  private sees({ file, from = 0 }: Split): void {
-    const { t, seen } = this;
-    const split = `${file} ${from}`;
-    t.count('map attempts');
-    if (seen.has(split)) {
-      t.count('maps done again');
-      t.probe('a map task was done again');
-    }
-    seen.add(split);
-  }
-
-  /** A node exits because the job seems to be done. */
-  private left(id: string): void {
-    this.gone.add(id);
-    this.atFirstExit ??= this.outputs();
-    const { files } = this.outputDisk();
-    const missing = this.outputNames.filter((name) => !files.has(name)).length;
-    this.t.expect('nobody leaves before the job is done', missing === 0, () => {
-      return `${id} leaves while ${missing} of ${this.outputNames.length} outputs are missing`;
-    });
-  }
-
-  /** Count what the coordinator has done; to be called once, in the end. */
-  tally(): void {
-    const { t, setting } = this;
+  /** Adds the coordinator's counters to the run's activity. Call it once, at the end. */
+  recordCounts(): void {
+    const { t, options } = this;
     const counts = this.coordinator?.counts?.();
     if (counts === undefined) return;
     t.count('attempts', counts.attempts);
     t.count('done again', counts.reexecutions);
     t.count('backups', counts.backups);
     t.count('late completions', counts.refused);
-    if (setting.intermediate === 'local') t.count('map outputs lost', counts.lost);
-    if (setting.skipBadRecords === true) t.count('records skipped', counts.skipped);
+    if (options.intermediate === 'local') t.count('map outputs lost', counts.lost);
+    if (options.skipBadRecords === true) t.count('records skipped', counts.skipped);
+  }
+
+  private failureNote(): string {
+    return this.firstFailure === undefined ? '' : `. Earlier, ${this.firstFailure}`;
+  }
+
+  private committedLines(): string[] {
+    return this.outputs()
+      .flatMap((text) => (text ?? '').split(/(?<=\n)/))
+      .filter((line) => line !== '')
+      .toSorted();
+  }
+
+  private outputDisk(): ReturnType<World['disk']> {
+    return this.t.world.disk(this.options.intermediate === 'local' ? FILES : 'w0');
+  }
+
+  private addNode(id: string, program: (env: Env) => Promise<void>): void {
+    if (this.options.intermediate === 'local') this.t.addClient(id, program);
+    else this.t.addClient(id, program, { disk: SHARED });
+  }
+
+  private filesOf(env: Env): Files {
+    return this.options.intermediate === 'local'
+      ? remoteFiles(env, env.peer(FILES))
+      : sharedFiles(env);
+  }
+
+  private recordedFilesOf(env: Env): Files {
+    return recordedFiles(this.t, env, this.filesOf(env), this.outputNames);
+  }
+
+  private async runCoordinator(env: Env): Promise<void> {
+    const { pollMs, lingerMs, read } = this.options;
+    const { splits, reduces, intermediate, expiryMs, backups, skipBadRecords } = this.options;
+    const job = { splits, reduces, intermediate, expiryMs, backups, skipBadRecords };
+    const input = (split: Split): Promise<string> => Promise.resolve(read(split));
+    const files = this.recordedFilesOf(env);
+    const coordinator = this.t.layers(env).makeCoordinator(env, job, files, input);
+    this.coordinator = coordinator;
+    env.serve(coordinator.handlers);
+    while (!coordinator.done()) await env.sleep(pollMs);
+    this.doneMs = this.t.world.now();
+    if (this.direct === undefined) this.recordExit(env.id);
+    await env.sleep(lingerMs);
+    coordinator.leave?.();
+    // The course's tests see only the exit of the process, not the moment when Done returns true.
+    if (this.direct !== undefined) this.recordExit(env.id);
+  }
+
+  private async runWorker(env: Env): Promise<void> {
+    const { makeApplication, hostOf, onBadRecord, afterWorkerExit } = this.options;
+    const { t, timeline } = this;
+    timeline.workerStarted(env);
+    if (this.direct !== undefined) this.exited.delete(env.id);
+    const host = this.createWorkerHost(env);
+    const app = this.countCalls(env, timeline.observe(env, makeApplication(env)));
+    try {
+      await t.layers(env).makeWorker(env, hostOf?.(env, host) ?? host, app);
+    } catch (error) {
+      if (error instanceof RecordError) onBadRecord?.(error);
+      throw error;
+    }
+    this.recordExit(env.id);
+    if (afterWorkerExit !== undefined) await afterWorkerExit(env);
+  }
+
+  private createWorkerHost(env: Env): WorkerHost {
+    const { intermediate, splits, read } = this.options;
+    const { timeline } = this;
+    const files = this.recordedFilesOf(env);
+    return {
+      coordinator: env.peer(COORDINATOR),
+      peer: (holder) => (holder === env.id || holder === SHARED ? undefined : env.peer(holder)),
+      splits,
+      input: (split: Split) => {
+        this.recordMapAttempt(split);
+        timeline.mapStarted(env.id, split);
+        return Promise.resolve(read(split));
+      },
+      files: {
+        ...files,
+        async commit(from: string, to: string) {
+          const isFirst = await files.commit(from, to);
+          timeline.fileCommitted(env.id, to, isFirst);
+          return isFirst;
+        },
+      },
+      holder: intermediate === 'local' ? env.id : SHARED,
+      events: {
+        outputRenamed: (name) => {
+          timeline.fileCommitted(env.id, name, !this.renamedOutputs.has(name));
+          this.renamedOutputs.add(name);
+        },
+        failed: (reason, isPanic) => this.recordFailure(env.id, reason, isPanic),
+      },
+    };
+  }
+
+  /** Wraps an application so that {@link calls} counts its calls in progress. */
+  private countCalls({ id }: Env, app: Application): Application {
+    const { calls, startedKeys } = this;
+    // A call that was in progress when the worker crashed never returns.
+    calls.set(id, 0);
+    const counted = async <T>(call: () => T | Promise<T>): Promise<T> => {
+      calls.set(id, calls.get(id)! + 1);
+      try {
+        return await call();
+      } finally {
+        calls.set(id, calls.get(id)! - 1);
+      }
+    };
+    return {
+      ...app,
+      map: (file, content) => counted(() => app.map(file, content)),
+      reduce: (key, values) => {
+        if (this.direct !== undefined) startedKeys.add(key);
+        return counted(() => app.reduce(key, values));
+      },
+    };
+  }
+
+  private recordMapAttempt({ file, from = 0 }: Split): void {
+    const { t, startedSplits } = this;
+    const split = `${file} ${from}`;
+    t.count('map attempts');
+    if (startedSplits.has(split)) {
+      t.count('maps done again');
+      t.probe('a map task was done again');
+    }
+    startedSplits.add(split);
+  }
+
+  /** Many correct workers end with log.Fatal or a panic once the coordinator has exited. */
+  private recordFailure(worker: string, reason: string, isPanic: boolean): void {
+    if (this.doneMs !== undefined) return;
+    this.firstFailure ??= `${worker} failed: ${reason}`;
+    this.t.expect('workers do not panic', !isPanic, () => `${worker} failed: ${reason}`);
+  }
+
+  private recordExit(id: string): void {
+    this.exited.add(id);
+    if (this.direct !== undefined) return this.direct.recordExit(id);
+    this.atFirstExit ??= this.outputs();
+    const { files } = this.outputDisk();
+    const missing = [...this.outputNames].filter((name) => !files.has(name)).length;
+    return this.t.expect(NO_EARLY_EXIT, missing === 0, () => {
+      return `${id} leaves while ${missing} of ${this.outputNames.size} outputs are missing`;
+    });
   }
 }

@@ -68,12 +68,12 @@ export const deadWorker: Scenario = defineScenario({
     await expectDone(t, hasBegun(), () => 'there is no output');
     t.world.inject([{ id: 'death', kind: 'crash', node: DEAD, atMs: t.world.now() }]);
     const living = workerIds(WORKERS).filter((id) => id !== DEAD);
-    await expectDone(t, cluster.over(living), () => {
+    await expectDone(t, cluster.untilDone(living), () => {
       const missing = cluster.outputs().filter((output) => output === undefined).length;
       return `${missing} outputs are missing, and one worker is dead`;
     });
-    cluster.tally();
-    await cluster.judgeOutput(wordCount);
+    cluster.recordCounts();
+    await cluster.checkOutput(wordCount);
   },
 });
 

@@ -31,6 +31,13 @@ export const hints: readonly Hint[] = [
     questions: ['Idle, or done: how do the two differ to a worker that gets no task?'],
   },
   {
+    checks: ['workers do not panic'],
+    guarantee: 'a worker does not panic while the job is running',
+    source: 'lab 1: the rules for the coordinator and its workers',
+    tests: [],
+    questions: ['Can a task have no input, or can a file that the worker expects be missing?'],
+  },
+  {
     checks: ['each map task is run once'],
     guarantee: 'a task is handed out again only when its worker has had its time',
     source: 'MapReduce §3.3; lab 1: ten seconds',

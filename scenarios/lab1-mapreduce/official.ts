@@ -1,5 +1,7 @@
+/** Ports of the course's tests of lab 1: test-mr.sh until 2025, and mr/mr_test.go in 2026. */
 import { z } from 'zod';
 import { invertedIndex, wordCount, type MakeApplication } from '../../mapreduce/index.ts';
+import type { Env } from '../../sim/index.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { hasCourseRules, rulesField } from '../../harness/define/rules-field.ts';
@@ -19,51 +21,61 @@ import {
 } from './official-apps.ts';
 import { stricter } from '../stricter.ts';
 
-/** What all of the course's tests have. */
+/** Settings that all of the course's tests share. */
 const MAPS = 8;
 const REDUCES = 10;
 const EXPIRY_MS = 10_000;
 const POLL_MS = 1000;
 const VOCABULARY = 1000;
-/** How soon a worker that has died is started again: by the script of 2025, and by the Go test. */
-const RESPAWN_MS = { 2025: 1000, 2026: 1 } as const;
-/** The tests of 2026 have no limit of their own; `go test` has one, in ms. */
-const GO_TEST_MS = 600_000;
+/** The delay before a dead worker is restarted, in ms: by test-mr.sh, and by the Go test. */
+const RESPAWN_MS = { script: 1000, goTest: 1 } as const;
+/** The time limit of every test in test-mr.sh until 2022, in ms. */
+const OLD_SCRIPT_LIMIT_MS = 180_000;
+/** The tests of 2026 have only the default time limit of `go test`, in ms. */
+const GO_TEST_LIMIT_MS = 600_000;
+/** How long Faultlab's stricter rules let workers outlive the coordinator in 2026, in ms. */
+const WORKER_EXIT_MS = 45_000;
 
 const params = z.object({
   edition: z
-    .literal([2025, 2026])
+    .literal([2020, 2021, 2022, 2023, 2024, 2025, 2026])
     .default(2026)
-    .describe('of which year: they differ in the number of workers'),
+    .describe('year of the course, which sets the number of workers and the time limit'),
   rules: rulesField,
-  words: z.int().min(1).max(1_000_000).default(400).describe('words of each of the 8 files'),
+  words: z.int().min(1).max(1_000_000).default(400).describe('words per input file'),
 });
 type Params = z.output<typeof params>;
 type Run = Tester<Params, MapReduceLayers>;
 
+/** The parts of a test that have state during a run. */
+interface TestRun {
+  readonly makeApplication: MakeApplication;
+  /** Checks the result after the nodes have exited. */
+  check(cluster: Cluster): void | Promise<void>;
+  /** Restarts a worker. Set if the test replaces workers that exit. */
+  readonly respawn?: (worker: string) => void;
+}
+
 interface OfficialTest {
   readonly name: string;
-  /**
-   * Its name as a Go test (2026); the script of 2025 calls it by {@link name}. Absent = it is one
-   * that the course does not have.
-   */
+  /** The name of the Go test of 2026. Undefined if the course does not have this test. */
   readonly test?: string;
-  /** Default: 8. */
+  /** The first edition that has this test. Default: 2020. */
+  readonly since?: number;
+  /** The number of map tasks. Default: 8. */
   readonly maps?: number;
   readonly description: string;
-  /** Number of workers in 2025 and in 2026. */
+  /** The number of workers until 2025, and in 2026. */
   readonly workers: readonly [number, number];
-  /** How long it may take in 2025, in ms. */
+  /** The time limit from 2023 to 2025, in ms. */
   readonly limitMs: number;
-  /** Its application, and what to judge when all have left. */
-  begin(t: Run): {
-    makeApplication: MakeApplication;
-    judge(cluster: Cluster): void | Promise<void>;
-  };
+  /** True if the Go test of 2026 waits for the workers as well as for the coordinator. */
+  readonly waitsForWorkers?: boolean;
+  start(t: Run): TestRun;
 }
 
 function official(test: OfficialTest): Scenario {
-  const { name, description, workers, limitMs, maps = MAPS } = test;
+  const { name, description, workers, since = 2020, maps = MAPS } = test;
   return defineScenario({
     name: `mapreduce/${name}`,
     test: test.test,
@@ -71,15 +83,23 @@ function official(test: OfficialTest): Scenario {
     description,
     params,
     layers: mapReduceLayers,
-    maxSimMs: GO_TEST_MS + 60_000,
+    maxSimMs: GO_TEST_LIMIT_MS + 60_000,
     checks: [outputsAreWrittenOnce],
     setup(t) {
       const { edition, words } = t.params;
-      const { makeApplication, judge } = test.begin(t);
-      const sized = { files: maps, words, vocabulary: VOCABULARY };
-      const cluster = new Cluster(t, {
-        ...drawInputs(t.world, sized, `${SLOW_WORDS.join(' ')}\n`),
-        workers: workers[edition === 2025 ? 0 : 1],
+      const { makeApplication, check, respawn } = test.start(t);
+      const size = { files: maps, words, vocabulary: VOCABULARY };
+      const respawnUnlessDone = async (env: Env): Promise<void> => {
+        if (cluster.direct === undefined) return;
+        // A worker normally exits just before the coordinator's next poll sees the job done.
+        await env.sleep(POLL_MS);
+        if (cluster.doneMs !== undefined) return;
+        respawn!(env.id);
+        await env.sleep(1);
+      };
+      const cluster: Cluster = new Cluster(t, {
+        ...drawInputs(t.world, size, `${SLOW_WORDS.join(' ')}\n`),
+        workers: workers[edition < 2026 ? 0 : 1],
         reduces: REDUCES,
         makeApplication,
         intermediate: 'shared',
@@ -87,32 +107,57 @@ function official(test: OfficialTest): Scenario {
         backups: false,
         pollMs: POLL_MS,
         lingerMs: POLL_MS,
+        afterWorkerExit: respawn && respawnUnlessDone,
+        readsAllOutputs: true,
       });
-      return { cluster, judge };
+      return { cluster, check };
     },
-    async run(t, { cluster, judge }) {
-      const mostMs = t.params.edition === 2025 ? limitMs : GO_TEST_MS;
-      const isInTime = await t.inTime(mostMs, t.clientsDone());
-      t.expectInTime('the job is done in time', isInTime, () => {
-        return `after ${mostMs} ms somebody is still at work`;
-      });
-      cluster.tally();
-      await judge(cluster);
+    async run(t, { cluster, check }) {
+      // An edition that does not have this test requires nothing of it.
+      if (hasCourseRules(t.params) && t.params.edition < since) return;
+      await waitForExits(t, cluster, test);
+      cluster.recordCounts();
+      cluster.checkNoEarlyExit();
+      await check(cluster);
     },
   });
 }
 
-const pure = (app: typeof wordCount): ReturnType<OfficialTest['begin']> => ({
-  makeApplication: () => app,
-  judge: (cluster) => cluster.judgeOutput(app),
-});
+/** Waits for the nodes to exit, and fails the run if they take longer than the test allows. */
+async function waitForExits(t: Run, cluster: Cluster, test: OfficialTest): Promise<void> {
+  const { edition } = t.params;
+  const { direct } = cluster;
+  const expectExit = async (limitMs: number, exit: Promise<void>): Promise<void> => {
+    const isInTime = await t.inTime(limitMs, exit);
+    // At its time limit, test-mr.sh kills the processes and checks the output anyway.
+    const isCheckedAnyway =
+      edition < 2026 && hasCourseRules(t.params) && (direct?.lines().length ?? 0) > 0;
+    t.expectInTime('the job is done in time', isInTime || isCheckedAnyway, () => ({
+      kind: `after ${limitMs} ms somebody is still at work`,
+      message: `after ${limitMs} ms ${cluster.describeUnfinished()}`,
+    }));
+  };
+  if (edition < 2026) {
+    await expectExit(edition < 2023 ? OLD_SCRIPT_LIMIT_MS : test.limitMs, t.clientsDone());
+  } else if (direct === undefined || test.waitsForWorkers === true) {
+    await expectExit(GO_TEST_LIMIT_MS, t.clientsDone());
+  } else {
+    await expectExit(GO_TEST_LIMIT_MS, cluster.untilDone([]));
+    if (!hasCourseRules(t.params)) await expectExit(WORKER_EXIT_MS, t.clientsDone());
+  }
+}
 
-/** Maps that take their time, and must be run once each. */
-function countMaps(t: Run, expected: number): ReturnType<OfficialTest['begin']> {
+/** Runs an application without side effects, and compares its output with a sequential run. */
+function compareOutput(app: typeof wordCount): TestRun {
+  return { makeApplication: () => app, check: (cluster) => cluster.checkOutput(app) };
+}
+
+/** Runs slow map tasks, and checks that each runs exactly once. */
+function countMaps(t: Run, expected: number): TestRun {
   let maps = 0;
   return {
     makeApplication: countedMaps(() => maps++),
-    judge() {
+    check() {
       t.expectWithin('each map task is run once', maps === expected, () => {
         return `${maps} map tasks were run, not ${expected}`;
       });
@@ -120,17 +165,14 @@ function countMaps(t: Run, expected: number): ReturnType<OfficialTest['begin']> 
   };
 }
 
-/** Workers that ran a task, and how many at a time they were. */
-function parallelism(): { workers: Set<string>; seen: number[]; see(w: string, n: number): void } {
-  const workers = new Set<string>();
-  const seen: number[] = [];
-  return {
-    workers,
-    seen,
-    see(worker, parallel) {
-      workers.add(worker);
-      seen.push(parallel);
-    },
+/** Records which workers ran a task, and how many tasks were running at each task's start. */
+class Parallelism {
+  readonly workers = new Set<string>();
+  readonly counts: number[] = [];
+
+  readonly record = (worker: string, running: number): void => {
+    this.workers.add(worker);
+    this.counts.push(running);
   };
 }
 
@@ -138,38 +180,39 @@ const tests: readonly OfficialTest[] = [
   {
     name: 'wc',
     test: 'TestWc',
-    description: 'word count with three workers: the output is that of a sequential run',
+    description: 'word count with three workers; the output must match a sequential run',
     workers: [3, 3],
     limitMs: 45_000,
-    begin: () => pure(wordCount),
+    start: () => compareOutput(wordCount),
   },
   {
     name: 'indexer',
     test: 'TestIndexer',
-    description: 'inverted index with two workers: the output is that of a sequential run',
+    description: 'inverted index with two workers; the output must match a sequential run',
     workers: [2, 2],
     limitMs: 45_000,
-    begin: () => pure(invertedIndex),
+    start: () => compareOutput(invertedIndex),
   },
   {
     name: 'map-parallelism',
     test: 'TestMapParallel',
-    description: 'two workers run map tasks at the same time',
+    description: 'two workers must run map tasks at the same time',
     workers: [2, 2],
     limitMs: 45_000,
-    begin(t) {
-      const { workers, seen, see } = parallelism();
+    start(t) {
+      const { workers, counts, record } = new Parallelism();
       return {
-        makeApplication: parallelMaps(see),
-        judge() {
+        makeApplication: parallelMaps(record),
+        check() {
           t.expect('both workers run map tasks', workers.size === 2, () => {
             return `${workers.size} of 2 workers have run a map task`;
           });
-          // In 2026 the course asks only whether the application has told anything.
-          const isEnough = t.params.edition === 2026 && hasCourseRules(t.params);
-          t.expect('map tasks run in parallel', seen.includes(2) || isEnough, () => {
-            return 'no map task has seen another one beside it';
-          });
+          // The test of 2026 accepts any count that the application reports, even 1.
+          const isWaived = t.params.edition === 2026 && hasCourseRules(t.params);
+          t.expect('map tasks run in parallel', counts.includes(2) || isWaived, () => ({
+            kind: 'no map task has seen another one beside it',
+            message: 'no two map tasks ran at the same time',
+          }));
         },
       };
     },
@@ -177,18 +220,19 @@ const tests: readonly OfficialTest[] = [
   {
     name: 'reduce-parallelism',
     test: 'TestReduceParallel',
-    description: 'two workers run reduce tasks at the same time',
+    description: 'two workers must run reduce tasks at the same time',
     workers: [2, 2],
     limitMs: 45_000,
-    begin(t) {
-      const { seen, see } = parallelism();
+    start(t) {
+      const { counts, record } = new Parallelism();
       return {
-        makeApplication: parallelReduces(see),
-        judge() {
-          const count = seen.filter((parallel) => parallel === 2).length;
-          t.expect('reduce tasks run in parallel', count >= 2, () => {
-            return `${count} reduces have seen another one beside them, not 2`;
-          });
+        makeApplication: parallelReduces(record),
+        check() {
+          const parallel = counts.filter((running) => running === 2).length;
+          t.expect('reduce tasks run in parallel', parallel >= 2, () => ({
+            kind: `${parallel} reduces have seen another one beside them, not 2`,
+            message: `${parallel} reduce calls overlapped with another one; expected at least 2`,
+          }));
         },
       };
     },
@@ -196,47 +240,56 @@ const tests: readonly OfficialTest[] = [
   {
     name: 'job-count',
     test: 'TestJobCount',
-    description: 'map tasks of 2 to 5 s: each is run once',
-    // In 2025 there are four, but two of them come when the others have left.
+    since: 2021,
+    description: 'map tasks take 2 to 5 s, and each must run exactly once',
+    // test-mr.sh starts four workers, but the last two only after the second has exited.
     workers: [2, 4],
     limitMs: 45_000,
-    begin: (t) => countMaps(t, MAPS),
+    start: (t) => countMaps(t, MAPS),
   },
   {
     name: 'early-exit',
     test: 'TestEarlyExit',
-    description: 'some reduces take 3 s: nobody leaves before the last output is there',
+    since: 2021,
+    description: 'some reduce tasks take 3 s; no node may exit before the output is complete',
     workers: [3, 4],
     limitMs: 45_000,
-    begin: (t) => ({
+    waitsForWorkers: true,
+    start: (t) => ({
       makeApplication: slowWords,
-      async judge(cluster) {
-        const final = cluster.outputs();
-        const changed = final.filter((text, i) => text !== cluster.atFirstExit?.[i]).length;
-        t.expect('outputs are final when the first one leaves', changed === 0, () => {
-          return `${changed} outputs have changed since`;
-        });
-        await cluster.judgeOutput(wordCount);
+      async check(cluster) {
+        const check = 'outputs are final when the first one leaves';
+        if (cluster.direct === undefined) {
+          const changed = cluster.outputs().filter((text, i) => text !== cluster.atFirstExit?.[i]);
+          t.expect(check, changed.length === 0, () => ({
+            kind: `${changed.length} outputs have changed since`,
+            message: `${changed.length} outputs changed after the first node had exited`,
+          }));
+        } else cluster.checkNoEarlyExit(check);
+        await cluster.checkOutput(wordCount);
       },
     }),
   },
   {
     name: 'crash',
     test: 'TestCrashWorker',
-    description: 'workers die in a third of all calls, and stand still in another third',
+    description: 'a third of all map and reduce calls crash the worker, and another third are slow',
     workers: [4, 3],
     limitMs: 120_000,
-    begin(t) {
+    start(t) {
       let exits = 0;
+      const respawn = (worker: string): void => {
+        const atMs = t.world.now();
+        const untilMs = atMs + (t.params.edition < 2026 ? RESPAWN_MS.script : RESPAWN_MS.goTest);
+        t.world.inject([{ id: `exit ${exits++}`, kind: 'crash', atMs, untilMs, node: worker }]);
+      };
       return {
         makeApplication: crashing((worker) => {
           t.probe('a worker died in its application');
-          const atMs = t.world.now();
-          const untilMs = atMs + RESPAWN_MS[t.params.edition];
-          const id = `exit ${exits++}`;
-          t.world.inject([{ id, kind: 'crash', atMs, untilMs, node: worker }]);
+          respawn(worker);
         }),
-        judge: (cluster) => cluster.judgeOutput(facts),
+        check: (cluster) => cluster.checkOutput(facts),
+        respawn,
       };
     },
   },
@@ -245,25 +298,25 @@ const tests: readonly OfficialTest[] = [
 /** The seven official tests of lab 1. */
 export const officialTests: readonly Scenario[] = tests.map(official);
 
-const LONG_MAPS = 30;
+const LONG_JOB_MAPS = 30;
 
 /**
- * The job count in a job that goes on for longer than a task may take: the official one is over by
- * the time that the first timer of its coordinator runs out.
+ * The job count test with a job that outlasts the task timeout. The official job ends before the
+ * coordinator's first timer fires, so it cannot find bugs in timeout handling.
  */
 export const longJob: Scenario = official({
   name: 'long-job',
-  description: 'the job takes longer than a task may, and still each map task is run once',
+  description: 'the job outlasts the task timeout, and each map task must still run exactly once',
   workers: [3, 3],
-  maps: LONG_MAPS,
+  maps: LONG_JOB_MAPS,
   limitMs: 120_000,
-  begin: (t) => countMaps(t, LONG_MAPS),
+  start: (t) => countMaps(t, LONG_JOB_MAPS),
 });
 
 export const anyPairsJob: Scenario = official({
   name: 'any-pairs',
-  description: 'keys and values with spaces, line breaks, nothing in them, or names of JavaScript',
+  description: 'keys and values are empty, contain spaces or line breaks, or are like "__proto__"',
   workers: [3, 3],
   limitMs: 45_000,
-  begin: () => pure(anyPairs),
+  start: () => compareOutput(anyPairs),
 });

@@ -36,7 +36,7 @@ export class Timeline {
   }
 
   /** A worker starts: the task that it had when it crashed is over. */
-  begins({ id }: Env): void {
+  workerStarted({ id }: Env): void {
     const before = this.close(id);
     if (before === undefined) return;
     if (before.split !== undefined) {
@@ -46,7 +46,7 @@ export class Timeline {
     this.t.span({ row: id, ...DEAD, fromMs: before.fromMs, toMs: this.t.world.now() });
   }
 
-  maps(worker: string, { file, from = 0 }: Split): void {
+  mapStarted(worker: string, { file, from = 0 }: Split): void {
     const split = `${file} ${from}`;
     this.close(worker);
     const readers = this.readers.get(split) ?? 0;
@@ -59,7 +59,7 @@ export class Timeline {
   }
 
   /** The same application, watched. */
-  watched({ id }: Env, app: Application): Application {
+  observe({ id }: Env, app: Application): Application {
     return {
       ...app,
       map: async (file, content) => {
@@ -76,7 +76,7 @@ export class Timeline {
     };
   }
 
-  commits(worker: string, file: string, isFirst: boolean): void {
+  fileCommitted(worker: string, file: string, isFirst: boolean): void {
     const { split } = this.open.get(worker) ?? {};
     this.ends(worker, isFirst ? REDUCE : REDUCE_AGAIN);
     if (split === undefined && isFirst) this.tell(file, { state: 'written', worker });

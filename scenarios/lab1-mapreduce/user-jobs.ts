@@ -203,22 +203,22 @@ async function throughJob(
   { cluster, applicationOf }: Running,
 ): Promise<readonly string[] | undefined> {
   const { convergeMs, safetyOnly, compare } = t.params;
-  const isDone = await throughPhases(t, () => cluster.over());
+  const isDone = await throughPhases(t, () => cluster.untilDone());
   t.expectInTime('the job is done once the world has healed', isDone, () => {
     return `${convergeMs} ms after healing somebody is still at work`;
   });
-  cluster.tally();
+  cluster.recordCounts();
   if (safetyOnly) return undefined;
   if (compare) {
     // In a node, since it is the user's code that runs. Each piece has a turn of its own: all of a
     // large input in one turn would pass for a loop without end.
     cluster.addReader('sequential', (env) =>
-      cluster.judgeOutput(applicationOf(env), async (split) => {
+      cluster.checkOutput(applicationOf(env), async (split) => {
         await env.sleep(0);
-        return cluster.setting.read(split);
+        return cluster.options.read(split);
       }),
     );
-    await cluster.over();
+    await cluster.untilDone();
   }
   const outputs = cluster.outputs().map((text) => text ?? '');
   for (const [i, text] of outputs.entries()) t.output(outputName(i), text);

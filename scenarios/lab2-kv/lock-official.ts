@@ -3,7 +3,7 @@ import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
-import { rulesField } from '../../harness/define/rules-field.ts';
+import { hasCourseRules, rulesField } from '../../harness/define/rules-field.ts';
 import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers } from './cluster.ts';
 import { addLock } from './recorded-lock.ts';
@@ -15,6 +15,16 @@ const lockLoopIntent: z.ZodType<{ op: 'lock-loop'; lock: string; forMs: number }
   lock: z.string(),
   forMs: z.number().min(0).max(3_600_000),
 });
+
+const editionField = z
+  .literal([2025, 2026])
+  .default(2026)
+  .describe('year of the course; with rules=course, the tests of 2025 use only one lock');
+
+/** Returns true if a client may hold two locks. The course's tests of 2025 never do that. */
+function usesTwoLocks(params: { readonly edition: number }): boolean {
+  return !(params.edition === 2025 && hasCourseRules(params));
+}
 
 /** The key that the lock protects in the official tests, besides the lock's own. */
 const PROTECTED = 'l0';
@@ -54,6 +64,7 @@ function lockClients(test: string, name: string, clients: number, profile: strin
     stricter,
     description: `${clients} lock client(s) for 2 s, ${profile}: nobody else is inside`,
     params: z.object({
+      edition: editionField,
       rules: rulesField,
       clients: z.int().min(1).max(100).default(clients).describe('number of clients'),
       forMs: z.int().min(1).max(3_600_000).default(2000).describe('how long each goes on, in ms'),
@@ -78,9 +89,11 @@ function lockClients(test: string, name: string, clients: number, profile: strin
           for (const { lock: lockName, forMs } of intents) {
             const until = env.now() + forMs;
             const lock = addLock(t, env, clerk, lockName);
-            const other = addLock(t, env, clerk, OTHER);
-            for (const each of [lock, other]) await each.acquire();
-            for (const each of [lock, other]) await each.release();
+            if (usesTwoLocks(t.params)) {
+              const other = addLock(t, env, clerk, OTHER);
+              for (const each of [lock, other]) await each.acquire();
+              for (const each of [lock, other]) await each.release();
+            }
             // Exactly one of the racing creators succeeds; the key must be there before anybody
             // reads it.
             await clerk.put(PROTECTED, '', 0);
@@ -140,12 +153,13 @@ const nested = defineScenario({
   test: 'TestReliableNested',
   stricter,
   description: 'one client holds two locks at once, one inside the other in both orders',
-  params: z.object({ rules: rulesField }),
+  params: z.object({ edition: editionField, rules: rulesField }),
   layers: kvLayers,
   checks: [lockIsExclusive],
   setup(t) {
     addServer(t);
     t.addClient('c0', async (env) => {
+      if (!usesTwoLocks(t.params)) return;
       const clerk = addClerk(t, env);
       const one = addLock(t, env, clerk, 'one');
       const two = addLock(t, env, clerk, 'two');

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"encoding/gob"
 	"fmt"
 	"strconv"
 
@@ -11,10 +10,7 @@ import (
 // Json is a command of a service in TypeScript that is neither a whole number nor a string.
 type Json string
 
-func init() {
-	gob.OnRegister = codec.Learn
-	codec.Register(Json(""))
-}
+func init() { codec.Register(Json("")) }
 
 // Command is what a service wants agreed on: a letter says what it is.
 func Command(b []byte) interface{} {

@@ -4,6 +4,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"syscall/js"
+
+	"6.5840/faultlab/codec"
 )
 
 func init() {
@@ -24,6 +26,7 @@ func Control(f Frame) {
 		tellHolders()
 	case Trace:
 		Traced = true
+		codec.Warn = func(message string) { Tell("at " + Place() + ": " + message) }
 	case Seed:
 		js.Seed(f.Id, uint32(f.N))
 	}

@@ -70,7 +70,7 @@ func (f Frame) Text(i int) string {
 // box is read and written by the simulator. Garbage = 1 if it is time for a collection.
 // Switches: seed of the moments at which goroutines switch in this entry; 0 = only when they wait.
 // Watched is the address of an integer, and seen what it was when the simulator looked there.
-var box struct{ outPtr, outLen, inPtr, inLen, inCap, garbage, switches, watched, seen uint32 }
+var box struct{ outPtr, outLen, inPtr, inLen, inCap, garbage, switches, watched, seen, rounds uint32 }
 
 var (
 	in, out []byte
@@ -81,7 +81,7 @@ func init() {
 	resize(&in, 1<<14)
 	resize(&out, 1<<14)
 	js.Event = event
-	js.Global().Call("box", int(address(unsafe.Pointer(&box))))
+	js.Global().Call("setMailbox", int(address(unsafe.Pointer(&box))))
 }
 
 // How much a program may leave behind before it is worth to collect it.

@@ -14,14 +14,13 @@ const (
 	lockRounds = 50
 )
 
-// rounds are those of all loops since the simulator entered.
-var rounds, limit = 0, mostRounds
+var limit uint32 = mostRounds
 
 var toldAt time.Time
 
 // Loop is called at the beginning of each round of each loop of a solution.
 func Loop() {
-	if rounds++; rounds > limit {
+	if box.rounds++; box.rounds > limit {
 		pauseLoop()
 	}
 }
@@ -30,7 +29,7 @@ func Loop() {
 // somebody else has changed something. Once a program is known for that, such loops rest early.
 func Unlocked() {
 	if limit <= 8*leastRounds {
-		rounds += lockRounds
+		box.rounds += lockRounds
 	}
 	Loop()
 }
@@ -45,13 +44,13 @@ func pauseLoop() {
 	if limit /= 4; limit < leastRounds {
 		limit = leastRounds
 	}
-	rounds = 0
+	box.rounds = 0
 	time.Sleep(rest)
 }
 
 func newEntry() {
-	if rounds < limit && limit < mostRounds {
+	if box.rounds < limit && limit < mostRounds {
 		limit *= 2
 	}
-	rounds = 0
+	box.rounds = 0
 }

@@ -32,6 +32,7 @@ func Do(to, method string, args, reply interface{}) bool {
 	check(method)
 	a := exchange(to, method, 0, Encode(args))
 	if a.ok {
+		codec.WarnIfNotZero(reply)
 		Decode(a.data, reply)
 	}
 	if Traced {
@@ -161,7 +162,7 @@ func Encode(value interface{}) []byte {
 
 // Decode is the opposite of Encode.
 func Decode(data []byte, value interface{}) {
-	if err := codec.Take(data, value); err != nil {
+	if err := codec.Decode(data, value); err != nil {
 		panic("labgob: " + err.Error())
 	}
 }

@@ -1,36 +1,31 @@
-// Package labgob is what solutions use of the course's.
+// Package labgob replaces the course's package of the same name with the faster package codec.
 package labgob
 
 import (
 	"io"
+	"reflect"
 
 	"6.5840/faultlab/codec"
 	"6.5840/faultlab/host"
 )
 
-type LabEncoder struct{ w io.Writer }
+// The fields have the names that the course uses, so that methods added by a student compile.
+type (
+	LabEncoder struct{ gob *codec.Encoder }
+	LabDecoder struct{ gob *codec.Decoder }
+)
 
-type LabDecoder struct{ r io.Reader }
+func NewEncoder(w io.Writer) *LabEncoder { return &LabEncoder{codec.NewEncoder(w)} }
 
-// There is one thread, and nobody waits while it is in use.
-var scratch []byte
+func NewDecoder(r io.Reader) *LabDecoder { return &LabDecoder{codec.NewDecoder(r)} }
 
-func NewEncoder(w io.Writer) *LabEncoder { return &LabEncoder{w} }
+func (e *LabEncoder) Encode(value interface{}) error { return e.gob.Encode(value) }
 
-func NewDecoder(r io.Reader) *LabDecoder { return &LabDecoder{r} }
+func (e *LabEncoder) EncodeValue(value reflect.Value) error { return e.gob.EncodeValue(value) }
 
-func (e *LabEncoder) Encode(value interface{}) error {
-	b, err := codec.Save(scratch[:0], value)
-	if err != nil {
-		return err
-	}
-	scratch = b
-	_, err = e.w.Write(b)
-	return err
-}
-
-func (d *LabDecoder) Decode(value interface{}) error {
-	return host.TraceDecodeError(codec.Read(d.r, value))
+func (d *LabDecoder) Decode(target interface{}) error {
+	codec.WarnIfNotZero(target)
+	return host.TraceDecodeError(d.gob.Decode(target))
 }
 
 func Register(value interface{}) { codec.Register(value) }

@@ -1,52 +1,49 @@
 package raft
 
+// The build copies this file into package raft for the editions until 2024, and into tester1 for
+// later ones. It shares that package with the student's code, so private names have a prefix.
+
 import (
 	"sync"
 
 	"6.5840/faultlab/host"
 )
 
-// Persister stood in this package until 2024, so that solutions use its fields, too.
+// faultlabEmptyIsNil is set by the build for the 2020 edition, whose Persister returns nil before
+// the first save. Later editions return an empty slice.
+const faultlabEmptyIsNil = false
+
+// Persister has the fields of the course's Persister, because students use them directly and add
+// methods that do. It has the methods of all editions.
 type Persister struct {
-	mu                  lockOfFaultlab
+	mu                  faultlabMutex
 	raftstate, snapshot []byte
-	// What survives a crash; nil in one that a solution has made for itself.
+	// saved connects to the simulated disk. It is nil in a Persister that the student has created.
 	saved *host.Persister
 }
 
-// lockOfFaultlab saves what has been written into the fields while it was held.
-type lockOfFaultlab struct {
+// faultlabMutex saves the fields of its Persister when it is unlocked.
+type faultlabMutex struct {
 	sync.Mutex
-	of *Persister
+	persister *Persister
 }
 
-func (l *lockOfFaultlab) Unlock() {
-	if p := l.of; p != nil && !p.saved.Holds(p.raftstate, p.snapshot) {
+func (m *faultlabMutex) Unlock() {
+	if m.persister != nil {
+		m.persister.faultlabSync()
+	}
+	m.Mutex.Unlock()
+}
+
+// faultlabSync saves the fields if they have been modified directly.
+func (p *Persister) faultlabSync() {
+	if p.saved != nil && !p.saved.Holds(p.raftstate, p.snapshot) {
 		p.saved.Save(p.raftstate, p.snapshot)
 	}
-	l.Mutex.Unlock()
 }
 
-func MakePersister() *Persister { return &Persister{} }
-
-// Restore says what was saved before.
-func (p *Persister) Restore(records, snapshot []byte) {
-	p.mu.of, p.saved = p, &host.Persister{}
-	p.saved.Restore(records, snapshot)
-	p.raftstate, p.snapshot = p.saved.ReadRaftState(), p.saved.ReadSnapshot()
-}
-
-func (p *Persister) Copy() *Persister {
-	return &Persister{raftstate: p.raftstate, snapshot: p.snapshot}
-}
-
-func (p *Persister) ReadRaftState() []byte { return host.Clone(p.raftstate) }
-func (p *Persister) ReadSnapshot() []byte  { return host.Clone(p.snapshot) }
-func (p *Persister) RaftStateSize() int    { return len(p.raftstate) }
-func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
-
-func (p *Persister) Save(state, snapshot []byte) {
-	// Most saves bring the snapshot that is there already.
+func (p *Persister) faultlabSave(state, snapshot []byte) {
+	// Most calls pass the snapshot that is already stored.
 	if string(snapshot) != string(p.snapshot) {
 		p.snapshot = host.Clone(snapshot)
 	}
@@ -56,6 +53,40 @@ func (p *Persister) Save(state, snapshot []byte) {
 	}
 }
 
-// SaveRaftState and SaveStateAndSnapshot are those of the editions until 2022.
-func (p *Persister) SaveRaftState(state []byte)                  { p.Save(state, p.snapshot) }
-func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.Save(state, snapshot) }
+func faultlabRead(data []byte) []byte {
+	if faultlabEmptyIsNil && len(data) == 0 {
+		return nil
+	}
+	return host.Clone(data)
+}
+
+func MakePersister() *Persister { return &Persister{} }
+
+// Restore connects the Persister to the simulated disk and loads what the disk holds.
+func (p *Persister) Restore(records, snapshot []byte) {
+	p.mu.persister, p.saved = p, &host.Persister{}
+	p.saved.Restore(records, snapshot)
+	p.raftstate, p.snapshot = p.saved.ReadRaftState(), p.saved.ReadSnapshot()
+}
+
+func (p *Persister) ReadRaftState() []byte { return faultlabRead(p.raftstate) }
+
+func (p *Persister) ReadSnapshot() []byte { return faultlabRead(p.snapshot) }
+
+func (p *Persister) RaftStateSize() int { return len(p.raftstate) }
+
+func (p *Persister) SnapshotSize() int { return len(p.snapshot) }
+
+func (p *Persister) Save(state, snapshot []byte) { p.faultlabSave(state, snapshot) }
+
+func (p *Persister) SaveRaftState(state []byte) { p.faultlabSave(state, p.snapshot) }
+
+func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.faultlabSave(state, snapshot) }
+
+func (p *Persister) Copy() *Persister {
+	return &Persister{raftstate: p.raftstate, snapshot: p.snapshot}
+}
+
+func (p *Persister) Checkpoint() *Persister {
+	return &Persister{raftstate: host.Clone(p.raftstate), snapshot: host.Clone(p.snapshot)}
+}

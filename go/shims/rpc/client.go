@@ -1,5 +1,5 @@
-// Package rpc stands in for net/rpc in the solution: it has the same interface, and calls travel
-// through the simulator.
+// Package rpc replaces net/rpc in the student's files. It has the same interface, but calls go
+// through the simulated network. See sockets.ts for the other side.
 package rpc
 
 import (
@@ -14,17 +14,22 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// ServerError is an error that a method has returned.
+// ServerError is an error that the remote method has returned.
 type ServerError string
 
 func (e ServerError) Error() string { return string(e) }
 
 var ErrShutdown = errors.New("connection is shut down")
 
-// Client is a connection to the coordinator.
-type Client struct{ isClosed bool }
+// Client is a connection to another process.
+type Client struct {
+	address string
+	// connection identifies the remote process to the simulator.
+	connection []byte
+	isClosed   bool
+}
 
-// Call is one that is under way.
+// Call is a call that is in progress or has completed.
 type Call struct {
 	ServiceMethod string
 	Args, Reply   interface{}
@@ -32,10 +37,10 @@ type Call struct {
 	Done          chan *Call
 }
 
-// Dial leads to the coordinator, whatever the name of its socket is, unless that has left.
+// Dial connects to the process that listens on the address.
 func Dial(network, address string) (*Client, error) {
-	if len(host.Back("coordinator", "dial", 0)) > 0 {
-		return &Client{}, nil
+	if connection := host.Back("socket", "dial", 0, []byte(network), []byte(address)); len(connection) > 0 {
+		return &Client{address: address, connection: connection}, nil
 	}
 	refused := os.NewSyscallError("connect", syscall.ECONNREFUSED)
 	return nil, &net.OpError{Op: "dial", Net: network, Addr: &net.UnixAddr{Name: address, Net: network}, Err: refused}
@@ -48,22 +53,24 @@ func (c *Client) Call(method string, args interface{}, reply interface{}) error 
 	if c.isClosed {
 		return ErrShutdown
 	}
-	var content bytes.Buffer
-	if err := gob.NewEncoder(&content).Encode(args); err != nil {
+	var request bytes.Buffer
+	if err := gob.NewEncoder(&request).Encode(args); err != nil {
 		return err
 	}
-	answer := host.Back("coordinator", method, 0, content.Bytes())
+	response := host.Back("socket", "call", 0, c.connection, []byte(method), request.Bytes())
 	switch {
 	case c.isClosed:
 		return ErrShutdown
-	case len(answer) == 0:
+	case len(response) == 0:
+		// The remote process has exited. As in net/rpc, later calls fail with ErrShutdown.
+		c.isClosed = true
 		return io.ErrUnexpectedEOF
-	case answer[0] == isError:
-		return ServerError(answer[1:])
+	case response[0] == errorPrefix:
+		return ServerError(response[1:])
 	}
-	err := gob.NewDecoder(bytes.NewReader(answer[1:])).Decode(reply)
-	if host.Traced {
-		host.TellCall("coordinator", method, args, true, reply)
+	err := gob.NewDecoder(bytes.NewReader(response[1:])).Decode(reply)
+	if host.Traced && reply != nil {
+		host.TellCall(c.address, method, args, true, reply)
 	}
 	return err
 }

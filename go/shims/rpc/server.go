@@ -6,11 +6,24 @@ import (
 	"errors"
 	"net"
 	"reflect"
+	"syscall/js"
 
 	"6.5840/faultlab/host"
 )
 
-// Server is the one of this program: the simulator need not find out which is meant.
+func init() {
+	net.FaultlabBind = func(network, address string) string {
+		return js.Global().Call("bind", network, address).String()
+	}
+}
+
+const (
+	DefaultRPCPath   = "/_goRPC_"
+	DefaultDebugPath = "/debug/rpc"
+)
+
+// Server is an RPC server. All servers of a process share one set of methods, which can be called
+// on any address that the process listens on.
 type Server struct{}
 
 var (
@@ -31,22 +44,22 @@ func (s *Server) Register(receiver interface{}) error {
 
 func (s *Server) RegisterName(name string, receiver interface{}) error {
 	v := reflect.ValueOf(receiver)
-	isError := reflect.TypeOf((*error)(nil)).Elem()
-	hasAny := false
+	errorType := reflect.TypeOf((*error)(nil)).Elem()
+	hasMethods := false
 	for i := 0; i < v.NumMethod(); i++ {
 		t := v.Method(i).Type()
-		if t.NumIn() == 2 && t.In(1).Kind() == reflect.Ptr && t.NumOut() == 1 && t.Out(0) == isError {
+		if t.NumIn() == 2 && t.In(1).Kind() == reflect.Ptr && t.NumOut() == 1 && t.Out(0) == errorType {
 			methods[name+"."+v.Type().Method(i).Name] = v.Method(i)
-			hasAny = true
+			hasMethods = true
 		}
 	}
-	if !hasAny {
+	if !hasMethods {
 		return errors.New("rpc.Register: type " + name + " has no exported methods of suitable type")
 	}
 	return nil
 }
 
-// Connections come through the simulator: there is none to accept.
+// Requests arrive through Handle, so there are no connections to accept or serve.
 
 func HandleHTTP()                         {}
 func Accept(l net.Listener)               { select {} }
@@ -55,27 +68,27 @@ func (s *Server) HandleHTTP(_, _ string)  {}
 func (s *Server) Accept(l net.Listener)   { select {} }
 func (s *Server) ServeConn(conn net.Conn) {}
 
-// An answer begins with what it is.
+// The first byte of a response says whether a reply or an error message follows.
 const (
-	isReply = 'r'
-	isError = 'e'
+	replyPrefix = 'r'
+	errorPrefix = 'e'
 )
 
-// Handle carries out a call that has arrived: its method, and the arguments.
+// Handle executes a request from another process. The frame holds the method and the arguments.
 func Handle(f host.Frame) {
-	reply, err := carryOut(f.Text(1), f.Parts[2])
-	content := bytes.NewBuffer([]byte{isReply})
+	reply, err := dispatch(f.Text(1), f.Parts[2])
+	content := bytes.NewBuffer([]byte{replyPrefix})
 	if err == nil {
 		err = gob.NewEncoder(content).EncodeValue(reply)
 	}
-	answer := content.Bytes()
+	response := content.Bytes()
 	if err != nil {
-		answer = append([]byte{isError}, err.Error()...)
+		response = append([]byte{errorPrefix}, err.Error()...)
 	}
-	host.Send(host.Result, f.Id, 0, answer)
+	host.Send(host.Result, f.Id, 0, response)
 }
 
-func carryOut(name string, content []byte) (reflect.Value, error) {
+func dispatch(name string, content []byte) (reflect.Value, error) {
 	method, ok := methods[name]
 	if !ok {
 		return reflect.Value{}, errors.New("rpc: can't find method " + name)

@@ -8,10 +8,6 @@ import (
 	"6.5840/faultlab/host"
 )
 
-type Persister = host.Persister
-
-func MakePersister() *Persister { return &Persister{} }
-
 // Tgid is the number of a group of servers.
 type Tgid int
 

@@ -57,13 +57,13 @@ var value = full{
 	Data: []byte("data"), Next: &pair{"n", ""}, hidden: 1,
 }
 
-// What gob decodes, or refuses, this codec does, too; also into what is not empty.
+// The codec decodes and rejects the same values as gob, also if the target is not zero.
 func TestDecodesAsGobDoes(t *testing.T) {
 	Register(pair{})
 	for _, given := range []struct{ from, into interface{} }{
 		{value, full{}}, {&value, fewer{}}, {value, smaller{}}, {value, more{Extra: "stays", Term: 1}}, {value, other{}},
 		{value, full{Term: 9, Sizes: map[string][]int{"c": {3}}}}, {full{}, full{Term: 9}}, {full{}, more{Term: 9}},
-		{fewer{}, full{}}, {pair{"k", "v"}, pair{}}, {other{4}, pair{}},
+		{fewer{}, full{}}, {struct{ Vote *int }{new(int)}, struct{ Vote *int }{}}, {pair{"k", "v"}, pair{}}, {other{4}, pair{}},
 		{300, int8(0)}, {-3, 0}, {-3, uint(0)}, {uint8(3), 0}, {"text", 0}, {1.5, float32(0)}, {true, false},
 		{[]int{1, 2}, []int64(nil)}, {[]int{1, 2}, [2]int{}}, {[3]int{1, 2, 3}, [2]int{}}, {[]byte("x"), ""},
 		{map[int]pair{1: {"k", "v"}}, map[int]struct{ Value string }(nil)}, {map[int]int{}, map[string]int(nil)},
@@ -81,7 +81,7 @@ func TestDecodesAsGobDoes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ourErr := Read(bytes.NewReader(b), ours.Interface())
+		ourErr := Decode(b, ours.Interface())
 		if (theirErr == nil) != (ourErr == nil) {
 			t.Errorf("%T into %T: gob says %v, the codec %v", given.from, given.into, theirErr, ourErr)
 		}
@@ -91,19 +91,19 @@ func TestDecodesAsGobDoes(t *testing.T) {
 	}
 }
 
-func TestRefusesWhatGobRefuses(t *testing.T) {
+func TestRejectsWhatGobRejects(t *testing.T) {
 	type unknown struct{ X int }
 	for _, value := range []interface{}{
-		struct{ hidden int }{1}, []entry{{1, unknown{2}}}, nil, make(chan int), (*pair)(nil),
+		struct{ hidden int }{1}, []entry{{1, unknown{2}}}, nil, make(chan int), struct{ Entries []struct{ term int } }{},
 	} {
-		if _, err := Append(nil, value); err == nil || !strings.HasPrefix(err.Error(), "gob: ") {
+		if _, err := Append(nil, value); err == nil || !strings.HasPrefix(err.Error(), "gob") {
 			t.Errorf("%T: %v", value, err)
 		}
 	}
 }
 
-// Whatever has changed in a log since it was saved, all of it is written.
-func TestSavesWhatIsThere(t *testing.T) {
+// The cache never hides a change to a log.
+func TestCachedEncodingIsCurrent(t *testing.T) {
 	type loose struct{ Keys []string }
 	Register(loose{})
 	Register(&other{})
@@ -115,7 +115,7 @@ func TestSavesWhatIsThere(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if saved, err := Save(nil, log); err != nil || !bytes.Equal(saved, expected) {
+		if saved, err := appendCached(nil, log); err != nil || !bytes.Equal(saved, expected) {
 			t.Errorf("%s: saved %q (%v), not %q", what, saved, err, expected)
 		}
 	}
@@ -130,9 +130,37 @@ func TestSavesWhatIsThere(t *testing.T) {
 	log = log[1:4]
 	check("shorter on both ends")
 	log = append(log, entry{8, make(chan int)})
-	if _, err := Save(nil, log); err == nil {
+	if _, err := appendCached(nil, log); err == nil {
 		t.Error("a channel was saved")
 	}
 	log[3].Command = 8
 	check("after a failure")
+}
+
+// Like gob, the codec needs one decoder per encoder.
+func TestStreamsArePaired(t *testing.T) {
+	var stream bytes.Buffer
+	NewEncoder(&stream).Encode(pair{"a", "b"})
+	second := NewEncoder(&stream)
+	second.Encode(pair{"c", "d"})
+	second.Encode(pair{"e", "f"})
+	decoder := NewDecoder(&stream)
+	if err := decoder.Decode(&pair{}); err != nil {
+		t.Fatal(err)
+	}
+	if decoder.Decode(&pair{}) == nil {
+		t.Error("one decoder read from two encoders")
+	}
+	if NewDecoder(&stream).Decode(&pair{}) == nil {
+		t.Error("a second decoder read from the middle of a stream")
+	}
+}
+
+func TestNilPointerPanics(t *testing.T) {
+	defer func() {
+		if recover() == nil {
+			t.Error("no panic")
+		}
+	}()
+	Append(nil, (*pair)(nil))
 }

@@ -1,0 +1,43 @@
+import path from 'node:path';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { RunResult } from '../harness/judge/result.ts';
+import { hasGo, run } from './testing/node-solutions.ts';
+
+/** A 2020 module that writes one output file in place, and whose master calls its workers. */
+const oneWorker = path.join(import.meta.dirname, 'testing/one-worker');
+
+function wordCount(habit: string, rules: 'all' | 'course'): Promise<RunResult> {
+  vi.stubEnv('HABIT', habit);
+  return run(oneWorker, 'mapreduce/wc', { params: { rules, words: 60 } });
+}
+
+afterEach(() => void vi.unstubAllEnvs());
+
+describe.skipIf(!hasGo)('lab 1 in Go (skipped without Go)', () => {
+  test.each(['has no habit', 'adds .txt', 'panics after the job'])(
+    'passes if it %s',
+    async (habit) => {
+      const { verdict, reason } = await wordCount(habit, 'all');
+      expect({ verdict, reason }).toEqual({ verdict: 'pass' });
+    },
+  );
+
+  test.each([
+    ['never exits', 'after 180000 ms the job is done, but these nodes have not exited: w0, w1, w2'],
+    ['panics when idle', /w\d failed: panic: no task at .*mr\.go:\d+/],
+  ])('fails only the stricter rules if it %s', async (habit, reason) => {
+    expect((await wordCount(habit, 'all')).reason).toMatch(reason);
+    expect(await wordCount(habit, 'course')).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('names an output file that the course would not read', async () => {
+    const { reason } = await wordCount('misnames the output', 'course');
+    expect(reason).toMatch(/There is no output file\. Not read, .*: output$/);
+  });
+
+  test('gets more time in chaos while the job makes progress', async () => {
+    vi.stubEnv('HABIT', 'is slow');
+    const { verdict, reason } = await run(oneWorker, 'mapreduce/chaos-shared', { faults: [] });
+    expect({ verdict, reason }).toEqual({ verdict: 'pass' });
+  });
+});

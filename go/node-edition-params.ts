@@ -1,0 +1,20 @@
+/** Selects the variant of the ported tests of labs 1 and 2 that matches a solution's edition. */
+import type { UserCode } from '../harness/user-code/node-user-code.ts';
+import { editionName } from './edition.ts';
+import type { LabModule } from './node-module.ts';
+import { readPackage } from './node-sources.ts';
+
+/** Returns the `edition` param for the scenarios that have one. */
+export function editionParam({ edition }: LabModule): UserCode['needs'] {
+  const why = `the solution is for the course of ${editionName(edition)}`;
+  return { param: 'edition', value: edition, why };
+}
+
+/** Returns a pattern for the names of the files that the tests of lab 1 read as the output. */
+export function outputPattern({ root, edition }: LabModule): RegExp {
+  // test-mr.sh reads mr-out*.
+  if (edition < 2026) return /^mr-out[^/]*$/;
+  // The Go tests of 2026 read only mr-out-[0-9], so they overlook mr-out-10.
+  const readsOneDigit = readPackage(root, 'mr').some((file) => file.includes('`mr-out-[0-9]`'));
+  return readsOneDigit ? /^mr-out-\d$/ : /^mr-out-\d+$/;
+}
