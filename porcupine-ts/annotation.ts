@@ -1,29 +1,31 @@
-/** A remark to be shown beside a history: a fault, a restart, a note of a test. */
+/** A note that is displayed alongside a history, such as a fault or a restart. */
 export interface Annotation {
-  /** Shown in the row of this client. Exactly one of `clientId` and `tag` must be given. */
+  /** Displays the note in this client's row. Exactly one of `clientId` and `tag` must be given. */
   readonly clientId?: string | number;
-  /** Shown in a row of its own with this name, together with all of the same tag. */
+  /** Displays the note in a separate row with this name, shared by all notes with the same tag. */
   readonly tag?: string;
-  /** Where it begins, on the axis of the operations' stamps. */
+  /** Start time, on the same axis as the operations' timestamps. */
   readonly start: number;
-  /** Where it ends, not before `start`. Default: at `start`, a point in time. */
+  /** End time, which must not be before `start`. Default: `start`, which marks a single instant. */
   readonly end?: number;
-  /** What is shown, short. */
+  /** A short label. */
   readonly description: string;
-  /** What is shown on demand. */
+  /** A longer description that is shown on demand. */
   readonly details?: string;
-  /** A CSS colour: `#efaefc`, `rgb(0 0 0 / 50%)`, `teal`. Default: the picture's own. */
+  /**
+   * A CSS colour such as `#efaefc`, `rgb(0 0 0 / 50%)` or `teal`. Default: chosen by the viewer.
+   */
   readonly textColor?: string;
-  /** A CSS colour. Default: the picture's own. */
+  /** A CSS colour. Default: chosen by the viewer. */
   readonly backgroundColor?: string;
 }
 
-/** Names, digits, functions of numbers: nothing that could end a declaration of CSS. */
+/** Matches only colour names, hex codes and numeric functions, which rules out CSS injection. */
 const COLOR = /^(#[\da-f]{3,8}|[a-z]+|(rgb|hsl)a?\([\d\s.,%/]+\))$/i;
 
 /**
- * Copies of the annotations with nothing but their own fields.
- * @throws TypeError that says which one is wrong, and what is wrong with it
+ * Validates annotations and returns copies without any unknown fields.
+ * @throws TypeError with the index of the invalid annotation and the problem
  */
 export function validAnnotations(annotations: readonly Annotation[]): Annotation[] {
   return annotations.map((annotation, index) => {

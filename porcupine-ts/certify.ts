@@ -4,13 +4,14 @@ import { ModelError } from './model/model-error.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
 
 /**
- * Makes sure that an order is a linearization of the part: it has every operation that returned,
- * respects real time, and the model allows it from the start to the end.
+ * Verifies that an order is a linearization of the part: it contains every completed operation,
+ * respects real-time order, and is legal in the model.
  *
- * So every `ok` is checked, whether it comes from the search or from a model's `decide`.
+ * Every `ok` verdict goes through this check, whether it comes from the search or from a model's
+ * `decide`.
  *
  * @param order - indices into the part's operations
- * @throws ModelError
+ * @throws ModelError if the order is not a linearization
  */
 export function certify<S, I, O>(
   model: Model<S, I, O>,
@@ -25,13 +26,13 @@ export function certify<S, I, O>(
 }
 
 /**
- * Runs an order through the model, from the start.
+ * Replays an order through the model from its initial state.
  *
- * The search has found every step of it legal; if the model now disagrees, it does not answer the
- * same on the same arguments, and neither this verdict nor any other of it can be trusted.
+ * The search has already found every step legal. If the model now disagrees, it is not
+ * deterministic, and none of its verdicts can be trusted.
  *
  * @param order - indices into `operations`
- * @throws ModelError
+ * @throws ModelError if the model rejects a step
  */
 export function replay<S, I, O>(
   model: Model<S, I, O>,
@@ -55,7 +56,9 @@ export function replay<S, I, O>(
   }
 }
 
-/** Why the order is none of all that returned within real time, or undefined. */
+/**
+ * Describes how an order omits an operation or violates real-time order. Undefined if it is valid.
+ */
 function orderProblem(
   { operationCount, returnedCount, callAt, returnAt }: Timeline,
   order: ArrayLike<number>,

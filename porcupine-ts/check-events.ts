@@ -5,14 +5,13 @@ import { type Event, operationsOf } from './history/events.ts';
 import type { Model } from './model/model.ts';
 
 /**
- * As {@link checkOperations}, of a history that is given as calls and returns in the order in which
- * they happened: the place in the array is the stamp. A call without return is pending.
+ * Like {@link checkOperations}, for a history given as a chronological list of calls and returns.
+ * An event's index serves as its timestamp, and a call without a return is pending.
  *
- * Indices in the result are those of the operations in order of their calls, as
- * {@link operationsOf} has them; the `call` and `return` of an operation are the indices of its
- * events.
+ * Indices in the result refer to the operations in call order, as returned by {@link operationsOf}.
+ * An operation's `call` and `return` are the indices of its events.
  *
- * @throws HistoryError with the index of the event that is wrong
+ * @throws HistoryError with the index of the invalid event
  */
 export function checkEvents<S, I, O>(
   model: Model<S, I, O>,
@@ -22,7 +21,7 @@ export function checkEvents<S, I, O>(
   return checkOperations(model, operationsOf(events), options);
 }
 
-/** As {@link checkEvents}, giving the thread back like {@link checkOperationsAsync}. */
+/** Like {@link checkEvents}, but yields to the event loop as {@link checkOperationsAsync} does. */
 export async function checkEventsAsync<S, I, O>(
   model: Model<S, I, O>,
   events: readonly Event<I, O>[],

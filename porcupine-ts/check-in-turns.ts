@@ -12,10 +12,10 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
 
-/** Yields between turns; is told there whether it has to end, and why. */
+/** A check that yields between turns. Pass a reason to `next` to stop it early. */
 export type CheckInTurns<I, O> = Generator<undefined, CheckResult<I, O>, UnknownReason | undefined>;
 
-/** Checks a history in turns of a bounded number of steps, with a yield after each. */
+/** Checks a history in turns of a bounded number of steps, and yields after each turn. */
 export function* checkInTurns<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -34,7 +34,7 @@ export function* checkInTurns<S, I, O>(
     if (decision !== undefined) stopped = yield;
     if (findings.settled || stopped !== undefined) break;
   }
-  // The same array that the findings have: both number the operations alike.
+  // Update the array in place, because `findings` shares it and must use the same indices.
   for (const number of undecided) parts[number] = simplifyPart(model, parts[number]!);
   let steps = 0;
   if (!findings.settled && stopped === undefined) {
@@ -59,7 +59,10 @@ export function* checkInTurns<S, I, O>(
   return findings.result(size, stopped);
 }
 
-/** What is known of a part without a search. */
+/**
+ * Tries to decide a part with the model's exact algorithms. Returns undefined if a search is
+ * needed.
+ */
 function decisionOn<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): Decision | undefined {
   const decision = model.decide?.(part);
   if (decision !== undefined) return decision;

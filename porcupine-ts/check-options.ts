@@ -1,41 +1,41 @@
-/** What can be told to stop; an `AbortSignal` fits. */
+/** A cancellation flag. An `AbortSignal` satisfies this interface. */
 export interface CancelSignal {
   readonly aborted: boolean;
 }
 
-/** Settings of a check. */
+/** Options for a linearizability check. */
 export interface CheckOptions {
   /**
-   * Budget of the general search in steps over all parts; beyond it the verdict is `unknown`. A
-   * step applies the model once and takes in the order of a tenth of a microsecond. May be overrun
-   * by less than the number of operations. Default: unlimited.
+   * Maximum number of search steps over all parts. If it is exceeded, the verdict is `unknown`. A
+   * step applies the model once and takes roughly 0.1 µs. The limit may be overrun by less than the
+   * number of operations. Default: unlimited.
    */
   readonly maxSteps?: number | undefined;
   /**
-   * Budget in milliseconds; beyond it the verdict is `unknown`. Looked at between turns of some
-   * thousand steps, and not while an exact algorithm decides a part. The one setting that makes
-   * verdicts depend on the machine: prefer `maxSteps` wherever results are compared. Default:
-   * unlimited.
+   * Time limit in milliseconds. If it is exceeded, the verdict is `unknown`. It is checked every
+   * few thousand steps, but not while an exact algorithm runs. This option makes verdicts depend on
+   * the machine, so prefer `maxSteps` when results must be comparable. Default: unlimited.
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * Ends the check as `unknown` once it is aborted; looked at like `timeoutMs`. A signal that is
-   * aborted by code of the same thread can only be seen by the asynchronous checks. Default: none.
+   * Aborting this signal ends the check with the verdict `unknown`. It is polled like `timeoutMs`.
+   * Only the asynchronous checks can see an abort from the same thread.
    */
   readonly signal?: CancelSignal | undefined;
   /**
-   * `auto`: exact algorithms where the model has one and the part qualifies, the general search
-   * elsewhere. `search`: the general search for all, as an oracle. Default: `auto`.
+   * `auto` uses an exact algorithm where the model has one that applies, and the general search
+   * otherwise. `search` always uses the general search, which is useful as an oracle. Default:
+   * `auto`.
    */
   readonly algorithm?: 'auto' | 'search' | undefined;
   /**
-   * Judges every part, also after one was found illegal, and says of each how far it could be
-   * linearized: see `parts` of the result. Default: false.
+   * If true, checks every part even after one is illegal, and reports in the result's `parts` how
+   * far each could be linearized. Default: false.
    */
   readonly verbose?: boolean | undefined;
 }
 
-/** @throws RangeError if a budget is not a number from 0 on */
+/** Throws a RangeError if `maxSteps` or `timeoutMs` is negative or NaN. */
 export function validateOptions({ maxSteps = 0, timeoutMs = 0 }: CheckOptions): void {
   if (!(maxSteps >= 0)) throw new RangeError(`maxSteps must be 0 or more, not ${maxSteps}`);
   if (!(timeoutMs >= 0)) throw new RangeError(`timeoutMs must be 0 or more, not ${timeoutMs}`);

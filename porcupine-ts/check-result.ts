@@ -1,97 +1,96 @@
 import type { Operation } from './history/operation.ts';
 
 /**
- * - `ok`: linearizable; there is a linearization.
- * - `illegal`: not linearizable; there is a violation.
- * - `unknown`: undecided within the budget. Never to be taken for ok.
+ * The verdict of a check:
+ * - `ok`: the history is linearizable, and the result has a linearization.
+ * - `illegal`: the history is not linearizable, and the result has a violation.
+ * - `unknown`: the check did not finish. Never treat this as a pass.
  */
 export type CheckVerdict = 'ok' | 'illegal' | 'unknown';
 
-/**
- * Why a history is undecided: the budget in steps or that in milliseconds was used up, the signal
- * was aborted, or the search would have needed more memory than it may take.
- */
+/** Why a check did not finish: it hit the step, time or memory limit, or its signal was aborted. */
 export type UnknownReason = 'steps' | 'time' | 'aborted' | 'memory';
 
-/** What a check found. */
+/** The result of a linearizability check. */
 export interface CheckResult<I, O> {
   readonly verdict: CheckVerdict;
   /**
-   * Steps of the general search over all partitions: applications of the model to a state and an
-   * operation. 0 if exact algorithms decided all of them.
+   * Number of search steps over all partitions, where a step applies the model to one state and
+   * operation. 0 if exact algorithms decided every partition.
    */
   readonly steps: number;
   /** Number of independent parts. */
   readonly partitions: number;
   /** Number of operations, pending ones included. */
   readonly operations: number;
-  /** Exactly if the verdict is `unknown`. */
+  /** Why the check did not finish. Set if and only if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
-  /** Why not; exactly if the verdict is `illegal`. The first found. */
+  /** The first violation found. Set if and only if the verdict is `illegal`. */
   readonly violation?: Violation<I, O>;
   /**
-   * Exactly if the verdict is `ok`: for each partition, in order of first appearance, the indices
-   * of its operations in an order in which a single-threaded object would have given their answers.
-   * Pending operations are in it only if the linearization needs their effect.
+   * Set if and only if the verdict is `ok`. For each partition, in order of first appearance, lists
+   * the operation indices in a legal sequential order. Pending operations are included only if
+   * their effect is needed.
    */
   readonly linearization?: readonly (readonly number[])[];
-  /** Each part by itself, in order of first appearance; exactly if `verbose` was asked for. */
+  /** The result for each part, in order of first appearance. Only set with the `verbose` option. */
   readonly parts?: readonly PartResult<I, O>[];
 }
 
-/** What a verbose check found about one part. */
+/** The result of a verbose check for one part. */
 export interface PartResult<I, O> {
-  /** The part's key; undefined if the model does not partition. */
+  /** The partition key. Undefined if the model does not partition. */
   readonly key: string | undefined;
   readonly verdict: CheckVerdict;
   /** Indices of the part's operations, ascending. */
   readonly operations: readonly number[];
-  /** Why not; exactly if the verdict is `illegal`. */
+  /** The part's violation. Set if and only if the verdict is `illegal`. */
   readonly violation?: Violation<I, O>;
   /**
-   * If the part is ok: its linearization, alone. If not: for each operation the longest legal
-   * beginning of a linearization that was found to contain it, the longest first and each once. An
-   * operation that is in none of them was found to fit nowhere. Each is a list of indices.
+   * For a legal part, a list containing only its linearization. Otherwise, for each operation, the
+   * longest legal prefix found that contains it, longest first and without duplicates. An operation
+   * that appears in none could not be placed anywhere. Each prefix is a list of operation indices.
    *
-   * The search tries one of several operations that look the same, and leaves out ways that lead
-   * nowhere; so there may be longer ones.
+   * The search skips equivalent operations and dead ends, so longer prefixes may exist.
    */
   readonly partialLinearizations: readonly (readonly number[])[];
 }
 
 /** Why a history is not linearizable. */
 export interface Violation<I, O> {
-  /** Key of the illegal part; undefined if the model does not partition. */
+  /** Key of the illegal partition. Undefined if the model does not partition. */
   readonly partition: string | undefined;
-  /** Number of operations of that part. */
+  /** Number of operations in the illegal partition. */
   readonly partitionOperations: number;
   /** Index of the operation to look at first. */
   readonly index: number;
   readonly operation: Operation<I, O>;
-  /** Indices of the operations that the reason is about, that one among them. */
+  /** Indices of all operations that the reason refers to, including `index`. */
   readonly operations: readonly number[];
   /**
-   * The class of the reason, without keys, values, versions or clients, so that violations of one
-   * cause can be grouped.
+   * The category of the violation, without keys, values, versions or clients. Use it to group
+   * violations with the same cause.
    */
   readonly kind: string;
-  /** The smallest reason known, in one line. */
+  /** A one-line explanation of the violation. */
   readonly reason: string;
-  /** How far the general search came; absent if an exact algorithm decided. */
+  /** How far the general search got. Absent if an exact algorithm found the violation. */
   readonly attempt?: Attempt;
 }
 
 /**
- * Where every attempt breaks off. The operations that returned up to `operation`, it included,
- * cannot be put in order, whatever is made of those that were open at its return. Without it they
- * can, unless the model knows dead states. So look at this operation first, and at what was open
- * then.
+ * The point at which the search gets stuck. The operations that returned up to and including the
+ * violation's `operation` cannot be linearized, whatever happens to those still in progress.
+ * Without that operation they can be, unless the model prunes dead states. Start by looking at that
+ * operation and those concurrent with it.
  */
 export interface Attempt {
-  /** Indices of the longest linearization found, in order; it lacks the operation. */
+  /** Operation indices of the longest legal prefix found, which does not include the operation. */
   readonly prefix: readonly number[];
-  /** The state after it, in words. */
+  /** A description of the state after that prefix. */
   readonly state: string;
-  /** Indices of the returned operations that could come next and are illegal there, by return. */
+  /**
+   * Indices of the completed operations that could come next but are illegal there, by return time.
+   */
   readonly candidates: readonly number[];
 }

@@ -14,7 +14,7 @@ type Register = Operation<RegisterInput, RegisterOutput>;
 const write = (value: string, key = 'x'): RegisterInput => ({ op: 'write', key, value });
 const read = (key = 'x'): RegisterInput => ({ op: 'read', key });
 
-/** `count` concurrent writes, and a read afterwards of a value that nobody wrote. */
+/** Builds `count` concurrent writes, followed by a read of a value that was never written. */
 function hard(count: number, key: string): Register[] {
   const writes = Array.from({ length: count }, (_, index) =>
     done(`${key}${index}`, index, 1000 + index, write(`v${index}`, key), {}),
@@ -35,7 +35,7 @@ describe('real time', () => {
     }
   });
 
-  test('intervals are closed: a return and a call at one stamp overlap', () => {
+  test('intervals are closed, so a return and a call at one timestamp overlap', () => {
     const history = (call: number): Register[] => [
       done(1, 0, 10, write('a'), {}),
       done(2, call, 20, read(), { value: null }),
@@ -90,13 +90,13 @@ describe('a pending operation', () => {
     expect(checkOperations(registerModel, withRead('a')).linearization).toEqual([[0, 2]]);
   });
 
-  test('nothing but pending operations is linearizable', () => {
+  test('a history of only pending operations is linearizable', () => {
     expect(checkOperations(registerModel, [lost]).verdict).toBe('ok');
     expect(checkOperations(registerModel, [])).toMatchObject({ verdict: 'ok', partitions: 0 });
   });
 });
 
-describe('many operations open at once', () => {
+describe('many concurrent operations', () => {
   const put = (version: number, call: number, end: number): VersionedKvOperation =>
     done(
       `w${version} ${call}`,
@@ -113,7 +113,7 @@ describe('many operations open at once', () => {
       { op: 'get', key: 'x' },
       { value: `v${version}`, version, err: 'OK' },
     );
-  /** Puts of all versions at the same time, and beside them a client that sees each version. */
+  /** Concurrent puts of every version, plus a client that observes each version. */
   const history = (count: number): VersionedKvOperation[] =>
     Array.from({ length: count }, (_, version) => [
       put(version, version, 9999 - version),
@@ -129,10 +129,10 @@ describe('many operations open at once', () => {
   });
 });
 
-describe('the budget', () => {
+describe('the step budget', () => {
   const algorithm = 'search';
 
-  test('used up means unknown, never ok', () => {
+  test('gives the verdict unknown, never ok, when it runs out', () => {
     const result = checkOperations(registerModel, hard(20, 'x'), { algorithm, maxSteps: 1000 });
     expect(result).toMatchObject({
       verdict: 'unknown',
@@ -146,7 +146,7 @@ describe('the budget', () => {
     expect(result).not.toHaveProperty('linearization');
   });
 
-  test('just large enough decides, and one step less does not', () => {
+  test('decides when it is exactly enough, and not with one step less', () => {
     const check = (maxSteps: number) =>
       checkOperations(registerModel, hard(6, 'x'), { algorithm, maxSteps });
     const { steps, verdict } = check(Infinity);
@@ -155,7 +155,7 @@ describe('the budget', () => {
     expect(check(steps - 1).verdict).toBe('unknown');
   });
 
-  test('must be a number from 0 on', async () => {
+  test('must be a non-negative number', async () => {
     for (const budget of [-1, Number.NaN]) {
       for (const options of [{ maxSteps: budget }, { timeoutMs: budget }]) {
         expect(() => checkOperations(registerModel, [], options)).toThrow(RangeError);
@@ -165,7 +165,7 @@ describe('the budget', () => {
     }
   });
 
-  test('is shared fairly: an easy illegal key is found beside a hard one', () => {
+  test('is shared fairly, so an easy illegal key is found next to a hard one', () => {
     const easy = done('e', 0, 1, read('easy'), { value: 'never' });
     const history = [...hard(40, 'hard'), easy];
     const result = checkOperations(registerModel, history, { algorithm, maxSteps: 1e5 });
@@ -174,7 +174,7 @@ describe('the budget', () => {
   });
 });
 
-describe('a check can be ended from outside', () => {
+describe('a check can be stopped', () => {
   const endless = [...hard(60, 'hard'), done('e', 0, 1, read('easy'), { value: null })];
   const forced = { algorithm: 'search', maxSteps: 1e7 } as const;
 
@@ -192,7 +192,7 @@ describe('a check can be ended from outside', () => {
     expect(await checkOperationsAsync(registerModel, endless, aborted)).toMatchObject(unknown);
   });
 
-  test('by a signal that fires while it runs, since it gives the thread back', async () => {
+  test('by a signal that fires while an asynchronous check runs', async () => {
     const controller = new AbortController();
     const { signal } = controller;
     const check = checkOperationsAsync(registerModel, endless, { ...forced, signal });
@@ -202,13 +202,13 @@ describe('a check can be ended from outside', () => {
     expect(steps).toBeGreaterThan(0);
   });
 
-  test('and what was found by then counts', () => {
+  test('and still reports a violation that it has already found', () => {
     const illegal = done('f', 0, 1, read('f'), { value: 'never' });
     const options = { ...forced, signal: { aborted: true } };
     expect(checkOperations(registerModel, [illegal, ...endless], options).verdict).toBe('illegal');
   });
 
-  test('and comes to the same result as without interruptions if it is not ended', async () => {
+  test('and gives the normal result if it is not stopped', async () => {
     const history = [...hard(9, 'x'), ...hard(8, 'y')];
     const options = { ...forced, verbose: true, timeoutMs: 1e9, signal: { aborted: false } };
     const result = checkOperations(registerModel, history, { ...forced, verbose: true });
@@ -227,7 +227,7 @@ describe('a verbose check', () => {
     done(6, 0, 1, read('w'), { value: 'z' }),
   ];
 
-  test('goes on after the first illegal part, and says how far each came', () => {
+  test("continues after an illegal part, and reports each part's progress", () => {
     const { verdict, parts, violation } = checkOperations(registerModel, history, {
       algorithm: 'search',
       verbose: true,
@@ -252,7 +252,7 @@ describe('a verbose check', () => {
     ]);
   });
 
-  test('shows how far an illegal part comes that an exact algorithm decided', () => {
+  test('reports the prefixes of a part that an exact algorithm found illegal', () => {
     const decision = { kind: 'proved', reason: 'it is so', culprit: 2, operations: [2] };
     const decided = {
       ...registerModel,
@@ -273,7 +273,7 @@ describe('a verbose check', () => {
     );
   });
 
-  test('is silent about the parts otherwise', () => {
+  test('is required for the result to include parts', () => {
     expect(checkOperations(registerModel, history)).not.toHaveProperty('parts');
   });
 });
@@ -288,7 +288,7 @@ describe('a violation', () => {
     done(6, 0, 1, write('z', 'y'), {}),
   ];
 
-  test('names the operation at whose return all attempts break off', () => {
+  test('names the operation whose return no linearization can pass', () => {
     const { violation } = checkOperations(registerModel, history, { algorithm: 'search' });
     expect(violation).toEqual({
       partition: 'x',
@@ -304,7 +304,7 @@ describe('a violation', () => {
     });
   });
 
-  test('is gone if that return is taken away, and there without all that came later', () => {
+  test('disappears without that return, and remains without later operations', () => {
     const opened = history.map(({ clientId, call, input }, index) =>
       index === 3 ? pending(clientId, call, input) : history[index]!,
     );
@@ -322,7 +322,7 @@ test('the order of the history does not matter', () => {
   expect(checkOperations(versionedKvModel, [...history].reverse()).verdict).toBe('ok');
 });
 
-test('1,000 operations of 20 clients on one key take a few steps an operation', () => {
+test('1,000 operations by 20 clients on one key take a few steps each', () => {
   const workload = versionedKv({ keys: 1, values: 1000 });
   const history = closedLoop(workload, { operations: 1000, clients: 20 }, randomSource(7));
   const { verdict, steps } = checkOperations(versionedKvModel, history);

@@ -5,25 +5,25 @@ import type { Operation } from './history/operation.ts';
 import { nextTurn, now } from './host.ts';
 import type { Model } from './model/model.ts';
 
-/** How long an asynchronous check keeps the thread, in milliseconds: half a frame of a display. */
+/** How long an asynchronous check runs before it yields, in milliseconds (half a display frame). */
 const THREAD_MS = 8;
 
 /**
- * Is the history linearizable? That is: could every operation have taken effect at one instant
- * between its call and its return, so that all answers are those of the sequential model
- * (Herlihy & Wing 1990)?
+ * Checks whether a history is linearizable: whether every operation can take effect at one instant
+ * between its call and its return, so that all results match the sequential model (Herlihy & Wing
+ * 1990).
  *
- * The problem is NP-complete (Gibbons & Korach 1997); the general search is exponential at worst in
- * the number of operations of one partition that are open at the same time, and about linear for
- * histories of correct systems. The same arguments give the same result on every machine, steps
- * included, unless there is a `timeoutMs` or a `signal`. Histories that need more than 1 GiB of
- * visited configurations and states are `unknown`, too.
+ * The problem is NP-complete (Gibbons & Korach 1997). In the worst case, the general search is
+ * exponential in the number of concurrent operations in one partition, but it is roughly linear for
+ * histories of correct systems. Without `timeoutMs` or `signal`, the result and the step count are
+ * the same on every machine. A search that needs more than 1 GiB of memory returns `unknown`.
  *
- * @param model - what a single-threaded object would answer
- * @param history - operations in any order; see {@link Operation} for stamps and pending operations
- * @throws HistoryError if no run can have produced the history
+ * @param model - the sequential specification of the object
+ * @param history - operations in any order; see {@link Operation} for timestamps and pending
+ * operations
+ * @throws HistoryError if the history is malformed
  * @throws ModelError if the model breaks its contract
- * @throws RangeError if a budget is not a number from 0 on
+ * @throws RangeError if a limit is negative or NaN
  */
 export function checkOperations<S, I, O>(
   model: Model<S, I, O>,
@@ -38,10 +38,10 @@ export function checkOperations<S, I, O>(
 }
 
 /**
- * As {@link checkOperations}, but gives the thread back every few milliseconds, so that a page
- * stays alive and a `signal` can be aborted meanwhile. The result is the same.
+ * Like {@link checkOperations}, but yields to the event loop every few milliseconds, so that a web
+ * page stays responsive and `signal` can be aborted. The result is the same.
  *
- * @returns a promise that is rejected with what {@link checkOperations} throws
+ * @returns a promise that rejects with the errors that {@link checkOperations} throws
  */
 export async function checkOperationsAsync<S, I, O>(
   model: Model<S, I, O>,
@@ -63,7 +63,7 @@ export async function checkOperationsAsync<S, I, O>(
   return turn.value;
 }
 
-/** Answers, whenever asked, whether the check is to end, and why. */
+/** Returns a function that reports whether the check has timed out or been aborted. */
 function interruptionOf(options: CheckOptions): () => UnknownReason | undefined {
   validateOptions(options);
   const { signal, timeoutMs } = options;

@@ -14,7 +14,7 @@ const done = (clientId: string, at: number, input: CasRegisterInput, output = {}
 const write = (clientId: string, at: number, value: number): Cas =>
   done(clientId, at, { op: 'write', value });
 
-/** Who is said to have written the 5 that is read at the end. */
+/** Returns the client whose failed operation is blamed for the 5 that is read at the end. */
 function blamed(...failed: readonly Cas[]): unknown {
   const history = [write('a', 0, 1), done('b', 100, { op: 'read' }, { value: 5 })];
   const { violation } = checkOperations(casRegisterModel, history);
@@ -22,13 +22,13 @@ function blamed(...failed: readonly Cas[]): unknown {
   return effectOfFailed(casRegisterModel, minimal, failed)?.clientId;
 }
 
-test('an operation that failed is named if it alone explains what was read', () => {
+test('a failed operation is named if it alone explains what was read', () => {
   const other = write('c', 10, 4);
   expect(blamed(write('d', 20, 5), other)).toBe('d');
   expect(blamed(other)).toBeUndefined();
 });
 
-test('nobody is blamed where several would explain it', () => {
+test('no failed operation is named if several would explain it', () => {
   const change = (clientId: string, from: number, to: number): Cas =>
     done(clientId, 20, { op: 'cas', from, to }, { ok: false });
   expect(blamed(write('d', 20, 5), change('e', 1, 5))).toBeUndefined();

@@ -3,16 +3,16 @@ import type { Operation } from './history/operation.ts';
 import type { Model } from './model/model.ts';
 import type { MinimalHistory } from './explain/minimise.ts';
 
-/** Steps to find out whether a contradiction rests on operations that failed. */
-const STEPS_MAX = 200_000;
+/** Step budget for testing whether a failed operation explains a contradiction. */
+const MAX_STEPS = 200_000;
 
 /**
- * The operation recorded as failed that took effect after all, if that is what a contradiction
- * comes from: with it there is an order. Databases that report a timeout as a failure do this.
+ * Finds an operation that was recorded as failed but would resolve the contradiction if it had
+ * taken effect. This happens with databases that report a timeout as a failure.
  *
- * @param failed - operations that are not in the history, as they are said to have had no effect
- * @returns undefined if the contradiction remains with them, or if several would explain it: where
- *   values repeat, some old comparison that failed always would
+ * @param failed - operations that were left out of the history because they reportedly had no
+ * effect
+ * @returns undefined if none would resolve it, or if several would, as is common when values repeat
  */
 export function effectOfFailed<S, I, O>(
   model: Model<S, I, O>,
@@ -23,16 +23,16 @@ export function effectOfFailed<S, I, O>(
   if (first === undefined) return undefined;
   const key = model.partitionKey?.(first.input);
   const others = failed.filter(({ input }) => model.partitionKey?.(input) === key);
-  const [only, ...more] = thoseNeeded(model, history, others);
+  const [only, ...more] = neededOperations(model, history, others);
   if (only === undefined || more.length > 0) return undefined;
   const rest = others.filter((each) => each !== only);
-  return thoseNeeded(model, history, rest).length === 0 ? only : undefined;
+  return neededOperations(model, history, rest).length === 0 ? only : undefined;
 }
 
 /**
- * The pending operations that took effect in an order found with them; none if there is no order.
+ * Adds the failed operations as pending ones, and returns those that a linearization uses, if any.
  */
-function thoseNeeded<S, I, O>(
+function neededOperations<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
   failed: readonly Operation<I, O>[],
@@ -40,7 +40,7 @@ function thoseNeeded<S, I, O>(
   if (failed.length === 0) return [];
   const pending = failed.map(({ clientId, input, call }) => ({ clientId, input, call }));
   const all = [...history, ...pending];
-  const { linearization = [] } = checkOperations(model, all, { maxSteps: STEPS_MAX });
+  const { linearization = [] } = checkOperations(model, all, { maxSteps: MAX_STEPS });
   return linearization
     .flat()
     .filter((index) => index >= history.length)

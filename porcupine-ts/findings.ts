@@ -9,21 +9,21 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
 
 /**
- * Steps that a verbose check spends on a part that an exact algorithm found illegal, to learn how
- * far it can be linearized: some ten milliseconds.
+ * Search steps (about 10 ms) that a verbose check spends on finding the longest legal prefixes of a
+ * part that an exact algorithm has already found illegal.
  */
 const STEPS_TO_SHOW = 200_000;
 
-/** What is known of one part. */
+/** The result so far for one part. */
 type Finding<I, O> = Pick<PartResult<I, O>, 'verdict' | 'violation' | 'partialLinearizations'>;
 
-/** What a check has found out about the parts so far. */
+/** Collects the results for the parts of a history during a check. */
 export class Findings<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly parts: readonly Part<I, O>[];
   private readonly verbose: boolean;
   private readonly found: Finding<I, O>[];
-  /** Numbers of the illegal parts that an exact algorithm decided. */
+  /** Indices of the parts that an exact algorithm found illegal. */
   private readonly proved: number[] = [];
   private violation: Violation<I, O> | undefined;
   private isOutOfMemory = false;
@@ -35,12 +35,12 @@ export class Findings<S, I, O> {
     this.found = parts.map(() => ({ verdict: 'unknown', partialLinearizations: [] }));
   }
 
-  /** Is there nothing more to find out? */
+  /** True if the check can stop, because it has found a violation and is not verbose. */
   get settled(): boolean {
     return this.violation !== undefined && !this.verbose;
   }
 
-  /** There is a linearization; `order` numbers the operations as the part does. */
+  /** Verifies and records a linearization. `order` contains indices into the part's operations. */
   ok(number: number, order: ArrayLike<number>): void {
     const part = this.parts[number]!;
     certify(this.model, part, order);
@@ -48,13 +48,13 @@ export class Findings<S, I, O> {
     this.found[number] = { verdict: 'ok', partialLinearizations: [linearization] };
   }
 
-  /** An exact algorithm proved the part illegal. */
+  /** Records that an exact algorithm proved a part illegal. */
   proven(number: number, evidence: Evidence): void {
     this.illegal(number, provenViolation(this.parts[number]!, evidence), []);
     this.proved.push(number);
   }
 
-  /** A search came to an end, or to the end of its budget. */
+  /** Records the outcome of a search that has finished or run out of budget. */
   searched(number: number, search: PartitionSearch<S, I, O>, outcome: SearchOutcome): void {
     search.assertPure();
     if (outcome === 'ok') {
@@ -71,7 +71,7 @@ export class Findings<S, I, O> {
     this.found[number] = { verdict: 'unknown', partialLinearizations: partials };
   }
 
-  /** Finds out how far the parts can be linearized that an exact algorithm found illegal. */
+  /** Searches for the longest legal prefixes of the parts that an exact algorithm found illegal. */
   *explore(): Generator<undefined, void, UnknownReason | undefined> {
     for (const number of this.proved) {
       if ((yield) !== undefined) return;
@@ -87,7 +87,7 @@ export class Findings<S, I, O> {
     }
   }
 
-  /** The result; `stopped` says why there are undecided parts, if it was not for memory. */
+  /** Builds the final result. `stopped` is the reason why the check ended early, if it did. */
   result(
     size: Pick<CheckResult<I, O>, 'steps' | 'partitions' | 'operations'>,
     stopped: UnknownReason | undefined,
@@ -127,7 +127,7 @@ export class Findings<S, I, O> {
   }
 }
 
-/** A loop: `Array.from` with a function takes ten times as long, which shows in long histories. */
+/** Maps part indices to history indices. A loop is ten times as fast as `Array.from` here. */
 function globalOrder({ indices }: Part<unknown, unknown>, order: ArrayLike<number>): number[] {
   const global: number[] = [];
   for (let place = 0; place < order.length; place++) global.push(indices[order[place]!]!);

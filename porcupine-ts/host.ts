@@ -1,28 +1,24 @@
 /**
- * The only file of the checker that uses a clock. It takes the clock and the scheduler from
- * whatever host there is: Node, a browser, a worker.
- *
- * Only `timeoutMs` looks at the clock, and only the asynchronous checks give the thread back. So
- * verdicts with `timeoutMs` depend on the machine, and those without it never do.
+ * The clock and scheduler of the host (Node, a browser or a worker). This is the only file in the
+ * checker that uses a clock. Verdicts depend on it only if `timeoutMs` is set.
  */
 interface Host {
   readonly performance: { now(): number };
-  /** Node. */
+  /** Only available in Node. */
   readonly setImmediate?: (callback: () => void) => unknown;
-  /** Everywhere. */
+  /** Available on every host. */
   readonly setTimeout: (callback: () => void, ms: number) => unknown;
 }
 
-// Taken when the module is loaded, so that what replaces them later (fake timers, the guards of a
-// simulation) does not stop a check.
+// Captured at load time, so that fake timers or a simulation's guards cannot break a check.
 const { performance, setImmediate, setTimeout } = globalThis as unknown as Host;
 
-/** Milliseconds since some fixed instant; never goes back. */
+/** Returns a monotonic time in milliseconds. */
 export function now(): number {
   return performance.now();
 }
 
-/** Gives the thread back: resolves after other tasks of the host had their turn. */
+/** Yields to the event loop, and resolves after other tasks have had a chance to run. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     if (setImmediate === undefined) setTimeout(resolve, 0);

@@ -1,5 +1,5 @@
 /**
- * The linearizability checker, usable by itself on any history.
+ * A linearizability checker that can be used on its own with any history.
  *
  * @module
  */

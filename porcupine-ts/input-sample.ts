@@ -2,14 +2,16 @@ import type { Operation } from './history/operation.ts';
 import { ModelError } from './model/model-error.ts';
 
 /**
- * How many operations are watched: all of a small history. A model that changes its arguments does
- * so to all operations of a kind, so that some of many are enough; to watch all would take longer
- * than an exact algorithm.
+ * Maximum number of operations to sample. A model that mutates its arguments does so for every
+ * operation of a kind, so a sample is enough. Copying all would take longer than an exact
+ * algorithm.
  */
-const WATCHED_MAX = 64;
+const MAX_SAMPLED = 64;
 
-/** Of what lies deeper only the identity is watched: fields that nobody knows can be bottomless. */
-const DEPTH_MAX = 100;
+/**
+ * Values nested deeper than this are compared by identity, because unknown fields may be cyclic.
+ */
+const MAX_DEPTH = 100;
 
 interface Watched {
   readonly operation: Operation<unknown, unknown>;
@@ -18,14 +20,14 @@ interface Watched {
 }
 
 /**
- * Copies of inputs and outputs from before a check, to find out a model that changes them. Of what
- * is not plain data only the identity is watched.
+ * Copies a sample of inputs and outputs before a check, to detect a model that mutates them. Values
+ * that are not plain data are compared by identity.
  */
 export class InputSample {
   private readonly watched: Watched[] = [];
 
   constructor(history: readonly Operation<unknown, unknown>[]) {
-    const stride = Math.max(1, Math.ceil(history.length / WATCHED_MAX));
+    const stride = Math.max(1, Math.ceil(history.length / MAX_SAMPLED));
     for (let index = 0; index < history.length; index += stride) {
       const operation = history[index]!;
       this.watched.push({
@@ -36,7 +38,7 @@ export class InputSample {
     }
   }
 
-  /** @throws ModelError if one of them has another content now */
+  /** Throws a ModelError if a sampled input or output has changed. */
   assertUnchanged(modelName: string): void {
     for (const { operation, input, output } of this.watched) {
       const wasChanged = !isEqual(operation.input, input)
@@ -60,7 +62,7 @@ function isPlain(value: unknown): value is Record<string, unknown> {
 }
 
 function copy(value: unknown, depth: number = 0): unknown {
-  if (depth > DEPTH_MAX) return value;
+  if (depth > MAX_DEPTH) return value;
   if (Array.isArray(value)) return value.map((item) => copy(item, depth + 1));
   if (!isPlain(value)) return value;
   const fields: Record<string, unknown> = { ...value };

@@ -32,10 +32,10 @@ const model = {
     `line ${(metadata as { readonly line: number }).line}`,
 };
 
-describe('the data of a picture', () => {
+describe('linearizationInfo', () => {
   const info = linearizationInfo(model, history, result);
 
-  test('says all in words, and is plain JSON', () => {
+  test('describes everything as plain JSON', () => {
     expect(info).toEqual({
       model: 'register',
       verdict: 'illegal',
@@ -73,7 +73,7 @@ describe('the data of a picture', () => {
     expect(JSON.parse(JSON.stringify(info))).toEqual(info);
   });
 
-  test('shows what is illegal from the start', () => {
+  test('shows an operation that is illegal in the initial state', () => {
     const lost = [done(1, 0, 1, read(), { value: 'a' })];
     const verbose = checkOperations(registerModel, lost, { verbose: true });
     expect(linearizationInfo(model, lost, verbose).parts).toMatchObject([
@@ -86,7 +86,7 @@ describe('the data of a picture', () => {
     expect(() => linearizationInfo(model, history, terse)).toThrow('verbose: true');
   });
 
-  test('says why nothing is known', () => {
+  test('includes the reason for an unknown verdict', () => {
     const unknown = checkOperations(registerModel, history, {
       verbose: true,
       algorithm: 'search',
@@ -99,7 +99,7 @@ describe('the data of a picture', () => {
     });
   });
 
-  test('describes metadata as JSON where the model does not', () => {
+  test('describes metadata as JSON by default', () => {
     const [first, second] = linearizationInfo(registerModel, history, result).operations;
     expect(first).toMatchObject({ metadata: '{"line":7}' });
     expect(second).not.toHaveProperty('metadata');
@@ -118,7 +118,7 @@ describe('annotations', () => {
   };
   const note: Annotation = { clientId: 1, start: 1, description: 'note' };
 
-  test('are carried as they are, and more can be added', () => {
+  test('are passed through unchanged, and more can be added', () => {
     const info = linearizationInfo(model, history, result, [crash]);
     expect(info.annotations).toEqual([crash]);
     expect(annotate(info, [note]).annotations).toEqual([crash, note]);
@@ -137,7 +137,7 @@ describe('annotations', () => {
     [{ ...note, details: 7 }, 'details must be a string'],
     [{ ...note, textColor: 'red;} body {' }, 'textColor must be a CSS colour, not "red;} body {"'],
     [{ ...note, backgroundColor: 'url(x)' }, 'backgroundColor must be a CSS colour'],
-  ])('%j is refused', (annotation, problem) => {
+  ])('%j is rejected', (annotation, problem) => {
     const annotations = [crash, annotation as Annotation];
     expect(() => linearizationInfo(model, history, result, annotations)).toThrow(
       `annotation 1: ${problem}`,
@@ -149,13 +149,13 @@ describe('limits', () => {
   const limited = (limits: InfoLimits): readonly DescribedPart[] =>
     linearizationInfo(model, history, result, [], limits).parts;
 
-  test('states beyond them are left out, and said to be', () => {
+  test('omit states beyond the limit, and mark them as omitted', () => {
     const { states, partialLinearizations } = limited({ stateCharacters: 5 })[0]!;
     expect(states).toEqual(['null', '"a"']);
     expect(partialLinearizations[0]!.states).toEqual([1, -1]);
   });
 
-  test('of the partial linearizations the longest is kept in any case', () => {
+  test('always keep the longest partial linearization', () => {
     const options = { operations: 30, clients: 6 };
     const variety = { keys: 1, values: 2, flavour: 'strict' } as const;
     const conflict = harmedHistory(variety, options, randomSource(67));

@@ -6,14 +6,14 @@ import { ILLEGAL, type Model } from './model/model.ts';
 import { ModelError } from './model/model-error.ts';
 
 /**
- * All that a picture of a checked history shows, as plain JSON: the model's describing functions
- * are already applied. Operations are named by their index in the history.
+ * Everything needed to visualise a checked history, as plain JSON with the model's descriptions
+ * already applied. Operations are identified by their index in the history.
  */
 export interface LinearizationInfo {
   /** Name of the model. */
   readonly model: string;
   readonly verdict: CheckVerdict;
-  /** Exactly if the verdict is `unknown`. */
+  /** Why the check did not finish. Set if and only if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
   /** Steps of the general search. */
   readonly steps: number;
@@ -22,11 +22,11 @@ export interface LinearizationInfo {
   readonly annotations: readonly Annotation[];
 }
 
-/** An operation, in words. */
+/** An operation, described for display. */
 export interface DescribedOperation {
   readonly clientId: string | number;
   readonly call: number;
-  /** Absent: it is pending. */
+  /** Timestamp of the return. Absent if the operation is pending. */
   readonly return?: number;
   /** Input and output on one line. */
   readonly description: string;
@@ -34,18 +34,18 @@ export interface DescribedOperation {
   readonly metadata?: string;
 }
 
-/** One part of the history, in words. */
+/** One part of the history, described for display. */
 export interface DescribedPart {
-  /** Absent if the model does not partition. */
+  /** The partition key. Absent if the model does not partition. */
   readonly key?: string;
   readonly verdict: CheckVerdict;
-  /** The part's operations, ascending. */
+  /** Indices of the part's operations, in ascending order. */
   readonly operations: readonly number[];
-  /** Why not; exactly if the verdict is `illegal`. */
+  /** The part's violation. Set if and only if the verdict is `illegal`. */
   readonly violation?: DescribedViolation;
-  /** The states that the linearizations meet, each once; the first is that before any operation. */
+  /** The distinct states that the linearizations pass through, starting with the initial state. */
   readonly states: readonly string[];
-  /** As in {@link PartResult}; of an illegal part at least the empty one. */
+  /** See {@link PartResult}. An illegal part has at least one, which may be empty. */
   readonly partialLinearizations: readonly DescribedLinearization[];
 }
 
@@ -53,45 +53,45 @@ export interface DescribedPart {
 export interface DescribedViolation {
   /** The operation to look at first. */
   readonly operation: number;
-  /** All that the reason is about. */
+  /** All operations that the reason refers to. */
   readonly operations: readonly number[];
   readonly kind: string;
   readonly reason: string;
 }
 
-/** A linearization, or the beginning of one. */
+/** A complete linearization or a legal prefix of one. */
 export interface DescribedLinearization {
   readonly operations: readonly number[];
   /**
-   * For each of them the state after it, as an index into the part's `states`; -1 if it was left
-   * out: see {@link InfoLimits}.
+   * The state after each operation, as an index into the part's `states`, or -1 if it was omitted
+   * because of {@link InfoLimits}.
    */
   readonly states: readonly number[];
-  /** The operations that could come next, were they not illegal there. */
+  /** The operations that real-time order allows next, but that are illegal in the final state. */
   readonly illegalNext: readonly number[];
 }
 
 /**
- * How much is put into words. The states of a list that grows take space in the square of its
- * length, and so can the many beginnings of linearizations that a long search has found.
+ * Limits on the size of the result. The states of a growing list take quadratic space, and so can
+ * the many prefixes that a long search finds.
  */
 export interface InfoLimits {
   /**
-   * Places in the partial linearizations of one part, together; the longest are kept, and the first
-   * in any case. Default: no limit.
+   * Maximum total length of one part's partial linearizations. The longest are kept, and always at
+   * least one. Default: no limit.
    */
   readonly places?: number;
-  /** Characters of the states of one part, together. Default: no limit. */
+  /** Maximum total number of characters in one part's states. Default: no limit. */
   readonly stateCharacters?: number;
 }
 
 /**
- * Puts into words what a verbose check found.
+ * Converts the result of a verbose check to plain JSON for display.
  *
- * @param history - the history that was checked; of events, what {@link operationsOf} makes
- * @param result - of a check with `verbose`
- * @param annotations - default: none
- * @param limits - default: none
+ * @param history - the history that was checked; for events, the result of {@link operationsOf}
+ * @param result - the result of a check with `verbose: true`
+ * @param annotations - notes to display; default: none
+ * @param limits - size limits; default: none
  * @throws TypeError if the result is not verbose, or an annotation is malformed
  */
 export function linearizationInfo<S, I, O>(
@@ -114,7 +114,10 @@ export function linearizationInfo<S, I, O>(
   };
 }
 
-/** The same with more annotations. @throws TypeError if one is malformed */
+/**
+ * Returns a copy of `info` with more annotations.
+ * @throws TypeError if an annotation is malformed
+ */
 export function annotate(
   info: LinearizationInfo,
   annotations: readonly Annotation[],
@@ -178,7 +181,7 @@ function describePart<S, I, O>(
   };
 }
 
-/** The longest beginnings, as far as there is room for them; of an illegal part at least one. */
+/** Returns the longest prefixes that fit in the limit. An illegal part gets at least one. */
 function ordersOf<I, O>(
   { verdict, partialLinearizations }: PartResult<I, O>,
   { places = Infinity }: InfoLimits,
@@ -191,7 +194,7 @@ function ordersOf<I, O>(
   });
 }
 
-/** States in words, each once; the first is that before any operation. */
+/** Collects distinct state descriptions, starting with the initial state. */
 class StateTexts<S> {
   private readonly numbers = new Map<string, number>();
   private readonly model: Pick<Model<S, unknown, unknown>, 'init' | 'describeState'>;
@@ -210,11 +213,11 @@ class StateTexts<S> {
     return [...this.numbers.keys()];
   }
 
-  /** @returns -1 once there is no room for any more */
+  /** Returns the index of a state's description, or -1 once the character limit is reached. */
   numberOf(state: S): number {
     if (this.left < 0) return -1;
     const text = describeState(this.model, state);
-    // What is known already costs the time to describe it, and so it counts, too.
+    // Count repeated states too, because describing them takes time.
     this.left -= text.length;
     const number = this.numbers.get(text) ?? this.numbers.size;
     this.numbers.set(text, number);
@@ -222,7 +225,10 @@ class StateTexts<S> {
   }
 }
 
-/** The operations that real time allows next: called before any that is left has returned. */
+/**
+ * Returns the operations that real-time order allows next: those called before any remaining one
+ * returned.
+ */
 function candidatesAfter(
   history: readonly Operation<unknown, unknown>[],
   operations: readonly number[],

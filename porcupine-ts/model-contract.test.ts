@@ -19,7 +19,7 @@ describe('a model that breaks its contract is reported', () => {
     expect(() => checkOperations(model, one)).toThrow(ModelError);
   });
 
-  test('answers that change', () => {
+  test('results that change between calls', () => {
     let calls = 0;
     const model: Model<number, string, number> = {
       name: 'moody',
@@ -29,7 +29,7 @@ describe('a model that breaks its contract is reported', () => {
     expect(() => checkOperations(model, one)).toThrow('answered differently');
   });
 
-  test('states that cannot be told apart', () => {
+  test('states that cannot be compared', () => {
     const model: Model<Set<string>, string, number> = {
       name: 'opaque',
       init: () => new Set(),
@@ -40,7 +40,7 @@ describe('a model that breaks its contract is reported', () => {
     expect(checkOperations(keyed, one).verdict).toBe('ok');
   });
 
-  test('states that are mutated, where the history is illegal or nothing is known', () => {
+  test('states that are mutated, with an illegal or unknown verdict', () => {
     const model: Model<{ count: number }, string, number> = {
       name: 'mutating',
       init: () => ({ count: 0 }),
@@ -56,8 +56,8 @@ describe('a model that breaks its contract is reported', () => {
     }
   });
 
-  test('answers that change, where the history is illegal or nothing is known', () => {
-    // Each state is new, and legal only at first.
+  test('results that change, with an illegal or unknown verdict', () => {
+    // Every state is new, and a step is only legal in the first few calls.
     const moody = (): Model<number, string, number> => {
       let calls = 0;
       return {
@@ -93,7 +93,7 @@ describe('a model that breaks its contract is reported', () => {
     expect(() => checkOperations(intoInput, history(1, 9), { verbose: true })).toThrow(ModelError);
   });
 
-  test('an operation that is said to change no state, and changes it', () => {
+  test('an operation that is declared read-only but changes the state', () => {
     const model: Model<number, string, number> = {
       name: 'sly',
       init: () => 0,
@@ -116,7 +116,7 @@ describe('a model that breaks its contract is reported', () => {
     expect(() => checkOperations(model, illegal)).toThrow('stateKey answered differently');
   });
 
-  test('a state before any operation that is not always the same', () => {
+  test('an initial state that differs between calls', () => {
     let inits = 0;
     const model: Model<number, string, number> = {
       name: 'restless',
@@ -127,7 +127,7 @@ describe('a model that breaks its contract is reported', () => {
   });
 });
 
-describe('an exact algorithm that is wrong about an ok is reported', () => {
+describe('an exact algorithm that returns an invalid order is reported', () => {
   const decided = (order: readonly number[]): Model<number, number, number> => ({
     name: 'decided',
     init: () => 0,
@@ -136,7 +136,7 @@ describe('an exact algorithm that is wrong about an ok is reported', () => {
   });
   const history = [done(1, 0, 1, 0, 0), done(1, 2, 3, 1, 0), done(1, 4, 5, 0, 1)];
 
-  test('the right order passes', () => {
+  test('a correct order passes', () => {
     expect(checkOperations(decided([0, 1, 2]), history).linearization).toEqual([[0, 1, 2]]);
   });
 
@@ -149,7 +149,7 @@ describe('an exact algorithm that is wrong about an ok is reported', () => {
     expect(() => checkOperations(decided(order), history)).toThrow(problem);
   });
 
-  test('an answer that the state does not allow', () => {
+  test('an order with a result that the model does not allow', () => {
     const wrong = [done(1, 0, 1, 1, 0), done(1, 2, 3, 0, 0)];
     expect(() => checkOperations(decided([0, 1]), wrong)).toThrow('decide answered a wrong order');
   });

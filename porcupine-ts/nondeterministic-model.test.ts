@@ -11,7 +11,7 @@ import { randomSource } from './testing/random-source.ts';
 import { register } from './testing/workloads.ts';
 import type { RegisterInput, RegisterOutput, RegisterValue } from './models/register.ts';
 
-/** A register that may lose what is written. */
+/** A register that may lose writes. */
 const lossy: NondeterministicModel<RegisterValue, RegisterInput, RegisterOutput> = {
   name: 'lossy-register',
   partitionKey: (input) => input.key ?? '',
@@ -22,7 +22,7 @@ const lossy: NondeterministicModel<RegisterValue, RegisterInput, RegisterOutput>
   },
 };
 
-/** The same by hand: what may be in it, sorted; a read says which. */
+/** An equivalent deterministic model, whose state is the sorted list of possible values. */
 const candidates: Model<string, RegisterInput, RegisterOutput> = {
   name: 'lossy-register-by-hand',
   partitionKey: (input) => input.key ?? '',
@@ -41,7 +41,7 @@ const candidates: Model<string, RegisterInput, RegisterOutput> = {
 describe('a nondeterministic model', () => {
   const powerSet = toModel(lossy);
 
-  test('judges like a deterministic one that was written by hand, and like the definition', () => {
+  test('agrees with an equivalent deterministic model and with brute force', () => {
     const verdicts = { ok: 0, illegal: 0, unknown: 0 };
     const workload = register({ keys: 1, values: 3 });
     fc.assert(
@@ -65,7 +65,7 @@ describe('a nondeterministic model', () => {
     expect(verdicts.illegal).toBeGreaterThan(200);
   });
 
-  test('has as its state the states that are possible, each once and in one order', () => {
+  test('has the sorted, distinct possible states as its state', () => {
     const write = (value: string): RegisterInput => ({ op: 'write', value });
     const run = (...inputs: readonly RegisterInput[]): readonly RegisterValue[] =>
       inputs.reduce(
@@ -79,12 +79,12 @@ describe('a nondeterministic model', () => {
     expect(powerSet.describeState?.(run(write('a')))).toBe('"a" or null');
   });
 
-  test('never takes an operation for read-only, as it tells the states apart', () => {
+  test('treats no operation as read-only, because reads narrow down the states', () => {
     expect(powerSet.isReadOnly).toBeUndefined();
     expect(powerSet.partitionKey?.({ op: 'read', key: 'x' })).toBe('x');
   });
 
-  test('must have a state to begin with, and states that can be told apart', () => {
+  test('needs an initial state, and states that can be compared', () => {
     expect(() => checkOperations(toModel({ ...lossy, init: () => [] }), [])).not.toThrow();
     const history = [{ clientId: 1, call: 0, input: { op: 'read' } as const }];
     expect(() => checkOperations(toModel({ ...lossy, init: () => [] }), history)).toThrow(

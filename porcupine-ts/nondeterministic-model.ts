@@ -4,10 +4,10 @@ import { ModelError } from './model/model-error.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
 
 /**
- * A sequential specification in which an operation may leave the object in one of several states,
- * and its output does not say in which: a cache that may forget, a write that may be lost.
+ * A sequential specification in which an operation can lead to several states that its output does
+ * not distinguish, such as a cache that may evict or a write that may be lost.
  *
- * As {@link Model}, but `init` and `step` answer all states that are possible.
+ * It is like {@link Model}, except that `init` and `step` return all possible states.
  */
 export interface NondeterministicModel<S, I, O> extends Pick<
   Model<S, I, O>,
@@ -19,22 +19,22 @@ export interface NondeterministicModel<S, I, O> extends Pick<
   | 'describeOperationMetadata'
   | 'describeState'
 > {
-  /** The states of one part that are possible before any operation; at least one. */
+  /** Returns the possible initial states of one part. There must be at least one. */
   init(): readonly S[];
   /**
-   * The states that are possible after the operation; none if it cannot answer `output` in `state`.
-   * `output` undefined: any output goes.
+   * Returns the possible states after the operation, or none if it cannot return `output` in
+   * `state`. If `output` is undefined, any result is allowed.
    */
   step(state: S, input: I, output: O | undefined): readonly S[];
 }
 
 /**
- * The deterministic model of a nondeterministic one, by the power-set construction (Rabin & Scott
- * 1959): its state is the set of the states that are possible, and an operation is legal if it is
- * legal in one of them.
+ * Converts a nondeterministic model to a deterministic one by the power-set construction (Rabin &
+ * Scott 1959). Its state is the set of possible states, and an operation is legal if it is legal in
+ * any of them.
  *
- * Nothing is read-only in it: even an operation that changes no state tells which of the possible
- * states were not the true one. `decide` and `deadStates` can be added to the result.
+ * No operation is read-only in the result, because even a read narrows down the set. You can add
+ * `decide` and `deadStates` to the result.
  */
 export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<readonly S[], I, O> {
   const { init: _init, step: _step, stateKey: _stateKey, ...rest } = model;
@@ -61,7 +61,7 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<r
   };
 }
 
-/** The states without duplicates, in the order of their keys, so that equal sets are equal. */
+/** Removes duplicate states and sorts them by key, so that equal sets have equal keys. */
 function toSet<S>(
   model: NondeterministicModel<S, never, never>,
   states: readonly S[],

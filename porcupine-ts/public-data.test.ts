@@ -1,6 +1,6 @@
 /**
- * Histories that others have judged: Jepsen's etcd logs and Porcupine's own test data, with the
- * verdicts of Porcupine. They lie beside the repository; without them there is nothing to test.
+ * Checks Jepsen's etcd logs and Porcupine's test data against Porcupine's verdicts. The files are
+ * stored outside the repository, and the tests are skipped without them.
  */
 import * as fs from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -33,7 +33,7 @@ function readManifest(): readonly DataFile[] {
   return (JSON.parse(text) as { files: readonly DataFile[] }).files;
 }
 
-describe.skipIf(!present)('public histories get the verdict that is known', () => {
+describe.skipIf(!present)('public histories get their known verdict', () => {
   test('there are some of each verdict', () => {
     const count = (expected: string): number =>
       files.filter((file) => file.expected === expected).length;

@@ -6,7 +6,7 @@ import * as porcupine from './index.ts';
 const readme = fs.readFileSync(new URL('README.md', import.meta.url), 'utf8');
 const examples = Array.from(readme.matchAll(/```ts\n(.*?)```/gs), ([, source]) => source!);
 
-/** Runs an example of the README; its `result`. */
+/** Runs an example from the README and returns its `result`. */
 function run(source: string): porcupine.CheckResult<unknown, unknown> {
   const { code } = transformSync(source, { loader: 'ts', format: 'cjs' });
   // oxlint-disable-next-line typescript/no-implied-eval -- the text is our own README

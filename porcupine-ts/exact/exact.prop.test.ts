@@ -1,6 +1,5 @@
 /**
- * The exact algorithms against the general search, and on the smaller histories both against the
- * definition.
+ * Compares the exact algorithms with the general search and, on small histories, with brute force.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -15,16 +14,15 @@ import type { FaultyWorkload } from '../testing/workloads.ts';
 
 const histories = 10 * fc.readConfigureGlobal().numRuns!;
 
-/** What must have come up in 2500 histories, or the comparison says little. */
+/** Minimum counts out of 2,500 histories, which ensure that the comparison is meaningful. */
 interface Least {
   readonly illegal: number;
-  /** Histories that were decided without a single step of search. */
+  /** Histories that were decided without any search. */
   readonly exact: number;
 }
 
 /**
- * Changes what an operation answered: to what another of its kind answered, to half a list or text,
- * to a guess, to nothing known.
+ * Replaces a result with another operation's result, a truncated one, a guess, or an unknown one.
  */
 function misreport<S, I extends { readonly op: string }, O>(
   workload: FaultyWorkload<S, I, O>,
@@ -40,7 +38,7 @@ function misreport<S, I extends { readonly op: string }, O>(
   return others.length === 0 ? output : others[random.below(others.length)]!.output;
 }
 
-/** The answer without the end of what it contains. */
+/** Truncates the strings and lists in a result. */
 function cut<O>(output: O, random: RandomSource): O {
   const fields = Object.entries(output as object).map(([name, value]: [string, unknown]) => {
     const keep = (length: number): number => random.below(length + 1);
@@ -51,7 +49,7 @@ function cut<O>(output: O, random: RandomSource): O {
   return Object.fromEntries(fields) as O;
 }
 
-/** A history of a few operations that was legal and then, mostly, suffered. */
+/** Generates a short legal history, and usually mutates it. */
 function suspiciousHistory<S, I extends { readonly op: string }, O>(
   workload: FaultyWorkload<S, I, O>,
   random: RandomSource,
@@ -62,7 +60,7 @@ function suspiciousHistory<S, I extends { readonly op: string }, O>(
   const wrong = new Set(Array.from({ length: random.below(5) }, () => random.below(legal.length)));
   return legal.map((operation, index) => {
     const call = Math.floor(operation.call / coarse);
-    // Of different clients, so that moving a stamp leaves the history well formed.
+    // Give each operation its own client, so that moving a timestamp keeps the history well formed.
     const base = { ...operation, clientId: index, call };
     if (operation.return === undefined) return base;
     const end = Math.floor(operation.return / coarse);
@@ -98,7 +96,7 @@ function agreement<S, I extends { readonly op: string }, O>(
   expect(counts.exact).toBeGreaterThan((least.exact * histories) / 2500);
 }
 
-/** The operation to look at is among the evidence, and all of it is of the part it is about. */
+/** Asserts that the evidence includes the culprit and lies entirely in the reported part. */
 function expectEvidence<S, I, O>(
   { model }: FaultyWorkload<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -116,7 +114,7 @@ function expectEvidence<S, I, O>(
 const one = { keys: 1, values: 3 };
 const two = { keys: 2, values: 3 };
 const value = (nth: number): string => `v${nth}`;
-/** Texts of which some begin with others, and some are made of others. */
+/** Strings of which some are prefixes or concatenations of others. */
 const overlapping = (nth: number): string =>
   ['a', 'b', 'ab', 'ba', 'c', 'cab', 'd'][nth] ?? `<${nth}>`;
 const separate = (nth: number): string => `<${nth}>`;
@@ -131,10 +129,10 @@ describe('the exact algorithms agree with the general search', () => {
   test('cas-register', () => {
     agreement(() => distinct(workloads.casRegister(one), value), { illegal: 300, exact: 1400 });
   });
-  test('append, of texts that can be told apart', () => {
+  test('append, with distinguishable strings', () => {
     agreement(() => distinct(workloads.append(one), separate), { illegal: 500, exact: 2250 });
   });
-  test('append, of texts that overlap', () => {
+  test('append, with overlapping strings', () => {
     agreement(() => distinct(workloads.append(one), overlapping), { illegal: 450, exact: 1700 });
   });
   test('append-list', () => {

@@ -14,7 +14,7 @@ import { registerModel, type RegisterInput } from '../models/register.ts';
 import { writeOnceRegisterModel, type WriteOnceInput } from '../models/write-once-register.ts';
 import { done, pending } from '../testing/build-history.ts';
 
-/** What the exact algorithm says of a history; it must have decided it alone. */
+/** Returns the exact algorithm's explanation, and asserts that no search was needed. */
 function reasonOf<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): string {
   const { verdict, violation, steps } = checkOperations(model, history);
   expect(steps).toBe(0);
@@ -23,7 +23,7 @@ function reasonOf<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I,
   return violation?.reason ?? verdict;
 }
 
-/** Does the history have to be searched? */
+/** Returns true if the history needs the general search. */
 function isSearched<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): boolean {
   return checkOperations(model, history).steps > 0;
 }
@@ -33,13 +33,13 @@ describe('registers', () => {
   const read: RegisterInput = { op: 'read' };
   const a = done(1, 0, 1, write('a'), {});
 
-  test('a value that nobody wrote', () => {
+  test('a read of a value that was never written', () => {
     expect(reasonOf(registerModel, [a, done(2, 2, 3, read, { value: 'b' })])).toBe(
       'client 2 read "b", which nobody wrote',
     );
   });
 
-  test('a read that is over before the write begins', () => {
+  test('a read that returns before the write is called', () => {
     const history = [done(2, 0, 1, read, { value: 'a' }), done(1, 2, 3, write('a'), {})];
     expect(reasonOf(registerModel, history)).toBe(
       'client 2 had read "a" (returned at 1) before client 1 wrote "a" (called at 2); ' +
@@ -68,7 +68,7 @@ describe('registers', () => {
     );
   });
 
-  test('two values in turns', () => {
+  test('reads that alternate between two values', () => {
     const history = [
       done(1, 0, 20, write('a'), {}),
       done(2, 0, 20, write('b'), {}),
@@ -83,7 +83,7 @@ describe('registers', () => {
     );
   });
 
-  test('the first value goes away for good', () => {
+  test('the initial value cannot return after a write', () => {
     expect(reasonOf(registerModel, [a, done(2, 2, 3, read, { value: null })])).toContain(
       'the register held null from the start to 2 at the earliest (client 2 read null), ' +
         'but in between client 1 wrote "a"',
@@ -97,7 +97,7 @@ describe('registers', () => {
     expect(checkOperations(registerModel, [a, lost]).linearization).toEqual([[0]]);
   });
 
-  test('a returned read of nobody knows what is placed anywhere', () => {
+  test('a completed read with an unknown result fits anywhere', () => {
     const history = [a, done(2, 0, 9, read, undefined), done(3, 2, 3, read, { value: 'a' })];
     expect(reasonOf(registerModel, history)).toBe('ok');
     expect(checkOperations(registerModel, history).linearization).toHaveLength(1);
@@ -133,7 +133,7 @@ describe('compare-and-set registers', () => {
     expect(reasonOf(casRegisterModel, stale)).toContain('before client 4 read "a" (called at 12)');
   });
 
-  test('a value is replaced once', () => {
+  test('a value can only be replaced once', () => {
     const history = [
       done(1, 0, 9, cas(null, 'a'), { ok: true }),
       done(2, 0, 9, cas(null, 'b'), { ok: true }),
@@ -143,7 +143,7 @@ describe('compare-and-set registers', () => {
     );
   });
 
-  test('values cannot come from each other', () => {
+  test('compare-and-sets cannot form a cycle', () => {
     const history = [
       done(1, 0, 9, cas('a', 'b'), { ok: true }),
       done(2, 0, 9, cas('b', 'a'), { ok: true }),
@@ -151,12 +151,12 @@ describe('compare-and-set registers', () => {
     expect(reasonOf(casRegisterModel, history)).toContain('none can be first');
   });
 
-  test('a pending success is known by its value', () => {
+  test('a pending one counts as successful if its value was read', () => {
     const history = [pending(1, 0, cas(null, 'a')), done(2, 1, 2, read, { value: 'a' })];
     expect(reasonOf(casRegisterModel, history)).toBe('ok');
   });
 
-  test('a failure is searched, unless its value can never have been there', () => {
+  test('a failure needs a search, unless its expected value never existed', () => {
     const failure = (from: string): boolean =>
       isSearched(casRegisterModel, [
         done(1, 0, 1, { op: 'write', value: 'a' } as const, {}),
@@ -166,7 +166,7 @@ describe('compare-and-set registers', () => {
     expect(failure('z')).toBe(false);
   });
 
-  test('an answer without its field is one that nobody knows', () => {
+  test('a result without its field is treated as unknown', () => {
     const history = (from: string): Operation<CasRegisterInput, CasRegisterOutput>[] => [
       done(1, 0, 1, { op: 'write', value: 'a' }, {}),
       done(2, 2, 3, cas(from, from), {}),
@@ -177,16 +177,16 @@ describe('compare-and-set registers', () => {
   });
 });
 
-describe('registers that are written once', () => {
+describe('write-once registers', () => {
   const write = (value: string): WriteOnceInput => ({ op: 'write', value });
   const read: WriteOnceInput = { op: 'read' };
 
-  test('accept one write', () => {
+  test('accept only one write', () => {
     const history = [1, 2].map((client) => done(client, 0, 9, write('a'), { ok: true }));
     expect(reasonOf(writeOnceRegisterModel, history)).toContain('the register is written once');
   });
 
-  test('refuse nothing before it', () => {
+  test('reject no write before the first', () => {
     expect(reasonOf(writeOnceRegisterModel, [done(1, 0, 1, write('a'), { ok: false })])).toBe(
       'client 1 was refused to write "a", and nobody else can have written before',
     );
@@ -194,12 +194,12 @@ describe('registers that are written once', () => {
     expect(reasonOf(writeOnceRegisterModel, history)).toBe('ok');
   });
 
-  test('need no pending write if nobody noticed one', () => {
+  test('omit a pending write that was never observed', () => {
     const history = [pending(2, 0, write('b')), done(1, 2, 3, read, { value: null })];
     expect(checkOperations(writeOnceRegisterModel, history).linearization).toEqual([[1]]);
   });
 
-  test('are not empty again', () => {
+  test('never become empty again', () => {
     const history = [done(1, 0, 1, write('a'), { ok: true }), done(2, 2, 3, read, { value: null })];
     expect(reasonOf(writeOnceRegisterModel, history)).toContain(
       'client 1 had written "a" (returned at 1) before client 2 read null (called at 2)',
@@ -239,7 +239,7 @@ describe('lists', () => {
     expect(reasonOf(appendListModel, [...appends, ...reads])).toBe(reason);
   });
 
-  test('an append that later reads lack', () => {
+  test('an append that is missing from later reads', () => {
     const history = [
       done(1, 0, 1, append(1), {}),
       done(2, 0, 30, append(2), {}),
@@ -250,7 +250,7 @@ describe('lists', () => {
     );
   });
 
-  test('appends in another order than theirs', () => {
+  test('a read that contradicts the real-time order of the appends', () => {
     const history = [
       done(1, 0, 1, append(1), {}),
       done(2, 2, 3, append(2), {}),
@@ -262,7 +262,7 @@ describe('lists', () => {
     );
   });
 
-  test('elements that were read and appended twice are searched', () => {
+  test('an element that was read and appended twice needs a search', () => {
     const history = [...appends, done(4, 0, 20, append(1), {})];
     expect(isSearched(appendListModel, history)).toBe(false);
     expect(isSearched(appendListModel, [...history, done(5, 1, 2, read, { values: [1] })])).toBe(
@@ -271,7 +271,7 @@ describe('lists', () => {
   });
 });
 
-describe('appended texts', () => {
+describe('strings with append', () => {
   const put = (value: string): AppendInput => ({ op: 'put', key: 'k', value });
   const append = (value: string): AppendInput => ({ op: 'append', key: 'k', value });
   const get: AppendInput = { op: 'get', key: 'k' };
@@ -335,7 +335,7 @@ describe('appended texts', () => {
     );
   });
 
-  test('a text whose put was replaced', () => {
+  test('a read of a string whose put was overwritten', () => {
     const history = [
       done(1, 0, 1, put('p'), {}),
       done(1, 2, 3, put('p'), {}),
@@ -347,7 +347,7 @@ describe('appended texts', () => {
     );
   });
 
-  test('an append that was over before what it was appended to', () => {
+  test('an append that completed before the string that it extends', () => {
     const history = [
       ...[0, 2].map((call) => done(1, call, call + 1, append('a'), {})),
       done(2, 4, 5, append('b'), {}),
@@ -359,7 +359,7 @@ describe('appended texts', () => {
     );
   });
 
-  test('one text of two appends is told apart by time, else searched', () => {
+  test('two equal appends are distinguished by time, or else by a search', () => {
     const twice = (secondCall: number) => [
       done(1, 0, 1, append('a'), {}),
       done(2, 2, 3, get, { value: 'a' }),
@@ -373,7 +373,7 @@ describe('appended texts', () => {
     expect(isSearched(appendModel, [...open, done(2, 2, 3, get, { value: 'a' })])).toBe(true);
   });
 
-  test('a text that two appends, or one, may have made is searched', () => {
+  test('a string that one or two appends may have built needs a search', () => {
     const history = [...texts, done(4, 0, 30, append('abc'), {})];
     expect(isSearched(appendModel, [...history, done(5, 1, 2, get, { value: 'abc' })])).toBe(true);
   });
@@ -420,7 +420,7 @@ describe('logs', () => {
     expect(reasonOf(logModel, [a, ...others])).toContain(reason);
   });
 
-  test('pending appends fill holes: the read ones first, the earliest called the lowest', () => {
+  test('pending appends fill the read holes first, then the rest in call order', () => {
     const history = [
       pending('late', 9, append('x')),
       pending('early', 0, append('x')),
@@ -437,7 +437,7 @@ describe('logs', () => {
     expect(reasonOf(logModel, late)).toContain('so there is an entry at index 1');
   });
 
-  test('an index before the first cannot be', () => {
+  test('an index before the first is illegal', () => {
     const history = [done(1, 0, 1, append('a'), { index: 0 })];
     expect(reasonOf(logModel, history)).toContain('before the first index');
     expect(reasonOf(createLogModel({ firstIndex: 0 }), history)).toBe('ok');

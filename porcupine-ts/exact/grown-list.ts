@@ -2,25 +2,25 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK, NONE } from './blocks/blocks.ts';
 import type { Decision, Evidence } from '../model/decision.ts';
-import { brief, type OperationText } from './words.ts';
+import { brief, type OperationText } from './operation-phrases.ts';
 import { BlockObject } from './blocks/block-object.ts';
 
-/** What an operation has to do with a list that only grows. */
+/** The effect of an operation on an append-only list. */
 export type ListEffect =
   | { readonly kind: 'append'; readonly value: unknown }
   | { readonly kind: 'read'; readonly values: readonly unknown[] }
-  /** Does nothing that anybody could see. */
+  /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
 
 /**
- * Decides lists that are empty at first and only grow by blocks (see `placeBlocks`): the lists that
- * were read are the beginnings of the longest one, so all reads, and all appends that were read,
- * are the initial block. An append that nobody read is a block of its own, after all of these.
+ * Decides a history of an initially empty, append-only list, using blocks (see `placeBlocks`).
+ * Every list that was read must be a prefix of the longest one, so all reads and all observed
+ * appends form the initial block. Each append that was never read is its own, later block.
  *
- * Does not qualify: an element that was read and that several operations may have appended.
+ * Returns undefined if an element that was read could come from more than one append.
  *
- * A pending append is left out unless its element was read. O(n log n), and linear in the number of
- * elements read: each list is compared with the longest once, element by element.
+ * A pending append is omitted unless its element was read. It takes O(n log n) and is linear in the
+ * number of elements read, because each list is compared with the longest one once.
  */
 export function decideGrownList<I, O>(
   part: Part<I, O>,
@@ -31,7 +31,7 @@ export function decideGrownList<I, O>(
 }
 
 class GrownList extends BlockObject<ListEffect> {
-  /** A read of the longest list. */
+  /** The read that returned the longest list. */
   private longest: number = NONE;
 
   constructor(part: Part<unknown, unknown>, effects: readonly ListEffect[]) {
@@ -62,7 +62,7 @@ class GrownList extends BlockObject<ListEffect> {
     return this.effects[operation]!.kind === 'append';
   }
 
-  /** Two reads of which neither is the beginning of the other. */
+  /** Finds two reads of which neither is a prefix of the other. */
   findDisagreement(): Evidence | undefined {
     const { elements, longest, words } = this;
     for (const [operation, effect] of this.effects.entries()) {
@@ -99,7 +99,7 @@ class GrownList extends BlockObject<ListEffect> {
     return undefined;
   }
 
-  /** Places the appends of the elements that were read. */
+  /** Assigns the appends of the elements that were read to the initial block. */
   private placeAppends(): Evidence | 'unqualified' | undefined {
     const { blocks, elements } = this;
     const appends = new Map<unknown, number>();
@@ -111,21 +111,29 @@ class GrownList extends BlockObject<ListEffect> {
     }
     for (const [place, element] of elements.entries()) {
       const append = appends.get(element);
-      // A map finds NaN, which equals nothing.
+      // A Map would match NaN, but the model compares with `===`, where NaN equals nothing.
       if (repeated.has(element) || Number.isNaN(element)) return 'unqualified';
       if (append === undefined) {
-        return this.cannotBe('element that nobody appended', place + 1, ', which nobody appended');
+        return this.explainImpossibleRead(
+          'element that nobody appended',
+          place + 1,
+          ', which nobody appended',
+        );
       }
       if (blocks.has(append)) {
-        return this.cannotBe('element read twice', place + 1, ' twice, and it was appended once');
+        return this.explainImpossibleRead(
+          'element read twice',
+          place + 1,
+          ' twice, and it was appended once',
+        );
       }
       blocks.place(append, INITIAL_BLOCK, 2 * place + 1);
     }
     return undefined;
   }
 
-  /** Whatever the order, nobody can have read this many elements of the longest list. */
-  private cannotBe(kind: string, length: number, why: string): Evidence {
+  /** Explains why no read can have returned the first `length` elements of the longest list. */
+  private explainImpossibleRead(kind: string, length: number, why: string): Evidence {
     const { longest, words } = this;
     const element = this.elements[length - 1];
     let reader = longest;

@@ -14,7 +14,7 @@ test.each([
   [50, 5],
   [50, 100],
   [200, 5],
-])('%i clients that write %i values over and over need no search', (clients, values) => {
+])('%i clients that repeatedly write %i values need no search', (clients, values) => {
   const workload = register({ keys: 1, values });
   for (let seed = 0; seed < 3; seed++) {
     const options = { clients, operations: 2000, pendingPercent: seed };
@@ -24,7 +24,7 @@ test.each([
   }
 });
 
-test('a stale read of a value that was written again and again is told in two operations', () => {
+test('a stale read of a repeated value is explained with two operations', () => {
   let at = 0;
   const done = (
     input: RegisterInput,
@@ -40,7 +40,7 @@ test('a stale read of a value that was written again and again is told in two op
   expect(minimise(registerModel, history, violation!).core).toEqual([31, 32]);
 });
 
-test('a stale read after 50 clients have changed a few values is found without a search', () => {
+test('a stale read among 50 clients and few values is found without a search', () => {
   const workload = casRegister({ keys: 1, values: 5 });
   const legal = closedLoop(workload, { clients: 50, operations: 3000 }, randomSource(1));
   let at = Math.max(...legal.map((each) => each.return ?? each.call));

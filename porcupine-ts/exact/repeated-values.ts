@@ -4,12 +4,14 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { Ring } from './ring.ts';
 import type { ValueEffect } from './unique-values.ts';
 
-/** Looks at open operations, for each operation of the part, after which it gives up. */
-const LOOKS_MAX = 2000;
+/**
+ * The search gives up after examining this many in-progress operations per operation of the part.
+ */
+const MAX_VISITS = 2000;
 
 /**
- * Finds a linearization of reads and writes of a register whose values were written several times,
- * in about linear time; undefined = it has found none, which proves nothing.
+ * Searches for a linearization of a register history with repeated values, in roughly linear time.
+ * Returns undefined if it finds none, which does not prove that none exists.
  */
 export function orderRepeatedValues<I, O>(
   { operations, timeline }: Part<I, O>,
@@ -18,16 +20,16 @@ export function orderRepeatedValues<I, O>(
 ): readonly number[] | undefined {
   const effects = operations.map(effectOf);
   if (effects.some(({ kind }) => kind === 'cas')) return undefined;
-  return new Backwards(timeline, effects).order(initial);
+  return new BackwardScan(timeline, effects).order(initial);
 }
 
-/** Nobody looks at what the register holds before the next write. */
+/** Marks a state in which the register may hold any value, because a write comes next. */
 const ANYTHING = Symbol('anything');
 
-/** When an operation is placed: at the present moment, or at the last one that was free. */
+/** Where an operation is placed: at the current point of the scan, or at the last free point. */
 type Way = 'now' | 'earlier';
 
-/** A choice that has another way, and all that has to be as it was to take it. */
+/** A backtracking point: the untried alternative, and the state to restore before trying it. */
 interface Choice {
   readonly at: number;
   readonly other: Way;
@@ -38,27 +40,29 @@ interface Choice {
 }
 
 /**
- * Goes through time from the end to the start, and places each operation when it comes to its call,
- * if it has not done so before. What is placed has to find a value in the register: that is `held`.
- * A write of that value makes the moment before it **free**: the register may have held anything.
- * There further writes can be placed, each with the reads of its value, that change nothing for
- * anybody else. So an operation whose value is not the one that is held goes to the last free
- * moment, or a write ends what is held now. Where both would do, the other way is tried if the
- * first comes to a dead end, but never twice with the same operations left.
+ * Builds a linearization by scanning the history backwards in time. An operation is placed at its
+ * call at the latest. `held` is the value that the operations placed so far need to find in the
+ * register.
+ *
+ * Placing a write of that value makes the point before it **free**, meaning that the register may
+ * hold anything there. Further writes can be inserted at a free point, each with its reads, without
+ * affecting other operations. An operation on a value other than `held` therefore either goes to
+ * the last free point, or a write of `held` is placed now. If both are possible, the search
+ * backtracks to the other option at a dead end, but never twice for the same remaining operations.
  */
-class Backwards {
+class BackwardScan {
   private readonly timeline: Timeline;
   private readonly effects: readonly ValueEffect[];
-  /** What is placed, in the order of the linearization. */
+  /** The placed operations, in linearization order. */
   private readonly sequence: Ring;
-  /** Operations that have returned after the present moment, and were called before it. */
+  /** The operations that are in progress at the current point of the scan. */
   private readonly open: Ring;
   private readonly isPlaced: Uint8Array;
   private readonly placed: number[] = [];
   private readonly choices: Choice[] = [];
   private readonly seen = new Set<string>();
   private held: unknown = ANYTHING;
-  /** The last free moment: before which operation, and when. */
+  /** The operation that follows the last free point. `freeAt` is that point's timeline position. */
   private freePlace: number;
   private freeAt = NEVER - 1;
   private looks = 0;
@@ -84,7 +88,7 @@ class Backwards {
     let at = entries.length - 1;
     let way: Way | undefined;
     while (at >= 0 || (this.held !== ANYTHING && this.held !== initial)) {
-      if (this.looks > LOOKS_MAX * operationCount) return undefined;
+      if (this.looks > MAX_VISITS * operationCount) return undefined;
       if (at >= 0 && this.passes(at, way)) {
         at--;
         way = undefined;
@@ -103,7 +107,7 @@ class Backwards {
     return order;
   }
 
-  /** Goes past a call or a return; false = its operation has no place. */
+  /** Processes one call or return. Returns false if its operation cannot be placed. */
   private passes(at: number, way: Way | undefined): boolean {
     const { entries, operationCount } = this.timeline;
     const entry = entries[at]!;
@@ -137,7 +141,7 @@ class Backwards {
     }
     const readers = isWrite ? this.openOnes('read', value) : [];
     if (isPending && readers.length === 0) return true;
-    // A write that ends what is held, and one to place at the last free moment.
+    // `ending` is a write of the held value, and `writer` is a write to put at the last free point.
     const ending = held === ANYTHING ? undefined : this.soonest(this.openOnes('write', held));
     const wasOpen = (one: number): boolean => timeline.returnAt[one]! > freeAt;
     const writers = isWrite ? [operation] : this.openOnes('write', value);
@@ -163,7 +167,7 @@ class Backwards {
     return true;
   }
 
-  /** Notes a choice; false = it led nowhere before, with the same operations left. */
+  /** Records a backtracking point. Returns false if the same situation was already explored. */
   private isNew(at: number, best: Way): boolean {
     const { held, freePlace, freeAt, open, seen } = this;
     const left: number[] = [];
@@ -179,7 +183,7 @@ class Backwards {
     return true;
   }
 
-  /** Goes back to where there was a choice. */
+  /** Restores the state of an earlier backtracking point. */
   private takeBack(at: number, { at: before, placed, held, freePlace, freeAt }: Choice): void {
     const { entries, operationCount } = this.timeline;
     for (let passed = Math.max(at, -1) + 1; passed <= before; passed++) {
@@ -205,14 +209,17 @@ class Backwards {
     this.freeAt = at;
   }
 
-  /** Before all that is placed, if nothing else is said. */
+  /** Inserts an operation into the linearization, by default at the front. */
   private place(operation: number, place: number = this.sequence.first): void {
     this.sequence.insert(operation, place);
     this.isPlaced[operation] = 1;
     this.placed.push(operation);
   }
 
-  /** A write at the last free moment, and behind it the reads of its value that were open then. */
+  /**
+   * Places a write at the last free point, followed by the reads of its value that were in progress
+   * then.
+   */
   private placeWithReaders(writer: number): void {
     const { freePlace, freeAt, timeline } = this;
     const { value } = this.effects[writer] as { readonly value: unknown };
@@ -222,7 +229,7 @@ class Backwards {
     }
   }
 
-  /** Open operations of a value that are not placed yet. */
+  /** Returns the unplaced in-progress operations with the given kind and value. */
   private openOnes(kind: 'read' | 'write', value: unknown): number[] {
     const { open, effects, isPlaced } = this;
     const found: number[] = [];
@@ -234,7 +241,7 @@ class Backwards {
     return found;
   }
 
-  /** The one whose call comes next: the others can wait. */
+  /** Returns the latest-called operation, which the backward scan must place soonest. */
   private soonest(operations: readonly number[]): number | undefined {
     let found: number | undefined;
     for (const each of operations) if (this.callOf(each) > this.callOf(found)) found = each;

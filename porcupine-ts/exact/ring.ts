@@ -1,21 +1,21 @@
 /**
- * Numbers in a circle, each of which can be taken out and, if all that was done since is undone
- * first, put back where it was (Knuth's dancing links). The circle begins and ends with `end`.
+ * A circular doubly linked list of integers, with `end` as its sentinel. A removed item can be put
+ * back in its old place if all later changes are undone first (Knuth's dancing links).
  */
 export class Ring {
   readonly end: number;
   private readonly before: Int32Array;
   private readonly after: Int32Array;
 
-  /** @param end the numbers are smaller */
+  /** @param end the sentinel, which must be greater than every item */
   constructor(end: number) {
     this.end = end;
-    // At first each is in a circle of its own, and to take it out changes nothing.
+    // Each item initially links to itself, so removing it has no effect.
     this.before = Int32Array.from({ length: end + 1 }, (_, item) => item);
     this.after = this.before.slice();
   }
 
-  /** The first one; `end` if there is none. */
+  /** The first item, or `end` if the list is empty. */
   get first(): number {
     return this.after[this.end]!;
   }

@@ -2,22 +2,26 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import type { Decision } from '../model/decision.ts';
 import { foundBy, textOfValue, type ValueEffect, writtenBy } from './unique-values.ts';
-import { brief, Words } from './words.ts';
+import { brief, OperationPhrases } from './operation-phrases.ts';
 
-/** An operation that has returned, and a value that the register held while it was open. */
-interface Sight {
+/** A completed operation, and a value that the register held at some point during it. */
+interface Observation {
   readonly operation: number;
   readonly call: number;
   readonly value: unknown;
 }
 
-/** Stands for the value of a compare-and-set: it has seen two, so that one of them is another. */
+/**
+ * The value observed by a successful compare-and-set. It saw two values, so one differs from any
+ * given value.
+ */
 const ANOTHER = Symbol('another value');
 
 /**
- * Finds an operation that found a value in the register although another value was there before,
- * and nobody was writing the first one from then on. That proves a part illegal in one pass through
- * time, however often its values were written. Undefined = there is none, which proves nothing.
+ * Looks for a stale read: an operation that observed a value although a different value was
+ * observed before it, and no write of its value was in progress since then. This proves a part
+ * illegal in one pass, even if values repeat. Returns undefined if there is none, which does not
+ * prove the part legal.
  */
 export function findStaleValue<I, O>(
   part: Part<I, O>,
@@ -26,11 +30,11 @@ export function findStaleValue<I, O>(
 ): Decision | undefined {
   const effects = part.operations.map(effectOf);
   const { entries, operationCount, callAt, returnAt } = part.timeline;
-  /** For each value the latest return of those who write it, of those called so far. */
+  /** For each value, the latest return among the writes of it that have been called so far. */
   const writtenUntil = new Map<unknown, number>([[initial, -1]]);
-  const sights = new LatestSights();
-  /** For each open operation the latest sight before it of a value that is not the one it found. */
-  const before = new Map<number, Sight>();
+  const observations = new LatestObservations();
+  /** For each in-progress operation, the latest earlier observation of a different value. */
+  const before = new Map<number, Observation>();
   for (const entry of entries) {
     const operation = entry % operationCount;
     const effect = effects[operation]!;
@@ -41,41 +45,42 @@ export function findStaleValue<I, O>(
         const until = writtenUntil.get(written.written) ?? -1;
         writtenUntil.set(written.written, Math.max(until, returnAt[operation]!));
       }
-      const sight = wanted && sights.otherThan(wanted.found);
-      if (sight !== undefined) before.set(operation, sight);
+      const observation = wanted && observations.otherThan(wanted.found);
+      if (observation !== undefined) before.set(operation, observation);
       continue;
     }
-    const sight = before.get(operation);
+    const observation = before.get(operation);
     before.delete(operation);
-    if (wanted && sight && (writtenUntil.get(wanted.found) ?? -1) < sight.call) {
-      return stale(part, effects, operation, sight);
+    if (wanted && observation && (writtenUntil.get(wanted.found) ?? -1) < observation.call) {
+      return stale(part, effects, operation, observation);
     }
     const value = shownBy(effect);
-    if (value !== undefined) sights.add({ operation, call: callAt[operation]!, value });
+    if (value !== undefined) observations.add({ operation, call: callAt[operation]!, value });
   }
   return undefined;
 }
 
-/** A value that the register held while the operation was open; undefined if it does not tell. */
+/** Returns a value that the register held during the operation, or undefined if none is known. */
 function shownBy(effect: ValueEffect): unknown {
   if (effect.kind === 'cas') return effect.held === true ? ANOTHER : undefined;
   return effect.kind === 'nothing' ? undefined : effect.value;
 }
 
-/** The sight that was called last, and the one that was called last of those of another value. */
-class LatestSights {
-  private last: Sight | undefined;
-  private other: Sight | undefined;
+/** Tracks the latest-called observation, and the latest-called one with a different value. */
+class LatestObservations {
+  private last: Observation | undefined;
+  private other: Observation | undefined;
 
-  add(sight: Sight): void {
+  add(observation: Observation): void {
     const { last, other } = this;
-    if (last === undefined || sight.call > last.call) {
-      this.last = sight;
-      if (last?.value !== sight.value) this.other = last;
-    } else if (sight.value !== last.value && sight.call > (other?.call ?? -1)) this.other = sight;
+    if (last === undefined || observation.call > last.call) {
+      this.last = observation;
+      if (last?.value !== observation.value) this.other = last;
+    } else if (observation.value !== last.value && observation.call > (other?.call ?? -1))
+      this.other = observation;
   }
 
-  otherThan(value: unknown): Sight | undefined {
+  otherThan(value: unknown): Observation | undefined {
     return this.last?.value === value ? this.other : this.last;
   }
 }
@@ -84,10 +89,10 @@ function stale(
   part: Part<unknown, unknown>,
   effects: readonly ValueEffect[],
   culprit: number,
-  sight: Sight,
+  observation: Observation,
 ): Decision {
-  const words = new Words(part, (operation) => textOfValue(effects[operation]!));
-  const earlier = sight.operation;
+  const words = new OperationPhrases(part, (operation) => textOfValue(effects[operation]!));
+  const earlier = observation.operation;
   const value = brief(foundBy(effects[culprit]!)!.found);
   return {
     verdict: 'illegal',

@@ -2,32 +2,35 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK } from './blocks/blocks.ts';
 import type { Decision, Evidence } from '../model/decision.ts';
-import { brief, type OperationText } from './words.ts';
+import { brief, type OperationText } from './operation-phrases.ts';
 import { BlockObject } from './blocks/block-object.ts';
 
-/** What an operation has to do with the value of a register. */
+/** The effect of an operation on a register. */
 export type ValueEffect =
   | { readonly kind: 'read' | 'write'; readonly value: unknown }
-  /** If the value is `from`, it becomes `to`. `held` says whether it was; undefined = unknown. */
+  /**
+   * Sets the value to `to` if it is `from`. `held` says whether it did, or is undefined if unknown.
+   */
   | {
       readonly kind: 'cas';
       readonly from: unknown;
       readonly to: unknown;
       readonly held: boolean | undefined;
     }
-  /** Does nothing that anybody could see. */
+  /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
 
 /**
- * Decides registers by blocks (see `placeBlocks`): the write of a value and the reads of it are
- * one, and a compare-and-set that succeeded joins the block of its new value to that of its old.
+ * Decides a register history with unique values, using blocks (see `placeBlocks`). A write and its
+ * reads form one block, and a successful compare-and-set joins the blocks of its old and new
+ * values.
  *
- * Does not qualify: a value that was read and that several operations may have written, or that the
- * register held at first and that was written, too; a compare-and-set that failed, or of which
- * nobody knows whether it did, if its old value may ever have been there.
+ * Returns undefined if a value that was read has several possible writers (the initial value counts
+ * as one), or if a failed or unknown compare-and-set expected a value that the register may have
+ * held.
  *
- * A pending operation is left out unless its value was read. That loses nothing: it can be taken
- * out of any linearization, since what acts between it and the next write does not look.
+ * A pending operation is omitted unless its value was read. This is safe, because nothing observes
+ * the register between that operation and the next write.
  */
 export function decideUniqueValues<I, O>(
   part: Part<I, O>,
@@ -40,15 +43,15 @@ export function decideUniqueValues<I, O>(
 
 class UniqueValues extends BlockObject<ValueEffect> {
   private readonly initial: unknown;
-  /** For each value the first operation that may have written it. */
+  /** For each value, the first operation that may have written it. */
   private readonly writers = new Map<unknown, number>();
   /** The values that several operations may have written. */
   private readonly repeated = new Set<unknown>();
-  /** The values that the register must have held, each with an operation that found it. */
+  /** Maps each value that the register must have held to an operation that observed it. */
   private readonly found = new Map<unknown, number>();
-  /** For each value the compare-and-set that replaced it. */
+  /** For each value, the compare-and-set that replaced it. */
   private readonly replacedBy = new Map<unknown, number>();
-  /** For each block the value it begins with. */
+  /** For each block, its first value. */
   private readonly firstValues: unknown[];
 
   constructor(part: Part<unknown, unknown>, initial: unknown, effects: readonly ValueEffect[]) {
@@ -66,7 +69,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
     return block === INITIAL_BLOCK ? `nobody wrote ${value} again` : `${value} was written once`;
   }
 
-  /** Finds out who wrote the values that were found, each of which one operation must have. */
+  /** Finds the writer of each observed value. Every such value must have exactly one. */
   findWriters(): Evidence | 'unqualified' | undefined {
     const { effects, writers, repeated, found } = this;
     for (const [operation, effect] of effects.entries()) {
@@ -78,18 +81,18 @@ class UniqueValues extends BlockObject<ValueEffect> {
     for (const [operation, effect] of effects.entries()) {
       const value = foundBy(effect);
       if (value === undefined || !this.returned(operation)) continue;
-      // NaN is no value that anybody can find.
+      // A Map would match NaN, but the model compares with `===`, where NaN equals nothing.
       if (Number.isNaN(value.found)) return 'unqualified';
       found.set(value.found, found.get(value.found) ?? operation);
     }
-    // The loop also takes the values that it adds.
+    // The loop also visits values that are added while it runs.
     for (const [value, finder] of found) {
       const writer = writers.get(value);
       if (value === this.initial ? writer !== undefined : repeated.has(value)) return 'unqualified';
       if (value === this.initial) continue;
       if (writer === undefined) return this.nobodyWrote(value, finder);
       const effect = effects[writer]!;
-      // It did succeed, whatever is known of its answer: its new value was found.
+      // Its new value was observed, so the compare-and-set succeeded even if its result is unknown.
       if (effect.kind === 'cas' && !found.has(effect.from)) found.set(effect.from, writer);
     }
     const looks = (effect: ValueEffect, operation: number): boolean =>
@@ -97,14 +100,14 @@ class UniqueValues extends BlockObject<ValueEffect> {
     return effects.some(looks) ? 'unqualified' : undefined;
   }
 
-  /** Is it a compare-and-set that may have found that its old value was not there? */
+  /** Returns true for a possibly failed compare-and-set whose failure would constrain the order. */
   private mayConstrain(effect: ValueEffect): boolean {
     if (effect.kind !== 'cas' || effect.held === true) return false;
     if (effect.held === undefined && this.found.has(effect.to)) return false;
     return this.writers.has(effect.from) || effect.from === this.initial;
   }
 
-  /** Fills the blocks, from the value that each begins with; says what belongs to none. */
+  /** Assigns operations to blocks. Returns evidence if an operation fits in none. */
   fillBlocks(): Evidence | undefined {
     const { effects, blocks, found } = this;
     const readers = new Map<unknown, number[]>();
@@ -129,11 +132,11 @@ class UniqueValues extends BlockObject<ValueEffect> {
       blocks.place(operation, block, 0);
       if (found.has(effect.value)) this.fillFrom(effect.value, block, 1, readers);
     }
-    const circle = [...this.replacedBy.values()].find((operation) => !blocks.has(operation));
-    return circle === undefined ? undefined : this.circular(circle);
+    const cycle = [...this.replacedBy.values()].find((operation) => !blocks.has(operation));
+    return cycle === undefined ? undefined : this.circular(cycle);
   }
 
-  /** Places the readers of a value, the compare-and-set that replaced it, and so on. */
+  /** Fills a block with the reads of a value, the compare-and-set that replaced it, and so on. */
   private fillFrom(
     first: unknown,
     block: number,
@@ -189,22 +192,22 @@ class UniqueValues extends BlockObject<ValueEffect> {
   }
 
   private circular(start: number): Evidence {
-    const circle = [start];
-    // Every value has one writer and was replaced once, so that following them back ends at the
-    // value that was searched for.
+    const cycle = [start];
+    // Every value has one writer and was replaced once, so following the writers leads back to
+    // `start`.
     for (;;) {
-      const { from } = this.effects[circle.at(-1)!] as { from: unknown };
+      const { from } = this.effects[cycle.at(-1)!] as { from: unknown };
       const before = this.writers.get(from)!;
       if (before === start) break;
-      circle.push(before);
+      cycle.push(before);
     }
     return {
       kind: 'values that come from each other',
       reason:
-        `${this.words.where}${circle.map((each) => this.words.did(each)).join('; ')}: ` +
+        `${this.words.where}${cycle.map((each) => this.words.did(each)).join('; ')}: ` +
         'each needs the value that another leaves, and none can be first',
       culprit: start,
-      operations: circle,
+      operations: cycle,
     };
   }
 
@@ -213,7 +216,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
   }
 }
 
-/** Reads, writes and changes in words. */
+/** Returns the phrases that describe a register operation. */
 export function textOfValue(effect: ValueEffect): OperationText {
   switch (effect.kind) {
     case 'write':
@@ -229,14 +232,16 @@ export function textOfValue(effect: ValueEffect): OperationText {
   }
 }
 
-/** The value that the operation leaves if it has its effect; undefined if it leaves the old one. */
+/**
+ * Returns the value that an operation writes if it takes effect, or undefined if it writes nothing.
+ */
 export function writtenBy(effect: ValueEffect): { readonly written: unknown } | undefined {
   if (effect.kind === 'write') return { written: effect.value };
   if (effect.kind !== 'cas' || effect.held === false) return undefined;
   return { written: effect.to };
 }
 
-/** The value that the register must have held for the answer that the operation has. */
+/** Returns the value that the register must have held to produce the operation's result. */
 export function foundBy(effect: ValueEffect): { readonly found: unknown } | undefined {
   if (effect.kind === 'read') return { found: effect.value };
   return effect.kind === 'cas' && effect.held === true ? { found: effect.from } : undefined;

@@ -2,31 +2,31 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK, NONE } from './blocks/blocks.ts';
 import type { Decision, Evidence } from '../model/decision.ts';
-import { brief, type OperationText } from './words.ts';
+import { brief, type OperationText } from './operation-phrases.ts';
 import { BlockObject } from './blocks/block-object.ts';
 
-/** What an operation has to do with a register that is written once. */
+/** The effect of an operation on a write-once register. */
 export type OnceEffect =
-  /** `wrote` says whether it was the one that wrote; undefined = unknown. */
+  /** `wrote` says whether this write succeeded, or is undefined if that is unknown. */
   | { readonly kind: 'write'; readonly value: unknown; readonly wrote: boolean | undefined }
-  /** null = nothing had been written. */
+  /** `value` is null if nothing had been written. */
   | { readonly kind: 'read'; readonly value: unknown }
   | { readonly kind: 'nothing' };
 
-/** Ranks in the one block: what acts before the write, the write, what acts after it. */
+/** The ranks in the single block: before the successful write, the write itself, and after it. */
 const BEFORE = 0;
 const WRITE = 1;
 const AFTER = 2;
 
 /**
- * Decides registers that are written once: all that there is to find is the write that wrote. Every
- * history qualifies.
+ * Decides a history of a write-once register, which only requires finding the successful write.
+ * This applies to every history.
  *
- * Of several that may have been it, the one called first is as good as any: whichever it is, those
- * that returned act at or after the write, so they must not return before it can be, and that is
- * what the time of their returns says; only the call of the writer itself makes a difference.
+ * If several writes may have succeeded, choosing the earliest-called one is safe. The other
+ * completed writes must take effect after the successful one whichever it is, so only its call time
+ * matters.
  *
- * @param effectOf - null must stand for no value
+ * @param effectOf - must use null for the absence of a value
  */
 export function decideWrittenOnce<I, O>(
   part: Part<I, O>,
@@ -45,7 +45,7 @@ class WrittenOnce extends BlockObject<OnceEffect> {
     return 'the register is written once and never cleared';
   }
 
-  /** Two operations that know of different values. */
+  /** Finds two operations that report different values, or two successful writes. */
   findDisagreement(): Evidence | undefined {
     let first = NONE;
     for (const [operation, effect] of this.effects.entries()) {
@@ -57,7 +57,7 @@ class WrittenOnce extends BlockObject<OnceEffect> {
       const other = this.effects[first] as { value: unknown };
       const twice = effect.kind === 'write' && this.effects[first]!.kind === 'write';
       if (effect.value === other.value && !twice) {
-        // Better a write, so that two of them are found.
+        // Remember a write rather than a read, so that a second successful write is detected.
         if (effect.kind === 'write') first = operation;
         continue;
       }
@@ -88,14 +88,17 @@ class WrittenOnce extends BlockObject<OnceEffect> {
     return undefined;
   }
 
-  /** The write that said so, or the first called that may have been it. */
+  /**
+   * Returns the write that reported success, or else the earliest-called one that may have
+   * succeeded.
+   */
   private findWriter(): number {
     const { effects } = this;
-    const said = effects.findIndex(
+    const claimedBy = effects.findIndex(
       (effect, operation) =>
         effect.kind === 'write' && effect.wrote === true && this.returned(operation),
     );
-    if (said !== NONE) return said;
+    if (claimedBy !== NONE) return claimedBy;
     const knowing = effects.find(
       (effect, operation) => this.returned(operation) && knowsValue(effect),
     ) as { value: unknown } | undefined;
@@ -136,7 +139,7 @@ class WrittenOnce extends BlockObject<OnceEffect> {
   }
 }
 
-/** Does it tell the value that was written? */
+/** Returns true if the effect reveals the value that was written. */
 function knowsValue(
   effect: OnceEffect,
 ): effect is Exclude<OnceEffect, { readonly kind: 'nothing' }> {

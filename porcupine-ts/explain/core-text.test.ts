@@ -6,7 +6,7 @@ import { counterModel, type CounterInput, type CounterOutput } from '../models/c
 import { registerModel, type RegisterInput, type RegisterOutput } from '../models/register.ts';
 import { done, pending } from '../testing/build-history.ts';
 import { describeMinimal, type DescribeMinimalOptions } from './core-text.ts';
-import { drawIntervals } from './interval-picture.ts';
+import { drawIntervals } from './interval-diagram.ts';
 import { minimise } from './minimise.ts';
 
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>;
@@ -31,10 +31,10 @@ const explained = (
   options?: DescribeMinimalOptions,
 ): string[] => explainedBy(registerModel, history, options);
 
-describe('the smallest contradiction in words', () => {
+describe('describeMinimal', () => {
   const stale = [write('w', 0, 1, 'a'), write('w', 2, 5, 'b'), read('reader', 7, 9, 'a')];
 
-  test('lists the answers by call with bars, stamps and clients, and counts the others', () => {
+  test('lists the core with bars, timestamps and clients, and counts the rest', () => {
     expect(explained(stale)).toEqual([
       'These 3 answers contradict each other:',
       '               operation  client  when',
@@ -51,13 +51,13 @@ describe('the smallest contradiction in words', () => {
     );
   });
 
-  test('says where operations are to be found, as the caller has it', () => {
+  test('shows the locations that the caller provides', () => {
     const lines = explained(stale, { placeOf: (index) => index + 10, placeName: 'line' });
     expect(lines[1]).toMatch(/^ +line {2}client {2}when$/);
     expect(lines[2]).toMatch(/ 10 {4}w {7}\[0, 1\] /);
   });
 
-  test('of one answer says that it is impossible', () => {
+  test('calls a single result impossible', () => {
     expect(explained([read('c', 0, 1, 'never')])).toEqual([
       'This answer is impossible:',
       '       operation  client  when',
@@ -65,7 +65,7 @@ describe('the smallest contradiction in words', () => {
     ]);
   });
 
-  test('counts large stamps from the first call shown', () => {
+  test('shows large timestamps relative to the first call', () => {
     const origin = 1_732_000_000_000_000;
     const late = stale.map((each) => ({
       ...each,
@@ -75,13 +75,13 @@ describe('the smallest contradiction in words', () => {
     expect(explained(late)[4]).toContain('[+7, +9]');
   });
 
-  test('cuts long values in the middle', () => {
+  test('shortens long values in the middle', () => {
     const [, , line = ''] = explained([read('c', 0, 1, 'x'.repeat(1000))]);
     expect(line).toMatch(/read\(\) -> "x+ \.\.\. x+"$/);
     expect(line.length).toBeLessThan(220);
   });
 
-  test('names no write that was over before, however often its value was written', () => {
+  test('omits writes that finished earlier, even if their value repeats', () => {
     const writes = Array.from({ length: 30 }, (_, i) =>
       write('w', 10 * i, 10 * i + 5, i % 2 === 0 ? 'same' : 'other'),
     );
@@ -95,7 +95,7 @@ describe('the smallest contradiction in words', () => {
     ]);
   });
 
-  test('of many answers lists the last, without bars', () => {
+  test('lists only the last operations of a large core, without bars', () => {
     const adds = Array.from({ length: 31 }, (_, i) =>
       done<CounterInput, CounterOutput>('c', 10 * i, 10 * i + 5, { op: 'add', delta: 1 }, {}),
     );
@@ -111,7 +111,7 @@ describe('the smallest contradiction in words', () => {
   });
 });
 
-describe('bars', () => {
+describe('interval bars', () => {
   const interval = (call: number, end?: number): RegisterOperation => ({
     clientId: call,
     call,
@@ -119,7 +119,7 @@ describe('bars', () => {
     ...(end === undefined ? {} : { return: end }),
   });
 
-  test('overlap exactly where the intervals do, which are closed', () => {
+  test('overlap exactly where the closed intervals do', () => {
     expect(drawIntervals([interval(0, 10), interval(5, 20), interval(20, 30)])).toEqual([
       '|---|      ',
       '  |-----|  ',
@@ -127,7 +127,7 @@ describe('bars', () => {
     ]);
   });
 
-  test('go on where nothing returned', () => {
+  test('extend to the end for a pending operation', () => {
     expect(drawIntervals([interval(0), interval(1, 2)])).toEqual(['|-...', '  |-|']);
   });
 });

@@ -1,32 +1,33 @@
 import type { Operation } from '../history/operation.ts';
-import { calledAt, hasTime, returnedAt } from '../history/when.ts';
+import { calledAt, hasTime, returnedAt } from '../history/format-time.ts';
 import type { Model } from '../model/model.ts';
 import { describeCall } from './describe.ts';
-import { drawIntervals } from './interval-picture.ts';
+import { drawIntervals } from './interval-diagram.ts';
 import type { MinimalHistory } from './minimise.ts';
 
-/** Settings of {@link describeMinimal}. */
+/** Options for {@link describeMinimal}. */
 export interface DescribeMinimalOptions {
-  /** Where the operation of this index is to be found. Default: the index. */
+  /** Maps an operation index to a location, such as a line number. Default: the index itself. */
   readonly placeOf?: ((index: number) => string | number) | undefined;
-  /** What kind of place that is, for the head of its column. Default: `operation`. */
+  /** The heading of the location column. Default: `operation`. */
   readonly placeName?: string | undefined;
 }
 
-/** Cores of more operations are listed without their picture. */
-const DRAWN_MAX = 8;
-/** Of larger cores only the last operations are listed. */
-const LISTED_MAX = 20;
-/** Longer descriptions are cut in the middle. */
-const CHARACTERS_MAX = 160;
-/** Stamps from here on are counted from the first call shown. */
+/** A core with more operations than this is listed without a diagram. */
+const MAX_DRAWN = 8;
+/** For a larger core, only this many of the last operations are listed. */
+const MAX_LISTED = 20;
+/** Longer descriptions are shortened in the middle. */
+const MAX_CHARACTERS = 160;
+/** If any timestamp is this large, all are shown relative to the first call. */
 const STAMP_MAX = 1_000_000;
 
 /**
- * The smallest contradiction for people, on several lines: what was answered, by call, with a bar
- * from call to return, client and stamps; and what is assumed about the others.
+ * Formats a minimal contradiction as several lines of text. It lists the operations in call order,
+ * each with a bar from call to return, its client and its timestamps, and then says what is assumed
+ * about the other operations.
  *
- * @param history - the one that was minimised
+ * @param history - the history that was minimised
  */
 export function describeMinimal<S, I, O>(
   model: Model<S, I, O>,
@@ -34,10 +35,10 @@ export function describeMinimal<S, I, O>(
   { core, relaxed, before, isMinimal }: MinimalHistory<I, O>,
   { placeOf = (index) => index, placeName = 'operation' }: DescribeMinimalOptions = {},
 ): string {
-  const listed = core.slice(-LISTED_MAX);
+  const listed = core.slice(-MAX_LISTED);
   const operations = listed.map((index) => history[index]!);
   const columns = [
-    ['', ...(core.length <= DRAWN_MAX ? drawIntervals(operations) : [])],
+    ['', ...(core.length <= MAX_DRAWN ? drawIntervals(operations) : [])],
     [placeName, ...listed.map((index) => String(placeOf(index)))],
     ['client', ...operations.map(({ clientId }) => String(clientId))],
     ['when', ...stamps(operations)],
@@ -54,7 +55,7 @@ export function describeMinimal<S, I, O>(
   return [
     isMinimal ? `${title}:` : `${title} (there may be fewer that do; the budget was used up):`,
     ...rows,
-    ...(core.length > LISTED_MAX ? [`  and ${core.length - LISTED_MAX} earlier ones`] : []),
+    ...(core.length > MAX_LISTED ? [`  and ${core.length - MAX_LISTED} earlier ones`] : []),
     ...earlier(before.length),
     ...others(relaxed.length),
   ].join('\n');
@@ -72,10 +73,7 @@ function others(count: number): string[] {
   return [`no matter when ${who} took effect after ${whose}, if at all`];
 }
 
-/**
- * `[1.2 s, 1.3 s]`, or by stamps `[10, 20]`; of large stamps, such as times of day, only what they
- * differ in.
- */
+/** Formats intervals as `[1.2 s, 1.3 s]` or `[10, 20]`. Large timestamps are shown as offsets. */
 function stamps(operations: readonly Operation<unknown, unknown>[]): string[] {
   if (operations.every(hasTime)) {
     return operations.map((operation) => {
@@ -96,9 +94,9 @@ function widest(column: readonly string[]): number {
   return Math.max(...column.map((cell) => cell.length));
 }
 
-/** Where values are long, their ends tell most: a list grows there. */
+/** Shortens a long description, keeping both ends because lists grow at the end. */
 function shorten(text: string): string {
-  if (text.length <= CHARACTERS_MAX) return text;
-  const half = CHARACTERS_MAX / 2;
+  if (text.length <= MAX_CHARACTERS) return text;
+  const half = MAX_CHARACTERS / 2;
   return `${text.slice(0, half)} ... ${text.slice(-half)}`;
 }

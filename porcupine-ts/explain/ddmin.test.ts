@@ -5,7 +5,7 @@ import { ddmin } from './ddmin.ts';
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
 describe('ddmin', () => {
-  test('finds what is needed wherever it is, in order', () => {
+  test('finds the needed items at any position, and keeps their order', () => {
     const subset = fc.uniqueArray(fc.nat(199), { minLength: 1, maxLength: 6 });
     fc.assert(
       fc.property(subset, (needed) => {
@@ -15,7 +15,7 @@ describe('ddmin', () => {
     );
   });
 
-  test('asks about a number of lists that grows with the logarithm of their length', () => {
+  test('evaluates the predicate a logarithmic number of times', () => {
     const count = (length: number): number => {
       let asked = 0;
       ddmin(numbers(length), (kept) => {
@@ -28,7 +28,7 @@ describe('ddmin', () => {
     expect(count(100_000)).toBeLessThan(2 * count(1000));
   });
 
-  test('leaves nothing that could go, where shorter lists may have what longer ones lack', () => {
+  test('returns a 1-minimal list even for a non-monotone predicate', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 12 }), fc.infiniteStream(fc.boolean()), (n, coins) => {
         const answers = new Map<string, boolean>();
@@ -44,11 +44,11 @@ describe('ddmin', () => {
     );
   });
 
-  test('gives up what is at the front first', () => {
+  test('removes items from the front first', () => {
     expect(ddmin(numbers(10), (kept) => kept.length >= 2)).toEqual([8, 9]);
   });
 
-  test('an empty list stays as it is', () => {
+  test('returns an empty list unchanged', () => {
     expect(ddmin([], () => true)).toEqual([]);
   });
 });

@@ -1,15 +1,14 @@
 /**
- * Makes a list smaller as long as a property holds: the minimising delta debugging of Zeller &
- * Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002), with removals only. The
- * subsets of their algorithm are tried as well, as complements, when there are two chunks.
+ * Shrinks a list while a property still holds, using the delta debugging of Zeller & Hildebrandt,
+ * "Simplifying and Isolating Failure-Inducing Input" (2002). It only tries complements, which for
+ * two chunks are also the subsets.
  *
- * The result is 1-minimal: the property is lost without any single one of its items. For k items
- * that are needed among n, about 2 k log2(n / k) questions are asked if the property of a list
- * implies that of all longer ones. Items are given up from the front, so those that are best kept
- * come last.
+ * The result is 1-minimal: removing any single item breaks the property. If the property is
+ * monotone and k of n items are needed, it is evaluated about 2 k log2(n / k) times. Items are
+ * removed from the front first, so put those that you would rather keep last.
  *
  * @param items - a list that has the property
- * @param holds - asked about lists in the given order; must answer the same to the same list
+ * @param holds - a deterministic predicate, called with sublists in their original order
  */
 export function ddmin<T>(items: readonly T[], holds: (kept: readonly T[]) => boolean): T[] {
   let kept = [...items];
@@ -20,7 +19,7 @@ export function ddmin<T>(items: readonly T[], holds: (kept: readonly T[]) => boo
       if (holds(fewer)) kept = fewer;
       else start += chunk;
     }
-    // Where the property is not monotone, a loss at one place may allow another at an earlier one.
+    // Repeat at size 1, because for a non-monotone property one removal may enable an earlier one.
     if (chunk > 1) chunk = Math.ceil(chunk / 2);
     else if (kept.length === before) chunk = 0;
   }

@@ -1,8 +1,8 @@
 import type { Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
-import { calledAt, returnedAt } from '../history/when.ts';
+import { calledAt, returnedAt } from '../history/format-time.ts';
 
-/** The operation on one line: `client 3: get("x") -> "a", [10, 20]`. */
+/** Formats an operation on one line, with its client and its call and return times. */
 export function describeOperation<S, I, O>(
   model: Model<S, I, O>,
   operation: Operation<I, O>,
@@ -12,7 +12,7 @@ export function describeOperation<S, I, O>(
   return `client ${String(operation.clientId)}: ${what} (called at ${calledAt(operation)}, ${end})`;
 }
 
-/** Input and output on one line: `get("x") -> "a"`. */
+/** Formats an operation's input and output on one line, for example `get("x") -> "a"`. */
 export function describeCall<S, I, O>(
   model: Pick<Model<S, I, O>, 'describeOperation'>,
   { input, output }: Pick<Operation<I, O>, 'input' | 'output'>,
@@ -22,7 +22,7 @@ export function describeCall<S, I, O>(
   );
 }
 
-/** The metadata of an operation on one line; undefined if it has none. */
+/** Formats an operation's metadata on one line. Returns undefined if it has none. */
 export function describeMetadata(
   model: Pick<Model<unknown, unknown, unknown>, 'describeOperationMetadata'>,
   metadata: unknown,
@@ -31,7 +31,7 @@ export function describeMetadata(
   return model.describeOperationMetadata?.(metadata) ?? describeJson(metadata);
 }
 
-/** The state on one line. */
+/** Formats a state on one line. */
 export function describeState<S>(model: { describeState?(state: S): string }, state: S): string {
   return model.describeState?.(state) ?? describeJson(state);
 }

@@ -15,11 +15,11 @@ const twoKeys = { keys: 2, values: 3 };
 
 interface Planted<I, O> {
   readonly history: readonly Operation<I, O>[];
-  /** Index of the only operation that is not as a correct object would have answered. */
+  /** Index of the one operation whose result was replaced. */
   readonly fault: number;
 }
 
-/** A legal history in which one answer was replaced; it may be legal all the same. */
+/** Generates a legal history and replaces one result. The history may still be legal. */
 function planted<S, I, O>(
   workload: FaultyWorkload<S, I, O>,
   options: LoopOptions,
@@ -37,12 +37,12 @@ function planted<S, I, O>(
   return { history, fault };
 }
 
-/** The operation when its answer does not count. */
+/** Returns the pending version of an operation. */
 function relaxed<I, O>({ clientId, input, call }: Operation<I, O>): Operation<I, O> {
   return { clientId, input, call };
 }
 
-/** Illegal by the definition, whatever the others did; and legal without any one of its answers. */
+/** Asserts by brute force that the core is illegal, and legal without any one of its results. */
 function expectMinimal<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -66,7 +66,7 @@ function expectMinimal<S, I, O>(
   }
 }
 
-/** Illegal whichever of the operations before the core took effect. */
+/** Asserts that the core is illegal whichever of the earlier operations took effect. */
 function expectIndependent<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -97,7 +97,7 @@ function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
       illegal++;
       const minimal = minimise(model, history, violation);
       expect(minimal.isMinimal).toBe(true);
-      // An operation that was never asked for is wrong with its answer and without.
+      // A mutated input is wrong with or without its result, so it need not be in the core.
       if (workload.confuse === undefined) expect(minimal.core).toContain(fault);
       expectMinimal(model, history, minimal);
       expect(minimise(model, history, violation)).toEqual(minimal);
@@ -107,7 +107,7 @@ function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
   expect(illegal).toBeGreaterThan(10);
 }
 
-describe('the core is illegal, cannot do without any of its answers, and has the fault', () => {
+describe('the core is illegal, is minimal, and contains the planted error', () => {
   test('versioned-kv', () => minimalCores(workloads.versionedKv(twoKeys)));
   test('versioned-kv-lab', () => minimalCores(workloads.versionedKv(twoKeys, 'lab')));
   test('lock', () => minimalCores(workloads.lock(twoKeys)));
@@ -122,7 +122,7 @@ describe('the core is illegal, cannot do without any of its answers, and has the
   test('counter', () => minimalCores(workloads.counter(twoKeys)));
 });
 
-test('of hundreds of operations, those that matter are left', () => {
+test('hundreds of operations are reduced to the few that matter', () => {
   const workload = workloads.versionedKv({ keys: 3, values: 1000 });
   const { model } = workload;
   const sizes: number[] = [];
@@ -141,7 +141,7 @@ test('of hundreds of operations, those that matter are left', () => {
   expect(sizes.toSorted((a, b) => a - b)[sizes.length >> 1]).toBeLessThanOrEqual(3);
 });
 
-test('a budget that is used up leaves a core that is larger, and says so', () => {
+test('an exhausted budget gives a larger core that is marked as not minimal', () => {
   const workload = workloads.register({ keys: 1, values: 1000 });
   const legal = closedLoop(workload, { operations: 200, clients: 5 }, randomSource(1));
   const last = { clientId: 'last', call: 1e6, return: 1e6, input: { op: 'read', key: 'k0' } };

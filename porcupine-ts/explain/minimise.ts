@@ -9,12 +9,12 @@ import { simplifyPart } from '../search/simplify-part.ts';
 import { searchRelaxed } from './relaxed-search.ts';
 import { StatesBefore } from './states-before.ts';
 
-/** Settings of {@link minimise}. */
+/** Options for {@link minimise}. */
 export interface MinimiseOptions {
   /**
-   * Budget over all trials: each costs half as many steps as it has operations, and those of a
-   * search if it takes one. When it is used up, what was reached by then is the result. A step
-   * takes in the order of a microsecond at most. Default: 2,000,000.
+   * The step budget for all trials. A trial costs half a step per operation, plus the steps of any
+   * search. When the budget runs out, the best result so far is returned. A step takes at most
+   * about a microsecond. Default: 2,000,000.
    */
   readonly maxSteps?: number | undefined;
 }
@@ -22,50 +22,53 @@ export interface MinimiseOptions {
 /** The smallest contradiction found in an illegal history. */
 export interface MinimalHistory<I, O> {
   /**
-   * Indices of the operations whose answers contradict each other, by call. Of the whole history
-   * that was given, as all indices here.
+   * The operations whose results contradict each other, in call order. All indices in this type
+   * refer to the original history.
    */
   readonly core: readonly number[];
   /**
-   * Indices of operations of which nothing is assumed but that they were called: they may have
-   * taken effect at any time after that, or never, and the core is contradictory all the same.
+   * Operations that are treated as pending. The core is contradictory whether they took effect at
+   * any time after their call, or never.
    */
   readonly relaxed: readonly number[];
   /**
-   * Indices of operations that had returned before the core began. Nothing more is assumed of them:
-   * whichever of them took effect, and in whatever order, the core is contradictory.
+   * Operations that returned before the core started. The core is contradictory whichever of them
+   * took effect, in any order.
    */
   readonly before: readonly number[];
   /**
-   * All of these operations by index, an illegal history: the relaxed ones as pending ones, those
-   * before the core without their answers.
+   * An illegal history made of all these operations. The relaxed ones are pending, and those before
+   * the core have no results.
    */
   readonly history: readonly Operation<I, O>[];
   /**
-   * Without any one answer of the core, the rest is no contradiction, or could not be decided with
-   * the steps of one trial. False if the budget was used up before this was known.
+   * True if removing any one result from the core makes it legal, or undecidable within one trial.
+   * False if the budget ran out before this was established.
    */
   readonly isMinimal: boolean;
 }
 
 /** The default of {@link MinimiseOptions.maxSteps}. */
-const STEPS_MAX = 2_000_000;
-/** A trial may take at least so many steps of the general search. */
+const MAX_STEPS = 2_000_000;
+/** Minimum step limit for the search in one trial. */
 const TRIAL_STEPS_MIN = 25_000;
-/** Or so many times those of the first one: pending operations make a search longer. */
+/**
+ * A trial may take this many times the steps of the first, because pending operations slow the
+ * search.
+ */
 const TRIAL_FACTOR = 4;
-/** How far the first window reaches to either side, in operations. */
+/** Initial radius of the window of operations around the evidence. */
 const WINDOW_FIRST = 4;
 
 /**
- * Finds a smallest set of operations of an illegal history whose answers alone are contradictory,
- * by delta debugging over operations (see {@link ddmin}); all others are relaxed, so that the
- * result proves the violation (see {@link Relaxation}).
+ * Finds a minimal set of operations in an illegal history whose results contradict each other,
+ * using delta debugging (see {@link ddmin}). All other operations are relaxed rather than removed,
+ * so the result still proves the violation (see {@link Relaxation}).
  *
- * Smallest means that no single answer can be left out, not that no other set is smaller. The same
- * arguments give the same result.
+ * Minimal means that no single result can be dropped. A different, smaller set may exist. The
+ * result is deterministic.
  *
- * @param violation - of this history, from `checkOperations` with this model; where to begin
+ * @param violation - the violation that `checkOperations` reported for this history and model
  */
 export function minimise<S, I, O>(
   model: Model<S, I, O>,
@@ -74,7 +77,7 @@ export function minimise<S, I, O>(
   options: MinimiseOptions = {},
 ): MinimalHistory<I, O> {
   const part = partOf(model, history, violation);
-  const trials = new Trials(model, part, options.maxSteps ?? STEPS_MAX);
+  const trials = new Trials(model, part, options.maxSteps ?? MAX_STEPS);
   const kept = shrink(trials, part, violation);
   const { operations, indices } = trials.relaxation.keeping(kept);
   const core = new Set(kept.map((operation) => part.indices[operation]!));
@@ -93,7 +96,7 @@ export function minimise<S, I, O>(
   };
 }
 
-/** The illegal part: the others say nothing about it. */
+/** Returns the part that contains the violation. The other parts are irrelevant to it. */
 function partOf<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -106,7 +109,7 @@ function partOf<S, I, O>(
   return { key: partition, operations, indices, timeline: buildTimeline(operations) };
 }
 
-/** The operations that are left, by call. */
+/** Returns the operations of the minimal core, in call order. */
 function shrink<I, O>(
   trials: Trials<I, O>,
   part: Part<I, O>,
@@ -118,14 +121,14 @@ function shrink<I, O>(
   const named = new Set([...operations, index]);
   const isEvidence = (operation: number): boolean => named.has(part.indices[operation]!);
   const last = returned.filter(isEvidence).reduce((a, b) => Math.max(a, returnAt[b]!), 0);
-  // What returned later is not needed, if the culprit is where it first shows.
+  // Try dropping everything that returned after the operation that exposes the violation.
   const until = [returnAt[culprit]!, last]
     .map((end) => returned.filter((operation) => returnAt[operation]! <= end))
     .find((some) => trials.isIllegal(some));
   const scope = until ?? returned;
   const evidence = scope.filter(isEvidence);
   const start = firstWindow(trials, scope, evidence, isEvidence) ?? scope;
-  // Reads go first: relaxed they cost little, while every pending write makes a trial longer.
+  // Remove reads first. Relaxing a read is cheap, but every pending write slows down later trials.
   const rank = (operation: number): number =>
     isEvidence(operation) ? 2 : trials.isReadOnly(operation) ? 0 : 1;
   const groups = [0, 1].map((wanted) => start.filter((operation) => rank(operation) === wanted));
@@ -141,7 +144,7 @@ function shrink<I, O>(
   );
 }
 
-/** The evidence, with as few as possible of the operations called just before or after its end. */
+/** Returns the smallest doubling window around the evidence that is still illegal, if any. */
 function firstWindow<I, O>(
   trials: Trials<I, O>,
   scope: readonly number[],
@@ -159,7 +162,7 @@ function firstWindow<I, O>(
   return undefined;
 }
 
-/** Judges relaxed forms of one part, each within limits and all within a budget. */
+/** Checks relaxed versions of one part, within a per-trial limit and a total budget. */
 class Trials<I, O> {
   readonly relaxation: Relaxation<I, O>;
   private readonly model: Model<unknown, I, O>;
@@ -167,7 +170,7 @@ class Trials<I, O> {
   private stepsLeft: number;
   private trialSteps = Infinity;
   private readonly statesBefore: StatesBefore<unknown, I, O>;
-  /** Did the last trial that was illegal assume that earlier operations were over? */
+  /** True if the last illegal trial treated the earlier operations as finished. */
   private hasStart = false;
 
   constructor(model: Model<unknown, I, O>, part: Part<I, O>, maxSteps: number) {
@@ -178,23 +181,23 @@ class Trials<I, O> {
     this.statesBefore = new StatesBefore(model, part);
   }
 
-  /** Position before which all that returned is over; 0 if nothing like that was assumed. */
+  /** Returns the position before which completed operations were treated as finished, or 0. */
   startOf(kept: readonly number[]): number {
     return this.hasStart ? this.firstCall(kept) : 0;
   }
 
-  /** Was the budget used up before a trial could run? */
+  /** True once the step budget is used up. */
   get isExhausted(): boolean {
     return this.stepsLeft <= 0;
   }
 
-  /** Does its answer say that the operation changed nothing? */
+  /** Returns true if the operation's result shows that it changed nothing. */
   isReadOnly(operation: number): boolean {
     const { input, output } = this.part.operations[operation]!;
     return output !== undefined && this.model.isReadOnly?.(input, output) === true;
   }
 
-  /** Is the part illegal if only these answers count? False, too, if that could not be decided. */
+  /** Returns true if the part is provably illegal when only these operations keep their results. */
   isIllegal(kept: readonly number[]): boolean {
     if (this.isExhausted || kept.length === 0) return false;
     const relaxed = this.relaxation.keeping(kept);

@@ -3,21 +3,20 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 
 /**
- * Weaker forms of one part of a history, in which only the answers of some operations count.
+ * Builds weaker versions of a part, in which only some operations keep their results.
  *
- * An operation whose answer is not to count is never just deleted: somebody may have read what it
- * wrote. It is **relaxed**: pending from its call on, so that it may have taken effect at any time
- * after that, or never. That holds for reads and refused writes, too: that they changed nothing is
- * known from their answers. Only pending operations called after the last answer that counts are
- * left out, since no order has to place them before that answer, and none may.
+ * The other operations cannot simply be deleted, because something may have read what they wrote.
+ * Instead they are **relaxed** into pending operations, which may take effect at any time after
+ * their call, or never. This includes reads and rejected writes, because only their results show
+ * that they changed nothing. Only operations called after the last kept result are omitted, because
+ * they cannot be ordered before it.
  *
- * So each linearization of the part, up to that answer, is one of the relaxed part. If the relaxed
- * part has none, then the part has none either: the answers that count contradict each other,
- * whatever was made of all others.
+ * Every linearization of the part, up to that result, is also one of the relaxed part. So if the
+ * relaxed part is illegal, the original is too, and the kept results alone are contradictory.
  */
 export class Relaxation<I, O> {
   private readonly part: Part<I, O>;
-  /** Each operation as it is when relaxed. */
+  /** The pending version of each operation. */
   private readonly pending: readonly Operation<I, O>[];
 
   constructor(part: Part<I, O>) {
@@ -30,8 +29,8 @@ export class Relaxation<I, O> {
   }
 
   /**
-   * The part in which only the answers of these operations count; all of them returned.
-   * @param from - position; what returned before it is left out. Default: nothing is
+   * Returns the part in which only the completed operations in `kept` keep their results.
+   * @param from - operations that returned before this position are omitted; default: none are
    */
   keeping(kept: readonly number[], from: number = 0): Part<I, O> {
     const { key, operations, indices, timeline } = this.part;
@@ -42,7 +41,7 @@ export class Relaxation<I, O> {
       counts[operation] = 1;
       horizon = Math.max(horizon, returnAt[operation]!);
     }
-    // The operations called before the horizon, numbered anew; those that count are among them.
+    // Renumber the operations that were called before the horizon, which include all kept ones.
     const renumbered = new Int32Array(operationCount).fill(-1);
     const chosen: number[] = [];
     for (let operation = 0; operation < operationCount; operation++) {
@@ -71,7 +70,7 @@ export class Relaxation<I, O> {
   }
 }
 
-/** The operations of a part that returned, by call. */
+/** Returns the completed operations of a part, in call order. */
 export function returnedByCall({ timeline }: Part<unknown, unknown>): number[] {
   const { entries, operationCount, returnAt } = timeline;
   return Array.from(entries).filter(

@@ -12,7 +12,7 @@ import { searchRelaxed } from './relaxed-search.ts';
 const histories = 1000;
 const oneKey = { keys: 1, values: 3 };
 
-/** A short history of one key with many operations that never return, and a doubtful answer. */
+/** Generates a short one-key history with many pending operations and one possibly wrong result. */
 function doubtful<S, I, O>(workload: FaultyWorkload<S, I, O>, seed: number): Operation<I, O>[] {
   const random = randomSource(seed);
   const options = { operations: 4 + random.below(4), clients: 3, pendingPercent: 40 };

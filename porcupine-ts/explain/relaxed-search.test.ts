@@ -13,7 +13,7 @@ const partOf = <I, O>(operations: readonly Operation<I, O>[]): Part<I, O> => ({
   timeline: buildTimeline(operations),
 });
 
-/** The model, and how often it was asked. */
+/** Wraps a model to count its calls. */
 function counting<S, I, O>(model: Model<S, I, O>): { model: Model<S, I, O>; asked: () => number } {
   let count = 0;
   const step: typeof model.step = (state, input, output) => {
@@ -23,19 +23,19 @@ function counting<S, I, O>(model: Model<S, I, O>): { model: Model<S, I, O>; aske
   return { model: { ...model, step }, asked: () => count };
 }
 
-test('work that the model has no part in counts as steps: the many candidates', () => {
+test('visiting many candidates counts towards the step limit', () => {
   const adds = Array.from({ length: 1000 }, (_, index) => {
     return { clientId: index, call: 0, return: 1, input: { op: 'add', delta: 1 } as const };
   });
   const { model, asked } = counting(counterModel);
-  // Half a million pairs of a return and an operation that is open at it.
+  // There are half a million pairs of a return and an operation in progress at it.
   expect(searchRelaxed(model, partOf(adds), 7000)).toEqual({ isIllegal: false, steps: 7000 });
   expect(asked()).toBe(0);
   searchRelaxed(model, partOf(adds), 9000);
   expect(asked()).toBeGreaterThan(0);
 });
 
-test('and the pending operations that were used, and the texts of states', () => {
+test('used pending operations and long states count towards the step limit', () => {
   const text: Model<string, string, string> = {
     name: 'text',
     init: () => '',
@@ -54,7 +54,7 @@ test('and the pending operations that were used, and the texts of states', () =>
     searchRelaxed(model, partOf<string, string>([...calls, last]), 2000);
     return asked();
   };
-  // Where nothing else counts, each of the 500 calls is used once.
+  // With short states, each of the 500 calls is used once.
   expect(askedWithin('a')).toBeGreaterThan(200);
   expect(askedWithin('a'.repeat(1000))).toBeLessThan(100);
 });

@@ -4,42 +4,38 @@ import type { Model } from '../model/model.ts';
 import { contentKeyIfAny } from '../search/content-key.ts';
 import { INITIAL_STATE, NO_STATE, States } from '../search/states.ts';
 
-/**
- * So much work that is no application of the model counts as a step: characters of states, or
- * operations that are gone through.
- */
+/** The amount of other work, in state characters or visited operations, that counts as one step. */
 const WORK_PER_STEP = 64;
 
-/** What {@link searchRelaxed} found, and in how many steps: model calls, or as much work. */
+/** The result of {@link searchRelaxed}, and its cost in model calls or equivalent work. */
 export interface RelaxedOutcome {
   readonly isIllegal: boolean;
   readonly steps: number;
 }
 
-/** A point of the search. */
+/** A node of the search. */
 interface Configuration {
-  /** Number of returns, by time, whose operations are all placed. */
+  /** Number of leading operations, in return order, that are all placed. */
   readonly front: number;
-  /** Bit i: is the operation of return `front + i` placed? Bit 0 is never set. */
+  /** Bit i is set if operation `front + i` in return order is placed. Bit 0 is never set. */
   readonly ahead: bigint;
   readonly state: number;
-  /** Classes of the pending operations that took effect, sorted; one entry for each of them. */
+  /** The class of each pending operation that has taken effect, sorted. */
   readonly used: readonly number[];
 }
 
 /**
- * Is a part with few answers and many pending operations illegal?
+ * Checks whether a part with few results and many pending operations is illegal.
  *
- * `PartitionSearch` tries every subset of the pending operations, two to the power of their number.
- * Here configurations come in the order of how many of them took effect. One that has used a
- * superset of the pending operations of another, and is like it otherwise, is dropped: whatever can
- * follow it can follow the other. Pending operations of equal inputs are interchangeable, so they
- * are used in the order of their calls. For a register this leaves a handful of subsets for each
- * state.
+ * `PartitionSearch` would try every subset of the pending operations. This search visits
+ * configurations in order of how many pending operations they use, and drops one that uses a
+ * superset of an otherwise equal one, because it can reach nothing new. Pending operations with
+ * equal inputs are interchangeable, so they are used in call order. For a register, this leaves
+ * only a few subsets per state.
  *
- * It is made for small parts: it remembers configurations as text.
+ * It is meant for small parts, because it stores configurations as strings.
  *
- * @param maxSteps - beyond it the part is not called illegal
+ * @param maxSteps - if this is exceeded, the part is not reported as illegal
  */
 export function searchRelaxed<S, I, O>(
   model: Model<S, I, O>,
@@ -53,18 +49,18 @@ export function searchRelaxed<S, I, O>(
 
 class RelaxedSearch<S, I, O> {
   private applications = 0;
-  /** Operations gone through. */
+  /** Number of operations visited, which counts towards the steps. */
   private visits = 0;
   private readonly part: Part<I, O>;
   private readonly states: States<S, I, O>;
   private readonly readOnly: Uint8Array;
-  /** For each return: the returns from it on whose calls came before it, the latest first. */
+  /** For each return, the operations in progress just before it, by descending return rank. */
   private readonly candidatesAt: readonly (readonly number[])[];
-  /** The pending operations of equal inputs, by call. */
+  /** The pending operations, grouped by equal input and in call order. */
   private readonly classes: readonly (readonly number[])[];
-  /** For each number of pending operations that took effect, configurations to go on from. */
+  /** The configurations to explore, by the number of pending operations that they use. */
   private readonly layers: Configuration[][] = [[]];
-  /** By front, placed operations and state: the sets of pending operations it was reached with. */
+  /** For each front, placed set and state, the sets of pending operations that have reached it. */
   private readonly visited = new Map<string, (readonly number[])[]>();
 
   constructor(
@@ -89,7 +85,7 @@ class RelaxedSearch<S, I, O> {
   run(maxSteps: number): RelaxedOutcome {
     const { returnedCount } = this.part.timeline;
     this.offer({ front: 0, ahead: 0n, state: INITIAL_STATE, used: [] });
-    // Layers are added while they are gone through.
+    // The loop also visits layers that are added while it runs.
     for (const layer of this.layers) {
       for (let next = layer.pop(); next !== undefined; next = layer.pop()) {
         if (next.front === returnedCount || this.steps > maxSteps) {
@@ -103,7 +99,7 @@ class RelaxedSearch<S, I, O> {
     return { isIllegal: true, steps: this.steps };
   }
 
-  /** To be looked at later, with all read-only operations placed that are legal in its state. */
+  /** Queues a configuration, after placing every read-only operation that is legal in its state. */
   private offer(configuration: Configuration): void {
     let { front, ahead } = configuration;
     const { state, used } = configuration;
@@ -127,7 +123,7 @@ class RelaxedSearch<S, I, O> {
 
   private placeReturned({ front, ahead, state, used }: Configuration): void {
     const { byReturn } = this.part.timeline;
-    // The last of them is tried first: what returned earliest.
+    // The queue is a stack, so the operation that returned earliest is explored first.
     for (const rank of this.candidates(front)) {
       const operation = byReturn[rank]!;
       if (this.readOnly[operation] === 1 || isPlaced(ahead, rank - front)) continue;
@@ -153,7 +149,10 @@ class RelaxedSearch<S, I, O> {
     }
   }
 
-  /** Was it reached with no more pending operations before? If not, it is now. */
+  /**
+   * Returns true if this was already reached with a subset of its pending operations. Otherwise
+   * records it.
+   */
   private isKnown({ front, ahead, state, used }: Configuration): boolean {
     const key = `${front},${ahead},${state}`;
     const sets = this.visited.get(key);
@@ -164,7 +163,7 @@ class RelaxedSearch<S, I, O> {
     return false;
   }
 
-  /** The returns, by rank, of the operations that could be placed at this front. */
+  /** Returns the return ranks of the operations that could be placed at this front. */
   private candidates(front: number): readonly number[] {
     return this.candidatesAt[front] ?? [];
   }
@@ -179,19 +178,19 @@ function isPlaced(ahead: bigint, place: number): boolean {
   return ((ahead >> BigInt(place)) & 1n) === 1n;
 }
 
-/** Are both sorted, and does the second hold all of the first, as often? */
+/** Returns true if the sorted multiset `many` contains the sorted multiset `few`. */
 function isContained(few: readonly number[], many: readonly number[]): boolean {
   let found = 0;
   for (const item of many) if (found < few.length && few[found] === item) found++;
   return found === few.length;
 }
 
-/** By front; undefined if there are more than `limit` of them all together. */
+/** Computes the candidates at each front. Returns undefined if their total exceeds `limit`. */
 function candidatesOf({ timeline }: Part<unknown, unknown>, limit: number): number[][] | undefined {
   const { byReturn, returnAt, operationCount, entries } = timeline;
   const rankOf = new Int32Array(operationCount);
   byReturn.forEach((operation, rank) => (rankOf[operation] = rank));
-  // By time: what is called joins; what returns leaves, and is the last of them.
+  // Sorted by descending return rank, so the operation that returns next is always the last.
   const open: number[] = [];
   const candidates: number[][] = [];
   let count = 0;
@@ -208,7 +207,7 @@ function candidatesOf({ timeline }: Part<unknown, unknown>, limit: number): numb
   return candidates;
 }
 
-/** The first place in numbers that descend of one that is below the bound. */
+/** Returns the first index in a descending array whose value is not above `bound`. */
 function firstBelow(numbers: readonly number[], bound: number): number {
   let low = 0;
   let high = numbers.length;
@@ -226,7 +225,7 @@ function classesOf({ operations, timeline }: Part<unknown, unknown>): number[][]
   for (const entry of entries) {
     if (entry >= operationCount || returnAt[entry] !== NEVER) continue;
     const { input } = operations[entry]!;
-    // An input whose content cannot be seen is like no other.
+    // An input whose content cannot be inspected is only equal to itself.
     const key = contentKeyIfAny(input) ?? input;
     const members = classes.get(key);
     if (members === undefined) classes.set(key, [entry]);

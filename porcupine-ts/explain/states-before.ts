@@ -3,19 +3,19 @@ import type { Part } from '../history/partition.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { contentKeyIfAny } from '../search/content-key.ts';
 
-/** More states than these are not gone through. */
-const STATES_MAX = 64;
-/** Nor are more kinds of operations. */
-const INPUTS_MAX = 64;
+/** Maximum number of states to enumerate. */
+const MAX_STATES = 64;
+/** Maximum number of distinct inputs to consider. */
+const MAX_INPUTS = 64;
 
 /**
- * The states that an object may have been in before an instant, whichever of the operations that
- * had returned took effect, in whatever order and however often.
+ * Enumerates the states that an object may have had at some point, if any of the operations
+ * completed by then may have taken effect, in any order and any number of times.
  */
 export class StatesBefore<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly part: Part<I, O>;
-  /** For each operation its input as text; absent for those that have none. */
+  /** Each operation's input as a string key, or undefined if it has none. */
   private readonly texts: readonly (string | undefined)[];
 
   constructor(model: Model<S, I, O>, part: Part<I, O>) {
@@ -25,9 +25,9 @@ export class StatesBefore<S, I, O> {
   }
 
   /**
-   * @param after - the operations that are judged from there on: states that they cannot tell apart
-   *   count once, if the model says which those are
-   * @returns undefined if there are too many
+   * Returns the possible states at a timeline position, or undefined if there are too many.
+   * @param after - the operations checked from there on; the model may merge states that they
+   * cannot distinguish
    */
   at(position: number, after: readonly Operation<I, O>[]): S[] | undefined {
     const inputs = new Map<string, I>();
@@ -41,18 +41,18 @@ export class StatesBefore<S, I, O> {
       const text = simpler === input ? this.texts[operation] : contentKeyIfAny(simpler);
       if (text === undefined) return undefined;
       inputs.set(text, simpler);
-      if (inputs.size > INPUTS_MAX) return undefined;
+      if (inputs.size > MAX_INPUTS) return undefined;
     }
     const { model } = this;
     const states = [model.init()];
     const seen = new Set([this.keyOf(states[0]!)]);
-    // The loop also takes the states that it adds.
+    // The loop also visits states that are added while it runs.
     for (const state of states) {
       for (const input of inputs.values()) {
         const next = model.step(state, input, undefined);
         if (next === ILLEGAL) continue;
         const key = this.keyOf(next);
-        if (key === undefined || states.length === STATES_MAX) return undefined;
+        if (key === undefined || states.length === MAX_STATES) return undefined;
         if (!seen.has(key)) states.push(next);
         seen.add(key);
       }

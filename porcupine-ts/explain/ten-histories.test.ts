@@ -1,6 +1,6 @@
 /**
- * Illegal histories of different kinds, with what is said about them: to be read. Each has other
- * operations around the ones that matter, which the explanation is to leave out.
+ * Readable examples of explanations for different kinds of illegal history. Each history has
+ * irrelevant operations too, which the explanation must omit.
  */
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
@@ -13,10 +13,10 @@ import { minimise } from './minimise.ts';
 
 type Input = Readonly<Record<string, unknown>>;
 
-/** A line of a history file: client, call, return (undefined = none), input, output. */
+/** One line of a history file: client, call, return (undefined if pending), input and output. */
 type Row = readonly [client: string, call: number, end: number | undefined, Input, object?];
 
-/** What is said of a file with these lines: reason, and the smallest contradiction. */
+/** Returns the reason and the minimal contradiction that are reported for these lines. */
 function explanation(modelName: string, rows: readonly Row[]): string {
   const text = rows
     .map(([client, invoked, completed, input, output = {}], id) =>
@@ -37,7 +37,7 @@ function explanation(modelName: string, rows: readonly Row[]): string {
   return `${wrapped(violation!.reason)}\n\n${core}`;
 }
 
-/** As a terminal of 80 columns would show it. */
+/** Wraps text at 80 columns, as a terminal would. */
 function wrapped(text: string): string {
   return text.replace(/(.{1,80})( |$)/g, '$1\n').trimEnd();
 }
@@ -77,7 +77,7 @@ describe('versioned key/value store', () => {
     `);
   });
 
-  test('a lost update: an acknowledged put that nobody sees any more', () => {
+  test('a lost update: an acknowledged put that later reads do not see', () => {
     const text = explanation('versioned-kv', [
       ['ann', 0, 4, put('1', 0), OK],
       ['bob', 5, 9, put('2', 1), OK],
@@ -118,7 +118,7 @@ describe('versioned key/value store', () => {
     `);
   });
 
-  test('a value that nobody wrote', () => {
+  test('a value that was never written', () => {
     const text = explanation('versioned-kv', [
       ['ann', 0, 4, put('1', 0), OK],
       ['bob', 2, 8, put('2', 1), OK],
@@ -175,7 +175,7 @@ describe('versioned key/value store', () => {
   });
 });
 
-test('a lock held by two', () => {
+test('a lock held by two clients', () => {
   const acquire = (owner: string): Input => ({ op: 'acquire', name: 'l', owner });
   const release = (owner: string): Input => ({ op: 'release', name: 'l', owner });
   const text = explanation('lock', [
@@ -246,7 +246,7 @@ test('two readers see the elements of a list in different orders', () => {
   `);
 });
 
-test('a queue that gives out one element twice', () => {
+test('a queue that dequeues one element twice', () => {
   const enqueue = (value: string): Input => ({ op: 'enqueue', value });
   const dequeue: Input = { op: 'dequeue' };
   const text = explanation('queue', [
@@ -269,7 +269,7 @@ test('a queue that gives out one element twice', () => {
   `);
 });
 
-test('a counter that forgot an increment', () => {
+test('a counter that lost an increment', () => {
   const add: Input = { op: 'add', delta: 1 };
   const text = explanation('counter', [
     ['ann', 0, 4, add],

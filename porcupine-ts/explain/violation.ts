@@ -5,14 +5,14 @@ import type { Model } from '../model/model.ts';
 import type { PartitionSearch } from '../search/partition-search.ts';
 import { describeOperation, describeState } from './describe.ts';
 
-/** The reason that an exact algorithm gave, in terms of the whole history. */
+/** Converts an exact algorithm's evidence to a violation with indices into the whole history. */
 export function provenViolation<I, O>(part: Part<I, O>, evidence: Evidence): Violation<I, O> {
   const { kind, reason, culprit, operations } = evidence;
   return { ...about(part, culprit), operations: global(part, operations), kind, reason };
 }
 
 /**
- * Where every attempt of the general search broke off: no order passes the return at
+ * Builds the violation for a failed search, in which no order gets past the return at
  * `longest.break`.
  */
 export function searchedViolation<S, I, O>(
@@ -30,7 +30,7 @@ export function searchedViolation<S, I, O>(
     candidates: global(part, candidates),
   };
   const involved = candidates.includes(culprit) ? candidates : [...candidates, culprit];
-  // No key, or the only one of a model that has none by default.
+  // Omit the prefix if there is no key, or only the default empty key.
   const where = (part.key ?? '') === '' ? '' : `key ${JSON.stringify(part.key)}: `;
   return {
     ...about(part, culprit),
@@ -60,7 +60,7 @@ function global({ indices }: Part<unknown, unknown>, locals: readonly number[]):
   return locals.map((local) => indices[local]!);
 }
 
-/** What kind of operation it is, where the model's input says so. */
+/** Returns the `op` field of an input, or a generic name if it has none. */
 export function kindOf(input: unknown): string {
   const { op } = (input ?? {}) as { op?: unknown };
   return typeof op === 'string' ? op : 'an operation';

@@ -1,18 +1,19 @@
 import { type Annotation, validAnnotations } from '../annotation.ts';
 import type { JsonLine } from './json-fields.ts';
 
-/** Is it a remark, and no operation? */
+/** Returns true if the line is an annotation rather than an operation. */
 export function isAnnotationLine(line: JsonLine): boolean {
   return line.has('annotation');
 }
 
 /**
- * Reads the line of a remark, such as a fault, on the axis of the operations' stamps:
- * `{annotation, tag | client, start, end?, details?, textColor?, backgroundColor?}`.
+ * Parses an annotation line, such as one that marks a fault: `{annotation, tag | client, start,
+ * end?, details?, textColor?, backgroundColor?}`.
  *
- * `annotation` is what is shown; see {@link Annotation} for the rest. It never changes a verdict.
+ * `annotation` is the label, and {@link Annotation} describes the other fields. Times use the same
+ * axis as the operations' timestamps.
  *
- * @throws HistoryError with the line
+ * @throws HistoryError with the line number
  */
 export function readAnnotationLine(line: JsonLine): Annotation {
   const { annotation, client, tag, start, end, details, textColor, backgroundColor } = line.fields;

@@ -5,11 +5,11 @@ import type { NumberedLine } from './lines.ts';
 const PAIR = /\s*:([\w-]+)\s+(:[\w-]+|-?\d+|"(?:[^"\\]|\\.)*"|nil)\s*(?:,|$)/y;
 
 /**
- * Splits a line like `{:process 0, :f :get, :value nil}` into its fields. The values stay as they
- * are written, so that a keyword, a number and a string can be told apart.
+ * Splits a line like `{:process 0, :f :get, :value nil}` into its fields. Values are returned
+ * unparsed, so that keywords, numbers and strings can be distinguished.
  *
- * @throws HistoryError if the line is not a flat map of keywords to integers, strings, keywords and
- *   nil
+ * @throws HistoryError if the line is not a flat map from keywords to integers, strings, keywords
+ * or nil
  */
 export function parseEdnMap(line: NumberedLine): Map<string, string> {
   const fields = new Map<string, string>();
@@ -24,7 +24,7 @@ export function parseEdnMap(line: NumberedLine): Map<string, string> {
   return fields;
 }
 
-/** The text of a string as EDN writes it; its escapes are those of JSON as far as logs use them. */
+/** Decodes an EDN string literal, or returns undefined. The logs only use JSON's escapes. */
 export function ednText(written: string): string | undefined {
   if (!written.startsWith('"')) return undefined;
   try {

@@ -28,7 +28,7 @@ describe('a value in EDN becomes plain data', () => {
     expect(read(text)).toEqual(value);
   });
 
-  test('several, one after the other, until the end', () => {
+  test('several values are read in sequence until the end', () => {
     const reader = new EdnReader('1 :a\n[2]\n');
     expect([reader.read(), reader.read(), reader.read(), reader.read()]).toEqual([
       1,
@@ -39,7 +39,7 @@ describe('a value in EDN becomes plain data', () => {
   });
 });
 
-describe('what is no EDN is refused, with the line', () => {
+describe('invalid EDN is rejected with its line number', () => {
   test.each([
     ['[1\n2', 'line 2: expected "]", got the end'],
     ['{:a 1\n :b}', 'line 2: expected a value for each key before this, got the end'],

@@ -2,40 +2,40 @@ import { HistoryError } from '../history/history-error.ts';
 import { contentKey } from '../search/content-key.ts';
 import { excerpt } from '../model/excerpt.ts';
 
-/** What {@link EdnReader.read} answers at the end of the text. */
+/** Returned by {@link EdnReader.read} at the end of the input. */
 export const END: unique symbol = Symbol('end');
 
-/** Deeper values are refused. */
-const DEPTH_MAX = 100;
+/** Maximum nesting depth. Deeper values are rejected. */
+const MAX_DEPTH = 100;
 
-/** White space, commas, comments. */
+/** Matches whitespace, commas and comments. */
 const GAP = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
-/** A number, keyword, symbol, character or tag. */
+/** Matches a number, keyword, symbol, character or tag. */
 const TOKEN = /\\?[^\s,()[\]{}";]+|\\./y;
-/** What is often next and belongs to no gap. */
+/** Common characters that are not whitespace, for which the `GAP` match can be skipped. */
 const INSIDE: ReadonlySet<string | undefined> = new Set(':{}[]()"#0123456789n');
 const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
 const NUMBER = /^[+-]?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?[MN]?$/;
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}', '#{': '}' };
 
 /**
- * Reads values in EDN, the notation of Clojure, one after the other.
+ * Reads a sequence of values in EDN, Clojure's data notation.
  *
- * They become plain data: vectors, lists and sets are arrays, sets in a fixed order; maps are
- * objects whose names are the texts of their keys; keywords keep their colon (`:read`); tags are
- * left out; integers beyond 53 bits stay texts.
+ * Values become plain data. Vectors, lists and sets become arrays, with sets in a fixed order. Maps
+ * become objects with stringified keys. Keywords keep their colon (`:read`), tags are dropped, and
+ * integers beyond 53 bits stay strings.
  */
 export class EdnReader {
   private readonly text: string;
   private at: number;
   private line: number;
-  /** Up to where lines were counted. */
+  /** The offset up to which lines have been counted. */
   private countedTo: number;
   private readonly keywords = new Map<string, string>();
 
   /**
-   * @param from - where to begin
-   * @param line - the number of the line there, for messages
+   * @param from - the offset at which to start
+   * @param line - the line number at that offset, for error messages
    */
   constructor(text: string, from = 0, line = 1) {
     this.text = text;
@@ -45,27 +45,27 @@ export class EdnReader {
   }
 
   /**
-   * The next value, or {@link END}.
-   * @throws HistoryError with the line
+   * Returns the next value, or {@link END}.
+   * @throws HistoryError with the line number
    */
   read(): unknown {
     return this.peek() === undefined ? END : this.value(0);
   }
 
-  /** The next character that is not white space; undefined at the end. */
+  /** Returns the next character that is not whitespace, or undefined at the end. */
   peek(): string | undefined {
-    // Mostly there is one blank, or none.
+    // Fast path, because there is usually one space or none.
     if (this.text[this.at] === ' ') this.at++;
     if (!INSIDE.has(this.text[this.at])) this.at = this.match(GAP);
     return this.text[this.at];
   }
 
-  /** Goes past the next character. */
+  /** Skips the next character. */
   skip(): void {
     this.at++;
   }
 
-  /** Number of the line up to which was read. */
+  /** Returns the number of the current line. */
   lineHere(): number {
     for (;;) {
       const end = this.text.indexOf('\n', this.countedTo);
@@ -75,7 +75,7 @@ export class EdnReader {
     }
   }
 
-  /** @throws HistoryError that names the line, and what stands there */
+  /** Throws a HistoryError that gives the line number and the unexpected text. */
   expected(what: string): never {
     const end = this.text.indexOf('\n', this.at);
     const rest = this.text.slice(this.at, end === -1 ? undefined : end);
@@ -84,7 +84,7 @@ export class EdnReader {
   }
 
   private value(depth: number): unknown {
-    if (depth > DEPTH_MAX) this.expected(`values nested at most ${DEPTH_MAX} deep`);
+    if (depth > MAX_DEPTH) this.expected(`values nested at most ${MAX_DEPTH} deep`);
     const first = this.peek();
     if (first === '{') return this.map(depth);
     if (first === '[' || first === '(') return this.items(first, depth);
@@ -112,14 +112,16 @@ export class EdnReader {
     for (let place = 0; place < items.length; place += 2) {
       const name = textOf(items[place]);
       const value = items[place + 1];
-      // To assign to this name would not make a field.
+      // Assigning to `__proto__` would not create a property.
       if (name === '__proto__') Object.defineProperty(fields, name, { value, enumerable: true });
       else fields[name] = value;
     }
     return fields;
   }
 
-  /** `#{a set}`, `#tag value`, `#_ what is left out`, `##NaN`. */
+  /**
+   * Reads a form that starts with `#`: a set, a tagged value, a discarded value (`#_`) or `##NaN`.
+   */
   private dispatched(depth: number): unknown {
     if (this.text[this.at + 1] === '{') {
       const items = this.items('#{', depth);
@@ -147,7 +149,7 @@ export class EdnReader {
     this.at = end;
     if (!/[\\\n\t]/.test(written)) return written.slice(1, -1);
     try {
-      // Its escapes are those of JSON, but line ends and tabs may stand for themselves.
+      // EDN uses JSON's escapes, but also allows literal newlines and tabs.
       return JSON.parse(written.replaceAll('\n', '\\n').replaceAll('\t', '\\t')) as string;
     } catch {
       return written.slice(1, -1);
@@ -167,21 +169,21 @@ export class EdnReader {
     return Number.isInteger(number) && !Number.isSafeInteger(number) ? token : number;
   }
 
-  /** One text for all that are equal: as a name of a field it is then found at once. */
+  /** Interns a keyword, which makes it faster to use as a property name. */
   private keyword(token: string): string {
     const known = this.keywords.get(token);
     if (known === undefined) this.keywords.set(token, token);
     return known ?? token;
   }
 
-  /** Where what the pattern matches ends. */
+  /** Returns the end offset of the pattern's match at the current position. */
   private match(pattern: RegExp): number {
     pattern.lastIndex = this.at;
     return pattern.test(this.text) ? pattern.lastIndex : this.at;
   }
 }
 
-/** A value as text: equal for equal values. */
+/** Converts a value to a string. Equal values give equal strings. */
 export function textOf(value: unknown): string {
   return typeof value === 'string' ? value : contentKey(value);
 }

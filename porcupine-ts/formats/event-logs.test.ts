@@ -27,7 +27,7 @@ function messageOf(parse: () => unknown): string {
 }
 
 describe("Jepsen's etcd log", () => {
-  test('operations that returned', () => {
+  test('parses completed operations', () => {
     const text = jepsen(
       '0 :invoke :read  nil',
       '1 :invoke :write 3',
@@ -56,7 +56,7 @@ describe("Jepsen's etcd log", () => {
     ]);
   });
 
-  test('operations that did not, or nobody knows how', () => {
+  test('parses failed operations and those with an unknown outcome', () => {
     const text = jepsen(
       '0 :invoke :write 1',
       '1 :invoke :read nil',
@@ -83,14 +83,14 @@ describe("Jepsen's etcd log", () => {
     [jepsen('9 :invoke :write 1'), 'line 2: process 9 calls write, but its read of line 1 has not'],
     [jepsen('9 :ok :write 1'), 'line 2: process 9 ends write, but has read of line 1 open'],
     [jepsen('1 :ok :write 1'), 'line 2: process 1 ends write, but has nothing open'],
-  ])('%j is refused', (line, message) => {
+  ])('%j is rejected', (line, message) => {
     const text = `${jepsen('9 :invoke :read nil')}\n${line}`;
     expect(messageOf(() => parseJepsenLog(text))).toContain(message);
   });
 });
 
 describe("Porcupine's key/value log", () => {
-  test('operations', () => {
+  test('parses operations', () => {
     const text = edn(
       '0 :invoke :get k nil',
       '1 :invoke :put k "a"',
@@ -134,13 +134,13 @@ describe("Porcupine's key/value log", () => {
     [edn('9 :ok :get j "a"'), 'line 2: :key: expected "k" as in the call, got "j"'],
     [edn('9 :invoke :get k nil'), 'line 2: process 9 calls get, but its get of line 1 has not ret'],
     [edn('8 :ok :get k nil'), 'line 2: process 8 ends get, but has nothing open'],
-  ])('%j is refused', (line, message) => {
+  ])('%j is rejected', (line, message) => {
     const text = `${edn('9 :invoke :get k nil')}\n${line}`;
     expect(messageOf(() => parsePorcupineKv(text))).toContain(message);
   });
 });
 
-test('a log is refused for a model that has other operations', () => {
+test('a log is rejected for a model with different operations', () => {
   const read = jepsen('0 :invoke :read nil', '1 :invoke :cas [1 2]');
   expect(messageOf(() => parseHistory(read, 'jepsen', models['register']!))).toBe(
     'line 2: model register: unknown operation "cas"; expected read or write',

@@ -3,21 +3,21 @@ import type { HistoryLineMetadata } from './history-line.ts';
 import type { Operation } from '../history/operation.ts';
 
 /**
- * What a log of events says of an operation: it began; it returned; it is known to have had no
- * effect; nobody knows.
+ * The type of a log event: an operation started (`invoke`), returned (`ok`), had no effect
+ * (`fail`), or has an unknown outcome (`info`).
  */
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /** One event of a log. */
 export interface LogEvent {
-  /** Line of the log, from 1. */
+  /** One-based line number in the log. */
   readonly line: number;
-  /** Place among the events. Default: the line. */
+  /** The event's position among all events. Default: its line number. */
   readonly stamp?: number;
   readonly timeUs?: number | undefined;
   readonly process: number;
   readonly type: EventType;
-  /** Name of the function called; the same when it ends. */
+  /** Name of the function, which is the same in the start and end events. */
   readonly name: string;
 }
 
@@ -27,8 +27,8 @@ interface OpenOperation<I, O> {
 }
 
 /**
- * Puts operations together from the events of a log in which each process has at most one operation
- * open. What never ends stays pending.
+ * Pairs the start and end events of a log into operations. Each process has at most one operation
+ * in progress, and an operation that never ends stays pending.
  */
 export class EventPairing<I, O> {
   private readonly open = new Map<number, OpenOperation<I, O>>();
@@ -37,12 +37,12 @@ export class EventPairing<I, O> {
   /** The operations that are known to have had no effect. */
   readonly failed: Operation<I, O>[] = [];
 
-  /** The operations that may have had an effect, in order of their calls. */
+  /** The operations that may have had an effect, in call order. */
   get operations(): Operation<I, O>[] {
     return this.all.flatMap(({ operation }) => (operation === undefined ? [] : [operation]));
   }
 
-  /** @throws HistoryError if the process has an operation open */
+  /** Starts an operation. Throws a HistoryError if the process already has one in progress. */
   begin(event: LogEvent, input: I): void {
     const earlier = this.open.get(event.process);
     if (earlier !== undefined) {
@@ -64,14 +64,14 @@ export class EventPairing<I, O> {
   }
 
   /**
-   * The input of the operation that an event ends.
-   * @throws HistoryError if there is none of that name
+   * Returns the input of the operation that an event ends.
+   * @throws HistoryError if the process has no such operation in progress
    */
   inputOf(event: LogEvent): I {
     return this.openFor(event).operation!.input;
   }
 
-  /** The operation returned. */
+  /** Completes the process's operation with an output. */
   return(event: LogEvent, output: O): void {
     const ended = this.close(event);
     const { clientId, input, call } = ended.operation!;
@@ -79,14 +79,14 @@ export class EventPairing<I, O> {
     ended.operation = { clientId, input, call, output, return: stampOf(event), metadata };
   }
 
-  /** The operation had no effect and tells nothing: it is left out. */
+  /** Removes the process's operation from the history, because it had no effect. */
   discard(event: LogEvent): void {
     const ended = this.close(event);
     this.failed.push(ended.operation!);
     ended.operation = undefined;
   }
 
-  /** Nobody knows: the operation stays pending for ever, and its process may go on. */
+  /** Leaves the process's operation pending forever, and lets the process start another. */
   abandon(event: LogEvent): void {
     this.close(event);
   }

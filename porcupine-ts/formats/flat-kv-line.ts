@@ -5,15 +5,15 @@ import type { ReadOperation } from './history-line.ts';
 import type { JsonLine } from './json-fields.ts';
 
 /**
- * Reads the flat line of key/value histories from elsewhere:
- * `{client, call, return, op, key, value, version, output: {value, version, error}}`.
+ * Parses a line in the flat key/value format that other tools use: `{client, call, return, op, key,
+ * value, version, output: {value, version, error}}`.
  *
- * `return` absent = pending. Times are nanoseconds from any origin; beyond 2^53 JSON numbers lose
- * their last digits, which can only make stamps equal and thereby operations overlap, so no legal
- * history becomes illegal. `error` absent or empty = OK. For the model `append` values count and
- * versions and errors do not; for all others the operation is one of versioned KV.
+ * An operation without `return` is pending, and an absent or empty `error` means OK. Times are
+ * nanoseconds from any origin. Beyond 2^53 they lose precision, which can only make operations
+ * overlap, so it cannot make a legal history illegal. The `append` model ignores versions and
+ * errors. For all other models, the line is read as a versioned key/value operation.
  *
- * @throws HistoryError with line and field
+ * @throws HistoryError with the line number and field
  */
 export function readFlatKvLine(line: JsonLine, modelName: string): ReadOperation {
   const { fields } = line;

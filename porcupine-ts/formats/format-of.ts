@@ -1,12 +1,12 @@
 import type { HistoryFormat } from './parse-history.ts';
 
-/** An event of Jepsen as a line, alone or in a log. */
+/** Matches a Jepsen event line, on its own or within a log. */
 const JEPSEN_LINE = /^(?:.*\bjepsen[ .].*|(?:\d+|:\w+)\s+:(?:invoke|info|ok|fail)\s.*)$/m;
-/** A map in EDN, perhaps tagged, the first of a list, or below remarks. */
+/** Matches the start of an EDN map, which may be tagged, inside a list or preceded by comments. */
 const EDN = /^\s*(?:;.*\s+)*[[(]?\s*(?:#[\w.]+\s*)?\{\s*:/;
 const PORCUPINE_LINE = /^\s*\{:process \d+, :type :\w+, :f :\w+, :key "/;
 
-/** The format that a history seems to have, by how it begins. */
+/** Guesses the format of a history file from its first characters. */
 export function formatOf(text: string): HistoryFormat {
   const start = text.slice(0, 2000);
   if (PORCUPINE_LINE.test(start)) return 'porcupine-kv';

@@ -1,33 +1,35 @@
 import type { Operation } from '../history/operation.ts';
 import type { JsonLine } from './json-fields.ts';
 
-/** An operation as read from a line; `counts` is false if it is known to have had no effect. */
+/** An operation parsed from a line. `counts` is false if it is known to have had no effect. */
 export interface ReadOperation {
   readonly operation: Operation<unknown, unknown>;
   readonly counts: boolean;
 }
 
-/** What a history line carries beside the operation itself; found as `metadata`. */
+/** The extra fields of a history line, which are stored as the operation's `metadata`. */
 export interface HistoryLineMetadata {
-  /** Line of the file, from 1. */
+  /** One-based line number in the file. */
   readonly line: number;
   readonly id?: string | number;
   readonly session?: unknown;
   readonly tags?: unknown;
-  /** Virtual times of call and return, in µs, where the stamps are sequence numbers. */
+  /**
+   * Virtual times of the call and return in µs, for files whose timestamps are sequence numbers.
+   */
   readonly invokedUs?: number;
   readonly completedUs?: number;
 }
 
 /**
- * Reads our history line:
- * `{id, client, session?, invoked, completed?, status, input, output?, tags?}`.
+ * Parses a line in Faultlab's history format: `{id, client, session?, invoked, completed?, status,
+ * input, output?, tags?}`.
  *
- * `invoked` and `completed` are stamps: sequence numbers that strictly increase, or any numbers.
- * The status is `ok` (completed), `pending` (not completed: may have had its effect or not) or
- * `failed` (known to have had none). Fields that are not known are let pass.
+ * `invoked` and `completed` are timestamps, either increasing sequence numbers or any other
+ * numbers. `status` is `ok` (completed), `pending` (may or may not have taken effect) or `failed`
+ * (had no effect). Unknown fields are ignored.
  *
- * @throws HistoryError with line and field
+ * @throws HistoryError with the line number and field
  */
 export function readHistoryLine(line: JsonLine): ReadOperation {
   const { fields } = line;
@@ -43,7 +45,8 @@ export function readHistoryLine(line: JsonLine): ReadOperation {
   const output = status === 'ok' ? fields['output'] : undefined;
   const clientId = line.identity('client');
   const [input, call, metadata] = [fields['input'], line.stamp('invoked'), metadataOf(line, id)];
-  // Spelled out, as there may be a million of them: spread, they take twice the memory.
+  // Use object literals. Objects built with a spread take twice the memory, and there can be
+  // millions.
   const operation: Operation<unknown, unknown> =
     completed === undefined
       ? { clientId, input, call, metadata }
@@ -61,7 +64,7 @@ function metadataOf({ number, fields }: JsonLine, id: string | number): HistoryL
   const { session, tags, invokedUs, completedUs } = fields;
   if (session !== undefined) metadata.session = session;
   if (tags !== undefined) metadata.tags = tags;
-  // They say when, and never in what order: a file without them is judged alike.
+  // These times are only for display. They never affect the order or the verdict.
   if (typeof invokedUs === 'number') {
     metadata.invokedUs = invokedUs;
     if (typeof completedUs === 'number') metadata.completedUs = completedUs;

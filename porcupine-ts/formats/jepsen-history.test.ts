@@ -4,7 +4,7 @@ import { models } from '../models/index.ts';
 import { formatOf } from './format-of.ts';
 import { parseAnnotatedHistory } from './parse-history.ts';
 
-/** `PROCESS TYPE FUNCTION VALUE`, for every form of file. */
+/** A format-independent event: `PROCESS TYPE FUNCTION VALUE`. */
 type Event = readonly [process: number | string, type: string, name: string, value: string];
 
 const map = ([process, type, name, value]: Event, index: number): string =>
@@ -13,7 +13,7 @@ const map = ([process, type, name, value]: Event, index: number): string =>
 const line = (event: Event): string =>
   event.map((word, i) => (i % 3 === 0 ? word : `:${word}`)).join('\t');
 
-/** Each way in which Jepsen or Maelstrom has stored a history. */
+/** Writers for each format in which Jepsen or Maelstrom stores a history. */
 const forms: Readonly<Record<string, (events: readonly Event[]) => string>> = {
   'history.edn, a map a line': (events) => `${events.map(map).join('\n')}\n`,
   'history.edn, one vector': (events) => `[${events.map(map).join('\n ')}]\n`,
@@ -50,12 +50,12 @@ const read = (process: number, value: string, asked = 'nil'): Event[] => [
 ];
 
 describe.each(Object.entries(forms))('%s', (_name, file) => {
-  test('a stale read is found, and a right one passes', () => {
+  test('a stale read is found, and a correct one passes', () => {
     expect(verdict(file([...write(0, '3'), ...read(1, '3')]))).toBe('ok');
     expect(verdict(file([...write(0, '3'), ...read(1, 'nil')]))).toBe('illegal');
   });
 
-  test('lines of the nemesis are faults, not operations', () => {
+  test('nemesis events become annotations, not operations', () => {
     const text = file([
       [':nemesis', 'info', 'start-partition', ':majority'],
       ...write(0, '3'),
@@ -69,7 +69,7 @@ describe.each(Object.entries(forms))('%s', (_name, file) => {
     ]);
   });
 
-  test('what failed had no effect, whatever it was; of what is :info nobody knows', () => {
+  test(':fail means no effect, and :info means an unknown outcome', () => {
     const failing = write(0, '3', 'fail');
     expect(verdict(file([...failing, ...read(1, 'nil')]))).toBe('ok');
     expect(verdict(file([...failing, ...read(1, '3')]))).toBe('illegal');
@@ -83,7 +83,7 @@ describe.each(Object.entries(forms))('%s', (_name, file) => {
     expect(verdict(file([...unknown, ...read(1, '3'), ...read(1, 'nil')]))).toBe('illegal');
   });
 
-  test('values with a key are those of an object each', () => {
+  test('key/value pairs are treated as separate objects', () => {
     const keyed = [
       ...write(0, '[0 2]'),
       ...write(0, '[1 5]'),
@@ -95,7 +95,7 @@ describe.each(Object.entries(forms))('%s', (_name, file) => {
     expect(verdict(file([...keyed, ...read(1, '[1 5]', '[1 nil]')]))).toBe('illegal');
   });
 
-  test('nested values are compared by what is in them', () => {
+  test('nested values are compared by content', () => {
     const nested = write(0, '{:a [1 2], :b #{1 2}}');
     expect(verdict(file([...nested, ...read(1, '{:b #{2 1}, :a [1 2]}')]))).toBe('ok');
     expect(verdict(file([...nested, ...read(1, '{:b #{2 1}, :a [2 1]}')]))).toBe('illegal');
@@ -134,7 +134,7 @@ describe('other workloads', () => {
   });
 });
 
-describe('what is wrong is said with the line', () => {
+describe('errors include the line number', () => {
   const good = map([0, 'invoke', 'write', '3'], 0);
   test.each([
     [`[${good}\n`, /line 2: expected "\]" after the last event, got the end/],

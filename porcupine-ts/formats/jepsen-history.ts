@@ -8,36 +8,36 @@ import { EventPairing, type EventType, type LogEvent } from './event-pairing.ts'
 import { inputOf, outputOf } from './jepsen-operation.ts';
 import { numberedLines } from './lines.ts';
 
-/** One event, as its file has it. */
+/** One event, as it appears in the file. */
 interface JepsenEvent {
-  /** Line of the file, from 1. */
+  /** One-based line number in the file. */
   readonly line: number;
   readonly process: unknown;
   readonly type: unknown;
   readonly name: unknown;
   readonly value: unknown;
-  /** In nanoseconds. */
+  /** Time of the event, in nanoseconds. */
   readonly time?: unknown;
 }
 
-/** What comes before an event in a log of Jepsen. */
+/** Matches the logger prefix of an event in a Jepsen log. */
 const LOG_PREFIX = /^.*?\bjepsen\.util(?::| -)?\s+/;
-/** Another line of such a log. */
+/** Matches a Jepsen log line that is not an event. */
 const LOG_LINE = /^(?:\d{4}-\d\d-\d\d|INFO|WARN|ERROR|DEBUG)\b/;
 const TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info']);
 
 /**
- * Reads the histories that Jepsen and Maelstrom store.
+ * Parses the histories that Jepsen and Maelstrom store.
  *
- * - `history.edn`: a map an event, `{:process 0, :type :invoke, :f :write, :value 3}`, one after
- *   the other or all in a vector, with or without tags.
- * - `history.txt`, and the same lines in a log: `0 :invoke :write 3`.
+ * - `history.edn` has one map per event, like `{:process 0, :type :invoke, :f :write, :value 3}`.
+ *   The maps may be tagged, and may be enclosed in a vector.
+ * - `history.txt` and log files have lines like `0 :invoke :write 3`.
  *
- * `:fail` = had no effect, for whatever reason; `:info` = nobody knows, pending for ever. Where
- * each value is a pair of a key and a value (`jepsen.independent`), each key is an object of its
- * own. What the nemesis did becomes annotations.
+ * `:fail` means that the operation had no effect, and `:info` that it stays pending. If every value
+ * is a key/value pair (`jepsen.independent`), each key is a separate object. Nemesis events become
+ * annotations.
  *
- * @throws HistoryError with the line
+ * @throws HistoryError with the line number
  */
 export function parseJepsenHistory(
   text: string,
@@ -57,7 +57,7 @@ export function parseJepsenHistory(
   return { history: pairing.operations, annotations, failed: pairing.failed };
 }
 
-/** The events of a text in EDN. */
+/** Parses the events of an EDN history. */
 function ednEvents(text: string): JepsenEvent[] {
   const reader = new EdnReader(text);
   const closing = { '[': ']', '(': ')' }[reader.peek()!];
@@ -83,7 +83,7 @@ function ednEvents(text: string): JepsenEvent[] {
   return events;
 }
 
-/** The events of lines like `0 :invoke :write 3`. */
+/** Parses events from lines like `0 :invoke :write 3`. */
 function lineEvents(text: string): JepsenEvent[] {
   return [...numberedLines(text)].flatMap(({ number: line, text: whole }) => {
     const event = whole.replace(LOG_PREFIX, '');
@@ -100,12 +100,12 @@ function lineEvents(text: string): JepsenEvent[] {
   });
 }
 
-/** Is it no event of the nemesis? */
+/** Returns true if the event comes from a client rather than the nemesis. */
 function isClient({ process }: JepsenEvent): boolean {
   return typeof process === 'number';
 }
 
-/** Does the value of a call name a key: `[k nil]` to read, `[k [from to]]` to compare and set? */
+/** Returns true if a call's value includes a key, as in `[k nil]` or `[k [from to]]`. */
 function hasKey({ name, value }: JepsenEvent): boolean {
   if (!Array.isArray(value) || value.length !== 2 || name === ':txn') return false;
   if (name === ':read') return value[1] === null;
@@ -139,7 +139,7 @@ function record(
   else pairing.abandon(event);
 }
 
-/** The nemesis says twice what it does: when it begins, and when that is done. */
+/** Turns the nemesis's two events for an action, its start and its end, into one annotation. */
 function annotate(
   annotations: Annotation[],
   open: Map<unknown, number>,

@@ -1,24 +1,24 @@
 import type { AnyModel } from '../model/model.ts';
 import { textOf } from './edn.ts';
 
-/** What an event of Jepsen says of its operation. */
+/** The fields of a Jepsen event that describe its operation. */
 interface JepsenCall {
-  /** The function: `read`, `write`, `cas`, `add`. */
+  /** The function name, such as `read`, `write`, `cas` or `add`. */
   readonly name: string;
   readonly process: number;
-  /** Undefined if there is one object only. */
+  /** The object's key. Undefined if the history has only one object. */
   readonly key: unknown;
   readonly value: unknown;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Models whose reads answer several values. */
+/** Models whose reads return a list of values. */
 const MANY_VALUES: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
-/** Functions that answer a value; of others it is the argument once more. */
+/** Functions that return a value. For all others, Jepsen repeats the argument. */
 const ANSWERING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
 
-/** The input of an operation as the model takes it: `{op, key?, value}` but for a few. */
+/** Converts a call to the model's input, which is usually `{op, key?, value}`. */
 export function inputOf({ name: op, process, key, value }: JepsenCall, model: AnyModel): Fields {
   const keyed = key === undefined ? { op } : { op, key: textOf(key) };
   if (op === 'cas' && Array.isArray(value)) {
@@ -29,7 +29,7 @@ export function inputOf({ name: op, process, key, value }: JepsenCall, model: An
   return ANSWERING.has(op) ? keyed : { ...keyed, value: scalar(value) };
 }
 
-/** The output of an operation that is `:ok`. */
+/** Converts an `:ok` event to the model's output. */
 export function outputOf({ name, value }: JepsenCall, model: AnyModel): Fields {
   if (name === 'cas') return { ok: true };
   if (!ANSWERING.has(name)) return {};
@@ -37,7 +37,7 @@ export function outputOf({ name, value }: JepsenCall, model: AnyModel): Fields {
   return { values: Array.isArray(value) ? value.map(scalar) : value };
 }
 
-/** Objects need to know only whether two values are equal: what is nested becomes its text. */
+/** Converts a nested value to a string, because models only compare values for equality. */
 function scalar(value: unknown): string | number | null {
   return value === null || typeof value === 'number' ? value : textOf(value);
 }

@@ -15,16 +15,16 @@ const TIMED_OUT = ':timed-out';
 type Pairing = EventPairing<CasRegisterInput, CasRegisterOutput>;
 
 /**
- * Reads the log of Jepsen's test of etcd: one compare-and-set register, for the model
- * `cas-register`.
+ * Parses the log of Jepsen's etcd test, which has one register for the `cas-register` model.
  *
- * `INFO  jepsen.util - PROCESS :invoke|:ok|:fail|:info :read|:write|:cas nil|N|[A B]|:timed-out`
+ * `INFO jepsen.util - PROCESS :invoke|:ok|:fail|:info :read|:write|:cas nil|N|[A B]|:timed-out`
  *
- * - `:info`: nobody knows; the operation stays pending for ever.
- * - `:fail :cas`: the comparison failed. `:fail :write`: had no effect and is left out.
- * - `:fail :read :timed-out`: a read that returned, nobody knows with what.
+ * - `:info`: the outcome is unknown, so the operation stays pending.
+ * - `:fail :cas`: the comparison failed.
+ * - `:fail :write`: the write had no effect and is omitted.
+ * - `:fail :read :timed-out`: the read returned an unknown value.
  *
- * @throws HistoryError with the line's number
+ * @throws HistoryError with the line number
  */
 export function parseJepsenLog(text: string): Operation<CasRegisterInput, CasRegisterOutput>[] {
   const pairing: Pairing = new EventPairing();

@@ -2,9 +2,9 @@ import { HistoryError } from '../history/history-error.ts';
 import { excerpt, shown } from '../model/excerpt.ts';
 import type { NumberedLine } from './lines.ts';
 
-/** One line of a JSONL file, parsed, with readers for its fields that say what they expected. */
+/** One parsed line of a JSONL file, with field accessors that throw descriptive errors. */
 export class JsonLine {
-  /** Number of the line, from 1. */
+  /** One-based line number. */
   readonly number: number;
   readonly fields: Readonly<Record<string, unknown>>;
 
@@ -14,38 +14,38 @@ export class JsonLine {
     this.fields = parseObject(line);
   }
 
-  /** Is there such a field? null counts as none. */
+  /** Returns true if the field is present and not null. */
   has(name: string): boolean {
     return (this.fields[name] ?? undefined) !== undefined;
   }
 
-  /** @throws HistoryError unless the field is a finite number */
+  /** Reads a field that must be a finite number, or throws a HistoryError. */
   stamp(name: string): number {
     const value = this.fields[name];
     if (typeof value === 'number' && Number.isFinite(value)) return value;
     throw this.unexpected(name, 'a number');
   }
 
-  /** @throws HistoryError unless the field is a string or a number */
+  /** Reads a field that must be a string or a number, or throws a HistoryError. */
   identity(name: string): string | number {
     const value = this.fields[name];
     if (typeof value === 'string' || typeof value === 'number') return value;
     throw this.unexpected(name, 'a string or a number');
   }
 
-  /** @throws HistoryError unless the field is one of the words */
+  /** Reads a field that must be one of `words`, or throws a HistoryError. */
   word<W extends string>(name: string, ...words: readonly W[]): W {
     const found = words.find((word) => word === this.fields[name]);
     if (found !== undefined) return found;
     throw this.unexpected(name, words.map((word) => JSON.stringify(word)).join(' or '));
   }
 
-  /** An error about one field of this line. */
+  /** Creates an error for a field with an unexpected value. */
   unexpected(name: string, expected: string): HistoryError {
     return this.error(`expected ${expected}, got ${shown(this.fields[name])}`, name);
   }
 
-  /** An error about this line. */
+  /** Creates an error that refers to this line. */
   error(message: string, field?: string): HistoryError {
     return new HistoryError(message, {
       line: this.number,
@@ -59,9 +59,9 @@ function parseObject({ number, text, isEnded }: NumberedLine): Readonly<Record<s
   try {
     value = JSON.parse(text);
   } catch {
-    // The engine's own message differs from engine to engine.
+    // Use our own message, because that of JSON.parse differs between engines.
     const how = text.startsWith('[')
-      ? '; a history has one object a line, without a list'
+      ? '; a history has one object per line, with no enclosing list'
       : !isEnded && number > 1
         ? ' (the last line, without a line end: is the file cut off?)'
         : '';

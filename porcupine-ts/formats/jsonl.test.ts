@@ -54,7 +54,7 @@ describe('history lines', () => {
     ]);
   });
 
-  test('pending ones have no return, and failed ones are left out', () => {
+  test('pending ones have no return, and failed ones are omitted', () => {
     const { completed: _, output: __, ...open } = line;
     const pending = { ...open, id: 2, client: 'c2', status: 'pending' };
     const failed = { ...line, id: 3, client: 'c3', status: 'failed', output: { error: 'refused' } };
@@ -64,7 +64,7 @@ describe('history lines', () => {
     expect(history[1]).not.toHaveProperty('output');
   });
 
-  test('blank lines, either line end and a byte order mark are taken', () => {
+  test('blank lines, LF or CRLF, and a byte order mark are accepted', () => {
     const text = `\uFEFF\r\n${JSON.stringify(line)}\r\n\r\n`;
     expect(parseJsonl(text, model)).toMatchObject([{ metadata: { line: 2 } }]);
     expect(parseJsonl('', model)).toEqual([]);
@@ -74,7 +74,7 @@ describe('history lines', () => {
 describe('annotations', () => {
   const fault = { annotation: 's1 is cut off', tag: 'faults', start: 1, end: 9, details: 'why' };
 
-  test('stand between the operations, of a tag or of a client', () => {
+  test('can appear between operations, with a tag or a client', () => {
     const note = { annotation: 'restarted', client: 'c1', start: 2 };
     const { history, annotations } = parseAnnotatedJsonl(file(fault, line, note), model);
     expect(history).toMatchObject([{ clientId: 'c1', metadata: { line: 2 } }]);
@@ -89,12 +89,12 @@ describe('annotations', () => {
     [{ ...fault, client: 1 }, 'line 2: annotation: exactly one of client and tag must be given'],
     [{ ...fault, end: 0 }, 'line 2: annotation: end 0 is before start 1'],
     [{ ...fault, annotation: 5 }, 'line 2: annotation: description must be a string'],
-  ])('%j is refused', (wrong, message) => {
+  ])('%j is rejected', (wrong, message) => {
     expect(errorOf(line, wrong).message).toContain(message);
   });
 });
 
-test('times beside sequence numbers are kept', () => {
+test('times are kept in addition to sequence numbers', () => {
   const timed = { ...line, invokedUs: 1000, completedUs: 2500 };
   expect(parseJsonl(file(timed), model)).toMatchObject([
     { call: 1, return: 2, metadata: { invokedUs: 1000, completedUs: 2500 } },
@@ -102,7 +102,7 @@ test('times beside sequence numbers are kept', () => {
 });
 
 describe('the header', () => {
-  test('is taken with format 1', () => {
+  test('is accepted with format 1', () => {
     expect(parseJsonl(file({ kind: 'history', format: 1, seed: 5 }, line), model)).toHaveLength(1);
   });
 
@@ -111,11 +111,11 @@ describe('the header', () => {
     [{ kind: 'history', format: 0 }, 'line 1: format: expected 1, got 0'],
     [{ kind: 'history', format: 'one' }, 'line 1: format: expected a number, got "one"'],
     [{ kind: 'plan', format: 1 }, 'line 1: kind: expected "history", got "plan"'],
-  ])('%j is refused', (header, message) => {
+  ])('%j is rejected', (header, message) => {
     expect(errorOf(header, line).message).toContain(message);
   });
 
-  test('stands on the first line only', () => {
+  test('is only valid on the first line', () => {
     expect(errorOf(line, { kind: 'history', format: 1 }).message).toContain('line 2: expected a');
   });
 });
@@ -151,7 +151,7 @@ describe('flat key/value lines', () => {
     }
   });
 
-  test('may stand beside history lines, with errors by name', () => {
+  test('can be mixed with history lines, and give errors by name', () => {
     const put = { ...flat, op: 'put', value: 'b', version: 5, output: { error: 'ErrVersion' } };
     const [first, second] = parseJsonl(file(line, put), model);
     expect(first!.clientId).toBe('c1');
@@ -160,7 +160,7 @@ describe('flat key/value lines', () => {
   });
 });
 
-describe('what is wrong is named, with its line', () => {
+describe('errors name the problem and its line', () => {
   const without = (name: string): object =>
     Object.fromEntries(Object.entries(line).filter(([field]) => field !== name));
 
@@ -215,7 +215,7 @@ describe('what is wrong is named, with its line', () => {
     expect(error.line).toBe(3);
   });
 
-  test('also in operations that are left out', () => {
+  test('failed operations are validated too', () => {
     const failed = { ...line, id: 2, status: 'failed', invoked: 0, completed: 1.5 };
     expect(errorOf(failed, line).message).toContain('line 2: client "c1" called at 1, before');
   });
@@ -225,7 +225,7 @@ describe('what is wrong is named, with its line', () => {
   });
 });
 
-test('for a model that takes any value, too deep ones are refused', () => {
+test('values that are nested too deeply are rejected for any model', () => {
   const model: AnyModel = { name: 'any', init: () => 0, step: (state) => state };
   const value = `${'['.repeat(5000)}${']'.repeat(5000)}`;
   const line = `{"id":1,"client":1,"invoked":0,"status":"pending","input":{"value":${value}}}`;

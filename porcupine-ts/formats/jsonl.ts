@@ -13,29 +13,27 @@ import { JsonLine } from './json-fields.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
 
-/** Version of the history file that is read and written. */
+/** The version of the history file format that is read and written. */
 export const HISTORY_FORMAT_VERSION = 1;
 
-/** Deeper inputs and outputs are refused. */
-const DEPTH_MAX = 100;
+/** Maximum nesting depth of inputs and outputs. Deeper values are rejected. */
+const MAX_DEPTH = 100;
 
 /**
- * Reads a history of one JSON object a line: history lines (see {@link readHistoryLine}), flat
- * key/value lines (see {@link readFlatKvLine}), told apart line by line. Blank lines are skipped,
- * and so are annotations, after they have been checked. The first line may be a header,
- * `{"kind": "history", "format": 1}`.
+ * Parses a history with one JSON object per line. Each line may be a history line (see
+ * {@link readHistoryLine}) or a flat key/value line (see {@link readFlatKvLine}). The first line
+ * may be the header `{"kind": "history", "format": 1}`.
  *
- * Operations known to have had no effect are left out, after they have been checked like the
- * others.
+ * Blank lines are skipped. Annotations and failed operations are validated and then omitted.
  *
- * @param model - says which operations there are
- * @throws HistoryError with the number of the first line that is wrong
+ * @param model - validates the operations
+ * @throws HistoryError with the number of the first invalid line
  */
 export function parseJsonl(text: string, model: AnyModel): Operation<unknown, unknown>[] {
   return [...parseAnnotatedJsonl(text, model).history];
 }
 
-/** As {@link parseJsonl}, with the annotations of the file (see {@link readAnnotationLine}). */
+/** Like {@link parseJsonl}, but also returns the annotations and the failed operations. */
 export function parseAnnotatedJsonl(
   text: Lines,
   model: AnyModel,
@@ -44,7 +42,7 @@ export function parseAnnotatedJsonl(
   const failed: Operation<unknown, unknown>[] = [];
   const order = new LineOrder();
   const reader = new LineReader(model);
-  // One line at a time: a parsed line takes more memory than the operation that is made of it.
+  // Parse one line at a time, because a parsed line takes more memory than its operation.
   for (const line of numberedLines(text)) {
     const read = reader.read(line);
     if (read === undefined) continue;
@@ -58,7 +56,7 @@ export function parseAnnotatedJsonl(
   return { history, failed, annotations: reader.annotations };
 }
 
-/** Reads the lines of a file one after the other, and checks each by itself. */
+/** Parses the lines of a file in order, and validates each one on its own. */
 export class LineReader {
   readonly annotations: Annotation[] = [];
   private readonly model: AnyModel;
@@ -69,8 +67,8 @@ export class LineReader {
   }
 
   /**
-   * The operation of a line, if it has one.
-   * @throws HistoryError if the line is wrong
+   * Returns a line's operation, or undefined for a header or an annotation.
+   * @throws HistoryError if the line is invalid
    */
   read(numbered: NumberedLine): ReadOperation | undefined {
     const line = new JsonLine(numbered);
@@ -124,10 +122,10 @@ function checkOperation(
   if (problem !== undefined) throw line.error(problem);
 }
 
-/** Inputs and states are compared by what is in them, by functions that call themselves. */
+/** Rejects deeply nested values, because inputs and states are compared recursively. */
 function depthProblem(value: unknown): string | undefined {
-  if (!isDeeper(value, DEPTH_MAX)) return undefined;
-  return `input and output may be nested ${DEPTH_MAX} deep, and are deeper`;
+  if (!isDeeper(value, MAX_DEPTH)) return undefined;
+  return `input and output may be nested ${MAX_DEPTH} deep, and are deeper`;
 }
 
 function isDeeper(value: unknown, depth: number): boolean {
@@ -136,9 +134,9 @@ function isDeeper(value: unknown, depth: number): boolean {
 }
 
 /**
- * What can only be seen in many lines.
- * @param operations - in the order of their lines, which `order` has followed
- * @throws HistoryError if an identity is there twice, or a client calls before it was answered
+ * Runs the validations that span several lines.
+ * @param operations - in line order, as they were added to the `LineOrder`
+ * @throws HistoryError if an id is repeated, or a client has two operations in progress at once
  */
 export function checkOrder(
   operations: readonly Operation<unknown, unknown>[],

@@ -2,7 +2,7 @@ import type { VersionedKvOperation, VersionedPutOutput } from '../exact/versione
 import { contentKey } from '../search/content-key.ts';
 import type { NumberedLine } from './lines.ts';
 
-/** A history line of a get or a put that was answered, with the fields that all have. */
+/** The fields of a history line for a completed get or put. */
 export interface KvLine {
   readonly line: number;
   readonly id: string | number;
@@ -11,13 +11,13 @@ export interface KvLine {
   readonly return: number;
   readonly isGet: boolean;
   readonly key: string;
-  /** What the get read or the put would write. */
+  /** The value that the get read or the put would write. */
   readonly value: string;
   readonly version: number;
   readonly err: VersionedPutOutput['err'];
 }
 
-/** The operation of such a line. */
+/** Converts a {@link KvLine} to an operation. */
 export function operationOf(kvLine: KvLine): VersionedKvOperation {
   const { line, id, clientId, call, isGet, key, value, version, err } = kvLine;
   const end = kvLine.return;
@@ -30,16 +30,19 @@ export function operationOf(kvLine: KvLine): VersionedKvOperation {
   return { clientId, input: { op: 'get', key }, call, output, return: end, metadata };
 }
 
-/** What a line consists of; a text before a colon is a name. */
+/** Matches one JSON token. A string followed by a colon is a field name. */
 const TOKEN = /"[^"]*"(\s*:)?|-?\d[\d.eE+-]*|./g;
-/** Texts that say what kind of line it is. */
+/** String values that are fixed parts of a line's shape. */
 const KINDS = ['"ok"', '"get"', '"put"'];
-/** If it is long, what V8 keeps is the piece of the file around it: less than a parsed line. */
+/**
+ * Captures a string. For a long one, V8 retains a slice of the file, which is smaller than a parsed
+ * line.
+ */
 const TEXT = '"([^"\\\\\\u0000-\\u001f]*)"';
 const COUNT = '(0|[1-9]\\d{0,14})';
 const ERROR = /^"(?:OK|Err\w+)"$/;
 
-/** Where the values stand: the numbers of their groups in the pattern. */
+/** The capture group number of each field. */
 interface Places {
   readonly id: number;
   readonly client: number;
@@ -50,8 +53,8 @@ interface Places {
 }
 
 /**
- * Lines of a versioned key/value history that differ from one another in nothing but texts and
- * counts. To find these in a line takes a third of the time that it takes to parse it.
+ * A pattern for versioned key/value lines that differ only in their strings and numbers. Matching
+ * it is three times as fast as parsing the line.
  */
 class LineShape {
   private readonly pattern: RegExp;
@@ -60,7 +63,7 @@ class LineShape {
   private readonly isIdText: boolean;
   private readonly isClientText: boolean;
 
-  /** @param text - a line, without escapes, from which `operation` was read */
+  /** @param text - an example line without escapes, from which the operation was parsed */
   constructor(text: string, { clientId, input, metadata }: VersionedKvOperation) {
     this.isGet = input.op === 'get';
     this.isIdText = typeof (metadata as { readonly id: unknown }).id === 'string';
@@ -85,7 +88,7 @@ class LineShape {
     const { isGet } = this;
     const { value, version } = isGet ? output : input;
     const [call, end] = [Number(found[invoked]), Number(found[completed])];
-    // What is wrong with the others is said by those who parse them.
+    // Leave invalid lines to the full parser, which reports the error.
     if (end < call) return undefined;
     return {
       line: number,
@@ -102,16 +105,16 @@ class LineShape {
   }
 }
 
-/** So many lines are tried as examples of their shape, if they are as short as this. */
-const EXAMPLES_MAX = 16;
+/** Maximum number of lines to learn shapes from, and the maximum length of such a line. */
+const MAX_EXAMPLES = 16;
 const EXAMPLE_LENGTH_MAX = 1000;
 
-/** The shapes of the lines of one file, which mostly has few. */
+/** The line shapes seen in one file. Most files have only a few. */
 export class LineShapes {
   private readonly shapes: LineShape[] = [];
   private examples = 0;
 
-  /** Reads a line if its shape is known. */
+  /** Parses a line if it has a known shape, and otherwise returns undefined. */
   read(line: NumberedLine): KvLine | undefined {
     for (const shape of this.shapes) {
       const found = shape.read(line);
@@ -120,9 +123,9 @@ export class LineShapes {
     return undefined;
   }
 
-  /** Learns the shape of a line that was parsed, and reads it, if its operation is the same. */
+  /** Learns the shape of a fully parsed line, provided that the shape gives the same operation. */
   learn(line: NumberedLine, operation: VersionedKvOperation): KvLine | undefined {
-    if (this.examples === EXAMPLES_MAX || operation.output === undefined) return undefined;
+    if (this.examples === MAX_EXAMPLES || operation.output === undefined) return undefined;
     this.examples++;
     const { text } = line;
     if (text.length > EXAMPLE_LENGTH_MAX || /\\|"call"/.test(text)) return undefined;

@@ -1,11 +1,16 @@
 import type { Operation } from '../history/operation.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
 
-/** Follows the lines of a file, which mostly are in an order that leaves nothing to check. */
+/**
+ * Tracks whether a file's lines are in the usual order, in which case further checks can be
+ * skipped.
+ */
 export class LineOrder {
-  /** Do the identities rise, so that none is there twice? */
+  /** True if the ids are increasing, which rules out duplicates. */
   isRising: boolean = true;
-  /** Does each client call after its line before has ended, so that it has one call at a time? */
+  /**
+   * True if each client's call comes after its previous line's return, which rules out overlaps.
+   */
   isInTurn: boolean = true;
   private lastId = -Infinity;
   private readonly endOf = new Map<string | number, number>();
@@ -18,7 +23,7 @@ export class LineOrder {
     this.follow((metadata as HistoryLineMetadata).id, clientId, call, end);
   }
 
-  /** As {@link add}, without an object. */
+  /** Like {@link add}, but takes the fields directly to avoid allocating an operation. */
   follow(id: unknown, clientId: string | number, call: number, end: number = call): void {
     if (typeof id === 'number' && id > this.lastId) this.lastId = id;
     else if (id !== undefined) this.isRising = false;

@@ -1,22 +1,22 @@
 import { HistoryError } from '../history/history-error.ts';
 
-/** A line that is not blank, with its number from 1. */
+/** A non-blank line with its one-based number. */
 export interface NumberedLine {
   readonly number: number;
   readonly text: string;
-  /** Has it a line end? The last one may have none, perhaps because the file is cut off. */
+  /** True if the line ends with a newline. If the last line does not, the file may be truncated. */
   readonly isEnded: boolean;
 }
 
-/** A text, or its pieces of whole lines: a large one need not be in memory at once. */
+/** A file's content, either whole or as chunks of complete lines, so that it can be streamed. */
 export type Lines = string | Iterable<string>;
 
-/** More lines than these do not fit into the memory that Node has by default. */
-const LINES_MAX = 2_000_000;
+/** Maximum number of lines. More would not fit in Node's default heap. */
+const MAX_LINES = 2_000_000;
 
 /**
- * The lines of a text that are not blank. Takes either line end, and a byte order mark.
- * @throws HistoryError if there are more than two million
+ * Yields the non-blank lines. Accepts both LF and CRLF, and a byte order mark.
+ * @throws HistoryError if there are more than two million lines
  */
 export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
   let count = 0;
@@ -27,8 +27,8 @@ export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
       const end = found === -1 ? piece.length : found;
       const line = piece.slice(start, end).trim();
       if (line !== '') {
-        if (++count > LINES_MAX) {
-          const problem = `more than ${LINES_MAX} lines; judge the keys in files of their own`;
+        if (++count > MAX_LINES) {
+          const problem = `more than ${MAX_LINES} lines; split the history into files by key`;
           throw new HistoryError(problem, { line: number });
         }
         yield { number, text: line, isEnded: found !== -1 };

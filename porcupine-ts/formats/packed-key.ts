@@ -13,7 +13,9 @@ import { type KvLine, operationOf } from './kv-line.ts';
 
 const ERRORS: readonly KvLine['err'][] = ['OK', 'ErrNoKey', 'ErrVersion', 'ErrMaybe'];
 
-/** The operations of one key, most of them in columns: a fifth of the memory of objects. */
+/**
+ * The operations of one key, mostly stored in columns, which take a fifth of the memory of objects.
+ */
 export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOutput> {
   private readonly key: string;
   private readonly lines: number[] = [];
@@ -24,7 +26,7 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
   private readonly areGets: boolean[] = [];
   private readonly values: string[] = [];
   private readonly versions: number[] = [];
-  /** Indices in {@link ERRORS}: the texts of a million lines are as many texts. */
+  /** Indices into {@link ERRORS}, which avoids keeping one string per line. */
   private readonly errors: number[] = [];
   private readonly others: VersionedKvOperation[] = [];
 
@@ -32,7 +34,7 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     this.key = key;
   }
 
-  /** How many operations it has. */
+  /** Total number of operations. */
   get size(): number {
     return this.lines.length + this.others.length;
   }
@@ -49,17 +51,17 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     this.errors.push(ERRORS.indexOf(line.err));
   }
 
-  /** Adds an operation of any other line. */
+  /** Adds an operation whose line has no known shape. */
   addOther(operation: VersionedKvOperation): void {
     this.others.push(operation);
   }
 
   /**
-   * Is there an order of them that the model allows? False if it takes more to know. No operation
-   * is an object for longer than somebody looks at it, which saves a sixth of the time.
+   * Returns true if the exact algorithm finds a linearization, and false if a full check is needed.
+   * Operation objects are only created on demand, which saves a sixth of the time.
    *
-   * An order in which each ErrMaybe took effect before it returned is also one if it may come
-   * later.
+   * An order in which each ErrMaybe put takes effect before its return is also valid if such puts
+   * may take effect later.
    */
   isLinearizable(): boolean {
     if (this.others.length > 0) return false;
@@ -74,12 +76,12 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     return true;
   }
 
-  /** How many of them are in columns. */
+  /** Number of operations that are stored in columns. */
   get length(): number {
     return this.lines.length;
   }
 
-  /** One of those. */
+  /** Builds the operation at an index of the columns. */
   at(index: number): VersionedKvOperation {
     return operationOf({
       line: this.lines[index]!,
@@ -95,14 +97,14 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     });
   }
 
-  /** All operations, in the order of their lines. */
+  /** Returns all operations in line order. */
   operations(): VersionedKvOperation[] {
     const all = this.lines.map((_, index) => this.at(index));
     return this.others.length === 0 ? all : inLineOrder([...all, ...this.others]);
   }
 }
 
-/** Sorts operations by their lines. */
+/** Sorts operations by line number. */
 export function inLineOrder(operations: VersionedKvOperation[]): VersionedKvOperation[] {
   const lineOf = ({ metadata }: VersionedKvOperation) => (metadata as HistoryLineMetadata).line;
   return operations.sort((a, b) => lineOf(a) - lineOf(b));

@@ -8,26 +8,30 @@ import { parseAnnotatedJsonl } from './jsonl.ts';
 import type { Lines } from './lines.ts';
 import { parsePorcupineKv } from './porcupine-kv.ts';
 
-/** The file formats, with what each is for. */
+/** The supported file formats, each with a description. */
 export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
-  jsonl: 'one JSON object a line, any model: our history lines, or flat key/value lines',
-  jepsen: 'what Jepsen and Maelstrom store: history.edn, history.txt, or their log',
+  jsonl:
+    "one JSON object per line, for any model: Faultlab's history lines or flat key/value " +
+    'lines',
+  jepsen: 'Jepsen and Maelstrom output: history.edn, history.txt or the log',
   'porcupine-kv': "the EDN logs of Porcupine's key/value test data, for the model append",
 };
 
-/** The log of Jepsen's first test of etcd, in which a `:cas` that fails has compared. */
+/**
+ * Matches the log of Jepsen's original etcd test, where a failed `:cas` means a failed comparison.
+ */
 const ETCD_LOG = /^\s*INFO\s+jepsen\.util -/;
 
 /** Name of a file format. */
 export type HistoryFormat = 'jsonl' | 'jepsen' | 'porcupine-kv';
 
 /**
- * Reads a history file for a model. That its operations are of the model's types is what
- * `model.validate` says; a model without it takes what it is given.
+ * Parses a history file. Operations are checked with `model.validate`, or accepted as they are if
+ * the model has none.
  *
  * @param text - content of the file
- * @throws HistoryError if the file is malformed, or has operations that the model does not know; it
- *   says in which line
+ * @throws HistoryError with the line number, if the file is malformed or has an operation that the
+ * model rejects
  */
 export function parseHistory<S, I, O>(
   text: string,
@@ -38,10 +42,10 @@ export function parseHistory<S, I, O>(
 }
 
 /**
- * As {@link parseHistory}, with the annotations of the file.
+ * Like {@link parseHistory}, but also returns the file's annotations.
  *
- * @param text - content of the file, or its pieces of whole lines: of `jsonl` each is read when
- *   the one before is done, so that a large file is never in memory at once
+ * @param text - content of the file, or chunks of complete lines. `jsonl` chunks are processed one
+ * at a time, so a large file is never fully in memory.
  */
 export function parseAnnotatedHistory<S, I, O>(
   text: Lines,
@@ -69,7 +73,9 @@ function parseJepsen(text: string, model: AnyModel): AnnotatedHistory<unknown, u
   return { ...parsed, history: forModel(parsed.history, model) };
 }
 
-/** These formats bring the operations of one model; another may not know them. */
+/**
+ * Validates the operations, because these formats are made for one model and may not suit another.
+ */
 function forModel(
   history: readonly Operation<unknown, unknown>[],
   model: AnyModel,

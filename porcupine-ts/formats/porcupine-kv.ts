@@ -6,20 +6,21 @@ import { ednText, parseEdnMap } from './edn-map.ts';
 import { EventPairing, type EventType, type LogEvent } from './event-pairing.ts';
 import { numberedLines } from './lines.ts';
 
-/** One line, taken apart. */
+/** One parsed line. */
 interface KvEvent extends LogEvent {
   readonly key: string;
-  /** Undefined for nil. */
+  /** The value, or undefined for nil. */
   readonly value: string | undefined;
 }
 
 /**
- * Reads the key/value logs of Porcupine's test data, for the model `append`: one EDN map a line,
- * `{:process N, :type :invoke|:ok|:fail|:info, :f :get|:put|:append, :key "K", :value nil|"V"}`.
+ * Parses the key/value logs in Porcupine's test data, for the `append` model. Each line is an EDN
+ * map: `{:process N, :type :invoke|:ok|:fail|:info, :f :get|:put|:append, :key "K", :value
+ * nil|"V"}`.
  *
- * `:fail` = known to have had no effect, left out; `:info` = nobody knows, pending for ever.
+ * A `:fail` operation had no effect and is omitted. An `:info` operation stays pending.
  *
- * @throws HistoryError with the line's number and the field
+ * @throws HistoryError with the line number and field
  */
 export function parsePorcupineKv(text: string): Operation<AppendInput, AppendOutput>[] {
   const pairing = new EventPairing<AppendInput, AppendOutput>();

@@ -13,7 +13,7 @@ const model = versionedKvModel as AnyModel;
 const passes = (operations: readonly VersionedKvOperation[]): boolean =>
   checkOperations(versionedKvModel, operations).verdict === 'ok';
 
-/** An operation as a line, with its fields in one order or another. */
+/** Formats an operation as a line, with its fields in normal or reversed order. */
 function lineOf(operation: VersionedKvOperation, id: unknown, isReversed: boolean): string {
   const { clientId: client, call: invoked, return: completed, input, output } = operation;
   const status = completed === undefined ? 'pending' : 'ok';
@@ -21,7 +21,7 @@ function lineOf(operation: VersionedKvOperation, id: unknown, isReversed: boolea
   return JSON.stringify(Object.fromEntries(isReversed ? fields.toReversed() : fields));
 }
 
-/** A file of some of the forms that there are, and sometimes with lines that are wrong. */
+/** Generates a file with a mix of line shapes, sometimes including invalid lines. */
 function randomFile(random: RandomSource): string {
   const variety = { keys: 3, values: random.chance(50) ? 3 : 50, flavour: 'strict' } as const;
   const loop = { operations: 5 + random.below(60), clients: 1 + random.below(5) };
@@ -44,7 +44,7 @@ const messageOf = (read: () => unknown): string | undefined => {
   }
 };
 
-test('what is left is the first key that does not pass, and errors are those of any reader', () => {
+test('siftJsonl returns the first failing key, and the same errors as the parser', () => {
   const count = { ok: 0, illegal: 0, unknown: 0, wrong: 0 };
   for (let seed = 0; seed < 300; seed++) {
     const text = randomFile(randomSource(seed));
@@ -68,7 +68,7 @@ test('what is left is the first key that does not pass, and errors are those of 
   expect(count.wrong).toBeGreaterThan(40);
 });
 
-describe('lines of a known shape are not parsed', () => {
+describe('lines of a known shape skip JSON parsing', () => {
   const input = { op: 'put', key: 'x', value: 'a', version: 3 } as const;
   const put: VersionedKvOperation = {
     ...{ clientId: 'c1', input, call: 10, output: { err: 'OK' }, return: 20 },
@@ -79,7 +79,7 @@ describe('lines of a known shape are not parsed', () => {
   shapes.learn({ number: 1, text: first, isEnded: true }, put);
   const read = (text: string) => shapes.read({ number: 1, text, isEnded: true });
 
-  test('but read as if they were', () => {
+  test('and give the same operation as the parser', () => {
     const other = first.replace('"a"', '""').replace('"OK"', '"ErrMaybe"').replace('20', '4000');
     expect(operationOf(read(other)!)).toEqual(parseAnnotatedJsonl(other, model).history[0]);
   });
@@ -94,7 +94,7 @@ describe('lines of a known shape are not parsed', () => {
     ['a return before the call', '20', '5'],
     ['one more field', '"input"', '"session":1,"input"'],
     ['another status', '"ok"', '"failed"'],
-  ])('those with %s are', (_what, from, to) => {
+  ])('but lines with %s do not match the shape', (_what, from, to) => {
     expect(first).toContain(from);
     expect(read(first.replace(from, to))).toBeUndefined();
   });

@@ -8,12 +8,12 @@ import { type Lines, numberedLines } from './lines.ts';
 import { inLineOrder, PackedKey } from './packed-key.ts';
 
 /**
- * Reads a history of the model `versioned-kv` as `parseAnnotatedHistory` does, and judges it key by
- * key, as linearizability is local. So the operations of one key at a time are objects, and a large
- * file takes half of the time and memory. What is left is the first key that does not pass.
+ * Parses a `versioned-kv` history like `parseAnnotatedHistory`, and checks it key by key. Only one
+ * key's operations exist as objects at a time, which halves the time and memory for a large file.
+ * The returned history contains the first key that does not pass, or nothing.
  *
- * @param passes - is a key linearizable?
- * @throws HistoryError with the number of the first line that is wrong
+ * @param passes - returns true if one key's operations are linearizable
+ * @throws HistoryError with the number of the first invalid line
  */
 export function siftJsonl(
   text: Lines,
@@ -55,7 +55,7 @@ export function siftJsonl(
     return { ...result, history };
   }
   for (const [name, key] of keys) {
-    // One that was judged need not stay in memory.
+    // Release each key's memory once it has been checked.
     keys.delete(name);
     if (key.isLinearizable()) continue;
     const history = key.operations();

@@ -36,7 +36,7 @@ const returned = (
 });
 
 describe('a history of events', () => {
-  test('becomes operations by call, with the places of the events as stamps', () => {
+  test('becomes operations in call order, with event indices as timestamps', () => {
     const events = [
       write(1, 'w', 'a'),
       read(2, 'r'),
@@ -58,7 +58,7 @@ describe('a history of events', () => {
     ]);
   });
 
-  test('is judged like its operations', async () => {
+  test('gets the same verdict as its operations', async () => {
     const seen = [write(1, 'w', 'a'), read(2, 'r'), returned(2, 'r', { value: 'a' })];
     expect(checkEvents(registerModel, seen).verdict).toBe('ok');
     const unseen = [
@@ -71,7 +71,7 @@ describe('a history of events', () => {
     expect((await checkEventsAsync(registerModel, unseen)).verdict).toBe('illegal');
   });
 
-  test('a call without return is pending, and its client may go on', () => {
+  test('treats a call without a return as pending, and lets its client continue', () => {
     const events = (value: string): RegisterEvent[] => [
       ...[write(1, 'lost', 'a'), write(1, 'w', 'b'), returned(1, 'w', {})],
       ...[read(1, 'r'), returned(1, 'r', { value })],
@@ -81,7 +81,7 @@ describe('a history of events', () => {
     expect(checkEvents(registerModel, events('c')).verdict).toBe('illegal');
   });
 
-  test('is the same history as that of its operations', () => {
+  test('round-trips with the equivalent history of operations', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const workload = register({ keys: 2, values: 2 });
@@ -97,7 +97,7 @@ describe('a history of events', () => {
   });
 });
 
-/** The calls and returns, by stamp; the stamps must be distinct. */
+/** Converts operations to events in timestamp order. The timestamps must be distinct. */
 function eventsOf(history: readonly Operation<RegisterInput, RegisterOutput>[]): RegisterEvent[] {
   const stamped = history.flatMap(({ clientId, input, output, call, return: end }, id) => {
     const begin = { at: call, event: { clientId, kind: 'call', id, value: input } as const };
@@ -107,7 +107,7 @@ function eventsOf(history: readonly Operation<RegisterInput, RegisterOutput>[]):
   return stamped.sort((a, b) => a.at - b.at).map(({ event }) => event);
 }
 
-describe('events that cannot have happened are refused, with their place', () => {
+describe('invalid events are rejected with their index', () => {
   const refusal = (...events: readonly RegisterEvent[]): string => {
     try {
       checkEvents(registerModel, events);
@@ -144,14 +144,14 @@ describe('events that cannot have happened are refused, with their place', () =>
     );
   });
 
-  test('a client with two open calls that return', () => {
+  test('a client with two overlapping calls that both return', () => {
     expect(refusal(write(1, 'w', 'a'), read(1, 'r'), returned(1, 'w', {}))).toBe(
       'event 1: client 1 calls, but its call of event 0 returns only at event 2; ' +
         'a client calls one operation at a time',
     );
   });
 
-  test('what is no event', () => {
+  test('a value that is not an event', () => {
     expect(refusal({ ...read(1, 'r'), kind: 'invoke' } as never)).toBe(
       'event 0: kind must be "call" or "return", not invoke',
     );

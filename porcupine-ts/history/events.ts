@@ -3,13 +3,15 @@ import type { Operation } from './operation.ts';
 import { buildTimeline } from './timeline.ts';
 import { findClientOverlap } from './validate-history.ts';
 
-/** What the calls and returns of a history have in common. */
+/** The fields shared by call and return events. */
 interface EventBase {
-  /** Who called. A client has one call open at a time. */
+  /** The calling client. A client has at most one call in progress. */
   readonly clientId: string | number;
-  /** Which operation it is: its call and its return have the same id, and no other has it. */
+  /**
+   * Identifies the operation. Its call and return share this id, and no other operation uses it.
+   */
   readonly id: string | number;
-  /** Anything the caller wants to find again; the checker does not look at it. */
+  /** Arbitrary data for the caller's own use. The checker ignores it. */
   readonly metadata?: unknown;
 }
 
@@ -19,28 +21,29 @@ export interface CallEvent<I> extends EventBase {
   readonly value: I;
 }
 
-/** An operation returns; `value` is the output, absent if nobody knows it. */
+/** An operation returns. `value` is the output, or absent if it is unknown. */
 export interface ReturnEvent<O> extends EventBase {
   readonly kind: 'return';
   readonly value?: O | undefined;
 }
 
 /**
- * A call or a return. A history of events is in the order in which they happened; it has no stamps.
+ * A call or a return. Events have no timestamps, and are listed in the order in which they
+ * happened.
  */
 export type Event<I, O> = CallEvent<I> | ReturnEvent<O>;
 
 /**
- * The operations that the events are about, in order of their calls. The index of an event is its
- * stamp. A call without return is a pending operation, after which its client may go on.
+ * Converts events to operations, in call order. An event's index becomes its timestamp. A call
+ * without a return is pending, and its client may make further calls.
  *
- * The metadata of an operation is that of its return, or that of its call if the return has none.
+ * An operation takes its metadata from its return, or from its call if the return has none.
  *
- * @throws HistoryError with the index of the first event that cannot have happened
+ * @throws HistoryError with the index of the first invalid event
  */
 export function operationsOf<I, O>(events: readonly Event<I, O>[]): Operation<I, O>[] {
   const operations: Operation<I, O>[] = [];
-  /** Index of the operation of an id. */
+  /** Maps each id to the index of its operation. */
   const byId = new Map<string | number, number>();
   events.forEach((event, at) => {
     const problem = eventProblem(event);
@@ -98,7 +101,7 @@ function returned<I, O>(
   };
 }
 
-/** What is wrong with the shape of an event, in words, or undefined. */
+/** Describes what is wrong with an event's shape, or returns undefined if it is valid. */
 function eventProblem({ kind, id, clientId }: Event<unknown, unknown>): string | undefined {
   if (kind !== 'call' && kind !== 'return') {
     return `kind must be "call" or "return", not ${String(kind)}`;

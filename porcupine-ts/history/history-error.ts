@@ -1,28 +1,28 @@
-/** Where in its source a {@link HistoryError} was found; whatever is known. */
+/** The location of a {@link HistoryError}. Every field is optional. */
 export interface HistoryErrorPlace {
-  /** Line of the history file, from 1. */
+  /** One-based line number in the history file. */
   readonly line?: number;
-  /** Index of the operation in the history, from 0. */
+  /** Zero-based index of the operation in the history. */
   readonly operation?: number;
-  /** Index of the event in the history, from 0. */
+  /** Zero-based index of the event in the history. */
   readonly event?: number;
   /** Field of the line, for example `output.version`. */
   readonly field?: string;
 }
 
 /**
- * The history itself is malformed, so there is nothing to judge: a file that does not parse, a
- * return before its call, a client with two calls at a time. The message begins with the place.
+ * Thrown for a malformed history, such as a file that does not parse, a return before its call, or
+ * a client with two calls in progress. The message starts with the location.
  */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
-  /** Line of the history file, from 1; undefined for a history that came from no file. */
+  /** One-based line number. Undefined if the history did not come from a file. */
   readonly line: number | undefined;
-  /** Index of the operation in the history, from 0; undefined where only the line is known. */
+  /** Zero-based index of the operation. Undefined if only the line is known. */
   readonly operation: number | undefined;
-  /** Index of the event, from 0; undefined for a history that was not given as events. */
+  /** Zero-based index of the event. Undefined if the history was not given as events. */
   readonly event: number | undefined;
-  /** Field of the line, for example `output.version`; undefined where no single one is wrong. */
+  /** The invalid field, such as `output.version`. Undefined if no single field is at fault. */
   readonly field: string | undefined;
 
   constructor(message: string, place: HistoryErrorPlace = {}) {

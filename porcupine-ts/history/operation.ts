@@ -1,41 +1,43 @@
 /**
- * One client call: what was asked, what was answered, and between which two instants.
+ * One client operation, with its input, its output and the interval in which it ran.
  *
- * `call` and `return` are stamps on one common axis: sequence numbers of events, or times in any
- * unit and from any origin. Intervals are closed: an operation may take effect at its very call or
- * return stamp, so `[10, 20]` and `[20, 30]` overlap and may take effect in either order. Where two
- * events have the same stamp, a call therefore counts as earlier than a return. Strictly increasing
- * sequence numbers, where they are to be had, leave no such doubt.
+ * `call` and `return` are timestamps on a common axis: event sequence numbers, or times in any
+ * unit. Intervals are closed, so `[10, 20]` and `[20, 30]` overlap and may take effect in either
+ * order. With equal timestamps, a call therefore counts as earlier than a return. Strictly
+ * increasing sequence numbers avoid this ambiguity.
  *
- * **Pending operations.** An operation without `return` is pending: its client crashed, the run
- * ended, or the answer said nothing ("maybe"). It may have taken effect at any instant from `call`
- * on, or never; the checker considers both. It must not carry an `output`. Dropping a pending
- * operation from a history instead would be wrong: its effect may have been read by others.
+ * **Pending operations.** An operation without `return` is pending, because its client crashed, the
+ * run ended or the result was "maybe". It may have taken effect at any time after `call`, or never,
+ * and the checker considers both. It must not have an `output`. Do not drop pending operations from
+ * a history, because others may have read their effect.
  *
- * A returned operation whose answer is not known has a `return` and no `output`: it took effect
- * within its interval, and any output goes.
+ * An operation with a `return` but no `output` took effect within its interval, with an unknown
+ * result.
  */
 export interface Operation<I, O> {
-  /** Who called. A client calls one operation at a time; see {@link validateHistory}. */
+  /**
+   * The calling client. A client has one operation in progress at a time. See
+   * {@link validateHistory}.
+   */
   readonly clientId: string | number;
   readonly input: I;
-  /** Stamp of the call, a finite number. */
+  /** Timestamp of the call. Must be a finite number. */
   readonly call: number;
-  /** What was answered; absent if nobody knows. */
+  /** The operation's result. Absent if it is unknown. */
   readonly output?: O | undefined;
-  /** Stamp of the return, a finite number, not below `call`. Absent = pending. */
+  /** Timestamp of the return, which must be finite and at least `call`. Absent if it is pending. */
   readonly return?: number | undefined;
-  /** Anything the caller wants to find again; the checker does not look at it. */
+  /** Arbitrary data for the caller's own use. The checker ignores it. */
   readonly metadata?: unknown;
 }
 
-/** Operations that need not exist before somebody asks for them; an array will do as well. */
+/** A list of operations that may be created on demand. An array satisfies this interface. */
 export interface OperationList<I, O> {
   readonly length: number;
   at(index: number): Operation<I, O> | undefined;
 }
 
-/** Is the operation pending, that is, did it never return? */
+/** Returns true if the operation never returned. */
 export function isPending(operation: Operation<unknown, unknown>): boolean {
   return operation.return === undefined;
 }

@@ -1,33 +1,33 @@
 import type { Operation } from './operation.ts';
 import { type Timeline, timelineOf } from './timeline.ts';
 
-/** Operations that can be judged by themselves. */
+/** A subset of a history's operations that can be checked independently. */
 export interface Part<I, O> {
-  /** What they have in common; undefined if the model does not partition. */
+  /** The partition key. Undefined if the model does not partition. */
   readonly key: string | undefined;
   readonly operations: readonly Operation<I, O>[];
-  /** Their indices in the whole history. */
+  /** The operations' indices in the whole history. */
   readonly indices: Int32Array;
-  /** Indices of pending operations that are not among them, as they cannot matter. */
+  /** Indices of pending operations that were omitted because they cannot affect the verdict. */
   readonly leftOut?: readonly number[];
-  /** The order of their calls and returns; it numbers them as `operations` does. */
+  /** The order of the calls and returns, using indices into `operations`. */
   readonly timeline: Timeline;
 }
 
-/** How a model divides a history, if it does: `Model.partitionKey`. */
+/** The part of a model that defines its partitioning. See `Model.partitionKey`. */
 interface Partition<I> {
   partitionKey?(input: I): string;
 }
 
-/** Which part each operation belongs to. */
+/** The assignment of operations to parts. */
 interface Grouping {
   /** Keys of the parts, in order of first appearance. */
   readonly keys: readonly (string | undefined)[];
-  /** For each operation the number of its part. */
+  /** The part index of each operation. */
   readonly partOf: Int32Array;
 }
 
-/** Splits a history by the model's partition key; parts are in order of first appearance. */
+/** Splits a history by the model's partition key. Parts are in order of first appearance. */
 export function partitionHistory<I, O>(
   model: Partition<I>,
   history: readonly Operation<I, O>[],
@@ -35,7 +35,7 @@ export function partitionHistory<I, O>(
 ): Part<I, O>[] {
   const { keys, partOf } = groupByKey(model, history);
   const sizes = new Int32Array(keys.length);
-  /** For each operation its number in its part. */
+  /** The index of each operation within its part. */
   const localOf = partOf.map((part) => sizes[part]!++);
   if (keys.length === 1) {
     return [{ key: keys[0], operations: history, indices: localOf, timeline }];
@@ -70,7 +70,7 @@ function groupByKey<I, O>(model: Partition<I>, history: readonly Operation<I, O>
   return { keys, partOf };
 }
 
-/** Hands each entry, by time, to its part, which numbers it by its own operations. */
+/** Distributes the timeline's entries to the parts, renumbering them with each part's indices. */
 function splitEntries(
   { entries, operationCount }: Timeline,
   partOf: Int32Array,

@@ -1,17 +1,17 @@
-/** Below this many stamps comparing is faster than counting digits. */
+/** For fewer timestamps than this, a comparison sort is faster than a radix sort. */
 const RADIX_MIN = 1024;
 const DIGIT_BITS = 16;
 const DIGIT_MASK = 0xffff;
 const WORD = 0x1_0000_0000;
 
 /**
- * Indices of the stamps in ascending order; equal stamps stay in the order in which they are given.
+ * Returns the indices of the timestamps in ascending order. The sort is stable.
  *
- * Many stamps are sorted 16 bits at a time from the lowest (radix sort): a tenth of the time that a
- * sort with a comparison takes, whatever the stamps are. Integers are sorted by their distance from
- * the smallest, of which mostly few bits are in use, other numbers by their representation.
+ * Large inputs use an LSD radix sort with 16-bit digits, which is ten times as fast as a comparison
+ * sort. Integers are sorted by their offset from the minimum, which usually needs few bits, and
+ * other numbers by their bit pattern.
  *
- * @param stamps - no NaN among them
+ * @param stamps - must not contain NaN
  */
 export function ascending(stamps: Float64Array): Int32Array {
   const order = new Int32Array(stamps.length);
@@ -26,13 +26,16 @@ export function ascending(stamps: Float64Array): Int32Array {
   return sortByWord(high, sortByWord(low, order));
 }
 
-/** Unsigned integers of 64 bits that are ordered as the stamps are, in two words each. */
+/** Unsigned 64-bit sort keys in the same order as the timestamps, split into two words. */
 interface Keys {
   readonly low: Uint32Array;
   readonly high: Uint32Array;
 }
 
-/** Distances from the smallest stamp, for integers within 53 bits; infinity is the farthest. */
+/**
+ * Returns each timestamp's offset from the minimum, or undefined unless all are safe integers or
+ * Infinity.
+ */
 function distances(stamps: Float64Array): Keys | undefined {
   let min = Infinity;
   let max = -Infinity;
@@ -49,7 +52,7 @@ function distances(stamps: Float64Array): Keys | undefined {
   for (let index = 0; index < stamps.length; index++) {
     const stamp = stamps[index]!;
     const distance = stamp === Infinity ? infinity : stamp - min;
-    // Stored in 32 bits, it loses the others.
+    // Storing into a Uint32Array keeps only the low 32 bits.
     low[index] = distance;
     if (high.length > 0) high[index] = distance / WORD;
   }
@@ -57,15 +60,15 @@ function distances(stamps: Float64Array): Keys | undefined {
 }
 
 /**
- * The bits of the numbers (IEEE 754), so changed that they are ordered as the numbers are: negative
- * ones have all bits flipped, others the sign.
+ * Returns the IEEE 754 bits of each number, adjusted to sort numerically: all bits of a negative
+ * number are flipped, and only the sign bit of the others.
  */
 function representations(stamps: Float64Array): Keys {
   const low = new Uint32Array(stamps.length);
   const high = new Uint32Array(stamps.length);
   const bits = new DataView(new ArrayBuffer(8));
   for (let index = 0; index < stamps.length; index++) {
-    // -0 equals 0 and must not come before it.
+    // Adding 0 turns -0 into 0, so that they sort as equal.
     bits.setFloat64(0, stamps[index]! + 0);
     const top = bits.getUint32(0);
     const isNegative = top >= WORD / 2;
@@ -75,7 +78,7 @@ function representations(stamps: Float64Array): Keys {
   return { low, high };
 }
 
-/** Sorts by both digits of a word; no words are all zeros. */
+/** Sorts by both 16-bit digits of a word. An empty array stands for all zeros. */
 function sortByWord(words: Uint32Array, order: Int32Array): Int32Array {
   if (words.length === 0) return order;
   return sortByDigit(words, DIGIT_BITS, sortByDigit(words, 0, order));

@@ -10,7 +10,7 @@ type Register = Operation<RegisterInput, RegisterOutput>;
 const write = (value: string): RegisterInput => ({ op: 'write', value });
 const read = (): RegisterInput => ({ op: 'read' });
 
-describe('a history that cannot have happened is refused', () => {
+describe('an impossible history is rejected', () => {
   const refusal = (...history: readonly Register[]): unknown => {
     try {
       return checkOperations(registerModel, history).verdict;
@@ -27,7 +27,7 @@ describe('a history that cannot have happened is refused', () => {
     );
   });
 
-  test('stamps that are no numbers', () => {
+  test('timestamps that are not finite numbers', () => {
     expect(refusal(done(1, Number.NaN, 4, write('b'), {}))).toContain('operation 0: call must be');
     expect(refusal(done(1, 0, Infinity, write('b'), {}))).toContain('operation 0: return must be');
   });
@@ -38,7 +38,7 @@ describe('a history that cannot have happened is refused', () => {
     );
   });
 
-  test('two operations of one client at a time', () => {
+  test('two overlapping operations of one client', () => {
     expect(refusal(done(1, 3, 5, read(), { value: 'a' }), fine)).toBe(
       'operation 0: client 1 called at 3, before its operation (operation 1) returned at 4; ' +
         'a client calls one operation at a time',
@@ -48,7 +48,7 @@ describe('a history that cannot have happened is refused', () => {
     expect(refusal(fine, done('1', 3, 5, read(), { value: 'a' }))).toBe('ok');
   });
 
-  test('but a client may go on after a pending operation', () => {
+  test('but a client may continue after a pending operation', () => {
     expect(refusal(fine, pending(1, 5, write('b')), done(1, 6, 7, read(), { value: 'b' }))).toBe(
       'ok',
     );

@@ -2,7 +2,10 @@ import { HistoryError } from './history-error.ts';
 import type { Operation } from './operation.ts';
 import { buildTimeline, NEVER, type Timeline } from './timeline.ts';
 
-/** Two operations of one client, by index: the later was called before the earlier returned. */
+/**
+ * The indices of two operations of one client, where the later was called before the earlier
+ * returned.
+ */
 export interface ClientOverlap {
   readonly earlier: number;
   readonly later: number;
@@ -11,15 +14,14 @@ export interface ClientOverlap {
 type AnyOperation = Operation<unknown, unknown>;
 
 /**
- * Refuses histories that no run can have produced.
+ * Rejects a history that no run can have produced.
  *
- * Checked: stamps are finite numbers, no return is before its call, pending operations have no
- * output, and no client calls while an operation of its own that does return is still open. A
- * pending operation may be followed by further calls of its client: a client that was told "maybe"
- * goes on, while the request may still be on its way.
+ * Timestamps must be finite, no return may precede its call, pending operations must have no
+ * output, and a client must not make a call before its previous operation returns. A client may
+ * make further calls after a pending operation, as it does after a "maybe" result.
  *
- * @returns the order of the calls and returns, which is known by then
- * @throws HistoryError with the index of the first offending operation
+ * @returns the history's timeline
+ * @throws HistoryError with the index of the first invalid operation
  */
 export function validateHistory(history: readonly AnyOperation[]): Timeline {
   for (let index = 0; index < history.length; index++) {
@@ -36,7 +38,9 @@ export function validateHistory(history: readonly AnyOperation[]): Timeline {
   );
 }
 
-/** Says that a client called before its earlier operation, found at `place`, had returned. */
+/**
+ * Builds the error message for a client that called before its operation at `place` had returned.
+ */
 export function overlapProblem(earlier: AnyOperation, later: AnyOperation, place: string): string {
   return (
     `client ${JSON.stringify(later.clientId)} called at ${later.call}, before its operation ` +
@@ -44,7 +48,9 @@ export function overlapProblem(earlier: AnyOperation, later: AnyOperation, place
   );
 }
 
-/** What is wrong with the stamps of one operation, in words, or undefined. */
+/**
+ * Describes what is wrong with an operation's timestamps, or returns undefined if they are valid.
+ */
 export function stampProblem(operation: AnyOperation): string | undefined {
   if (!Number.isFinite(operation.call)) {
     return `call must be a finite number, not ${String(operation.call)}`;
@@ -54,7 +60,10 @@ export function stampProblem(operation: AnyOperation): string | undefined {
     return 'has an output but no return; a pending operation has neither';
   }
   if (!Number.isFinite(operation.return)) {
-    return `return must be a finite number, not ${String(operation.return)}; absent = pending`;
+    return (
+      `return must be a finite number, not ${String(operation.return)}; omit it for a ` +
+      'pending operation'
+    );
   }
   if (operation.return < operation.call) {
     return `return ${operation.return} is before call ${operation.call}`;
@@ -63,8 +72,8 @@ export function stampProblem(operation: AnyOperation): string | undefined {
 }
 
 /**
- * The first two operations, in order of calls, that one client had open at the same time; undefined
- * if there are none. A call at the stamp of the previous return is not an overlap.
+ * Returns the first two operations, in call order, that one client had in progress at once. A call
+ * at the same timestamp as the previous return is not an overlap.
  */
 export function findClientOverlap(
   history: readonly AnyOperation[],
@@ -77,8 +86,7 @@ export function findClientOverlap(
     if (entry >= operationCount) continue;
     const client = clientOf[entry]!;
     const earlier = lastReturned[client]!;
-    // In the order of positions the call comes before a return of the same stamp, so most
-    // operations need no look at their stamps.
+    // Compare positions first, which is cheap. Timestamps are only needed to rule out a tie.
     if (
       earlier >= 0 &&
       callAt[entry]! < returnAt[earlier]! &&
@@ -92,7 +100,7 @@ export function findClientOverlap(
   return undefined;
 }
 
-/** A number for each operation that is equal for equal clients. */
+/** Returns a dense client number for each operation. */
 function numberClients(history: readonly AnyOperation[]): Int32Array {
   const numbers = new Map<string | number, number>();
   const clientOf = new Int32Array(history.length);
@@ -108,7 +116,10 @@ function numberClients(history: readonly AnyOperation[]): Int32Array {
   return clientOf;
 }
 
-/** Called at the same stamp, could the client have been done with this one before? */
+/**
+ * Returns true if `operation` has the same call time as `other` and may have finished instantly
+ * before it.
+ */
 function couldPrecede(operation: AnyOperation, other: AnyOperation): boolean {
   return operation.call === other.call && (operation.return ?? operation.call) === operation.call;
 }

@@ -1,13 +1,10 @@
-/**
- * What an exact algorithm says of one part of a history. Operations are numbered as the part
- * numbers them.
- */
+/** An exact algorithm's verdict on one part. Operation indices are local to the part. */
 export type Decision =
   | {
       readonly verdict: 'ok';
       /**
-       * A linearization: every operation that returned, and of the pending ones those whose effect
-       * is needed. The checker verifies it.
+       * A linearization with every completed operation, and the pending ones whose effect is
+       * needed. The checker verifies it.
        */
       readonly order: ArrayLike<number>;
     }
@@ -16,14 +13,14 @@ export type Decision =
 /** Why a part is illegal. */
 export interface Evidence {
   /**
-   * The class of the reason, without keys, values, versions or clients, so that violations of one
-   * cause can be grouped: `two puts at one version`.
+   * The category of the violation, without keys, values, versions or clients, such as `two puts at
+   * one version`. Used to group violations with the same cause.
    */
   readonly kind: string;
-  /** The smallest reason known, for people: `two OK puts at version 50 of key "k"`. */
+  /** A short explanation, such as `two OK puts at version 50 of key "k"`. */
   readonly reason: string;
-  /** The operation that breaks it: of those below, the one to look at first. */
+  /** The operation to look at first. It is one of `operations`. */
   readonly culprit: number;
-  /** The operations that the reason is about, the culprit among them; few. */
+  /** The few operations that the reason refers to, including the culprit. */
   readonly operations: readonly number[];
 }

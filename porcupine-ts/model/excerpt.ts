@@ -1,12 +1,12 @@
-/** So many characters of what a user gave are shown in a message. */
+/** Maximum number of characters of user input that an error message shows. */
 const SHOWN = 60;
 
-/** The beginning of a text, for messages. */
+/** Truncates a string for an error message. */
 export function excerpt(text: string): string {
   return text.length <= SHOWN ? text : `${text.slice(0, SHOWN)}...`;
 }
 
-/** A value as JSON, for messages: its beginning, however long or deep it is. */
+/** Formats a value as truncated JSON for an error message, however large or deep it is. */
 export function shown(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'string') return excerpt(JSON.stringify(value.slice(0, SHOWN + 1)));

@@ -1,6 +1,6 @@
 /**
- * The model breaks its contract: it mutates a state, answers differently on the same arguments, or
- * has states that need a `stateKey` and lacks one. No verdict is given.
+ * Thrown when a model breaks its contract: it mutates a state, is not deterministic, or needs a
+ * `stateKey` and has none. The check then gives no verdict.
  */
 export class ModelError extends Error {
   override readonly name = 'ModelError';

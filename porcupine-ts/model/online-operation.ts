@@ -1,17 +1,17 @@
 import type { Operation } from '../history/operation.ts';
 
-/** What the user calls an operation by. */
+/** The caller's identifier for an operation. */
 export type OperationId = string | number;
 
 /**
- * An operation that is being watched. Its stamps are numbers of events, so no two are equal.
- * Without `return` it is pending, for all that is known; `open` tells whether that may change.
+ * An operation in an online check. Its timestamps are unique event numbers. Without `return` it is
+ * pending so far, and `open` says whether it can still return.
  */
 export interface OnlineOperation<I, O> extends Operation<I, O> {
   readonly id: OperationId;
   /** How many operations were called before it. */
   readonly index: number;
-  /** Can it still return? */
+  /** True if the operation can still return. */
   open: boolean;
   output: O | undefined;
   return: number | undefined;

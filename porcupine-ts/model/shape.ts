@@ -1,12 +1,12 @@
 import { shown } from './excerpt.ts';
 
-/** What a field must be, and how that is said. */
+/** A field validator, with a description of the valid values. */
 export interface FieldType {
   readonly expected: string;
   accepts(value: unknown): boolean;
 }
 
-/** The types that operations of our models are made of. */
+/** The field types that the built-in models use. */
 export const TEXT: FieldType = {
   expected: 'a string',
   accepts: (value) => typeof value === 'string',
@@ -40,7 +40,7 @@ export const ELEMENTS: FieldType = {
   accepts: (value) => Array.isArray(value) && value.every((each) => ELEMENT.accepts(each)),
 };
 
-/** One of the given words. */
+/** Returns a type that accepts only the given strings. */
 export function oneOf(...words: readonly string[]): FieldType {
   return {
     expected: words.map((word) => JSON.stringify(word)).join(' or '),
@@ -48,7 +48,7 @@ export function oneOf(...words: readonly string[]): FieldType {
   };
 }
 
-/** The type, or null. */
+/** Returns a type that also accepts null. */
 export function orNull(type: FieldType): FieldType {
   return {
     expected: `${type.expected}, or null`,
@@ -56,7 +56,7 @@ export function orNull(type: FieldType): FieldType {
   };
 }
 
-/** The type, or no such field. */
+/** Returns a type that also accepts a missing field. */
 export function optional(type: FieldType): FieldType {
   return {
     expected: `${type.expected}, or nothing`,
@@ -64,17 +64,17 @@ export function optional(type: FieldType): FieldType {
   };
 }
 
-/** The fields of the input and of the output, if known, of one kind of operation. */
+/** The input and output fields of one kind of operation. */
 export interface OperationShape {
   readonly input: Readonly<Record<string, FieldType>>;
   readonly output: Readonly<Record<string, FieldType>>;
 }
 
 /**
- * What is wrong with an operation whose input names its kind in `op`, in words, or undefined.
- * Fields beyond those of the shape are let pass.
+ * Describes what is wrong with an operation whose `op` field names its kind, or returns undefined
+ * if it is valid. Extra fields are ignored.
  *
- * @param shapes - by kind of operation
+ * @param shapes - the shape of each kind of operation
  */
 export function operationProblem(
   shapes: Readonly<Record<string, OperationShape>>,
@@ -93,7 +93,7 @@ export function operationProblem(
   return fieldsProblem('output', output, shape.output);
 }
 
-/** Is the value an object with fields? */
+/** Returns true if the value is an object and not an array. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
@@ -103,7 +103,7 @@ function fieldsProblem(
   record: Readonly<Record<string, unknown>>,
   fields: Readonly<Record<string, FieldType>>,
 ): string | undefined {
-  // Not `Object.entries`, which makes a list for each of a million operations.
+  // Avoid `Object.entries`, which would allocate an array for each of millions of operations.
   for (const name in fields) {
     const type = fields[name]!;
     if (type.accepts(record[name])) continue;
@@ -112,7 +112,7 @@ function fieldsProblem(
   return undefined;
 }
 
-/** `get, put or append` */
+/** Joins words as in `get, put or append`. */
 function joinWords(words: readonly string[]): string {
   const last = words.at(-1) ?? 'none';
   return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} or ${last}`;

@@ -5,11 +5,11 @@ import { answerText, callText, type KeyField, keyOf, withKey } from './key-field
 import { type Element, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
 import { ELEMENT, ELEMENTS, operationProblem } from '../model/shape.ts';
 
-/** Add an element to the end of a list, or read the list. */
+/** Appends an element to a list, or reads the list. */
 export type AppendListInput = KeyField &
   ({ readonly op: 'append'; readonly value: Element } | { readonly op: 'read' });
 
-/** A read answers the elements in order, an append nothing. */
+/** A read returns the elements in order. An append returns nothing. */
 export interface AppendListOutput {
   readonly values?: readonly Element[];
 }
@@ -19,7 +19,7 @@ const SHAPES = withKey({
   read: { input: {}, output: { values: ELEMENTS } },
 });
 
-/** Lists that only grow, empty at first, as in Jepsen's list-append tests. */
+/** Models initially empty, append-only lists, as in Jepsen's list-append tests. */
 export const appendListModel: Model<Sequence, AppendListInput, AppendListOutput> = {
   name: 'append-list',
   partitionKey: keyOf,

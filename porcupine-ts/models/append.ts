@@ -4,14 +4,14 @@ import type { Operation } from '../history/operation.ts';
 import { type DeadStates, ILLEGAL, type Model } from '../model/model.ts';
 import { operationProblem, type OperationShape, optional, TEXT } from '../model/shape.ts';
 
-/** Read a key, replace its value, or add to its end. */
+/** Reads a key, replaces its value, or appends to it. */
 export type AppendInput =
   | { readonly op: 'get'; readonly key: string }
   | { readonly op: 'put' | 'append'; readonly key: string; readonly value: string };
 
 /**
- * A get answers the value. An append may answer the value before it in `value`, as in 6.5840 of
- * 2024, and then that counts, too. A put answers nothing.
+ * A get returns the value, and a put returns nothing. An append may return the previous value, as
+ * in the 2024 labs, which is then checked too.
  */
 export interface AppendOutput {
   readonly value?: string;
@@ -23,7 +23,9 @@ const SHAPES: Readonly<Record<string, OperationShape>> = {
   append: { input: { key: TEXT, value: TEXT }, output: { value: optional(TEXT) } },
 };
 
-/** Key/value store of strings with append, of the labs up to 2024; absent keys read as `''`. */
+/**
+ * Models the string key/value store with append from the labs up to 2024. Absent keys read as `''`.
+ */
 export const appendModel: Model<string, AppendInput, AppendOutput> = {
   name: 'append',
   partitionKey: (input) => input.key,
@@ -38,7 +40,7 @@ export const appendModel: Model<string, AppendInput, AppendOutput> = {
   deadStates: deadAppendStates,
   simplifyPending: (operations) => {
     const read = operations.flatMap(({ output }) => output?.value ?? []).toSorted();
-    // What the next text begins with need not be looked at: mostly that is all but a few.
+    // Skip strings that are a prefix of the next one, which usually leaves only a few.
     const texts = read.filter((text, place) => read[place + 1]?.startsWith(text) !== true);
     return (input) => {
       if (input.op === 'get') return undefined;
@@ -61,11 +63,11 @@ function effectOf({ input, output }: Operation<AppendInput, AppendOutput>): Text
   if (input.op === 'append' && input.value !== '') {
     return { kind: 'append', value: input.value, before: value };
   }
-  // To append nothing is to look, at most.
+  // Appending an empty string has no effect, so treat it as a read.
   return value === undefined ? { kind: 'nothing' } : { kind: 'get', value };
 }
 
-/** What is read begins with the state, or with a text that is put later. */
+/** A state is dead unless the read starts with that state or with the value of some put. */
 function deadAppendStates(
   operations: readonly Operation<AppendInput, AppendOutput>[],
 ): DeadStates<string, AppendInput, AppendOutput> {

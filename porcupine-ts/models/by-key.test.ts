@@ -10,7 +10,7 @@ import { byKey, type Keyed } from './by-key.ts';
 import { type CasRegisterInput, casRegisterModel, type CasRegisterOutput } from './cas-register.ts';
 import { registerModel } from './register.ts';
 
-// The bundled models know keys of their own; here is one that does not.
+// The built-in models partition by key themselves, so remove that for this test.
 const { partitionKey: _keys, ...single } = casRegisterModel;
 const many = byKey(single);
 
@@ -21,8 +21,8 @@ const write = (client: number, call: number, key: string, value: string): Cas =>
 const read = (client: number, call: number, key: string, value: string | null): Cas =>
   done(client, call, call + 1, { op: 'read', key }, { value });
 
-describe('a model of one object, made a model of many', () => {
-  test('knows as many objects as there are keys', () => {
+describe('byKey', () => {
+  test('treats each key as a separate object', () => {
     const history = [write(1, 0, 'x', 'a'), read(2, 2, 'y', null), read(2, 4, 'x', 'a')];
     expect(checkOperations(many, history)).toMatchObject({ verdict: 'ok', partitions: 2 });
   });
@@ -35,7 +35,7 @@ describe('a model of one object, made a model of many', () => {
     expect(violation?.reason).toContain('key "y": client 2 read "a"');
   });
 
-  test('judges each key with the hooks of the object, its exact algorithm included', () => {
+  test('checks each key with the original hooks, including the exact algorithm', () => {
     const decided: (string | undefined)[] = [];
     const exact: Model<null, { readonly op: 'tick' }, object> = {
       name: 'tick',
@@ -53,7 +53,7 @@ describe('a model of one object, made a model of many', () => {
     expect(decided).toEqual(['a', 'b']);
   });
 
-  test('keeps the parts that the object has, and mixes up no two of them', () => {
+  test("keeps the original model's parts distinct within each key", () => {
     const keyOf = byKey({ ...registerModel, partitionKey: (input) => input.op }).partitionKey!;
     const keys = ['read', 'write'].flatMap((op) =>
       ['', 'r', '","'].map((key) => keyOf({ op, key } as Keyed<{ op: 'read' }>)),
@@ -61,13 +61,13 @@ describe('a model of one object, made a model of many', () => {
     expect(new Set(keys).size).toBe(6);
   });
 
-  test('has a name, and another if it is given one', () => {
+  test('has a default name that can be overridden', () => {
     expect(many.name).toBe('cas-register-by-key');
     expect(byKey(casRegisterModel, 'cas-registers').name).toBe('cas-registers');
   });
 });
 
-test('judges like the model that was written with keys', () => {
+test('gives the same verdicts as a model written with keys', () => {
   const workload = register({ keys: 3, values: 2 });
   const { partitionKey: _, ...one } = registerModel;
   const verdicts = { ok: 0, illegal: 0, unknown: 0 };

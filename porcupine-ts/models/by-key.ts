@@ -2,32 +2,31 @@ import { describeCall } from '../explain/describe.ts';
 import type { Model } from '../model/model.ts';
 import { isRecord, TEXT } from '../model/shape.ts';
 
-/** An input that also says which of many objects it is for. */
+/** An input with a key that selects one of many objects. */
 export type Keyed<I> = I & { readonly key: string };
 
 /**
- * From the model of one object, the model of many: the key/value store of registers from the
- * register, a map of queues from the queue. Each input carries the `key` of its object.
+ * Turns the model of one object into a model of many, such as a register into a key/value store.
+ * Each input carries the `key` of its object.
  *
- * Linearizability is local (Herlihy & Wing 1990, theorem 1): a history of many objects is
- * linearizable exactly if the history of each object is. So each key is a part of its own, judged
- * by the hooks of the one object, its exact algorithm included; if that object has parts, they stay
- * parts within the key.
+ * A history of many objects is linearizable if and only if each object's history is (Herlihy & Wing
+ * 1990, theorem 1). Each key is therefore checked separately with the original model's hooks,
+ * including its exact algorithm. If that model partitions, its parts are kept within each key.
  *
- * @param model - of one object; a plain object, as it is spread. It must let the field `key` pass
- * @param name - name of the new model; default: that of the object with `-by-key`
+ * @param model - the model of one object. It must be a plain object and must accept a `key` field.
+ * @param name - name of the new model; default: the original name plus `-by-key`
  */
 export function byKey<S, I, O>(
   model: Model<S, I, O>,
   name: string = `${model.name}-by-key`,
 ): Model<S, Keyed<I>, O> {
   return {
-    // What is handed operations gives back the same ones: those with a key.
+    // The cast is safe, because the hooks pass the keyed operations through unchanged.
     ...(model as Model<S, Keyed<I>, O>),
     name,
     partitionKey: (input) => {
       const within = model.partitionKey?.(input);
-      // As JSON, two pairs of texts never look alike.
+      // JSON keeps different pairs of keys distinct.
       return within === undefined ? input.key : JSON.stringify([input.key, within]);
     },
     validate: (input, output) => {

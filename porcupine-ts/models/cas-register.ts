@@ -7,7 +7,7 @@ import { answerText, callText, type KeyField, keyOf, withKey } from './key-field
 import type { RegisterValue } from './register.ts';
 import { FLAG, operationProblem, optional, SCALAR } from '../model/shape.ts';
 
-/** Read, write, or write `to` if the register holds `from`. */
+/** Reads, writes, or writes `to` if the register holds `from`. */
 export type CasRegisterInput = KeyField &
   (
     | { readonly op: 'read' }
@@ -16,8 +16,8 @@ export type CasRegisterInput = KeyField &
   );
 
 /**
- * A read answers the value, a compare-and-set whether the comparison held, a write nothing. An
- * answer that lacks its field is one that nobody knows.
+ * A read returns the value, a compare-and-set returns whether it succeeded, and a write returns
+ * nothing. A missing field means that the result is unknown.
  */
 export interface CasRegisterOutput {
   readonly value?: RegisterValue;
@@ -30,7 +30,7 @@ const SHAPES = withKey({
   cas: { input: { from: SCALAR, to: SCALAR }, output: { ok: FLAG } },
 });
 
-/** Compare-and-set registers, null at first, as Jepsen's etcd test uses it. */
+/** Models compare-and-set registers that start as null, as in Jepsen's etcd test. */
 export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegisterOutput> = {
   name: 'cas-register',
   partitionKey: keyOf,
@@ -59,8 +59,8 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
 };
 
 /**
- * A value that was neither read nor compared with is only seen by a comparison that failed, or may
- * have: this cannot tell it from others like it.
+ * A value that is never read or compared with can only be observed through a failed comparison,
+ * which cannot distinguish it from other such values. They can all be merged into one.
  */
 function simplifyPending(
   operations: readonly Operation<CasRegisterInput, CasRegisterOutput>[],
@@ -94,6 +94,6 @@ function effectOf({ input, output }: Operation<CasRegisterInput, CasRegisterOutp
   }
   const { from, to } = input;
   if (from !== to || output?.ok === false) return { kind: 'cas', from, to, held: output?.ok };
-  // It changes nothing; where it held, it says what it found.
+  // With `from` equal to `to`, a successful compare-and-set is just a read.
   return output?.ok === undefined ? { kind: 'nothing' } : { kind: 'read', value: from };
 }

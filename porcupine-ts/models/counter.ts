@@ -2,11 +2,11 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { INTEGER, operationProblem, optional } from '../model/shape.ts';
 
-/** Add an integer, which may be negative, or read. */
+/** Adds an integer, which may be negative, or reads the counter. */
 export type CounterInput = KeyField &
   ({ readonly op: 'add'; readonly delta: number } | { readonly op: 'read' });
 
-/** A read answers the value. An add may answer the value after it, and then that counts, too. */
+/** A read returns the value. An add may return the new value, which is then checked too. */
 export interface CounterOutput {
   readonly value?: number;
 }
@@ -16,7 +16,7 @@ const SHAPES = withKey({
   read: { input: {}, output: { value: INTEGER } },
 });
 
-/** Counters, 0 at first. */
+/** Models counters that start at 0. */
 export const counterModel: Model<number, CounterInput, CounterOutput> = {
   name: 'counter',
   partitionKey: keyOf,

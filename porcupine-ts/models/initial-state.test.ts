@@ -11,7 +11,7 @@ function verdict(model: string, state: unknown, input: object, output: object, a
   return checkOperations(models[model]!, startingFrom(models[model]!, history, state)!).verdict;
 }
 
-describe('a history that begins in the middle', () => {
+describe('a history with an initial state', () => {
   test.each([
     ['register', 7, { op: 'read' }, { value: 7 }, { value: null }],
     ['register', null, { op: 'read' }, { value: null }, { value: 7 }],
@@ -35,24 +35,24 @@ describe('a history that begins in the middle', () => {
     expect(verdict(model, state, input, wrong)).toBe('illegal');
   });
 
-  test('a lock that somebody holds', () => {
+  test('a lock that is initially held', () => {
     const release = { op: 'release', name: 'l', owner: 'a' };
     expect(verdict('lock', 'a', release, {})).toBe('ok');
     expect(verdict('lock', 'b', release, {})).toBe('illegal');
   });
 
-  test('each key may have a state of its own', () => {
+  test('each key may have its own initial state', () => {
     const state = { x: 1, y: 2 };
     expect(verdict('register', state, { op: 'read', key: 'y' }, { value: 2 })).toBe('ok');
     expect(verdict('register', state, { op: 'read', key: 'y' }, { value: 1 })).toBe('illegal');
     expect(verdict('register', state, { op: 'read', key: 'z' }, { value: null })).toBe('ok');
   });
 
-  test('stamps may be as large as times of day in nanoseconds', () => {
+  test('timestamps may be as large as wall-clock times in nanoseconds', () => {
     expect(verdict('queue', [4, 5], { op: 'dequeue' }, { value: 5 }, 1.7e18)).toBe('illegal');
   });
 
-  test('a state that the object cannot have is refused', () => {
+  test('an invalid initial state is rejected', () => {
     expect(() => verdict('counter', 'many', { op: 'read' }, { value: 1 })).toThrow(
       'input.delta: expected an integer, got "many"',
     );

@@ -6,10 +6,10 @@ import { models } from './index.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** An operation that leads towards a state: what was asked, and answered. */
+/** The input and output of an operation that sets up an initial state. */
 type Step = readonly [input: Fields, output: Fields];
 
-/** Name of the client that brings objects to their first state. */
+/** Name of the synthetic client that sets up initial states. */
 const CLIENT = '(initial state)';
 
 const all =
@@ -23,7 +23,7 @@ const versions = (state: unknown): Step[] => {
   });
 };
 
-/** For each model the operations that lead from its beginning to a state. */
+/** For each model, builds the operations that lead from its default state to a given state. */
 const STEPS: Readonly<Record<string, (state: unknown) => Step[]>> = {
   register: all('write'),
   'cas-register': all('write'),
@@ -40,13 +40,13 @@ const STEPS: Readonly<Record<string, (state: unknown) => Step[]>> = {
 };
 
 /**
- * The history as if its objects had been in a state before it: with the operations that lead there
- * in front. So the exact algorithms can judge a history that begins in the middle.
+ * Prepends operations that bring the history's objects into a given initial state, so that the
+ * exact algorithms can check a history that starts mid-run.
  *
- * @param state - what each object held, null for nothing; an object of states by key where they
- *   differ. Of versioned keys `{value, version}`
- * @returns undefined for models that are not ours, which have an `init` of their own
- * @throws HistoryError if no object of the model can be in that state
+ * @param state - the state of every object (null for none), or an object of states by key. A
+ * versioned key's state is `{value, version}`.
+ * @returns undefined for a custom model, which should define its own `init`
+ * @throws HistoryError if the state is not valid for the model
  */
 export function startingFrom(
   model: AnyModel,
@@ -69,7 +69,7 @@ export function startingFrom(
     if (problem !== undefined) throw new HistoryError(problem);
   }
   const first = history.reduce((least, { call }) => Math.min(least, call), Infinity);
-  // Large stamps have no room for fractions.
+  // Scale the spacing, because very large timestamps cannot represent a difference of 1.
   const distance = Math.max(1, Math.abs(first) / 2 ** 50);
   const before = steps.map(([input, output], index): Operation<unknown, unknown> => {
     const stamp = first - (steps.length - index) * distance;

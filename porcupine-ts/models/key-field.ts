@@ -1,16 +1,16 @@
 import { optional, type OperationShape, TEXT } from '../model/shape.ts';
 
-/** Chooses one of several objects of a model; absent = the only one. */
+/** Selects one of several objects of a model. Omit the key if there is only one. */
 export interface KeyField {
   readonly key?: string;
 }
 
-/** The part of a history that the object of an input is. */
+/** Returns the partition key of an input. */
 export function keyOf(input: KeyField): string {
   return input.key ?? '';
 }
 
-/** The shapes, of operations that may name their object in `key`. */
+/** Adds an optional `key` field to the input of each shape. */
 export function withKey(
   shapes: Readonly<Record<string, OperationShape>>,
 ): Readonly<Record<string, OperationShape>> {
@@ -21,7 +21,7 @@ export function withKey(
   return Object.fromEntries(keyed);
 }
 
-/** `write("x", 1) -> ok`: the call, with the key if there is one, and the answer if it has one. */
+/** Formats a call with its optional key and result, for example `write("x", 1) -> ok`. */
 export function callText(
   name: string,
   { key }: KeyField,
@@ -33,7 +33,7 @@ export function callText(
   return answer === undefined ? call : `${call} -> ${answer}`;
 }
 
-/** An answer on one line; `?` if nobody knows it. */
+/** Formats a result on one line, or `?` if it is unknown. */
 export function answerText(answer: unknown): string {
   return answer === undefined ? '?' : JSON.stringify(answer);
 }

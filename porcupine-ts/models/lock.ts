@@ -1,28 +1,27 @@
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { CLIENT_ID, operationProblem, type OperationShape, TEXT } from '../model/shape.ts';
 
-/** Take or give back the lock `name` on behalf of `owner`. */
+/** Acquires or releases the lock `name` on behalf of `owner`. */
 export interface LockInput {
   readonly op: 'acquire' | 'release';
   readonly name: string;
   readonly owner: string | number;
 }
 
-/** Both operations answer nothing: that they return says it all. */
+/** Lock operations have no result. Returning means that they succeeded. */
 export type LockOutput = Readonly<Record<string, never>>;
 
-/** Who holds the lock; null = it is free. */
+/** The lock's holder, or null if it is free. */
 export type LockState = string | number | null;
 
 const FIELDS: OperationShape = { input: { name: TEXT, owner: CLIENT_ID }, output: {} };
 const SHAPES: Readonly<Record<string, OperationShape>> = { acquire: FIELDS, release: FIELDS };
 
 /**
- * Locks by name, without leases or re-entrance.
+ * Models named locks without leases or re-entrance.
  *
- * An acquire that returned took the lock while it was free; a release that returned gave back a
- * lock that its owner held. So two owners never hold it at a time, and nobody gives back what is
- * not theirs. A pending acquire may have taken the lock and never said so.
+ * A completed acquire took the lock while it was free, and a completed release freed a lock that
+ * its owner held. A pending acquire may or may not have taken the lock.
  */
 export const lockModel: Model<LockState, LockInput, LockOutput> = {
   name: 'lock',

@@ -6,7 +6,7 @@ import { answerText, callText, type KeyField, keyOf, withKey } from './key-field
 import { type Element, elementAt, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
 import { COUNT, ELEMENT, ELEMENTS, operationProblem, orNull } from '../model/shape.ts';
 
-/** Append an entry, get the entry at an index, or read the whole log. */
+/** Appends an entry, gets the entry at an index, or reads the whole log. */
 export type LogInput = KeyField &
   (
     | { readonly op: 'append'; readonly value: Element }
@@ -15,8 +15,8 @@ export type LogInput = KeyField &
   );
 
 /**
- * An append answers the `index` of its entry; a get the `value` at its index, null if there is
- * none; a read all `values` in order.
+ * An append returns the `index` of its entry. A get returns the `value` at its index, or null if
+ * there is none. A read returns all `values` in order.
  */
 export interface LogOutput {
   readonly index?: number;
@@ -24,9 +24,9 @@ export interface LogOutput {
   readonly values?: readonly Element[];
 }
 
-/** Settings of {@link createLogModel}. */
+/** Options for {@link createLogModel}. */
 export interface LogOptions {
-  /** Index of the first entry, an integer from 0 on. Default: 1, as in Raft. */
+  /** Index of the first entry, a non-negative integer. Default: 1, as in Raft. */
   readonly firstIndex?: number;
 }
 
@@ -36,7 +36,7 @@ const SHAPES = withKey({
   read: { input: {}, output: { values: ELEMENTS } },
 });
 
-/** Logs that only grow, empty at first, whose appends answer where their entry is. */
+/** Creates a model of initially empty, append-only logs whose appends return their index. */
 export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInput, LogOutput> {
   const { firstIndex = 1 } = options;
   return {
@@ -56,7 +56,8 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
     },
     isReadOnly: (input) => input.op !== 'append',
     simplifyPending: (operations) => {
-      // An entry that nobody has seen moves others all the same.
+      // An unobserved append still shifts later indices, so merge such values instead of dropping
+      // them.
       const seen = new Set(
         operations.flatMap(({ output }) => [output?.value, ...(output?.values ?? [])]),
       );
@@ -82,7 +83,7 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
   };
 }
 
-/** The log whose first index is 1. */
+/** The log model with a first index of 1. */
 export const logModel: Model<Sequence, LogInput, LogOutput> = createLogModel();
 
 function effectOf(

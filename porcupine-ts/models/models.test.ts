@@ -13,7 +13,7 @@ import { EMPTY, push } from './sequence.ts';
 import { setModel } from './set.ts';
 import { writeOnceRegisterModel } from './write-once-register.ts';
 
-/** Runs operations one after another; the states after them, up to an illegal one. */
+/** Runs operations in sequence, and returns the state after each, up to the first illegal one. */
 function run<S, I, O>(model: Model<S, I, O>, ...operations: readonly [I, O?][]): unknown[] {
   let state: S | typeof ILLEGAL = model.init();
   return operations.map(([input, output]) => {
@@ -53,12 +53,12 @@ describe('lock', () => {
     ]);
   });
 
-  test('is not taken twice, not even by its owner', () => {
+  test('cannot be acquired twice, even by its owner', () => {
     expect(run(lockModel, [acquire('a'), {}], [acquire('b'), {}])).toEqual(['a', ILLEGAL]);
     expect(run(lockModel, [acquire('a'), {}], [acquire('a'), {}])).toEqual(['a', ILLEGAL]);
   });
 
-  test('is given back by its owner only', () => {
+  test('can only be released by its owner', () => {
     expect(run(lockModel, [release('a'), {}])).toEqual([ILLEGAL]);
     expect(run(lockModel, [acquire('a'), {}], [release('b'), {}])).toEqual(['a', ILLEGAL]);
   });
@@ -68,7 +68,7 @@ describe('lock', () => {
   });
 });
 
-test('register: a read answers the value written last, null at first', () => {
+test('register: a read returns the last value written, initially null', () => {
   const write = { op: 'write', value: 'a' } as const;
   const read = { op: 'read' } as const;
   expect(run(registerModel, [read, { value: null }], [write, {}], [read, { value: 'a' }])).toEqual([
@@ -80,7 +80,7 @@ test('register: a read answers the value written last, null at first', () => {
   expect(run(registerModel, [write, {}], [read])).toEqual(['a', 'a']);
 });
 
-test('cas-register: a compare-and-set writes exactly if it says so', () => {
+test('cas-register: a compare-and-set writes if and only if it succeeds', () => {
   const cas = { op: 'cas', from: 1, to: 2 } as const;
   const write = { op: 'write', value: 1 } as const;
   expect(run(casRegisterModel, [write, {}], [cas, { ok: true }])).toEqual([1, 2]);
@@ -95,7 +95,7 @@ test('cas-register: a compare-and-set writes exactly if it says so', () => {
   ]);
 });
 
-test('append: texts grow at the end, and an append may say what was there', () => {
+test('append: strings grow at the end, and an append may return the old value', () => {
   const append = (value: string) => ({ op: 'append', key: 'x', value }) as const;
   const get = { op: 'get', key: 'x' } as const;
   const put = { op: 'put', key: 'x', value: 'p' } as const;
@@ -110,7 +110,7 @@ test('append: texts grow at the end, and an append may say what was there', () =
   ]);
 });
 
-test('write-once-register: the first write is accepted and the others are refused', () => {
+test('write-once-register: the first write succeeds and later ones fail', () => {
   const write = (value: string) => ({ op: 'write', value }) as const;
   const read = { op: 'read' } as const;
   expect(
@@ -127,7 +127,7 @@ test('write-once-register: the first write is accepted and the others are refuse
   expect(run(writeOnceRegisterModel, [write('a'), { ok: false }])).toEqual([ILLEGAL]);
 });
 
-test('set: elements are there once, in no order', () => {
+test('set: elements are unique and unordered', () => {
   const add = (value: string | number) => ({ op: 'add', value }) as const;
   const remove = { op: 'remove', value: 'b' } as const;
   const read = { op: 'read' } as const;
@@ -163,7 +163,7 @@ test('queue: first in, first out', () => {
   ).toEqual([[], ['a'], ['a', 'b'], ['b'], [], ILLEGAL]);
 });
 
-test('counter: an addition may say what came of it', () => {
+test('counter: an add may return the new value', () => {
   const add = (delta: number) => ({ op: 'add', delta }) as const;
   expect(
     run(
@@ -176,7 +176,7 @@ test('counter: an addition may say what came of it', () => {
   ).toEqual([2, -1, -1, ILLEGAL]);
 });
 
-test('append-list: a read answers all elements in order', () => {
+test('append-list: a read returns all elements in order', () => {
   const append = (value: string | number) => ({ op: 'append', value }) as const;
   const after = (values: (string | number)[]): unknown =>
     run(appendListModel, [append(1), {}], [append('1'), {}], [{ op: 'read' }, { values }])[2];
@@ -184,7 +184,7 @@ test('append-list: a read answers all elements in order', () => {
   for (const wrong of [['1', 1], [1], [1, '1', 1]]) expect(after(wrong)).toBe(ILLEGAL);
 });
 
-test('sequences that grow out of the same one do not touch each other', () => {
+test('sequences that extend the same one do not affect each other', () => {
   const one = push(EMPTY, 'a');
   const [two, other] = [push(one, 'b'), push(one, 'c')];
   expect([EMPTY, one, two, other, push(two, 'd')].map(({ text }) => text)).toEqual([
@@ -200,7 +200,7 @@ test('sequences that grow out of the same one do not touch each other', () => {
   expect(appendListModel.step(EMPTY, ...read([]))).toBe(EMPTY);
 });
 
-test('log: an append answers its index, from 1 on or from where the log begins', () => {
+test('log: an append returns its index, counted from the first index', () => {
   const append = { op: 'append', value: 'a' } as const;
   const get = (index: number) => ({ op: 'get', index }) as const;
   const texts = run(logModel, [append, { index: 1 }], [append], [append, { index: 3 }]);

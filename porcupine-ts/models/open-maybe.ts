@@ -1,12 +1,12 @@
 import type { VersionedKvOperation } from '../exact/versioned-kv/operation.ts';
 
 /**
- * The history with every put that answered ErrMaybe made pending.
+ * Returns the history with every put that returned ErrMaybe turned into a pending operation.
  *
- * The clerk says ErrMaybe as soon as *one* transmission was refused, while others may still be on
- * their way: as long as the network can deliver a request late, the put may take effect after the
- * clerk has returned. Judged as returned, such a history would be called illegal although the
- * server did nothing wrong. Leave the puts as they are only if nothing is delivered late.
+ * A clerk returns ErrMaybe as soon as *one* attempt is rejected, while earlier attempts may still
+ * be in flight. The put can therefore take effect after the clerk has returned, and treating it as
+ * completed would make a correct history illegal. Skip this step only if the network never delivers
+ * late.
  */
 export function openMaybe(history: readonly VersionedKvOperation[]): VersionedKvOperation[] {
   return history.map((operation) => {

@@ -3,11 +3,11 @@ import { answerText, callText, type KeyField, keyOf, withKey } from './key-field
 import type { Element } from './sequence.ts';
 import { ELEMENT, operationProblem, orNull } from '../model/shape.ts';
 
-/** Put an element at the end, or take the one at the front. */
+/** Adds an element at the back, or removes the one at the front. */
 export type QueueInput = KeyField &
   ({ readonly op: 'enqueue'; readonly value: Element } | { readonly op: 'dequeue' });
 
-/** A dequeue answers what it took, null if the queue was empty. An enqueue answers nothing. */
+/** A dequeue returns the element, or null if the queue was empty. An enqueue returns nothing. */
 export interface QueueOutput {
   readonly value?: Element | null;
 }
@@ -17,7 +17,7 @@ const SHAPES = withKey({
   dequeue: { input: {}, output: { value: orNull(ELEMENT) } },
 });
 
-/** Queues, first in, first out, empty at first and without a bound. */
+/** Models unbounded FIFO queues that start empty. */
 export const queueModel: Model<readonly Element[], QueueInput, QueueOutput> = {
   name: 'queue',
   partitionKey: keyOf,

@@ -6,14 +6,14 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { operationProblem, SCALAR } from '../model/shape.ts';
 
-/** What a register holds; null until the first write. */
+/** A register's value, which is null until the first write. */
 export type RegisterValue = string | number | null;
 
-/** Read or write. */
+/** Reads or writes a register. */
 export type RegisterInput = KeyField &
   ({ readonly op: 'read' } | { readonly op: 'write'; readonly value: RegisterValue });
 
-/** A read answers the value, a write nothing. */
+/** A read returns the value. A write returns nothing. */
 export interface RegisterOutput {
   readonly value?: RegisterValue;
 }
@@ -23,7 +23,7 @@ const SHAPES = withKey({
   write: { input: { value: SCALAR }, output: {} },
 });
 
-/** Atomic registers (Lamport 1986): a read answers the value written last. */
+/** Models atomic registers (Lamport 1986), in which a read returns the last value written. */
 export const registerModel: Model<RegisterValue, RegisterInput, RegisterOutput> = {
   name: 'register',
   partitionKey: keyOf,

@@ -1,29 +1,29 @@
-/** What the lists, logs and sets of our models hold. */
+/** An element of the built-in list, log and set models. */
 export type Element = string | number;
 
 /**
- * A list that grows at its end. Lists that grow out of each other share one store, so that a model
- * can keep every state of a long history: one element more takes constant time and memory, and only
- * a second list that grows out of the same one is a copy.
+ * An immutable append-only list. A list shares its storage with the lists that extend it, so a
+ * model can keep every state of a long history. Appending takes constant time, and only a second
+ * append to the same list makes a copy.
  */
 export interface Sequence {
   readonly length: number;
-  /** The elements, and after them perhaps those of lists that grew out of this one. */
+  /** The elements, possibly followed by those of longer lists that share this array. */
   readonly store: readonly Element[];
   /**
-   * The elements as JSON, with commas between: the same for equal sequences and only for them. The
-   * engine joins the text when it is first looked at, which the certifying of an order never does.
+   * The elements as comma-separated JSON, which identifies the sequence. The engine only flattens
+   * this string when it is read, which verifying an order never does.
    */
   readonly text: string;
 }
 
-/** The sequence without elements. */
+/** The empty sequence. */
 export const EMPTY: Sequence = { length: 0, store: [], text: '' };
 
-/** The sequence with one element more. */
+/** Returns the sequence with one element appended. */
 export function push({ length, store, text }: Sequence, element: Element): Sequence {
-  // Nobody looks at what is behind the length, so that this changes no sequence. The store of the
-  // empty one, which all histories share, is never added to.
+  // Pushing past `length` does not change any existing sequence. The empty sequence's array is
+  // shared by all histories, so it is always copied.
   const grown =
     length > 0 && store.length === length ? (store as Element[]) : store.slice(0, length);
   grown.push(element);
@@ -31,12 +31,12 @@ export function push({ length, store, text }: Sequence, element: Element): Seque
   return { length: length + 1, store: grown, text: length === 0 ? json : `${text},${json}` };
 }
 
-/** The element at a place, from 0 on; undefined if there is none. */
+/** Returns the element at a zero-based index, or undefined if there is none. */
 export function elementAt({ length, store }: Sequence, place: number): Element | undefined {
   return place < length ? store[place] : undefined;
 }
 
-/** Are these the elements, in this order? */
+/** Returns true if the sequence consists of exactly these elements, in order. */
 export function holdsExactly({ length, store }: Sequence, elements: readonly Element[]): boolean {
   if (length !== elements.length) return false;
   for (let place = 0; place < length; place++) {

@@ -3,7 +3,7 @@ import { answerText, callText, type KeyField, keyOf, withKey } from './key-field
 import type { Element } from './sequence.ts';
 import { ELEMENT, ELEMENTS, FLAG, operationProblem, optional } from '../model/shape.ts';
 
-/** Add or remove an element, ask for one, or read all. */
+/** Adds, removes or tests for an element, or reads the whole set. */
 export type SetInput = KeyField &
   (
     | { readonly op: 'add' | 'remove' | 'contains'; readonly value: Element }
@@ -11,8 +11,8 @@ export type SetInput = KeyField &
   );
 
 /**
- * `contains` answers whether the element is `present`; a read answers all `values`, each once, in
- * any order. An add or remove may answer whether it `changed` the set, and then that counts, too.
+ * `contains` returns whether the element is `present`. A read returns all distinct `values` in any
+ * order. An add or remove may return whether it `changed` the set, which is then checked too.
  */
 export interface SetOutput {
   readonly present?: boolean;
@@ -28,7 +28,7 @@ const SHAPES = withKey({
   read: { input: {}, output: { values: ELEMENTS } },
 });
 
-/** Sets, empty at first. A state is the elements in ascending order, numbers before strings. */
+/** Models sets that start empty. A state lists the elements in ascending order, numbers first. */
 export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
   name: 'set',
   partitionKey: keyOf,

@@ -14,13 +14,14 @@ import {
 } from '../exact/versioned-kv/operation.ts';
 
 /**
- * Versioned key/value store as the official tests of 6.5840 (2025, 2026) judge it, which is both
- * laxer and stricter than the labs' own contract:
+ * Models the versioned key/value store as the official 6.5840 tests (2025, 2026) check it. This is
+ * both weaker and stricter than the lab's specification:
  *
- * - of a get only the value counts; its version and error may be anything;
- * - a put never answers ErrNoKey: on an absent key with a version above 0 it must say ErrVersion.
+ * - Only the value of a get is checked, not its version or error.
+ * - A put never returns ErrNoKey. On an absent key with a version above 0, it must return
+ *   ErrVersion.
  *
- * Use `versioned-kv` unless you compare with the official tests.
+ * Use `versioned-kv` unless you are comparing with the official tests.
  */
 export const versionedKvLabModel: Model<VersionedKvState, VersionedKvInput, VersionedKvOutput> = {
   name: 'versioned-kv-lab',

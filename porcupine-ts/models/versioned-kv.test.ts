@@ -18,7 +18,7 @@ const present: VersionedKvState = { value: 'a', version: 3 };
 const get: VersionedKvInput = { op: 'get', key: 'x' };
 const put = (version: number): VersionedKvInput => ({ op: 'put', key: 'x', value: 'b', version });
 
-/** What each flavour makes of an answer: `-` illegal, `=` no effect, `+` written. */
+/** Returns each flavour's outcome for a result: `-` illegal, `=` no effect, `+` written. */
 function verdicts(state: VersionedKvState, input: VersionedKvInput, output?: VersionedKvOutput) {
   return [versionedKvModel, versionedKvLabModel]
     .map((model) => {
@@ -50,7 +50,7 @@ describe('get (strict, lab)', () => {
     expect(verdicts(ABSENT, get, { value, version, err })).toBe(expected);
   });
 
-  test('of a key that holds the empty text is not of an absent key', () => {
+  test('distinguishes an empty value from an absent key', () => {
     const empty = { value: '', version: 1 };
     expect(verdicts(empty, get, { value: '', version: 1, err: 'OK' })).toBe('==');
     expect(verdicts(empty, get, { value: '', version: 0, err: 'ErrNoKey' })).toBe('-=');
@@ -59,7 +59,8 @@ describe('get (strict, lab)', () => {
 
 describe('put (strict, lab)', () => {
   const cases = [
-    // What the key is, what the put says, and what OK, ErrVersion, ErrNoKey, ErrMaybe, ? are worth.
+    // The key's state, the put's version, and the outcomes for OK, ErrVersion, ErrNoKey, ErrMaybe
+    // and an unknown result.
     ['the right version', present, 3, ['++', '--', '--', '++', '++']],
     ['an old version', present, 2, ['--', '==', '--', '==', '==']],
     ['a future version', present, 4, ['--', '==', '--', '==', '==']],
@@ -75,7 +76,7 @@ describe('put (strict, lab)', () => {
     expect([...answers, verdicts(state, put(version))]).toEqual(expected);
   });
 
-  test('only refusals and gets prove that nothing was written', () => {
+  test('only rejected puts and gets are read-only', () => {
     const readOnly = (err: 'OK' | 'ErrVersion' | 'ErrNoKey' | 'ErrMaybe') =>
       versionedKvModel.isReadOnly?.(put(1), { err });
     expect(readOnly('ErrVersion')).toBe(true);
@@ -91,14 +92,14 @@ describe('ErrMaybe', () => {
   const absent = { value: '', version: 0, err: 'ErrNoKey' } as const;
   const seen = { value: 'b', version: 1, err: 'OK' } as const;
 
-  test('as a returned operation has its effect before it returns', () => {
+  test('as a completed operation takes effect before it returns', () => {
     const late = [maybe(1), done(1, 2, 3, get, absent), done(1, 4, 5, get, seen)];
     expect(checkOperations(versionedKvModel, late).verdict).toBe('illegal');
     const early = [maybe(1), done(1, 2, 3, get, seen)];
     expect(checkOperations(versionedKvModel, early).verdict).toBe('ok');
   });
 
-  test('opened, may have its effect later, or never, but not twice', () => {
+  test('after openMaybe may take effect later or never, but not twice', () => {
     const late = [maybe(1), done(1, 2, 3, get, absent), done(1, 4, 5, get, seen)];
     expect(checkOperations(versionedKvModel, openMaybe(late)).verdict).toBe('ok');
     const never = [maybe(1), done(1, 2, 3, get, absent)];
@@ -107,7 +108,7 @@ describe('ErrMaybe', () => {
     expect(checkOperations(versionedKvModel, openMaybe(undone)).verdict).toBe('illegal');
   });
 
-  test('opening leaves all else as it is', () => {
+  test('openMaybe leaves everything else unchanged', () => {
     const other = done(2, 0, 1, put(0), { err: 'OK' } as const);
     const [opened, untouched] = openMaybe([{ ...maybe(1), metadata: 'mine' }, other]);
     expect(opened).toEqual({ clientId: 1, call: 0, input: put(0), metadata: 'mine' });
@@ -115,7 +116,7 @@ describe('ErrMaybe', () => {
   });
 });
 
-describe('words', () => {
+describe('descriptions', () => {
   test('operations and states', () => {
     const words = [
       done('c', 1, 2, get, { ...present, err: 'OK' } as const),

@@ -19,14 +19,14 @@ import {
 } from '../exact/versioned-kv/operation.ts';
 
 /**
- * Versioned key/value store, by the contract of 6.5840 lab 2 to the letter.
+ * Models the versioned key/value store exactly as 6.5840 lab 2 specifies it.
  *
- * - get answers value, version and error of the key; all three count.
- * - put with the key's version, or version 0 on an absent key, writes and answers OK.
- * - put with a version above 0 on an absent key answers ErrNoKey.
- * - put with any other version answers ErrVersion.
- * - ErrMaybe is legal everywhere: the put had its effect if the version matched, and none if not.
- *   For an ErrMaybe whose request can still arrive after the clerk has returned, see `openMaybe`.
+ * - A get returns the key's value, version and error, all of which are checked.
+ * - A put with the key's version, or version 0 on an absent key, writes and returns OK.
+ * - A put with a version above 0 on an absent key returns ErrNoKey.
+ * - A put with any other version returns ErrVersion.
+ * - ErrMaybe is always legal, and the put takes effect if its version matches. If the request can
+ *   still arrive after the clerk has returned, use `openMaybe`.
  */
 export const versionedKvModel: Model<VersionedKvState, VersionedKvInput, VersionedKvOutput> = {
   name: 'versioned-kv',
@@ -69,7 +69,7 @@ function stepPut(
   return answer === 'OK' ? written(state, put) : state;
 }
 
-/** Versions only grow, and a version has one value. */
+/** Returns true if the read can never become legal, given that versions only increase. */
 function isPast(
   state: VersionedKvState,
   { input, output }: Operation<VersionedKvInput, VersionedKvOutput>,

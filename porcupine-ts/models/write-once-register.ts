@@ -5,14 +5,13 @@ import { answerText, callText, type KeyField, keyOf, withKey } from './key-field
 import type { Element } from './sequence.ts';
 import { ELEMENT, FLAG, operationProblem, orNull } from '../model/shape.ts';
 
-/** Read, or write if nothing has been written. */
+/** Reads the register, or writes it if it has not been written. */
 export type WriteOnceInput = KeyField &
   ({ readonly op: 'read' } | { readonly op: 'write'; readonly value: Element });
 
 /**
- * A read answers the value, null before the write. A write answers whether it was the one that
- * wrote; one that came later is refused, even with the same value. An answer that lacks its field
- * is one that nobody knows.
+ * A read returns the value, or null before the write. A write returns whether it succeeded, and
+ * later writes fail even with the same value. A missing field means that the result is unknown.
  */
 export interface WriteOnceOutput {
   readonly value?: Element | null;
@@ -24,7 +23,7 @@ const SHAPES = withKey({
   write: { input: { value: ELEMENT }, output: { ok: FLAG } },
 });
 
-/** Registers that are written once: the first write decides, as in consensus. */
+/** Models write-once registers, in which the first write decides the value, as in consensus. */
 export const writeOnceRegisterModel: Model<Element | null, WriteOnceInput, WriteOnceOutput> = {
   name: 'write-once-register',
   partitionKey: keyOf,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ConfigurationSet } from './configuration-set.ts';
 
-/** Slots 0 and 1 must take effect, 2 and 3 need not. */
+/** Slots 0 and 1 are required, and slots 2 and 3 are optional. */
 const OPTIONAL = Int32Array.of(0b1100);
 
 function contents(set: ConfigurationSet): string[] {
@@ -19,7 +19,7 @@ function setOf(...configurations: readonly (readonly [number, number])[]): Confi
   return set;
 }
 
-test('configurations are kept once, in order', () => {
+test('configurations are stored once, in insertion order', () => {
   expect(contents(setOf([5, 0b01], [6, 0b01], [5, 0b01], [5, 0b10]))).toEqual([
     '5:1',
     '6:1',
@@ -27,20 +27,20 @@ test('configurations are kept once, in order', () => {
   ]);
 });
 
-test('fewer optional operations in effect are better, and no others', () => {
+test('a configuration dominates only by using fewer optional operations', () => {
   expect(contents(setOf([5, 0b0001], [5, 0b0101], [5, 0b1101]))).toEqual(['5:1']);
   expect(contents(setOf([5, 0b1101], [5, 0b0101], [5, 0b0001]))).toEqual(['5:1']);
   expect(contents(setOf([5, 0b0101], [5, 0b1001]))).toEqual(['5:101', '5:1001']);
   expect(contents(setOf([5, 0b0001], [5, 0b0011]))).toEqual(['5:1', '5:11']);
 });
 
-test('an entry that has been dealt with already is not replaced', () => {
+test('an entry that was already processed is not replaced', () => {
   const set = setOf([5, 0b0101]);
   set.add(5, Int32Array.of(0b0001), 1);
   expect(contents(set)).toEqual(['5:101', '5:1']);
 });
 
-test('many configurations are all there, and are counted after a new start', () => {
+test('the set holds many configurations, and can be reused after a reset', () => {
   const set = new ConfigurationSet();
   for (let round = 0; round < 3; round++) {
     set.reset(new Int32Array(2));

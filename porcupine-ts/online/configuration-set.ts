@@ -1,34 +1,34 @@
 const CAPACITY_MIN = 32;
 /** Buckets per entry of capacity: at most half of the buckets are in use. */
 const BUCKETS_PER_ENTRY = 2;
-/** A block that is this much too large is given back. */
+/** A table that is this many times larger than needed is released on reset. */
 const SHRINK_FACTOR = 8;
 
 /**
- * Configurations: pairs of a state and a mask of the operations that have taken effect, by slot.
+ * A set of configurations. Each is a state plus a bit mask, by slot, of the operations that have
+ * taken effect.
  *
- * Slots may be marked as optional: their operations need never take effect, so of two
- * configurations with the same state and the same bits elsewhere the one with fewer optional bits
- * can do all that the other can. The other is **dominated** and is not kept. Without this, k
- * operations that never returned would make 2^k configurations of one.
+ * An optional slot holds an operation that need never take effect. If two configurations differ
+ * only in that one has used more optional operations, that one is **dominated** and is not stored.
+ * Without this, k abandoned operations would multiply the set by 2^k.
  *
- * Comparison is exact: a collision of hashes costs time and never a wrong verdict. Entries keep
- * their order, so that a walk over them may add to them.
+ * Comparison is exact, so a hash collision cannot cause a wrong verdict. Entries keep their order,
+ * so the set can grow while it is being iterated.
  */
 export class ConfigurationSet {
   /** Number of configurations. */
   size: number = 0;
   private stride = 1;
-  /** For each entry its state and then its mask. */
+  /** Each entry's state, followed by its mask. */
   private entries: Int32Array = new Int32Array(0);
-  /** Index of an entry plus 1; 0 = empty. */
+  /** Each bucket holds an entry index plus 1, or 0 if it is empty. */
   private buckets: Int32Array = new Int32Array(CAPACITY_MIN * BUCKETS_PER_ENTRY);
   private optional: Int32Array = new Int32Array(0);
 
   /**
-   * Starts anew with no configurations.
+   * Empties the set.
    *
-   * @param optional - a bit for each slot that is optional; its length is that of every mask
+   * @param optional - a mask of the optional slots, whose length sets the length of all masks
    */
   reset(optional: Int32Array): void {
     const fitting = Math.max(CAPACITY_MIN, this.size) * BUCKETS_PER_ENTRY;
@@ -45,12 +45,12 @@ export class ConfigurationSet {
     if (this.entries.length < needed) this.entries = new Int32Array(needed);
   }
 
-  /** The state of a configuration. */
+  /** Returns the state of a configuration. */
   stateAt(entry: number): number {
     return this.entries[entry * this.stride]!;
   }
 
-  /** Writes another state over it; the states of all entries must be renumbered together. */
+  /** Replaces the state number of every entry, using `mask` as scratch space. */
   renumber(numberOf: (state: number) => number, mask: Int32Array): void {
     const count = this.size;
     const old = this.entries.slice(0, count * this.stride);
@@ -62,7 +62,7 @@ export class ConfigurationSet {
     }
   }
 
-  /** Copies the mask of a configuration; words that `mask` has and the set has not become 0. */
+  /** Copies a configuration's mask into `mask`, padding it with zeros. */
   readMask(entry: number, mask: Int32Array): void {
     const offset = entry * this.stride + 1;
     const words = this.stride - 1;
@@ -72,9 +72,9 @@ export class ConfigurationSet {
   }
 
   /**
-   * Adds a configuration, unless it is there or dominated.
+   * Adds a configuration, unless it is already present or dominated.
    *
-   * @param replaceFrom - an entry from this one on may be replaced by one that dominates it
+   * @param replaceFrom - entries from this index on may be replaced by one that dominates them
    */
   add(state: number, mask: Int32Array, replaceFrom: number): void {
     const last = this.buckets.length - 1;
@@ -98,7 +98,7 @@ export class ConfigurationSet {
     if (this.size * BUCKETS_PER_ENTRY >= this.buckets.length) this.grow();
   }
 
-  /** Writes into `common` the bits that all configurations have. */
+  /** Writes into `common` the bits that are set in every configuration. */
   intersect(common: Int32Array): void {
     common.fill(-1);
     for (let entry = 0; entry < this.size; entry++) {
@@ -109,7 +109,7 @@ export class ConfigurationSet {
     }
   }
 
-  /** Clears the bit of an optional slot everywhere. Hashes leave such bits out, so they stay. */
+  /** Clears an optional slot's bit in every entry. Hashes ignore such bits, so they stay valid. */
   clearOptional(slot: number): void {
     for (let entry = 0; entry < this.size; entry++) {
       const at = entry * this.stride + 1 + (slot >>> 5);
@@ -117,7 +117,9 @@ export class ConfigurationSet {
     }
   }
 
-  /** How the entry compares with a configuration. */
+  /**
+   * Returns whether the entry at `offset` dominates the given configuration or is dominated by it.
+   */
   private compare(
     offset: number,
     state: number,

@@ -8,25 +8,24 @@ import type { OnlineBudget, OnlineOutcome, OnlinePart } from '../model/online-pa
 import { clearBit, hasBit, OpenSlots, setBit } from './open-slots.ts';
 import { Queue } from './queue.ts';
 
-/** States that are not in use are forgotten when there are so many times more of them. */
+/** Unused states are discarded once there are this many times more states than configurations. */
 const STATES_SLACK = 4;
 const STATES_MIN = 64;
-/** How many of the possible states a reason names. */
+/** Maximum number of possible states that an explanation lists. */
 const STATES_NAMED = 3;
 
 /**
- * Judges a part for any model by **just-in-time linearization** (Lowe, "Testing for
+ * Checks a part online for any model, using **just-in-time linearization** (Lowe, "Testing for
  * linearizability", 2017, section 5).
  *
- * A frontier moves over the calls and returns in order. Known there are all configurations that the
- * object may be in: a state, and which of the open operations have taken effect. No operation takes
- * effect before it must: at the return of x, configurations in which it has not are followed by
- * every sequence of open operations that ends in x. Operations that are proven to change no state
- * take effect as soon as they are legal, since that only sets others free. If no configuration is
- * left, there is no linearization.
+ * A frontier moves over the calls and returns in order, and tracks every possible configuration: a
+ * state, plus the in-progress operations that have taken effect. Operations take effect as late as
+ * possible. At the return of x, each configuration without x is extended by every sequence of
+ * in-progress operations that ends in x. Read-only operations take effect as soon as they are
+ * legal. If no configuration is left, the part is not linearizable.
  *
- * What an operation answered says whether it could take effect, so the frontier waits at a return
- * until all operations that were open there have settled. Behind it all is forgotten.
+ * An operation's result determines when it can take effect, so the frontier waits at a return until
+ * all operations in progress there have settled. Everything behind the frontier is discarded.
  */
 export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   outcome: OnlineOutcome<I, O> = 'open';
@@ -35,14 +34,14 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   private readonly budget: OnlineBudget;
   private readonly slots: OpenSlots<I, O>;
   private states: States<S, I, O>;
-  /** Calls and returns that the frontier has not passed; a return is told by `isReturn`. */
+  /** The calls and returns that the frontier has not passed yet. */
   private readonly queue = new Queue<QueuedEvent<I, O>>();
   private queuedCalls = 0;
-  /** Operations at the frontier that have not settled. */
+  /** Number of operations at the frontier that have not settled. */
   private unsettled = 0;
   /** The configurations at the frontier. */
   private current = new ConfigurationSet();
-  /** Room for the next ones, and for those on the way to them. */
+  /** Scratch sets for the next configurations, and for the intermediate ones. */
   private following = new ConfigurationSet();
   private readonly visited = new ConfigurationSet();
   private maskBefore: Int32Array = new Int32Array(0);
@@ -92,7 +91,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** The frontier passes the return of an operation: it has taken effect in what is left. */
+  /**
+   * Moves the frontier past a return, keeping the configurations in which the operation took
+   * effect.
+   */
   private passReturn(operation: OnlineOperation<I, O>): void {
     const { slots, current, visited, following } = this;
     slots.settle();
@@ -108,13 +110,13 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       current.readMask(entry, this.maskAfter);
       this.arrive(current.stateAt(entry), target, 0);
     }
-    let lacking = this.lacking();
-    for (let entry = 0; entry < visited.size && lacking === undefined; entry++) {
+    let exceededLimit = this.exceededLimit();
+    for (let entry = 0; entry < visited.size && exceededLimit === undefined; entry++) {
       this.extend(entry, target);
-      lacking = this.lacking();
+      exceededLimit = this.exceededLimit();
     }
-    if (lacking !== undefined) {
-      this.outcome = lacking;
+    if (exceededLimit !== undefined) {
+      this.outcome = exceededLimit;
       return;
     }
     if (following.size === 0) return this.refute(operation);
@@ -125,7 +127,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     this.forgetStates();
   }
 
-  /** Follows a configuration by each open operation that is legal in it. */
+  /** Extends a configuration by each in-progress operation that is legal in it. */
   private extend(entry: number, target: number): void {
     const { slots, visited, maskBefore, maskAfter } = this;
     const state = visited.stateAt(entry);
@@ -136,7 +138,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       this.budget.steps++;
       const after = this.states.step(state, slot);
       if (after === NO_STATE) continue;
-      // An operation without effect that need not be placed only uses up its later chances.
+      // Placing an optional operation where it has no effect would only remove later options.
       if (after === state && slots.isOptional(slot)) continue;
       maskAfter.set(maskBefore);
       setBit(maskAfter, slot);
@@ -145,8 +147,9 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   }
 
   /**
-   * Arrives at the configuration of the state and `maskAfter`: places what needs no choice, and
-   * sorts it by whether the operation in the slot `target` has taken effect.
+   * Adds the configuration of `state` and `maskAfter`, after placing all legal read-only
+   * operations. It goes to `following` if the `target` operation has taken effect, and otherwise to
+   * `visited`.
    */
   private arrive(state: number, target: number, replaceFrom: number): void {
     const { slots, maskAfter } = this;
@@ -156,7 +159,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       if (this.states.step(state, slot) !== NO_STATE) setBit(maskAfter, slot);
     }
     if (hasBit(maskAfter, target)) {
-      // The slot passes to whoever is called next, and that operation has not taken effect.
+      // Clear the bit, because the slot will be reused by an operation that has not taken effect.
       clearBit(maskAfter, target);
       this.following.add(state, maskAfter, 0);
     } else {
@@ -164,8 +167,8 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** The budget that is used up, if one is. */
-  private lacking(): 'steps' | 'memory' | undefined {
+  /** Returns the limit that has been exceeded, if any. */
+  private exceededLimit(): 'steps' | 'memory' | undefined {
     const { steps, maxSteps, maxConfigurations } = this.budget;
     if (steps > maxSteps) return 'steps';
     return this.visited.size + this.following.size > maxConfigurations ? 'memory' : undefined;
@@ -189,7 +192,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     };
   }
 
-  /** Abandoned operations that have taken effect in every configuration are settled after all. */
+  /** Releases abandoned operations that have taken effect in every configuration. */
   private forgetCertain(): void {
     const { slots, current, maskBefore } = this;
     if (slots.optional.every((bits) => bits === 0)) return;
@@ -201,7 +204,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** Numbers the states anew when most of them are not reachable any more. */
+  /** Rebuilds the state table when most of its states are no longer reachable. */
   private forgetStates(): void {
     const { states, current } = this;
     if (states.size < STATES_MIN || states.size < STATES_SLACK * current.size) return;

@@ -17,7 +17,7 @@ function heapBytes(): number {
 
 const GROWTH_MAX_BYTES = 2 ** 20;
 
-/** Heap after all operations less the heap after a tenth of them. */
+/** Returns the heap growth between a tenth of the operations and all of them. */
 function heapGrowth<S, I, O>(
   workload: FaultyWorkload<S, I, O>,
   operations: number,
@@ -33,12 +33,12 @@ function heapGrowth<S, I, O>(
   return sizes.at(-1)! - sizes[0]!;
 }
 
-test.each([1, 100])('5,000,000 operations on %i keys of versioned KV leave nothing', (keys) => {
+test.each([1, 100])('5,000,000 operations on %i versioned keys do not grow the heap', (keys) => {
   const workload = workloads.versionedKv({ keys, values: 1000 });
   expect(heapGrowth(workload, 5_000_000, 50)).toBeLessThan(GROWTH_MAX_BYTES);
 });
 
-test('1,000,000 operations on ten registers leave nothing', () => {
+test('1,000,000 operations on ten registers do not grow the heap', () => {
   const workload = workloads.register({ keys: 10, values: 1000 });
   expect(heapGrowth(workload, 1_000_000, 20)).toBeLessThan(GROWTH_MAX_BYTES);
 });

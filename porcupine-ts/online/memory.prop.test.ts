@@ -5,7 +5,7 @@ import * as workloads from '../testing/workloads.ts';
 import type { FaultyWorkload } from '../testing/workloads.ts';
 import { OnlineChecker } from './online-checker.ts';
 
-/** The most operations that a checker held at a time; the run must be found correct. */
+/** Returns the most operations that the checker held at once, and asserts that the run is legal. */
 function mostHeld<S, I, O>(workload: FaultyWorkload<S, I, O>, options: LiveOptions): number {
   const checker = new OnlineChecker(workload.model);
   let most = 0;
@@ -19,27 +19,27 @@ function mostHeld<S, I, O>(workload: FaultyWorkload<S, I, O>, options: LiveOptio
 const operations = 50_000;
 const clients = 50;
 
-// An operation is held until all that was open when it returned has settled. In these runs the
-// slowest call of 50 sees its fellows call some five times.
+// An operation is held until everything in progress at its return has settled. In these runs, each
+// of the 50 clients makes about five calls during the slowest call.
 const perClient = 12;
-/** What a key keeps to know its state and to give reasons. */
+/** Operations that each key keeps for its state and for explanations. */
 const perKey = 8;
 
-test.each([1, 100])('versioned KV, %i keys: no more is held than overlaps', (keys) => {
+test.each([1, 100])('versioned KV, %i keys: memory is bounded by the concurrency', (keys) => {
   const workload = workloads.versionedKv({ keys, values: 1000 });
   expect(mostHeld(workload, { operations, clients })).toBeLessThan(
     perClient * clients + perKey * keys,
   );
 });
 
-test('versioned KV with abandoned calls: they are held until their version has passed', () => {
+test('versioned KV: abandoned calls are held until their version has passed', () => {
   const workload = workloads.versionedKv({ keys: 1, values: 1000 });
   expect(mostHeld(workload, { operations, clients, abandonPercent: 2 })).toBeLessThan(
     perClient * clients + perKey,
   );
 });
 
-test('registers: no more is held than overlaps', () => {
+test('registers: memory is bounded by the concurrency', () => {
   const workload = workloads.register({ keys: 10, values: 1000 });
   expect(mostHeld(workload, { operations: 20_000, clients: 20 })).toBeLessThan(perClient * 20);
 });

@@ -16,7 +16,7 @@ import type { FaultyWorkload } from '../testing/workloads.ts';
 import { OnlineChecker, type OnlineOptions } from './online-checker.ts';
 
 const histories = 4 * (fc.readConfigureGlobal().numRuns ?? 100);
-/** Of these at least so many must be illegal, and as many legal. */
+/** Minimum number of legal histories, and of illegal ones, for a meaningful comparison. */
 const eachVerdictMin = histories / 5;
 
 interface Shape {
@@ -35,8 +35,8 @@ const shapes: readonly Shape[] = [
 ];
 
 /**
- * A legal history without ties in which, mostly, one or two operations then suffered: an answer was
- * replaced or lost, a return was moved to the call, an operation was attributed to another owner.
+ * Generates a legal history without ties, and usually mutates one or two operations by changing or
+ * dropping a result, moving a return, or changing an owner.
  */
 function suspiciousHistory<S, I, O>(
   workload: FaultyWorkload<S, I, O>,
@@ -51,7 +51,7 @@ function suspiciousHistory<S, I, O>(
   const wrong = new Set<number>();
   for (let faults = random.below(7); faults > 1; faults--) wrong.add(random.below(legal.length));
   return legal.map((operation, index) => {
-    // Of different clients, so that whatever is abandoned later leaves the history well formed.
+    // Give each operation its own client, so that abandoning it keeps the history well formed.
     const base = { ...operation, clientId: index };
     if (operation.return === undefined || !wrong.has(index)) return base;
     const end = random.chance(50) ? operation.call + 0.5 : operation.return;
@@ -61,7 +61,9 @@ function suspiciousHistory<S, I, O>(
   });
 }
 
-/** The first `count` events as a history: what has not returned by then is pending. */
+/**
+ * Returns the history of the first `count` events. Operations that have not returned are pending.
+ */
 function firstEvents<I, O>(
   history: readonly Operation<I, O>[],
   events: readonly HistoryEvent[],
@@ -78,7 +80,9 @@ function firstEvents<I, O>(
   });
 }
 
-/** After how many events all those open after `count` events have settled; undefined if never. */
+/**
+ * Returns the event count at which all operations open after `count` events have settled, if any.
+ */
 function settledAfter(events: readonly HistoryEvent[], count: number): number | undefined {
   const open = new Set<number>();
   for (const [number, { kind, index }] of events.entries()) {
@@ -89,7 +93,9 @@ function settledAfter(events: readonly HistoryEvent[], count: number): number | 
   return undefined;
 }
 
-/** Tells all events; how many there were when the verdict turned illegal, if it did. */
+/**
+ * Feeds all events to the checker. Returns the event count at which it became illegal, if it did.
+ */
 function watch<S, I, O>(
   checker: OnlineChecker<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -126,7 +132,7 @@ function agreement<S, I, O>(
       expect(operations).toBe(history.length);
       expect(violation !== undefined).toBe(verdict === 'illegal');
       if (verdict !== 'illegal') return;
-      // The first event from which on the history cannot be mended, by halving.
+      // Binary search for the first event after which the history is illegal.
       let [legal, illegal] = [0, events.length];
       while (illegal - legal > 1) {
         const middle = (legal + illegal) >>> 1;
@@ -144,7 +150,7 @@ function agreement<S, I, O>(
   expect(counts.illegal).toBeGreaterThan(eachVerdictMin);
 }
 
-/** Puts at versions of the past and of the future, and many of which nobody knows the effect. */
+/** A workload with puts at past and future versions, many of them with an unknown effect. */
 function unsureKv(
   variety: workloads.Variety,
 ): FaultyWorkload<VersionedKvState, VersionedKvInput, VersionedKvOutput> {
@@ -170,7 +176,7 @@ function unsureKv(
   };
 }
 
-describe('the online verdict is that of the whole history, and comes in time', () => {
+describe('the online verdict matches the offline one, and is reported in time', () => {
   test('versioned-kv, exact', () => agreement((v) => workloads.versionedKv(v)));
   test('versioned-kv with unsure puts, exact', () => agreement(unsureKv));
   test('versioned-kv, general', () =>

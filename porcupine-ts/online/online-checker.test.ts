@@ -18,8 +18,8 @@ type RegisterChecker = OnlineChecker<RegisterValue, RegisterInput, RegisterOutpu
 const write = (value: string) => ({ op: 'write', value }) as const;
 const read = { op: 'read' } as const;
 
-describe('a register that is watched', () => {
-  test('is ok so far, and then illegal for good', () => {
+describe('an online check of a register', () => {
+  test('is ok so far, and then permanently illegal', () => {
     const checker = new OnlineChecker(registerModel);
     checker.call('w', 1, write('a'));
     checker.return('w', {});
@@ -44,7 +44,7 @@ describe('a register that is watched', () => {
     expect(checker.finish()).toMatchObject({ verdict: 'illegal', operations: 3, partitions: 1 });
   });
 
-  test('is judged when all that was open has settled, since that may have been the reason', () => {
+  test('waits for concurrent operations that could explain a result', () => {
     const told = (end: (checker: RegisterChecker) => void) => {
       const checker: RegisterChecker = new OnlineChecker(registerModel);
       checker.call('w', 1, write('a'));
@@ -60,7 +60,7 @@ describe('a register that is watched', () => {
     expect(told((checker) => checker.finish())).toBe('ok so far');
   });
 
-  test('forgets what is settled, and abandoned writes once they have been read', () => {
+  test('discards settled operations, and abandoned writes once they are read', () => {
     const checker = new OnlineChecker(registerModel);
     checker.call('w', 1, write('a'));
     checker.abandon('w');
@@ -76,7 +76,7 @@ describe('a register that is watched', () => {
     expect(checker.verdict).toBe('illegal');
   });
 
-  test('takes an answer that nobody knows for any answer', () => {
+  test('accepts an unknown result in any state', () => {
     const checker = new OnlineChecker(registerModel);
     checker.call(1, 1, read);
     checker.return(1, undefined);
@@ -84,7 +84,7 @@ describe('a register that is watched', () => {
   });
 });
 
-test('many abandoned writes do not multiply what has to be looked at', () => {
+test('many abandoned writes do not multiply the configurations', () => {
   const checker = new OnlineChecker(registerModel, { maxConfigurations: 1000 });
   for (let index = 0; index < 60; index++) {
     checker.call(`w${index}`, index, write(`v${index}`));
@@ -100,7 +100,7 @@ test('many abandoned writes do not multiply what has to be looked at', () => {
   expect(checker.held).toBe(30);
 });
 
-test('of abandoned operations that ask the same, as many may take effect as there are', () => {
+test('each of several equal abandoned operations can take effect once', () => {
   const lengthOfA = (length: number) => {
     const checker = new OnlineChecker(appendModel);
     for (let index = 0; index < 3; index++) {
@@ -136,7 +136,7 @@ describe('budgets', () => {
     expect(checker.held).toBe(0);
   });
 
-  test('what one part has used up does not hide what is wrong in another', () => {
+  test('a part that exceeds its limit does not hide a violation in another', () => {
     const checker = new OnlineChecker(registerModel, { maxConfigurations: 100 });
     overlap(checker, 'k');
     expect(checker.verdict).toBe('unknown');
@@ -145,7 +145,7 @@ describe('budgets', () => {
     expect(checker.verdict).toBe('illegal');
   });
 
-  test('that are no numbers are refused', () => {
+  test('that are not valid numbers are rejected', () => {
     expect(() => new OnlineChecker(registerModel, { maxSteps: Number.NaN })).toThrow(RangeError);
     expect(() => new OnlineChecker(registerModel, { maxConfigurations: -1 })).toThrow(
       'maxConfigurations must be 0 or more, not -1',
@@ -153,7 +153,7 @@ describe('budgets', () => {
   });
 });
 
-describe('misuse is told with the number of the event, and not counted', () => {
+describe('misuse is reported with the event number, and the event is ignored', () => {
   const checker = new OnlineChecker(registerModel);
   checker.call('a', 1, read);
   checker.call('b', 2, read);
@@ -170,7 +170,7 @@ describe('misuse is told with the number of the event, and not counted', () => {
     expect(misuse).toThrow(message);
   });
 
-  test('after finish nothing may happen', () => {
+  test('no events are accepted after finish', () => {
     const result = checker.finish();
     expect(result).toMatchObject({ verdict: 'ok', operations: 2, partitions: 1 });
     expect(checker.finish()).toBe(result);
@@ -208,7 +208,7 @@ describe('versioned KV', () => {
   const MAYBE = { err: 'ErrMaybe' } as const;
   const NO_KEY = { value: '', version: 0, err: 'ErrNoKey' } as const;
 
-  test('a stale get is wrong at once', () => {
+  test('a stale get is illegal immediately', () => {
     const checker = new OnlineChecker(versionedKvModel);
     for (let version = 0; version < 5; version++) {
       checker.call(version, 1, put(version, `v${version + 1}`));
@@ -226,7 +226,7 @@ describe('versioned KV', () => {
     });
   });
 
-  /** Two puts of which nobody knows the effect, and only the second can have made version 2. */
+  /** Two puts with unknown effect, of which only the second can have created version 2. */
   const twoMaybes = () => {
     const checker = new OnlineChecker(versionedKvModel);
     checker.call('p', 'p', put(0, 'p'));
@@ -247,14 +247,14 @@ describe('versioned KV', () => {
     ['a', 'illegal'],
     ['b', 'ok so far'],
     ['c', 'illegal'],
-  ])('a value that comes out late tells who wrote it: %s is %s', (value, verdict) => {
+  ])('a value that is read later identifies its writer: %s is %s', (value, verdict) => {
     const checker = twoMaybes();
     checker.call('late', 4, get);
     checker.return('late', saw(2, value));
     expect(checker.verdict).toBe(verdict);
   });
 
-  test('a put that must have been let through, for nobody else can have come before it', () => {
+  test('a rejected put is illegal if no other put can have come before it', () => {
     const checker = new OnlineChecker(versionedKvModel);
     checker.call('first', 1, put(0, 'a'));
     checker.return('first', OK);
@@ -270,7 +270,7 @@ describe('versioned KV', () => {
     });
   });
 
-  test('refused puts at versions of the future are forgotten', () => {
+  test('rejected puts at future versions are discarded', () => {
     const checker = new OnlineChecker(versionedKvModel);
     checker.call('first', 1, put(0, 'a'));
     checker.return('first', OK);
@@ -282,7 +282,7 @@ describe('versioned KV', () => {
     expect(checker.finish().verdict).toBe('ok');
   });
 
-  test('reads of one version are forgotten', () => {
+  test('repeated reads of one version are discarded', () => {
     const checker = new OnlineChecker(versionedKvModel);
     for (let index = 0; index < 1000; index++) {
       checker.call('g', 1, get);

@@ -8,33 +8,32 @@ import type { OnlineResult, OnlineVerdict, OnlineViolation } from './online-resu
 
 const CONFIGURATIONS_MAX_DEFAULT = 1_000_000;
 
-/** Settings of an {@link OnlineChecker}. */
+/** Options for an {@link OnlineChecker}. */
 export interface OnlineOptions {
   /**
-   * Budget of the general algorithm in steps over the whole run; beyond it the verdict is
-   * `unknown`. A step applies the model once. May be overrun by some steps for each open operation.
-   * Default: unlimited.
+   * Maximum number of model steps for the general algorithm over the whole run. If it is exceeded,
+   * the verdict is `unknown`. It may be overrun by a few steps per in-progress operation. Default:
+   * unlimited.
    */
   readonly maxSteps?: number | undefined;
   /**
-   * How many configurations (states, and what has taken effect) the general algorithm may hold at a
-   * time for one part; beyond it the verdict is `unknown`. One takes some 30 bytes. Default:
-   * 1,000,000.
+   * Maximum number of configurations that the general algorithm holds at once for one part. If it
+   * is exceeded, the verdict is `unknown`. Each takes about 30 bytes. Default: 1,000,000.
    */
   readonly maxConfigurations?: number | undefined;
   /**
-   * `auto`: exact algorithms where the model has one. `search`: the general one for all. Default:
-   * `auto`.
+   * `auto` uses the model's exact algorithm if it has one. `search` always uses the general
+   * algorithm. Default: `auto`.
    */
   readonly algorithm?: 'auto' | 'search' | undefined;
 }
 
-/** A part of the history, and what is counted about it. */
+/** A part of the history, with its operation count and its checker. */
 interface WatchedPart<I, O> {
   readonly key: string | undefined;
   operations: number;
-  /** Undefined once it has given up. */
-  judge: OnlinePart<I, O> | undefined;
+  /** The part's checker. Undefined once it has stopped. */
+  checker: OnlinePart<I, O> | undefined;
 }
 
 interface OpenCall<I, O> {
@@ -43,22 +42,22 @@ interface OpenCall<I, O> {
 }
 
 /**
- * Judges a history while it happens, and forgets what is settled: memory follows the operations
- * that overlap, not the length of the run. (Each part, such as a key, keeps what its state may be.)
+ * Checks a history while it is being produced. Settled operations are discarded, so memory use
+ * depends on concurrency and the number of parts, not on the length of the run.
  *
- * Events are told in the order in which they happen; the order of the method calls is the order of
- * time. An operation can be judged when all operations that were open at its return have settled,
- * that is, returned or been abandoned, because only then is it known what they did. A violation is
- * told by then at the latest; and whenever the verdict is `illegal`, what was told so far, with the
+ * Report events in the order in which they happen. An operation can be checked once all operations
+ * in progress at its return have settled, that is, returned or been abandoned. A violation is
+ * reported by then at the latest. An `illegal` verdict always means that the history so far, with
  * open calls pending, is not linearizable.
  *
- * **A long run** is judged as it goes on by calling `call` where a client sends a request, `return`
- * where it has the answer, and `abandon` where it crashes or gives up, or where the answer leaves
- * open whether the request can still arrive ("maybe": see `openMaybe`); by ending the run when
- * `verdict` is not `ok so far`; and by `finish` at its end. A call that is never settled keeps all
- * that comes after it in memory, so give up on calls that take too long. An abandoned operation of
- * which it never becomes certain whether it took effect is held for ever, as it may take effect at
- * any time; with versioned keys only until its version has passed.
+ * To check a long run:
+ * - Call `call` when a client sends a request, and `return` when it gets the result.
+ * - Call `abandon` when a client crashes, gives up or gets a "maybe" result (see `openMaybe`).
+ * - Stop the run when `verdict` is no longer `ok so far`, and call `finish` at the end.
+ *
+ * A call that never settles keeps all later operations in memory, so abandon calls that take too
+ * long. An abandoned operation is kept for as long as it could still take effect. That may be
+ * forever, except with versioned keys, where it ends once its version has passed.
  */
 export class OnlineChecker<S, I, O> {
   private readonly model: Model<S, I, O>;
@@ -66,19 +65,19 @@ export class OnlineChecker<S, I, O> {
   private readonly budget: OnlineBudget;
   private readonly parts = new Map<string | undefined, WatchedPart<I, O>>();
   private readonly open = new Map<OperationId, OpenCall<I, O>>();
-  /** What each client that has a call open calls it. */
+  /** The id of each client's in-progress operation. */
   private readonly callOf = new Map<string | number, OperationId>();
   private events = 0;
   private operations = 0;
   private heldNow = 0;
   private violationFound: OnlineViolation<I, O> | undefined;
-  /** Why a part was given up; of several, the first. */
-  private lacking: UnknownReason | undefined;
+  /** The first limit that made the checker give up on a part. */
+  private exceededLimit: UnknownReason | undefined;
   private result: OnlineResult<I, O> | undefined;
 
   /**
-   * @param model - what a single-threaded object would answer
-   * @throws RangeError if a budget is not a number from 0 on
+   * @param model - the sequential specification of the object
+   * @throws RangeError if a limit is negative or NaN
    */
   constructor(model: Model<S, I, O>, options: OnlineOptions = {}) {
     const {
@@ -94,13 +93,13 @@ export class OnlineChecker<S, I, O> {
     this.budget = { steps: 0, maxSteps, maxConfigurations };
   }
 
-  /** What is known now. */
+  /** The verdict so far. */
   get verdict(): OnlineVerdict {
     if (this.violationFound !== undefined) return 'illegal';
-    return this.lacking === undefined ? 'ok so far' : 'unknown';
+    return this.exceededLimit === undefined ? 'ok so far' : 'unknown';
   }
 
-  /** Why the history is illegal, as soon as that is certain. */
+  /** The violation, as soon as one is certain. */
   get violation(): OnlineViolation<I, O> | undefined {
     return this.violationFound;
   }
@@ -111,11 +110,11 @@ export class OnlineChecker<S, I, O> {
   }
 
   /**
-   * A client calls an operation.
+   * Records that a client calls an operation.
    *
-   * @param id - the name of the operation until it settles; afterwards it may be used again
-   * @throws HistoryError if an open operation has that name, if the client has one open, or after
-   *   `finish`; the event then counts as not told
+   * @param id - identifies the operation until it settles, after which it may be reused
+   * @throws HistoryError if the id is in use, the client has a call in progress, or `finish` was
+   * called. The event is then ignored.
    * @throws ModelError if the model breaks its contract
    */
   call(id: OperationId, clientId: string | number, input: I): void {
@@ -147,70 +146,71 @@ export class OnlineChecker<S, I, O> {
     part.operations++;
     this.open.set(id, { operation, part });
     this.callOf.set(clientId, id);
-    this.tell(part, operation);
+    this.notify(part, operation);
   }
 
   /**
-   * An operation returns.
+   * Records that an operation returns.
    *
-   * @param output - what was answered; undefined if nobody knows
-   * @throws HistoryError if no open operation has that id, or after `finish`; the event then counts
-   *   as not told
+   * @param output - the result, or undefined if it is unknown
+   * @throws HistoryError if no operation with this id is in progress, or `finish` was called. The
+   * event is then ignored.
    * @throws ModelError if the model breaks its contract
    */
   return(id: OperationId, output: O | undefined): void {
     const { operation, part } = this.close(id, 'return');
     operation.output = output;
     operation.return = this.events++;
-    this.tell(part, operation);
+    this.notify(part, operation);
   }
 
   /**
-   * An operation will never return: its client crashed, or was told "maybe". It may take effect at
-   * any time from its call on, or never. The client may go on.
+   * Records that an operation will never return, because its client crashed or got a "maybe"
+   * result. It may take effect at any time after its call, or never. The client may make further
+   * calls.
    *
-   * @throws HistoryError if no open operation has that id, or after `finish`; the event then counts
-   *   as not told
+   * @throws HistoryError if no operation with this id is in progress, or `finish` was called. The
+   * event is then ignored.
    * @throws ModelError if the model breaks its contract
    */
   abandon(id: OperationId): void {
     const { operation, part } = this.close(id, 'abandon');
     this.events++;
-    this.tell(part, operation);
+    this.notify(part, operation);
   }
 
-  /** Ends the history: open calls are pending. Calling it once more gives the same result. */
+  /** Ends the history, treating open calls as pending. Calling it again returns the same result. */
   finish(): OnlineResult<I, O> {
     if (this.result !== undefined) return this.result;
     for (const id of this.open.keys()) this.abandon(id);
-    const { verdict, lacking } = this;
+    const { verdict, exceededLimit } = this;
     this.result = {
       verdict: verdict === 'ok so far' ? 'ok' : verdict,
       steps: this.budget.steps,
       partitions: this.parts.size,
       operations: this.operations,
-      ...(verdict === 'unknown' ? { reason: lacking! } : {}),
+      ...(verdict === 'unknown' ? { reason: exceededLimit! } : {}),
       ...(this.violationFound === undefined ? {} : { violation: this.violationFound }),
     };
     return this.result;
   }
 
-  /** Tells the judge of the part that an operation was called or has settled. */
-  private tell(part: WatchedPart<I, O>, operation: OnlineOperation<I, O>): void {
-    const { judge } = part;
+  /** Notifies the part's checker that an operation was called or has settled. */
+  private notify(part: WatchedPart<I, O>, operation: OnlineOperation<I, O>): void {
+    const { checker } = part;
     // A violation is final.
-    if (judge === undefined || this.violationFound !== undefined) return;
-    const heldBefore = judge.held;
-    if (operation.open) judge.call(operation);
-    else judge.settle(operation);
-    const { outcome } = judge;
+    if (checker === undefined || this.violationFound !== undefined) return;
+    const heldBefore = checker.held;
+    if (operation.open) checker.call(operation);
+    else checker.settle(operation);
+    const { outcome } = checker;
     if (outcome === 'open') {
-      this.heldNow += judge.held - heldBefore;
+      this.heldNow += checker.held - heldBefore;
       return;
     }
-    part.judge = undefined;
+    part.checker = undefined;
     this.heldNow -= heldBefore;
-    if (typeof outcome === 'string') this.lacking ??= outcome;
+    if (typeof outcome === 'string') this.exceededLimit ??= outcome;
     else this.refute(part, outcome);
   }
 
@@ -227,7 +227,7 @@ export class OnlineChecker<S, I, O> {
       id: culprit.id,
       ids: operations.map(({ id }) => id),
     };
-    for (const watched of this.parts.values()) watched.judge = undefined;
+    for (const watched of this.parts.values()) watched.checker = undefined;
     this.heldNow = 0;
   }
 
@@ -236,8 +236,8 @@ export class OnlineChecker<S, I, O> {
     let part = this.parts.get(key);
     if (part === undefined) {
       const exact = this.algorithm === 'auto' ? this.model.online?.() : undefined;
-      const judge = exact ?? new GeneralPart(this.model, this.budget);
-      part = { key, operations: 0, judge };
+      const checker = exact ?? new GeneralPart(this.model, this.budget);
+      part = { key, operations: 0, checker };
       this.parts.set(key, part);
     }
     return part;

@@ -2,33 +2,33 @@ import type { CheckResult, Violation } from '../check-result.ts';
 import type { OperationId } from '../model/online-operation.ts';
 
 /**
- * What is known while the history goes on.
+ * The verdict of an online check in progress.
  *
  * - `ok so far`: no violation is certain yet.
- * - `illegal`: there is a violation, and nothing that happens later can mend it.
- * - `unknown`: a budget was used up, so a violation may have been missed.
+ * - `illegal`: there is a violation, and no later event can undo it.
+ * - `unknown`: a limit was reached, so a violation may have been missed.
  */
 export type OnlineVerdict = 'ok so far' | 'illegal' | 'unknown';
 
 /**
- * Why the history is not linearizable. Operations are numbered in the order of their calls; their
- * stamps are the numbers of their events.
+ * A violation found online. Operations are numbered in call order, and timestamps are event
+ * numbers.
  */
 export interface OnlineViolation<I, O> extends Omit<Violation<I, O>, 'attempt'> {
-  /** What the user called the operation to look at first. */
+  /** The caller's id of the operation to look at first. */
   readonly id: OperationId;
-  /** What the user called the operations that the reason is about, in the order of `operations`. */
+  /** The caller's ids of the operations in `operations`, in the same order. */
   readonly ids: readonly OperationId[];
 }
 
 /**
- * What an online check came to. There are no linearizations: what they were has been forgotten. The
+ * The final result of an online check. It has no linearizations, because they are not stored. The
  * reason `memory` means that `maxConfigurations` was reached.
  */
 export interface OnlineResult<I, O> extends Omit<
   CheckResult<I, O>,
   'linearization' | 'parts' | 'violation'
 > {
-  /** Why not; exactly if the verdict is `illegal`. */
+  /** The violation. Set if and only if the verdict is `illegal`. */
   readonly violation?: OnlineViolation<I, O>;
 }

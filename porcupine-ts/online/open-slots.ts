@@ -4,14 +4,14 @@ import type { OnlineOperation } from '../model/online-operation.ts';
 const NO_SLOT = -1;
 
 /**
- * The operations at the frontier: those that were called before it and did not return before it.
- * Each holds a slot, a bit of every mask, until it returns there. One that was abandoned keeps its
- * slot until it is certain to have taken effect, perhaps for ever.
+ * The operations that are in progress at the frontier. Each holds a slot, which is one bit of every
+ * mask, until the frontier passes its return. An abandoned operation keeps its slot until it has
+ * certainly taken effect, which may be never.
  */
 export class OpenSlots<I, O> {
-  /** The operation in each slot. A slot that is free keeps the last one until it is used again. */
+  /** The operation in each slot. A free slot keeps its last operation until it is reused. */
   readonly operations: OnlineOperation<I, O>[] = [];
-  /** A bit for each slot: is its operation optional, that is, abandoned? */
+  /** A mask of the slots whose operations were abandoned and are therefore optional. */
   optional: Int32Array = new Int32Array(0);
   /** 1 for slots whose operations are proven to change no state. */
   readonly readOnly: number[] = [];
@@ -19,11 +19,14 @@ export class OpenSlots<I, O> {
   private readonly isReadOnly: (operation: OnlineOperation<I, O>) => boolean;
   private readonly slotOf = new Map<OnlineOperation<I, O>, number>();
   private readonly free: number[] = [];
-  /** Slots whose operations are to be looked at once all of them have settled. */
+  /** Newly assigned slots, which are classified once their operations have settled. */
   private fresh: number[] = [];
-  /** For an abandoned operation, the slot of the one like it before which it need not come. */
+  /**
+   * For an abandoned operation, the slot of an earlier one with equal input that must be placed
+   * first.
+   */
   private readonly twin: number[] = [];
-  /** The last slot of the abandoned operations that ask the same. */
+  /** For each input, the slot of the latest abandoned operation with that input. */
   private readonly lastAlike = new Map<string, number>();
 
   constructor(isReadOnly: (operation: OnlineOperation<I, O>) => boolean) {
@@ -35,7 +38,7 @@ export class OpenSlots<I, O> {
     return this.slotOf.size;
   }
 
-  /** Is the operation among them? */
+  /** Returns true if the operation holds a slot. */
   has(operation: OnlineOperation<I, O>): boolean {
     return this.slotOf.has(operation);
   }
@@ -45,12 +48,12 @@ export class OpenSlots<I, O> {
     return this.slotOf.values();
   }
 
-  /** The slot of an operation that is among them. */
+  /** Returns the slot that an operation holds. */
   of(operation: OnlineOperation<I, O>): number {
     return this.slotOf.get(operation)!;
   }
 
-  /** Gives the operation a slot. */
+  /** Assigns a slot to an operation. */
   take(operation: OnlineOperation<I, O>): void {
     const slot = this.free.pop() ?? this.operations.length;
     this.operations[slot] = operation;
@@ -58,7 +61,7 @@ export class OpenSlots<I, O> {
     this.fresh.push(slot);
   }
 
-  /** Takes the slot back. */
+  /** Frees a slot. */
   release(slot: number): void {
     this.slotOf.delete(this.operations[slot]!);
     this.free.push(slot);
@@ -72,7 +75,7 @@ export class OpenSlots<I, O> {
     }
   }
 
-  /** Looks at the operations that came since the last time; all of them have settled. */
+  /** Classifies the operations added since the last call, all of which must have settled. */
   settle(): void {
     const words = (this.operations.length + 31) >>> 5;
     if (words > this.optional.length) {
@@ -89,14 +92,14 @@ export class OpenSlots<I, O> {
     this.fresh = [];
   }
 
-  /** Was the operation of the slot abandoned? */
+  /** Returns true if the slot's operation was abandoned. */
   isOptional(slot: number): boolean {
     return hasBit(this.optional, slot);
   }
 
   /**
-   * May the operation come next after those in the mask? Of abandoned operations that ask the same
-   * only the first is tried: which of them it was makes no difference to anybody.
+   * Returns true if the operation may follow those in the mask. Abandoned operations with equal
+   * inputs are interchangeable, so only the first unused one is allowed.
    */
   mayFollow(mask: Int32Array, slot: number): boolean {
     if (hasBit(mask, slot)) return false;
@@ -113,7 +116,7 @@ export class OpenSlots<I, O> {
   }
 }
 
-/** Is the bit of the slot set? */
+/** Returns true if the slot's bit is set. */
 export function hasBit(mask: Int32Array, slot: number): boolean {
   return ((mask[slot >>> 5]! >>> (slot & 31)) & 1) === 1;
 }

@@ -1,6 +1,6 @@
 const COMPACT_MIN = 64;
 
-/** First in, first out; each item is moved at most once on average. */
+/** A FIFO queue with amortised constant-time operations. */
 export class Queue<T> {
   private items: T[] = [];
   private head = 0;
@@ -10,7 +10,7 @@ export class Queue<T> {
     return this.items.length - this.head;
   }
 
-  /** The item that is next. */
+  /** Returns the first item without removing it. */
   first(): T | undefined {
     return this.items[this.head];
   }
@@ -20,7 +20,7 @@ export class Queue<T> {
     this.items.push(item);
   }
 
-  /** Removes the item that is next. */
+  /** Removes the first item. */
   shift(): void {
     this.head++;
     if (this.head === this.items.length) {

@@ -1,20 +1,19 @@
 import { NEVER, type Timeline } from '../history/timeline.ts';
 
-/** No candidate is left. */
+/** Returned when there are no more candidates. */
 export const NONE = -1;
 
 /**
- * The operations not yet linearized, in two linked lists, from which the **candidates** are read:
- * the operations that could be linearized next, because none that is left returned before their
- * call.
+ * The operations that are not linearized yet, in two linked lists. The **candidates** are those
+ * that could be linearized next, because no remaining operation returned before their call.
  *
- * One list holds the calls and returns of the operations that returned, by time. Its candidates are
- * the calls before its first return (Wing & Gong 1993, the list of Lowe 2017). The other list holds
- * the calls of pending operations. They come last: most of them never took effect, and trying them
- * first would visit every subset of them before the obvious order is looked at.
+ * One list holds the calls and returns of completed operations in time order, and its candidates
+ * are the calls before its first return (Wing & Gong 1993, Lowe 2017). The other holds the calls of
+ * pending operations. These are tried last, because most never took effect, and trying them first
+ * would explore all their subsets before the obvious order.
  *
- * Links of a removed entry stay as they were (Knuth's dancing links), so removals are undone in
- * reverse order at no cost, and a walk may go on from an operation that it has just removed.
+ * A removed entry keeps its links (Knuth's dancing links), so removals can be undone cheaply in
+ * reverse order, and iteration can continue from an entry that was just removed.
  */
 export class Candidates {
   private readonly operationCount: number;
@@ -38,37 +37,40 @@ export class Candidates {
     this.build(timeline.entries);
   }
 
-  /** The first candidate that returned, or {@link NONE}. */
+  /** Returns the first completed candidate, or {@link NONE}. */
   firstReturned(): number {
     return this.callOrNone(this.next[this.returnedHead]!);
   }
 
-  /** The returned candidate after this one, which may just have been removed; or {@link NONE}. */
+  /**
+   * Returns the completed candidate after `operation`, which may just have been removed, or
+   * {@link NONE}.
+   */
   nextReturned(operation: number): number {
     return this.callOrNone(this.next[operation]!);
   }
 
-  /** The first candidate; `front` is the rank of the first return that is left. */
+  /** Returns the first candidate. `front` is the rank of the earliest remaining return. */
   first(front: number): number {
     const operation = this.firstReturned();
     return operation === NONE ? this.pendingFrom(this.pendingHead, front) : operation;
   }
 
-  /** The candidate after this one, or {@link NONE}. */
+  /** Returns the candidate after `operation`, or {@link NONE}. */
   after(operation: number, front: number): number {
     if (this.pending[operation] === 1) return this.pendingFrom(operation, front);
     const following = this.nextReturned(operation);
     return following === NONE ? this.pendingFrom(this.pendingHead, front) : following;
   }
 
-  /** Takes an operation out. */
+  /** Removes an operation from the lists. */
   remove(operation: number): void {
-    // The return goes first, so that the call's link never leads to a removed entry.
+    // Unlink the return first, so that the call's link never points to a removed entry.
     if (this.pending[operation] === 0) this.unlink(this.operationCount + operation);
     this.unlink(operation);
   }
 
-  /** Puts back the operation removed last. */
+  /** Restores the most recently removed operation. */
   restore(operation: number): void {
     this.relink(operation);
     if (this.pending[operation] === 0) this.relink(this.operationCount + operation);
@@ -94,7 +96,7 @@ export class Candidates {
     return entry < this.operationCount ? entry : NONE;
   }
 
-  /** The pending call after `entry` if it was made before the return of rank `front`. */
+  /** Returns the pending call after `entry`, if it precedes the return with rank `front`. */
   private pendingFrom(entry: number, front: number): number {
     const operation = this.next[entry]!;
     if (operation === this.pendingHead) return NONE;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ConfigurationTable } from './configuration-table.ts';
 import { MemoryBudget } from './memory-budget.ts';
 
-test('each configuration is added once, whatever part of it differs', () => {
+test('configurations that differ in any component are each added once', () => {
   const table = new ConfigurationTable(2, 2, new MemoryBudget());
   const all = [0, 1, 2].flatMap((front) =>
     [0, 1, 2].flatMap((state) =>
@@ -18,7 +18,7 @@ test('each configuration is added once, whatever part of it differs', () => {
   expect(table.size).toBe(all.length);
 });
 
-test('what used no pending operations beyond those of another dominates it', () => {
+test('a configuration dominates one that used more pending operations', () => {
   const table = new ConfigurationTable(2, 1, new MemoryBudget());
   const add = (returned: number, pending: number, state = 0): string =>
     table.add(3, state, Int32Array.of(returned, pending));
@@ -32,9 +32,9 @@ test('what used no pending operations beyond those of another dominates it', () 
   expect(add(5, 0b0111, 1)).toBe('added');
 });
 
-test('of many that differ in pending operations alone, each is added once', () => {
+test('configurations that differ only in pending operations are added once', () => {
   const table = new ConfigurationTable(2, 1, new MemoryBudget());
-  // Two pending operations of thirty used up: none dominates another.
+  // Each mask uses two of thirty pending operations, so none dominates another.
   const masks = Array.from({ length: 30 }, (_, first) =>
     Array.from({ length: first }, (_, second) => (1 << first) | (1 << second)),
   ).flat();
@@ -45,7 +45,7 @@ test('of many that differ in pending operations alone, each is added once', () =
   expect(table.size).toBe(masks.length);
 });
 
-test('it grows and forgets nothing', () => {
+test('the table grows without losing entries', () => {
   const table = new ConfigurationTable(1, 1, new MemoryBudget());
   const count = 20_000;
   for (const expected of ['added', 'present'] as const) {
@@ -57,7 +57,7 @@ test('it grows and forgets nothing', () => {
   expect(table.size).toBe(count);
 });
 
-test('it stops growing when the memory is used up, and gives it back', () => {
+test('the table stops growing at its memory limit, and releases its memory', () => {
   const memory = new MemoryBudget(1000);
   const table = new ConfigurationTable(1, 1, memory);
   const fill = (): string => {
@@ -68,7 +68,7 @@ test('it stops growing when the memory is used up, and gives it back', () => {
     return outcome;
   };
   expect(fill()).toBe('full');
-  // 5 words an entry: 64 entries and then 128 fit into 1,000 words.
+  // At 5 words per entry, 64 and then 128 entries fit into 1,000 words.
   expect(table.size).toBe(128);
   expect(memory.take(1000)).toBe(false);
   table.release();

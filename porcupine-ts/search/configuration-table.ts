@@ -1,35 +1,33 @@
 import type { MemoryBudget } from './memory-budget.ts';
 
 const CAPACITY_FIRST = 64;
-/** Words of an entry before its mask: the next entry of its bucket, front, state. */
+/** Number of words before an entry's mask: the link to the next entry, the front and the state. */
 const HEAD_WORDS = 3;
 const FRONT = 1;
 const STATE = 2;
 const BUCKETS_PER_ENTRY = 1;
-/** No entry. */
+/** Marks the end of a bucket's chain. */
 const NONE = 0;
 
 /**
- * What {@link ConfigurationTable.add} did; `present`: one at least as good is there; `full`: there
- * is no memory to remember more.
+ * The result of {@link ConfigurationTable.add}. `present` means that an equal or dominating entry
+ * exists, and `full` that the memory budget is exhausted.
  */
 export type AddOutcome = 'added' | 'present' | 'full';
 
 /**
- * The configurations visited: a set of (front, state, mask) with exact comparison, so that a
- * collision of hashes costs time and never a wrong verdict. A hash table with chains in one block
- * of integers; entries are only ever added.
+ * The set of visited configurations (front, state, mask), stored as a chained hash table in one
+ * integer array. Comparison is exact, so a hash collision cannot cause a wrong verdict.
  *
- * One configuration **dominates** another if the two differ in pending operations alone, and the
- * second has used up all those that the first has: whatever completes the second completes the
- * first, as pending operations may be left out. So the second need not be visited. The search
- * loses nothing by that, not even while the first is still being visited: take, of all visited
- * configurations that can be completed and were given up, the one nearest to completion. The next
- * configuration on its way is nearer, so it was not given up: it was dominated by a visited one
- * that is as near, and that one would have been given up, too.
+ * Configuration A **dominates** B if they differ only in pending operations, and B has used all
+ * that A has. Any completion of B also completes A, so B can be skipped. This is safe even while A
+ * is still being explored. Suppose that some visited configuration can be completed but was
+ * abandoned, and take the one closest to completion. Its next configuration is closer, so it was
+ * not abandoned but skipped for a dominating one. That one is just as close and was abandoned too,
+ * which is a contradiction.
  *
- * Entries that differ in pending operations alone share a hash, so that one chain has them all.
- * (With open addressing these would run into those of their neighbours.)
+ * Entries that differ only in pending operations share a hash, so that one chain holds them all.
+ * With open addressing, they would form long clusters.
  */
 export class ConfigurationTable {
   private readonly stride: number;
@@ -42,10 +40,10 @@ export class ConfigurationTable {
   private buckets: Int32Array = new Int32Array(0);
 
   /**
-   * @param maskWords - length of every mask
-   * @param returnedWords - how many words of it are for operations that return; the rest is for
-   *   pending ones
-   * @param memory - what the table may grow into
+   * @param maskWords - number of words in every mask
+   * @param returnedWords - how many of those are for completed operations; the rest are for pending
+   * ones
+   * @param memory - the budget that the table's memory is charged to
    */
   constructor(maskWords: number, returnedWords: number, memory: MemoryBudget) {
     this.stride = HEAD_WORDS + maskWords;
@@ -58,7 +56,7 @@ export class ConfigurationTable {
     return this.count;
   }
 
-  /** Adds a configuration unless one is there that dominates it or is the same. */
+  /** Adds a configuration, unless an equal or dominating one is present. */
   add(front: number, state: number, mask: Int32Array): AddOutcome {
     if (this.count === this.capacity && !this.grow()) return 'full';
     const bucket = hash(front, state, mask, this.returnedWords) & (this.buckets.length - 1);
@@ -76,7 +74,7 @@ export class ConfigurationTable {
     return 'added';
   }
 
-  /** Gives the memory back; the table is empty afterwards. */
+  /** Empties the table and returns its memory to the budget. */
   release(): void {
     this.memory.give(this.capacity * (this.stride + BUCKETS_PER_ENTRY));
     this.count = 0;
@@ -85,7 +83,10 @@ export class ConfigurationTable {
     this.buckets = new Int32Array(0);
   }
 
-  /** Is it the same, or has it used up fewer pending operations and is otherwise the same? */
+  /**
+   * Returns true if the entry equals the configuration, or differs only by using fewer pending
+   * operations.
+   */
   private dominates(entry: number, front: number, state: number, mask: Int32Array): boolean {
     const { entries, returnedWords } = this;
     const offset = this.offsetOf(entry);
@@ -107,7 +108,9 @@ export class ConfigurationTable {
     return this.entries[this.offsetOf(entry)]!;
   }
 
-  /** Puts an entry at the end of a chain: those before it have used up less, and dominate more. */
+  /**
+   * Appends an entry to a chain. Earlier entries tend to dominate more, so they are checked first.
+   */
   private append(bucket: number, last: number, entry: number): void {
     if (last === NONE) this.buckets[bucket] = entry;
     else this.entries[this.offsetOf(last)] = entry;
@@ -127,7 +130,7 @@ export class ConfigurationTable {
     return true;
   }
 
-  /** Puts all entries into their buckets, in their order. */
+  /** Rebuilds the bucket chains, preserving the order of the entries. */
   private chain(): void {
     const { buckets, entries, returnedWords, stride } = this;
     const ends = new Int32Array(buckets.length);
@@ -144,7 +147,7 @@ export class ConfigurationTable {
   }
 }
 
-/** A multiply-and-rotate hash of the first words, closed with a full avalanche. */
+/** Hashes the front, the state and the first `words` mask words, with a final avalanche step. */
 function hash(front: number, state: number, mask: Int32Array, words: number): number {
   let h = Math.imul(front, 0x9e3779b1) ^ Math.imul(state, 0x85ebca77);
   for (let word = 0; word < words; word++) {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { contentKey } from './content-key.ts';
 
-test('equal content has equal keys, in whatever order it was written', () => {
+test('equal content has equal keys, regardless of field order', () => {
   expect(contentKey({ a: 1, b: [{ c: null, d: 'x' }] })).toBe(
     contentKey({ b: [{ d: 'x', c: null }], a: 1 }),
   );
 });
 
-test('what JSON takes for equal is kept apart', () => {
+test('values that JSON would conflate have different keys', () => {
   const values = [0, -0, Number.NaN, null, undefined, '', '0', 'null', 0n, [], {}, [null], ['']];
   const more = [
     [undefined],
@@ -23,7 +23,7 @@ test('what JSON takes for equal is kept apart', () => {
   expect(new Set(keys).size).toBe(keys.length);
 });
 
-test('what has no visible content is refused', () => {
+test('values whose content cannot be compared are rejected', () => {
   class Point {
     x = 1;
   }

@@ -1,12 +1,11 @@
 import { ModelError } from '../model/model-error.ts';
 
 /**
- * A text that is equal for plain data of equal content: JSON with sorted keys, and with
- * `undefined`, `-0`, `NaN` and big integers kept apart. Used to recognise states that a model gives
- * no key for.
+ * Returns a string that is equal for plain data with equal content. It is JSON with sorted keys
+ * that also distinguishes `undefined`, `-0`, `NaN` and bigints. Used for states without a
+ * `stateKey`.
  *
- * @throws TypeError for what has no visible content (a Map, a function, an instance of a class):
- *   two different ones would look alike
+ * @throws TypeError for a Map, function or class instance, whose content it cannot compare
  */
 export function contentKey(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
@@ -26,7 +25,7 @@ export function contentKey(value: unknown): string {
   return `{${pairs.join(',')}}`;
 }
 
-/** The same; undefined for what has no visible content. */
+/** Like {@link contentKey}, but returns undefined if the content cannot be compared. */
 export function contentKeyIfAny(value: unknown): string | undefined {
   try {
     return contentKey(value);
@@ -37,8 +36,8 @@ export function contentKeyIfAny(value: unknown): string | undefined {
 }
 
 /**
- * The same of a state.
- * @throws ModelError if it has no visible content
+ * Returns the content key of a state.
+ * @throws ModelError if the state is not plain data
  */
 export function stateContentKey(modelName: string, state: unknown): string {
   try {

@@ -3,7 +3,7 @@ import type { UnknownReason } from '../check-result.ts';
 import { dovetail, type Search } from './dovetail.ts';
 import type { SearchOutcome } from './partition-search.ts';
 
-/** A search that takes `length` steps to its outcome, and notes its turns. */
+/** A fake search that reaches its outcome after `length` steps, and records its turns. */
 class FakeSearch implements Search {
   steps = 0;
   readonly turns: number[] = [];
@@ -36,7 +36,7 @@ interface Run {
   readonly yields: number;
 }
 
-/** Runs them; stops at the first that is illegal, or after some yields. */
+/** Runs the searches, stopping at the first illegal one or when `interrupt` says so. */
 function run(
   searches: readonly FakeSearch[],
   maxSteps = Infinity,
@@ -55,7 +55,7 @@ function run(
   return { decided, open: [...open.keys()], stopped, steps, yields };
 }
 
-test('all that are ok are reported as they end', () => {
+test('legal searches are reported in the order in which they finish', () => {
   const searches = [new FakeSearch(9000, 'ok'), new FakeSearch(10, 'ok'), new FakeSearch(0, 'ok')];
   expect(run(searches)).toMatchObject({
     decided: [
@@ -71,7 +71,7 @@ test('all that are ok are reported as they end', () => {
   expect(searches.every(({ released }) => released)).toBe(true);
 });
 
-test('an illegal one ends the run, though another has no end', () => {
+test('an illegal search ends the run even if another never finishes', () => {
   const searches = [new FakeSearch(Infinity, 'ok'), new FakeSearch(5000, 'illegal')];
   expect(run(searches)).toMatchObject({
     decided: [[1, 'illegal']],
@@ -81,12 +81,12 @@ test('an illegal one ends the run, though another has no end', () => {
   });
 });
 
-test('the budget is for all together', () => {
+test('the budget is shared by all searches', () => {
   const searches = [new FakeSearch(Infinity, 'ok'), new FakeSearch(100, 'ok')];
   expect(run(searches, 5000)).toMatchObject({ open: [0], stopped: 'steps', steps: 5000 });
 });
 
-test('one that ran out of memory leaves the others to be judged', () => {
+test('a search that runs out of memory does not stop the others', () => {
   const exhausted = new FakeSearch(10, 'exhausted');
   expect(run([exhausted, new FakeSearch(20, 'ok')]).decided).toEqual([
     [0, 'exhausted'],
@@ -94,7 +94,7 @@ test('one that ran out of memory leaves the others to be judged', () => {
   ]);
 });
 
-test('long turns are cut by yields, and go on where they were', () => {
+test('long turns are split by yields, and resume where they stopped', () => {
   const search = new FakeSearch(100_000, 'ok');
   const { steps, yields } = run([search]);
   expect(steps).toBe(100_000);
@@ -102,7 +102,7 @@ test('long turns are cut by yields, and go on where they were', () => {
   expect(yields).toBe(search.turns.length);
 });
 
-test('a reason to stop ends it at the next yield, and what is decided by then counts', () => {
+test('a stop request takes effect at the next yield, and keeps earlier results', () => {
   const searches = [new FakeSearch(10, 'ok'), new FakeSearch(Infinity, 'ok')];
   const { decided, open, stopped } = run(searches, Infinity, (yields) =>
     yields === 5 ? 'aborted' : undefined,

@@ -1,10 +1,10 @@
 import type { UnknownReason } from '../check-result.ts';
 import type { SearchOutcome } from './partition-search.ts';
 
-/** Steps of a search's first turn; each further turn is twice as long. */
+/** Number of steps in a search's first turn. Each later turn is twice as long. */
 const FIRST_TURN_STEPS = 2048;
 
-/** Steps between two yields at most: a few milliseconds. */
+/** Maximum number of steps between two yields, which takes a few milliseconds. */
 const STEPS_BETWEEN_YIELDS = 16_384;
 
 /** A search that can be interrupted. */
@@ -19,26 +19,25 @@ export interface Search {
 export interface DovetailResult<T extends Search> {
   /** The searches that were started and not decided, by part. */
   readonly open: ReadonlyMap<number, T>;
-  /** Why searches were left undecided; undefined if none was, or if `decided` said to stop. */
+  /** Why some searches are undecided. Undefined if none are, or if `decided` asked to stop. */
   readonly stopped: UnknownReason | undefined;
   /** Steps over all searches. */
   readonly steps: number;
 }
 
 /**
- * Runs searches in turns that grow, until all are decided, the budget is used up, or there is no
- * need to go on.
+ * Interleaves the searches of all parts in turns of doubling length, until all are decided, the
+ * budget runs out or `decided` asks to stop.
  *
- * So an illegal part that is quickly decided is found although another part would take for ever, at
- * the cost of a small factor in steps. A search is started when its first turn comes and let go
- * when it is decided: few are in memory at a time.
+ * An easy illegal part is therefore found even if another part would take forever, at a small
+ * constant cost in steps. A search is created on its first turn and released once it is decided, so
+ * few are in memory at once.
  *
- * Yields every few milliseconds, and stops if it is given a reason to. Where it yields changes
- * nothing in what the searches do.
+ * It yields every few milliseconds, and stops if it is resumed with a reason. Yielding does not
+ * affect the searches.
  *
- * @param starts - one for each part
- * @param decided - called with each search that has an outcome, its part's number and the outcome,
- *   before its memory is released; answers whether to stop
+ * @param starts - creates the search for each part
+ * @param decided - called with each finished search before it is released; returns true to stop
  */
 export function* dovetail<T extends Search>(
   starts: readonly (() => T)[],

@@ -1,25 +1,24 @@
 import type { Prefix } from './prefix.ts';
 
 /**
- * Remembers the linearization that got furthest.
+ * Remembers the prefix that got furthest during a search.
  *
- * Every prefix that is given up has a **break**: the rank of the first return, by time, that no
- * completion of it can pass. Furthest is the prefix with the latest break, and among those the one
- * with the most operations that returned.
+ * Each abandoned prefix has a **break**: the rank of the first return that no extension of it can
+ * pass. The best prefix has the latest break, and then the most completed operations.
  *
- * Told only when the search is about to turn back, and copying only what changed since the last
- * time, so that a search that never turns back pays nothing.
+ * It is only updated when the search backtracks, and copies only what changed, so a search that
+ * never backtracks pays nothing.
  */
 export class LongestPrefix {
-  /** Rank of the return at which the prefix breaks off; -1 before the first {@link offer}. */
+  /** Rank of the return that the prefix cannot pass, or -1 before the first {@link offer}. */
   break: number = -1;
   /** Number of returns passed. */
   front: number = 0;
-  /** State after the prefix, by number. */
+  /** The number of the state after the prefix. */
   state: number = 0;
   private readonly operations: number[] = [];
   private returnedLength = 0;
-  /** How much of the current prefix is known to be equal to what is remembered. */
+  /** Length of the common start of the search's current prefix and the remembered one. */
   private shared = 0;
 
   /** The operations in the order of the linearization. */
@@ -27,7 +26,7 @@ export class LongestPrefix {
     return this.operations;
   }
 
-  /** The search turns back here. */
+  /** Called when the search backtracks. Remembers the prefix if it is the best so far. */
   offer(prefix: Prefix, state: number, breakAt: number): void {
     const returnedLength = prefix.length - prefix.pendingLength;
     const further =
@@ -44,7 +43,7 @@ export class LongestPrefix {
     this.shared = prefix.length;
   }
 
-  /** The search has taken its prefix back to `length` operations. */
+  /** Called when the search has shortened its prefix to `length` operations. */
   truncated(length: number): void {
     if (length < this.shared) this.shared = length;
   }

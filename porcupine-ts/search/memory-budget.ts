@@ -1,28 +1,27 @@
 /**
- * How many 32-bit words all partitions of one check may use together for the configurations and the
- * states they have visited: 2^28, that is 1 GiB. Beyond it a search gives up as `unknown` instead
- * of taking the process down. A fixed count and not the machine's memory, so that verdicts are the
- * same everywhere.
+ * The memory limit of one check, in 32-bit words (1 GiB), for visited configurations and states. A
+ * search that exceeds it returns `unknown` instead of crashing the process. The limit is fixed, so
+ * that verdicts do not depend on the machine.
  */
-const WORDS_MAX = 2 ** 28;
+const MAX_WORDS = 2 ** 28;
 
 /** The memory that the searches of one check share. */
 export class MemoryBudget {
   private wordsLeft: number;
 
-  /** @param words - default: 2^28 */
-  constructor(words: number = WORDS_MAX) {
+  /** @param words - the limit in 32-bit words; default: 2^28 */
+  constructor(words: number = MAX_WORDS) {
     this.wordsLeft = words;
   }
 
-  /** Takes words, or answers false and takes none. */
+  /** Reserves words. Returns false, and reserves nothing, if not enough are left. */
   take(words: number): boolean {
     if (words > this.wordsLeft) return false;
     this.wordsLeft -= words;
     return true;
   }
 
-  /** Gives words back. */
+  /** Returns words to the budget. */
   give(words: number): void {
     this.wordsLeft += words;
   }

@@ -2,32 +2,29 @@ import type { Operation } from '../history/operation.ts';
 import { NEVER, type Timeline } from '../history/timeline.ts';
 import { contentKeyIfAny } from './content-key.ts';
 
-/** The operation has no predecessor. */
+/** Marks the first operation of a class. */
 export const NO_PREDECESSOR = -1;
 
 /**
- * The operations of a part by what they look like to the model: two of one **class** have equal
- * input and equal output, so that `step` treats them alike in every state.
+ * Groups a part's operations into **classes** with equal input and output, which the model cannot
+ * distinguish.
  *
- * Two of one class are interchangeable: let a and b be such and both be candidates, and let a
- * return first (a pending operation returns after all others; of two pending ones let a be called
- * first). Then b need not be tried before a. For take a linearization of the rest that begins with
- * b. If a is in it, swap the two; if it is not, then both are pending, and put a in the place of b.
- * The answers stay legal, since the model cannot tell the two apart. Real time is respected: a may
- * come first, as it is a candidate. At the former place of a, no operation before it was called
- * after the return of b: it was not called after that of a, which is earlier. And none after it
- * returned before the call of b, or b would not have been a candidate.
+ * If a and b are candidates of the same class and a returns first, the search need not try b before
+ * a. (Pending operations return last, in call order.) To see why, take a linearization of the
+ * remaining operations that starts with b. Swap a and b, or replace b with a if a is absent, in
+ * which case both are pending. The results stay legal. Real-time order also holds: a is a
+ * candidate, and b fits in a's old position because b returns later than a and was a candidate too.
  */
 export interface OperationClasses {
   /** Number of classes. */
   readonly count: number;
   /** Class of each operation. */
   readonly of: Int32Array;
-  /** For each operation, the one of its class that returns last before it. */
+  /** For each operation, the previous operation of its class in return order. */
   readonly predecessor: Int32Array;
 }
 
-/** Sorts the operations into classes, in time of the order of the size of inputs and outputs. */
+/** Groups operations into classes, in time proportional to the size of their inputs and outputs. */
 export function classify(
   operations: readonly Operation<unknown, unknown>[],
   { byReturn, entries, operationCount, returnAt }: Timeline,
@@ -35,7 +32,7 @@ export function classify(
   const of = new Int32Array(operationCount);
   const predecessor = new Int32Array(operationCount).fill(NO_PREDECESSOR);
   const numbers = new Map<unknown, number>();
-  /** The last operation met of each class. */
+  /** The most recent operation of each class. */
   const last: number[] = [];
   const meet = (operation: number): void => {
     const key = keyOf(operations[operation]!);
@@ -50,7 +47,7 @@ export function classify(
   return { count: numbers.size, of, predecessor };
 }
 
-/** Equal for operations of one class; what has no visible content is in a class of its own. */
+/** Returns a class key. An operation whose content cannot be compared gets a unique one. */
 function keyOf({ input, output }: Operation<unknown, unknown>): unknown {
   return contentKeyIfAny([input, output]) ?? {};
 }

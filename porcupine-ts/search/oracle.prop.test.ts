@@ -18,7 +18,7 @@ import { MemoryBudget } from './memory-budget.ts';
 import { PartitionSearch } from './partition-search.ts';
 
 const histories = 5 * (fc.readConfigureGlobal().numRuns ?? 100);
-/** Of these at least so many must be illegal, and as many legal, or the comparison says little. */
+/** Minimum number of legal histories, and of illegal ones, for a meaningful comparison. */
 const eachVerdictMin = histories / 7;
 
 const varieties: readonly workloads.Variety[] = [
@@ -27,9 +27,8 @@ const varieties: readonly workloads.Variety[] = [
 ];
 
 /**
- * A history of up to 7 operations, and some left open, that was legal and then, mostly, suffered:
- * an answer was replaced, a return was moved, stamps were made equal, an operation was attributed
- * to another owner.
+ * Generates a legal history of up to 7 completed operations, and usually mutates it by changing a
+ * result, moving a return, making timestamps equal, or changing an owner.
  */
 function suspiciousHistory<S, I, O>(
   workload: FaultyWorkload<S, I, O>,
@@ -48,7 +47,7 @@ function suspiciousHistory<S, I, O>(
   const wrong = random.chance(85) ? random.below(legal.length) : -1;
   return legal.map((operation, index) => {
     const call = Math.floor(operation.call / coarse);
-    // Of different clients, so that moving a stamp leaves the history well formed.
+    // Give each operation its own client, so that moving a timestamp keeps the history well formed.
     const base = { ...operation, clientId: index, call };
     if (operation.return === undefined) return base;
     const end = Math.floor(operation.return / coarse);
@@ -59,7 +58,7 @@ function suspiciousHistory<S, I, O>(
   });
 }
 
-/** Was none of the operations called after one behind it, or one left out, had returned? */
+/** Returns true if no operation was called after a later or omitted operation had returned. */
 function respectsRealTime(
   order: readonly Operation<unknown, unknown>[],
   left: readonly Operation<unknown, unknown>[] = [],
@@ -69,7 +68,9 @@ function respectsRealTime(
   );
 }
 
-/** Each part's order is legal, respects real time, and lacks no operation that returned. */
+/**
+ * Asserts that each part's order is legal, respects real time, and has every completed operation.
+ */
 function expectWitness<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -86,8 +87,9 @@ function expectWitness<S, I, O>(
 }
 
 /**
- * The operations that returned up to this one cannot be put in order; without it they can, unless
- * the model knows dead states. Those that were open may be used, with the answers they gave.
+ * Asserts that the operations that returned up to the culprit cannot be linearized, and can be
+ * without it unless the model prunes dead states. Concurrent operations may be used, with their
+ * results.
  */
 function expectFirstBreak<S, I, O>(
   model: Model<S, I, O>,
@@ -104,7 +106,7 @@ function expectFirstBreak<S, I, O>(
   }
   const instant = operation.return!;
   const part = history.filter(({ input }) => model.partitionKey?.(input) === partition);
-  // Which of several returns at one stamp comes first is not told.
+  // The order of several returns with the same timestamp is unspecified.
   const isAlone = part.filter(({ return: end }) => end === instant).length === 1;
   const until = (last: number): Operation<I, O>[] =>
     part
@@ -116,7 +118,7 @@ function expectFirstBreak<S, I, O>(
   if (isAlone) expect(isLinearizable(model, until(instant - 0.5))).toBe(true);
 }
 
-/** Each is legal and respects real time, left out operations included; none is there twice. */
+/** Asserts that the partial linearizations are legal, distinct, and respect real time. */
 function expectPartialLinearizations<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -135,7 +137,7 @@ function expectPartialLinearizations<S, I, O>(
       ),
     ).toBe(true);
     if (verdict === 'ok') expect(left.every(isPending)).toBe(true);
-    // It is there for an operation of which no longer one is known.
+    // Each one must be the longest prefix for some operation.
     const isLongestOf = (index: number): boolean =>
       partialLinearizations.find((other) => other.includes(index)) === order;
     expect(order.length === 0 || order.some(isLongestOf)).toBe(true);
@@ -143,7 +145,7 @@ function expectPartialLinearizations<S, I, O>(
   expect(partialLinearizations.length).toBeLessThanOrEqual(operations.length);
 }
 
-/** Each part by a search that takes the operations that look the same together from the start. */
+/** Searches each part with operation classes enabled from the start. */
 function searchClasses<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -188,7 +190,7 @@ function agreement<S, I, O>(
   expect(counts.illegal).toBeGreaterThan(eachVerdictMin);
 }
 
-test('operations that hold slots and do nothing change no verdict', () => {
+test('operations that occupy slots but have no effect do not change a verdict', () => {
   const workload = workloads.register({ keys: 1, values: 2 });
   const idle = (count: number, call: number): Operation<RegisterInput, RegisterOutput>[] =>
     Array.from({ length: count }, (_, index) => ({

@@ -3,7 +3,7 @@ import { buildTimeline } from '../history/timeline.ts';
 import { PartialLinearizations } from './partial-linearizations.ts';
 import { Prefix } from './prefix.ts';
 
-test('each operation has the longest prefix that was offered while it was in', () => {
+test('each operation gets the longest offered prefix that contains it', () => {
   const operations = Array.from({ length: 5 }, (_, clientId) => ({
     clientId,
     call: 0,

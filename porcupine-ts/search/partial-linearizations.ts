@@ -1,6 +1,6 @@
 import type { Prefix } from './prefix.ts';
 
-/** A place of a linearization, linked to the one before it, so that prefixes share memory. */
+/** One element of a linearization, linked to the previous one so that prefixes share memory. */
 interface Place {
   readonly operation: number;
   readonly before: Place | undefined;
@@ -8,25 +8,24 @@ interface Place {
 }
 
 /**
- * Remembers for each operation the longest linearization found that contains it.
+ * Remembers, for each operation, the longest legal prefix found that contains it.
  *
- * Told only when the search is about to turn back. Each place of the current prefix remembers the
- * greatest length recorded while it was there. A place has seen all that those after it have seen,
- * so the lengths fall along the prefix: the walk from its end stops at the first place that knows
- * one as great, and no operation is looked at twice for the same.
+ * It is only updated when the search backtracks. Each position of the current prefix stores the
+ * greatest length recorded while it was in place. These lengths never increase along the prefix, so
+ * an update walks back from the end and stops at the first position that already has such a length.
  */
 export class PartialLinearizations {
   private readonly longest: (Place | undefined)[];
-  /** The places of the current prefix that were linked so far. */
+  /** The elements of the current prefix that have been linked so far. */
   private readonly places: Place[] = [];
-  /** For each of them the greatest length recorded while it was there. */
+  /** For each element of `places`, the greatest length recorded while it was in place. */
   private readonly recorded: number[] = [];
 
   constructor(operationCount: number) {
     this.longest = Array.from({ length: operationCount }, () => undefined);
   }
 
-  /** The search turns back here. */
+  /** Called when the search backtracks, to record its current prefix. */
   offer(prefix: Prefix): void {
     const { places, recorded } = this;
     for (let at = places.length; at < prefix.length; at++) {
@@ -41,14 +40,14 @@ export class PartialLinearizations {
     }
   }
 
-  /** The search has taken its prefix back to `length` operations. */
+  /** Called when the search has shortened its prefix to `length` operations. */
   truncated(length: number): void {
     if (this.places.length <= length) return;
     this.places.length = length;
     this.recorded.length = length;
   }
 
-  /** The linearizations, the longest first, without duplicates. */
+  /** Returns the distinct prefixes, longest first. */
   toArrays(): number[][] {
     const ends = new Set(this.longest.filter((end) => end !== undefined));
     return [...ends].sort((a, b) => b.length - a.length).map(toOrder);

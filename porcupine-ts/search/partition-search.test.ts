@@ -8,7 +8,7 @@ import { done } from '../testing/build-history.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { PartitionSearch } from './partition-search.ts';
 
-/** Twelve concurrent writes, and a read afterwards of a value that nobody wrote. */
+/** Twelve concurrent writes, followed by a read of a value that was never written. */
 const history: readonly Operation<RegisterInput, RegisterOutput>[] = [
   ...Array.from({ length: 12 }, (_, index) =>
     done(index, index, 100 + index, { op: 'write', value: index } as const, {}),
@@ -20,7 +20,7 @@ const [part] = partitionHistory(registerModel, history, buildTimeline(history)) 
   Part<RegisterInput, RegisterOutput>,
 ];
 
-test('taken in small turns, a search does the same as in one', () => {
+test('a search in small turns behaves like an uninterrupted one', () => {
   const whole = new PartitionSearch(registerModel, part, new MemoryBudget());
   expect(whole.advance(Infinity)).toBe('illegal');
   const parts = new PartitionSearch(registerModel, part, new MemoryBudget());
@@ -29,20 +29,20 @@ test('taken in small turns, a search does the same as in one', () => {
   expect(parts.longest.order).toEqual(whole.longest.order);
 });
 
-test('each configuration is entered once: subsets, not orders', () => {
+test('each configuration is entered once, so the search visits subsets', () => {
   const search = new PartitionSearch(registerModel, part, new MemoryBudget());
   search.advance(Infinity);
   // A configuration is a subset of the writes and its last write; each has up to 12 candidates.
   expect(search.steps).toBeLessThan(2 ** 12 * 12 * 12);
 });
 
-test('without memory a search gives up and does not guess', () => {
+test('a search that runs out of memory gives up instead of guessing', () => {
   const search = new PartitionSearch(registerModel, part, new MemoryBudget(1000));
   expect(search.advance(Infinity)).toBe('exhausted');
 });
 
-/** Texts of states: that of a log has two characters for each of its entries. */
-test('states of many characters count as memory, and give it back', () => {
+/** The state key of a log takes two characters per entry. */
+test('long states are charged to the memory budget, and released', () => {
   const appends = Array.from({ length: 1000 }, (_, index) => ({
     clientId: index,
     call: 0,
@@ -50,7 +50,7 @@ test('states of many characters count as memory, and give it back', () => {
     input: { op: 'append', value: 1 } as const,
   }));
   const [log] = partitionHistory(logModel, appends, buildTimeline(appends));
-  // A million characters of text; some 100,000 words of configurations.
+  // The states take a million characters, and the configurations about 100,000 words.
   const small = new PartitionSearch(logModel, log!, new MemoryBudget(500_000));
   expect(small.advance(Infinity)).toBe('exhausted');
   const memory = new MemoryBudget(2_000_000);

@@ -12,36 +12,33 @@ import { Prefix } from './prefix.ts';
 import { NO_READ, ReadOnlyOperations } from './read-only.ts';
 import { INITIAL_STATE, NO_STATE, States } from './states.ts';
 
-/** What a search has come to. `open`: nothing yet; `exhausted`: it has no memory to go on. */
+/** The state of a search. `open` means undecided so far, and `exhausted` means out of memory. */
 export type SearchOutcome = 'open' | 'ok' | 'illegal' | 'exhausted';
 
 /**
- * Steps for each operation after which the operations are sorted into classes. To sort one takes as
- * long as three to twenty steps (1.3 microseconds), and most searches end before: they take a few
- * steps an operation.
+ * Operations are only grouped into classes after this many steps per operation. Classifying one
+ * costs 3 to 20 steps (1.3 µs), and most searches finish within a few steps per operation.
  */
 const STEPS_UNCLASSIFIED = 16;
 
-/** Settings of a {@link PartitionSearch}. */
+/** Options for a {@link PartitionSearch}. */
 export interface SearchOptions {
-  /** Remember {@link PartitionSearch.partialLinearizations}? Default: false. */
+  /** Whether to record {@link PartitionSearch.partialLinearizations}. Default: false. */
   readonly verbose?: boolean;
-  /** Steps for each operation after which the operations are sorted into classes. Default: 16. */
+  /** Number of steps per operation after which operations are grouped into classes. Default: 16. */
   readonly stepsUnclassified?: number;
 }
 
 /**
- * The search for a linearization of one part of a history, which can be interrupted and resumed.
+ * A resumable depth-first search for a linearization of one part.
  *
- * Depth first: linearize a candidate that the model allows, never enter a configuration twice, turn
- * back when no candidate is left. Between choices every read-only operation that is legal is
- * linearized at once: it leaves the state as it is and only sets others free, so any linearization
- * that has it later can have it here (linearizability is closed under that move).
+ * It linearizes a legal candidate, never enters a configuration twice, and backtracks when no
+ * candidate is left. Legal read-only operations are linearized immediately, which is safe because
+ * they do not change the state and only unblock other operations.
  *
- * Three things are not tried, as they cannot be the only way: a configuration that another
- * dominates ({@link ConfigurationTable}), an operation while one like it that returns earlier could
- * be next ({@link OperationClasses}), a pending operation that would have no effect. And none leads
- * on from a state that the model knows to be dead.
+ * It skips dominated configurations ({@link ConfigurationTable}), operations with an equivalent
+ * candidate that returns earlier ({@link OperationClasses}), pending operations without effect, and
+ * states that the model reports as dead.
  *
  * A **step** is one application of the model to a state and an operation.
  */
@@ -58,13 +55,13 @@ export class PartitionSearch<S, I, O> {
   private readonly visited: ConfigurationTable;
   private readonly readOnly: ReadOnlyOperations;
   private readonly isDead: DeadStates<S, I, O> | undefined;
-  /** Absent unless they were asked for. */
+  /** The longest prefixes for each operation. Only recorded in verbose mode. */
   private readonly partials: PartialLinearizations | undefined;
   private classes: OperationClasses | undefined;
   private readonly classifyAt: number;
-  /** 1 for operations that may be left out. */
+  /** 1 for pending operations, which may be omitted. */
   private readonly optional: Uint8Array;
-  /** For each choice made: the length of the prefix before it, and the state before it. */
+  /** The backtracking stack: the prefix length and the state before each choice. */
   private readonly choiceLength: number[] = [];
   private readonly choiceState: number[] = [];
   private state: number = INITIAL_STATE;
@@ -96,14 +93,16 @@ export class PartitionSearch<S, I, O> {
     this.enter();
   }
 
-  /** Indices of the operations linearized, in order; pending ones only if they took effect. */
+  /**
+   * Indices of the linearized operations, in order. Pending ones appear only if they took effect.
+   */
   get linearization(): number[] {
     return this.prefix.toArray();
   }
 
   /**
-   * For each operation the longest linearization found that contains it, the longest first and
-   * without duplicates; none for operations that were found in no linearization.
+   * For each operation, the longest legal prefix found that contains it. The prefixes are distinct
+   * and sorted longest first.
    */
   get partialLinearizations(): number[][] {
     if (this.outcome === 'ok') return [this.linearization];
@@ -112,27 +111,27 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Goes on for about `steps` steps (the read-only operations that become legal together are not
-   * parted), or until there is an outcome.
+   * Runs for about `steps` steps, or until there is an outcome. It may overrun slightly to place a
+   * batch of read-only operations.
    */
   advance(steps: number): SearchOutcome {
     const limit = this.steps + steps;
     while (this.outcome === 'open' && this.steps < limit) {
-      if (this.cursor === NONE) this.turnBack();
+      if (this.cursor === NONE) this.backtrack();
       else this.tryCandidate(this.cursor);
     }
     return this.outcome;
   }
 
-  /** Lets go of the memory; the outcome stays. */
+  /** Releases the search's memory. The outcome remains available. */
   release(): void {
     this.visited.release();
     this.states.release();
   }
 
   /**
-   * The returned operations that could come after the longest prefix and are illegal there, by
-   * return.
+   * Returns, in return order, the completed operations that could follow the longest prefix but are
+   * illegal there.
    */
   illegalCandidates(): number[] {
     const { longest, states } = this;
@@ -148,8 +147,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Asks the model again for what the outcome rests on.
-   * @throws ModelError if it now answers differently, or has changed a state
+   * Replays the steps that the outcome depends on, to check that the model is pure.
+   * @throws ModelError if the model now gives a different result or has mutated a state
    */
   assertPure(): void {
     this.states.assertUnchanged();
@@ -169,12 +168,12 @@ export class PartitionSearch<S, I, O> {
 
   private tryCandidate(operation: number): void {
     this.cursor = this.prefix.candidates.after(operation, this.prefix.front);
-    // Those that are legal here have been linearized already.
+    // Read-only operations that are legal here have already been linearized.
     if (this.readOnly.has(operation) || this.hasEarlierTwin(operation)) return;
     this.steps++;
     const after = this.states.step(this.state, operation);
     if (after === NO_STATE) return;
-    // An operation without effect that need not be placed only uses up its later chances.
+    // Placing a pending operation where it has no effect would only remove later options.
     if (this.optional[operation] === 1 && after === this.state) return;
     this.choiceLength.push(this.prefix.length);
     this.choiceState.push(this.state);
@@ -183,14 +182,17 @@ export class PartitionSearch<S, I, O> {
     this.enter();
   }
 
-  /** Is there an interchangeable operation that is to be tried before this one? */
+  /** Returns true if an equivalent operation must be tried before this one. */
   private hasEarlierTwin(operation: number): boolean {
     if (this.classes === undefined) return false;
     const twin = this.classes.predecessor[operation]!;
     return twin !== NO_PREDECESSOR && this.prefix.isCandidate(twin);
   }
 
-  /** Arrives at a configuration: settles what needs no choice, and turns back if it is known. */
+  /**
+   * Enters a configuration: places read-only operations, and backtracks if it is dead or already
+   * visited.
+   */
   private enter(): void {
     if (this.steps >= this.classifyAt && this.classes === undefined) {
       this.classes = classify(this.part.operations, this.timeline);
@@ -227,7 +229,7 @@ export class PartitionSearch<S, I, O> {
         if (after === state) prefix.push(operation);
         else if (after !== NO_STATE) readOnly.refuse(this.part.operations[operation]!.input);
       }
-      // Read after the push: a return that went away may have let more candidates in.
+      // Read this after the push, because removing a return may expose more candidates.
       operation = prefix.candidates.nextReturned(operation);
     }
   }
@@ -237,11 +239,13 @@ export class PartitionSearch<S, I, O> {
     return this.isDead!(this.states.get(this.state), read);
   }
 
-  private turnBack(): void {
+  private backtrack(): void {
     this.giveUp(this.prefix.front);
   }
 
-  /** No completion of the current prefix passes the return of this rank. */
+  /**
+   * Backtracks, because no extension of the current prefix can pass the return with rank `breakAt`.
+   */
   private giveUp(breakAt: number): void {
     this.longest.offer(this.prefix, this.state, breakAt);
     this.partials?.offer(this.prefix);

@@ -3,25 +3,24 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { assignSlots } from './slots.ts';
 
 /**
- * The operations linearized so far, in order, and what is left to choose from.
+ * The operations linearized so far, in order, and the remaining candidates.
  *
- * Which operations are linearized is written down compactly: `front`, the number of returns, by
- * time, whose operations are all linearized, and one bit for each slot open at the next return.
- * That is exact. An operation that returned at or before the front is linearized. One that returns
- * later and is linearized was called before the return at the front, or it would not have been a
- * candidate, and so it holds a slot there. (See linearizability of concurrent histories: Wing &
- * Gong 1993; Lowe, "Testing for linearizability", 2017, which keeps a bit for every operation.)
+ * The set of linearized operations is stored compactly, as `front` plus one bit per slot that is in
+ * use at the next return. This is exact. Every operation that returned before the front is
+ * linearized. Any other linearized operation was a candidate, so it was called before the next
+ * return and holds a slot there. Compare Wing & Gong 1993, and Lowe 2017, which keeps one bit per
+ * operation.
  */
 export class Prefix {
-  /** Number of returns, by time, whose operations are all linearized. */
+  /** Number of leading operations, in return order, that are all linearized. */
   front: number = 0;
   /** Number of operations linearized. */
   length: number = 0;
-  /** How many of these are pending operations. */
+  /** Number of pending operations that are linearized. */
   pendingLength: number = 0;
-  /** One bit for each slot: is the operation that holds it at the front linearized? */
+  /** One bit per slot, set if the operation that holds the slot at the front is linearized. */
   readonly mask: Int32Array;
-  /** How many words of the mask, from the start, are for operations that return. */
+  /** Number of leading mask words that are for completed operations. */
   readonly returnedWords: number;
   readonly candidates: Candidates;
 
@@ -31,7 +30,7 @@ export class Prefix {
   private readonly order: Int32Array;
   /** 1 for operations that are linearized. */
   private readonly placed: Uint8Array;
-  /** For each of them, the front before it. */
+  /** For each position in `order`, the front before that operation was added. */
   private readonly frontBefore: Int32Array;
 
   constructor(timeline: Timeline) {
@@ -46,24 +45,24 @@ export class Prefix {
     this.frontBefore = new Int32Array(timeline.operationCount);
   }
 
-  /** Has every operation that returned been linearized? Pending ones need not be. */
+  /** True if every completed operation is linearized. Pending ones need not be. */
   get complete(): boolean {
     return this.front === this.timeline.returnedCount;
   }
 
-  /** Is the operation linearized? */
+  /** Returns true if the operation is linearized. */
   has(operation: number): boolean {
     return this.placed[operation] === 1;
   }
 
-  /** Could the operation be linearized next? */
+  /** Returns true if the operation could be linearized next. */
   isCandidate(operation: number): boolean {
     if (this.placed[operation] === 1) return false;
     const { callAt, returnAt, byReturn } = this.timeline;
     return callAt[operation]! < returnAt[byReturn[this.front]!]!;
   }
 
-  /** The operation at a place of the order. */
+  /** Returns the operation at a position in the order. */
   at(place: number): number {
     return this.order[place]!;
   }
@@ -87,13 +86,13 @@ export class Prefix {
     while (this.front < returnedCount) {
       const slot = slotOf[byReturn[this.front]!]!;
       if (!this.hasSlot(slot)) break;
-      // The slot passes to whoever is called next, and that operation is not linearized.
+      // Clear the bit, because the slot will be reused by an operation that is not linearized.
       this.clearSlot(slot);
       this.front++;
     }
   }
 
-  /** Takes back the operations linearized last, until `length` are left. */
+  /** Removes operations from the end until `length` are left. */
   truncate(length: number): void {
     const { byReturn, returnAt } = this.timeline;
     const slotOf = this.slotOf;

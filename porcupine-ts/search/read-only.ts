@@ -3,7 +3,7 @@ import type { Model } from '../model/model.ts';
 import type { Part } from '../history/partition.ts';
 import type { Prefix } from './prefix.ts';
 
-/** No read-only operation is left. */
+/** Returned when no read-only operation is left. */
 export const NO_READ = -1;
 
 /** The operations of a part whose output proves that they change no state. */
@@ -11,7 +11,7 @@ export class ReadOnlyOperations {
   private readonly modelName: string;
   private readonly byReturn: Int32Array;
   private readonly flags: Uint8Array;
-  /** For each rank of a return, the rank of the first read-only one from there on. */
+  /** For each return rank, the rank of the first read-only operation at or after it. */
   private readonly nextRank: Int32Array;
 
   constructor(model: Model<unknown, unknown, unknown>, part: Part<unknown, unknown>) {
@@ -27,21 +27,25 @@ export class ReadOnlyOperations {
     }
   }
 
-  /** Does the operation change no state? */
+  /** Returns true if the operation is read-only. */
   has(operation: number): boolean {
     return this.flags[operation] === 1;
   }
 
-  /** Rank of the return of the first one that is left, or {@link NO_READ}. */
+  /**
+   * Returns the return rank of the first read-only operation not yet linearized, or
+   * {@link NO_READ}.
+   */
   firstLeft(prefix: Prefix): number {
     const { byReturn, nextRank } = this;
     let rank = nextRank[prefix.front]!;
-    // Those that are linearized beyond the front are open at the front: few.
+    // This loop is short, because only operations in progress at the front can be linearized beyond
+    // it.
     while (rank < byReturn.length && prefix.has(byReturn[rank]!)) rank = nextRank[rank + 1]!;
     return rank < byReturn.length ? rank : NO_READ;
   }
 
-  /** @throws ModelError, as the operation was seen to change a state */
+  /** Throws a ModelError for an operation that was declared read-only but changed the state. */
   refuse(input: unknown): never {
     throw new ModelError(
       this.modelName,

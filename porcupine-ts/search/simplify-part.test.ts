@@ -5,7 +5,7 @@ import { models } from '../models/index.ts';
 
 type Call = readonly [input: object, output?: object];
 
-/** One operation after the other; those without an output never returned. */
+/** Builds a sequential history. Calls without an output are pending. */
 function historyOf(calls: readonly Call[]): Operation<unknown, unknown>[] {
   return calls.map(([input, output], index) => ({
     clientId: index,
@@ -18,7 +18,7 @@ function historyOf(calls: readonly Call[]): Operation<unknown, unknown>[] {
 const pending = (count: number, inputOf: (value: number) => object): Call[] =>
   Array.from({ length: count }, (_, index) => [inputOf(1000 + index)]);
 
-describe('pending operations whose effect nobody has seen cost next to nothing', () => {
+describe('unobserved pending operations cost almost nothing', () => {
   const write = (value: number): object => ({ op: 'write', value });
   const wrote: readonly Call[] = [1, 2, 2, 3].map((value) => [write(value), {}]);
   const refused: Call = [{ op: 'cas', from: 7, to: 8 }, { ok: false }];
@@ -64,7 +64,7 @@ describe('pending operations whose effect nobody has seen cost next to nothing',
     expect(possible.verdict).toBe('ok');
   });
 
-  test('and those that somebody has seen still count', () => {
+  test('observed pending operations still count', () => {
     const history = historyOf([
       ...wrote,
       ...pending(20, write),
@@ -75,7 +75,7 @@ describe('pending operations whose effect nobody has seen cost next to nothing',
     expect(checkOperations(models['register']!, history).verdict).toBe('illegal');
   });
 
-  test('a verbose check still tells of them', () => {
+  test('a verbose check still lists the omitted operations', () => {
     const history = historyOf([...wrote, ...pending(3, write), [{ op: 'read' }, { value: 2 }]]);
     const { parts } = checkOperations(models['register']!, history, { verbose: true });
     expect(parts![0]!.operations).toEqual([...history.keys()]);

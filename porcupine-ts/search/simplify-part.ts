@@ -4,8 +4,8 @@ import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 
 /**
- * The part with its pending operations as {@link Model.simplifyPending} puts them, so that those
- * whose effect nobody has seen do not double the search each.
+ * Applies {@link Model.simplifyPending} to a part's pending operations, so that unobserved ones do
+ * not each double the search.
  */
 export function simplifyPart<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): Part<I, O> {
   const { operations, indices, timeline } = part;
@@ -15,7 +15,7 @@ export function simplifyPart<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): 
   const simpler: Operation<I, O>[] = [];
   const kept: number[] = [];
   const leftOut: number[] = [];
-  /** For each operation its number among those that are kept. */
+  /** The new index of each operation, or -1 if it is dropped. */
   const renumbered = new Int32Array(operationCount).fill(-1);
   for (const [number, operation] of operations.entries()) {
     const input = operation.return === undefined ? simplify(operation.input) : operation.input;

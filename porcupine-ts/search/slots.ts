@@ -1,17 +1,16 @@
 import { NEVER, type Timeline } from '../history/timeline.ts';
 
 /**
- * Each operation that returns holds a **slot** from its call to its return and then leaves it to
- * others, so that there are only as many slots as operations were ever open at once. A pending
- * operation never leaves its slot; these slots come last and begin a word of their own, so that a
- * mask falls into the words of the returned and those of the pending operations.
+ * Assigns each operation a **slot**, which is a bit in the search's masks. A completed operation
+ * holds its slot from call to return, so the number of slots equals the maximum concurrency.
+ * Pending operations never release theirs. Their slots come last and start in a new word.
  */
 export interface Slots {
   /** Slot of each operation. */
   readonly of: Int32Array;
-  /** Words of a mask with one bit for each slot. */
+  /** Number of words in a mask with one bit per slot. */
   readonly words: number;
-  /** How many of them, from the start, are for operations that return. */
+  /** Number of leading words that are for completed operations. */
   readonly returnedWords: number;
 }
 

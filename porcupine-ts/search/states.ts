@@ -4,27 +4,26 @@ import type { Operation } from '../history/operation.ts';
 import { stateContentKey } from './content-key.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 
-/** The operation is illegal in the state. */
+/** Returned by `step` if the operation is illegal in the state. */
 export const NO_STATE = -1;
 
-/** Number of the state before any operation. */
+/** The number of the initial state. */
 export const INITIAL_STATE = 0;
 
 /**
- * What a state takes in 32-bit words: so many for the objects, and one for each character of its
- * key, which is about the size of what the key tells of, and of the key itself.
+ * Estimated overhead of a state in 32-bit words. Each character of its key counts as one more word.
  */
 const WORDS_EACH = 32;
 
-/**
- * The states that a search has met, numbered, so that the search itself handles small integers
- * only.
- */
+/** Interns the states that a search visits, so that the search only handles small integers. */
 export class States<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly operations: readonly Operation<I, O>[];
   private readonly states: S[] = [];
-  /** Number of a state, by its key. Contents are kept apart from primitives that look like them. */
+  /**
+   * State numbers by key. Content keys use a separate map, so that they cannot collide with
+   * primitives.
+   */
   private readonly byKey = new Map<unknown, number>();
   private readonly byContent = new Map<string, number>();
   private readonly memory: MemoryBudget | undefined;
@@ -32,7 +31,7 @@ export class States<S, I, O> {
   private full = false;
   private characters = 0;
 
-  /** @param memory - what the states are counted against; default: they are not counted */
+  /** @param memory - the budget that states are charged to; default: unlimited */
   constructor(
     model: Model<S, I, O>,
     operations: readonly Operation<I, O>[],
@@ -45,8 +44,8 @@ export class States<S, I, O> {
   }
 
   /**
-   * Number of the state after the operation, or {@link NO_STATE}. The model is asked each time: to
-   * remember its answers was measured, and takes as long as to ask.
+   * Returns the number of the state after an operation, or {@link NO_STATE}. Results are not
+   * cached, because a cache measured no faster than calling the model.
    */
   step(state: number, operation: number): number {
     const { input, output } = this.operations[operation]!;
@@ -56,14 +55,14 @@ export class States<S, I, O> {
     return after === before ? state : this.numberOf(after);
   }
 
-  /** The state of a number. */
+  /** Returns the state with the given number. */
   get(state: number): S {
     return this.states[state]!;
   }
 
   /**
-   * Do all states still have the key by which they were recognised?
-   * @throws ModelError if one was mutated, or there is another one to begin with
+   * Checks that every state still has the key under which it was stored.
+   * @throws ModelError if a state was mutated, or `init` now returns a different state
    */
   assertUnchanged(): void {
     if (this.numberOf(this.model.init()) !== INITIAL_STATE && this.model.stateKey === undefined) {
@@ -80,28 +79,28 @@ export class States<S, I, O> {
     });
   }
 
-  /** Has there been a state for which there was no memory? */
+  /** True once a state did not fit in the memory budget. */
   get isFull(): boolean {
     return this.full;
   }
 
-  /** Characters of all keys that were looked up: to compare texts takes time as they are long. */
+  /** Total length of all keys looked up so far, as a measure of the work done. */
   get charactersRead(): number {
     return this.characters;
   }
 
-  /** Gives back what the states were counted for; they stay known. */
+  /** Returns the states' memory to the budget. The states remain available. */
   release(): void {
     this.memory?.give(this.wordsTaken);
     this.wordsTaken = 0;
   }
 
-  /** How many there are. */
+  /** Number of distinct states. */
   get size(): number {
     return this.states.length;
   }
 
-  /** The number of a state, new or not. */
+  /** Returns the number of a state, assigning one if it is new. */
   numberOf(state: S): number {
     if (this.model.stateKey !== undefined) {
       return this.intern(this.byKey, this.model.stateKey(state), state);

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 
-/** An operation of client `clientId` that returned. */
+/** Builds a completed operation. */
 export function done<I, O>(
   clientId: string | number,
   call: number,
@@ -11,7 +11,7 @@ export function done<I, O>(
   return { clientId, call, return: end, input, output };
 }
 
-/** An operation of client `clientId` that never returned. */
+/** Builds a pending operation. */
 export function pending<I>(clientId: string | number, call: number, input: I): Operation<I, never> {
   return { clientId, call, input };
 }

@@ -2,20 +2,20 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** What a test knows about a model in order to produce histories of it. */
+/** Generates operations and correct results for a model. */
 export interface Workload<S, I, O> {
   readonly model: Model<S, I, O>;
-  /** Something that the client may ask next; `states` are the true ones at this moment. */
+  /** Returns a client's next input. `stateOf` gives the true current state for an input. */
   ask(random: RandomSource, client: number, stateOf: (input: I) => S): I;
-  /** What a correct object answers. May pick among several answers. */
+  /** Returns a correct result. It may choose among several. */
   answer(random: RandomSource, state: S, input: I): O;
 }
 
-/** How many clients do how much. */
+/** The size and concurrency of a generated history. */
 export interface LoopOptions {
   readonly operations: number;
   readonly clients: number;
-  /** Operations that never return, in percent; about half of them have their effect. Default 0. */
+  /** Percentage of operations that never return. About half of them take effect. Default: 0. */
   readonly pendingPercent?: number;
 }
 
@@ -23,16 +23,16 @@ export interface LoopOptions {
 interface OpenCall<I, O> {
   readonly input: I;
   readonly call: number;
-  /** Is it never going to return? */
+  /** True if the call will never return. */
   readonly crashes: boolean;
-  /** The answer, once the call has had its effect. */
+  /** The result, once the call has taken effect. */
   readonly output?: O;
 }
 
 /**
- * A linearizable history: clients that call, have their effect and return, in random interleaving,
- * against one object per key. Stamps are distinct, and operations are ordered by return or crash.
- * Calls that are open when there are enough operations are added as pending.
+ * Generates a linearizable history by randomly interleaving the clients' calls, effects and
+ * returns, with one object per key. Timestamps are distinct. Calls still in progress at the end are
+ * pending.
  */
 export function closedLoop<S, I, O>(
   workload: Workload<S, I, O>,
@@ -64,7 +64,7 @@ export function closedLoop<S, I, O>(
     const answer = workload.answer(random, stateOf(input), input);
     const after = model.step(stateOf(input), input, answer);
     if (after === ILLEGAL) {
-      // It has to wait, as for a lock. It may crash meanwhile, or clients could wait in a circle.
+      // The call must wait, as for a lock. Let it crash sometimes, or the clients could deadlock.
       open.set(client, { input, call, crashes: random.chance(20) });
       continue;
     }

@@ -1,14 +1,15 @@
 import type { RandomSource } from './random-source.ts';
 import type { FaultyWorkload } from './workloads.ts';
 
-/** Percentage of values that have been written before, so that the exact algorithms must look. */
+/**
+ * Percentage of writes that repeat a value, to exercise the exact algorithms' uniqueness checks.
+ */
 const REPEATED_PERCENT = 3;
 
 /**
- * The workload with values that are written once, nearly always. A compare-and-set compares with
- * the true value mostly.
+ * Wraps a workload so that nearly all written values are unique, and most compare-and-sets match.
  *
- * @param valueOf - the nth value
+ * @param valueOf - returns the n-th value
  */
 export function distinct<S, I extends { readonly op: string }, O>(
   workload: FaultyWorkload<S, I, O>,

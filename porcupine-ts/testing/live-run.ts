@@ -3,11 +3,11 @@ import type { OnlineChecker } from '../online/online-checker.ts';
 import type { Workload } from './closed-loop.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** How many clients do how much. */
+/** The size and concurrency of a live run. */
 export interface LiveOptions {
   readonly operations: number;
   readonly clients: number;
-  /** Calls that are abandoned, in percent; about half of them have their effect. Default 0. */
+  /** Percentage of calls that are abandoned. About half of them take effect. Default: 0. */
   readonly abandonPercent?: number;
 }
 
@@ -15,16 +15,15 @@ export interface LiveOptions {
 interface OpenCall<I, O> {
   readonly id: number;
   readonly input: I;
-  /** The answer, once the call has had its effect. */
+  /** The result, once the call has taken effect. */
   readonly output?: O;
 }
 
 /**
- * Clients that call, have their effect and return, in random interleaving, against one correct
- * object per key that never has to wait, watched by a checker from event to event. Nothing is
- * written down, so that what grows is the checker's.
+ * Feeds an online checker with randomly interleaved operations on correct, non-blocking objects. No
+ * history is stored, so any memory growth comes from the checker.
  *
- * @param onSettled - called with the number of operations that have settled, whenever one has
+ * @param onSettled - called with the number of settled operations each time one settles
  */
 export function liveRun<S, I, O>(
   { model, ask, answer }: Workload<S, I, O>,

@@ -2,15 +2,15 @@ import type { Operation } from '../history/operation.ts';
 import type { OnlineChecker } from '../online/online-checker.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** One event of a history; operations are named by their index. */
+/** One event of a history. Operations are identified by their index. */
 export interface HistoryEvent {
   readonly kind: 'call' | 'return' | 'abandon';
   readonly index: number;
 }
 
 /**
- * The events of a history without ties, in order. Operations that are pending are abandoned at some
- * time after their call, or left open.
+ * Converts a history without ties to ordered events. Each pending operation is either abandoned at
+ * a random later time or left open.
  */
 export function eventsOf(
   history: readonly Operation<unknown, unknown>[],
@@ -30,7 +30,7 @@ export function eventsOf(
   return stamped.sort((a, b) => a.stamp - b.stamp || a.index - b.index);
 }
 
-/** Tells the checker one event. */
+/** Passes one event to an online checker. */
 export function tell<I, O>(
   checker: OnlineChecker<unknown, I, O>,
   history: readonly Operation<I, O>[],

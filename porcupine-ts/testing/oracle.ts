@@ -2,9 +2,8 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 
 /**
- * Linearizability by its definition and nothing else: tries every order of the operations that
- * respects real time, over all keys at once, without memory. For histories of a handful of
- * operations; the tests hold the search against it.
+ * A brute-force oracle for tests. It applies the definition of linearizability directly, trying
+ * every order that respects real time, so it only suits histories of a few operations.
  */
 export function isLinearizable<S, I, O>(
   model: Model<S, I, O>,

@@ -1,12 +1,12 @@
-/** Numbers that look random and depend on the seed only, for tests. */
+/** A seeded source of random numbers for tests. */
 export interface RandomSource {
-  /** An integer from 0 up to but not including `bound`. */
+  /** Returns an integer from 0 to `bound` - 1. */
   below(bound: number): number;
-  /** True in `percent` of 100 cases. */
+  /** Returns true with a probability of `percent` percent. */
   chance(percent: number): boolean;
 }
 
-/** The generator of Marsaglia's "Xorshift RNGs" (2003), 32 bits. */
+/** Creates the 32-bit generator from Marsaglia's "Xorshift RNGs" (2003). */
 export function randomSource(seed: number): RandomSource {
   let state = Math.imul(seed + 1, 0x9e3779b1) | 1;
   const below = (bound: number): number => {

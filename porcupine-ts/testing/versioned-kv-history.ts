@@ -8,22 +8,22 @@ import { closedLoop, type LoopOptions, type Workload } from './closed-loop.ts';
 import type { RandomSource } from './random-source.ts';
 import { versionedKv, type Variety } from './workloads.ts';
 
-/** How varied the operations are, and by which model they are answered. */
+/** The variety of the operations, and the model flavour that produces their results. */
 export interface KvVariety extends Variety {
   readonly flavour: 'strict' | 'lab';
 }
 
-/** A kind of harm done to a legal history; it may stay legal. */
+/** A random mutation of an operation. The history may or may not stay legal. */
 type Harm = (operation: VersionedKvOperation, random: RandomSource) => VersionedKvOperation;
 
-/** A version as it may be written down: mostly near the true ones, sometimes absurd. */
+/** Returns a version that is usually close to the given one, and occasionally absurd. */
 function otherVersion(random: RandomSource, version: number): number {
   const dice = random.below(10);
   if (dice === 0) return [2 ** 40, -1, 1.5, Number.MAX_SAFE_INTEGER][random.below(4)]!;
   return Math.max(0, version + random.below(5) - 2);
 }
 
-/** The operation with another answer of the right shape, drawn from answers like it. */
+/** Returns a different result of the right shape, similar to the given one. */
 function otherOutput(
   input: VersionedKvInput,
   output: VersionedKvOutput,
@@ -59,10 +59,7 @@ const harms: readonly Harm[] = [
   },
 ];
 
-/**
- * The usual workload with more puts that are refused or unsure: about half of them name a version
- * near the right one.
- */
+/** A workload with many rejected and unsure puts. About half of the puts use a nearby version. */
 function contended(
   variety: KvVariety,
   maybePercent: number,
@@ -84,8 +81,8 @@ function contended(
 }
 
 /**
- * A legal history that was then harmed in up to three places, with ties, operations that never
- * return or return nobody knows what, and ErrMaybe as returned or as pending.
+ * Generates a legal history and mutates up to three operations. It may include ties, pending
+ * operations, unknown results, and ErrMaybe puts that are completed or pending.
  */
 export function harmedHistory(
   variety: KvVariety,
@@ -99,7 +96,7 @@ export function harmedHistory(
   const forgets = random.chance(30) ? 15 : 0;
   const history = legal.map((operation, index): VersionedKvOperation => {
     const { output, return: end, ...rest } = operation;
-    // Of different clients, so that moving a stamp leaves the history well formed.
+    // Give each operation its own client, so that moving a timestamp keeps the history well formed.
     const base = { ...rest, clientId: index, call: Math.floor(operation.call / coarse) };
     if (end === undefined || (opened && output?.err === 'ErrMaybe')) return base;
     const returned = { ...base, return: Math.floor(end / coarse) };

@@ -39,18 +39,18 @@ export interface Variety {
   readonly values: number;
 }
 
-/** A workload that also knows wrong answers. */
+/** A workload that can also produce wrong results. */
 export interface FaultyWorkload<S, I, O> extends Workload<S, I, O> {
-  /** An answer of the right shape, drawn without regard to the state. */
+  /** Returns a result of the right shape that ignores the state. */
   guess(random: RandomSource, input: I): O;
-  /** Another input, for operations whose answer can never be wrong. */
+  /** Returns a mutated input, for operations whose result can never be wrong. */
   confuse?(random: RandomSource, input: I): I;
 }
 
 const key = (random: RandomSource, { keys }: Variety): string => `k${random.below(keys)}`;
 const text = (random: RandomSource, { values }: Variety): string => `v${random.below(values)}`;
 
-/** Half gets, half puts; most puts at the right version. */
+/** Half gets and half puts. Most puts use the correct version. */
 export function versionedKv(
   variety: Variety,
   flavour: 'strict' | 'lab' = 'strict',
@@ -82,7 +82,7 @@ export function versionedKv(
   };
 }
 
-/** Clients that take and give back locks; the confused ones are not sure who they are. */
+/** Clients that acquire and release locks. A mutation changes the owner or the operation. */
 export function lock(variety: Variety): FaultyWorkload<LockState, LockInput, LockOutput> {
   return {
     model: lockModel,
@@ -115,7 +115,7 @@ export function register(
   };
 }
 
-/** Reads, writes and compare-and-sets in equal parts; some reads return nobody knows what. */
+/** Reads, writes and compare-and-sets in equal parts. Some reads have an unknown result. */
 export function casRegister(
   variety: Variety,
 ): FaultyWorkload<RegisterValue, CasRegisterInput, CasRegisterOutput> {
@@ -138,7 +138,7 @@ export function casRegister(
   };
 }
 
-/** Gets, puts and appends in equal parts; some appends answer the value before. */
+/** Gets, puts and appends in equal parts. Some appends return the previous value. */
 export function append(variety: Variety): FaultyWorkload<string, AppendInput, AppendOutput> {
   return {
     model: appendModel,
@@ -176,7 +176,9 @@ export function writeOnceRegister(
   };
 }
 
-/** Adds, removes, questions for an element and reads in equal parts; half the changes say so. */
+/**
+ * Adds, removes, membership tests and reads in equal parts. Half of the updates report `changed`.
+ */
 export function set(variety: Variety): FaultyWorkload<readonly Element[], SetInput, SetOutput> {
   return {
     model: setModel,
@@ -220,7 +222,7 @@ export function queue(
   };
 }
 
-/** Reads, and additions of small numbers; half of these answer the sum. */
+/** Reads, and additions of small numbers. Half of the additions return the new value. */
 export function counter(variety: Variety): FaultyWorkload<number, CounterInput, CounterOutput> {
   return {
     model: counterModel,

@@ -2,49 +2,49 @@ import type { Part } from '../../history/partition.ts';
 import { NEVER, type Timeline } from '../../history/timeline.ts';
 import { INITIAL_BLOCK, NONE } from '../blocks/blocks.ts';
 import type { Evidence } from '../../model/decision.ts';
-import { brief, type OperationText } from '../words.ts';
+import { brief, type OperationText } from '../operation-phrases.ts';
 import { type Reader, type Window, Windows } from './windows.ts';
 import { SEVERAL, type Source, Sources } from './sources.ts';
 import { BlockObject, type Problem } from '../blocks/block-object.ts';
 
-/** What an operation has to do with a text, which is empty at first. */
+/** The effect of an operation on a string that starts out empty. */
 export type TextEffect =
   | { readonly kind: 'get' | 'put'; readonly value: string }
-  /** `before` is the text to which it appended; undefined = unknown. The value is not empty. */
+  /** `before` is the string that was appended to, or undefined if unknown. `value` is not empty. */
   | { readonly kind: 'append'; readonly value: string; readonly before: string | undefined }
-  /** Does nothing that anybody could see. */
+  /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
 
-/** All the texts that began with one put, or with none. */
+/** All values of the string between one put and the next, or before the first put. */
 interface Epoch {
   readonly block: number;
-  /** The put; {@link NONE} in the epoch before any put. */
+  /** The put that starts the epoch, or {@link NONE} for the initial epoch. */
   readonly put: number;
   readonly start: string;
-  /** The longest text, and an operation that found it. */
+  /** The longest value observed in the epoch. `reader` is an operation that observed it. */
   longest: string;
   reader: number;
-  /** The operations that found its texts. */
+  /** The operations that observed a value of this epoch. */
   readonly readers: number[];
-  /** The appends that made it, in order. */
+  /** The appends that built the longest value, in order. */
   readonly appends: number[];
-  /** For each length the number of appends that make a text so long; NONE if it is none. */
+  /** For each length, the number of appends that produce that length, or NONE if none do. */
   appendsAt: Int32Array;
-  /** The append to the longest text, if its answer says so. */
+  /** The append that reports having extended the longest value, if any. */
   last: number;
 }
 
-/** The texts that were read, taken apart, and the blocks that they make. */
+/** Splits the observed strings into their puts and appends, and groups those into blocks. */
 export class AppendedText extends BlockObject<TextEffect> {
   private readonly puts: Sources;
   private readonly appended: Sources;
-  /** Position of the first return of a put: after it, there has been one. */
+  /** Position of the earliest return of a put. After it, the initial epoch is over. */
   private readonly firstPut: number;
-  /** By put. */
+  /** The epochs, keyed by their put. */
   private readonly epochs = new Map<number, Epoch>();
-  /** For each operation that found a text, the epoch of that text. */
+  /** For each operation that observed a string, the epoch of that string. */
   private readonly epochOf: (Epoch | undefined)[];
-  /** For each block the put that it begins with. */
+  /** For each block, the put that starts it. */
   private readonly putOf: number[] = [NONE];
 
   constructor(part: Part<unknown, unknown>, effects: readonly TextEffect[]) {
@@ -82,7 +82,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     return this.effects[operation]!.kind === 'append';
   }
 
-  /** Finds out with which put each text began that was found. */
+  /** Determines which put each observed string starts with. */
   findStarts(): Problem | undefined {
     for (const [operation, effect] of this.effects.entries()) {
       const found = this.foundBy(operation, effect);
@@ -106,7 +106,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     return undefined;
   }
 
-  /** Finds the appends that made the longest text of each epoch. */
+  /** Finds the appends that built the longest string of each epoch. */
   takeApart(): Problem | undefined {
     for (const epoch of this.epochs.values()) {
       const { longest, start, appends, block } = epoch;
@@ -117,7 +117,7 @@ export class AppendedText extends BlockObject<TextEffect> {
         const window = windows.at(length);
         const append = this.appendAt(longest, length, window);
         if (append === SEVERAL) return 'unqualified';
-        if (append === NONE) return this.cannotGoOn(epoch, length, window);
+        if (append === NONE) return this.explainMissingAppend(epoch, length, window);
         appends.push(append);
         windows.add(append);
         this.blocks.place(append, block, 2 * appends.length);
@@ -128,7 +128,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     return undefined;
   }
 
-  /** Places all operations that did not make the longest texts. */
+  /** Assigns the remaining operations, which did not build the longest strings, to blocks. */
   fillBlocks(): Problem | undefined {
     const { blocks, effects } = this;
     for (const [operation, effect] of effects.entries()) {
@@ -148,8 +148,8 @@ export class AppendedText extends BlockObject<TextEffect> {
   }
 
   /**
-   * The put that the text began with which the operation found: NONE if none, SEVERAL if in doubt,
-   * undefined if it cannot be.
+   * Returns the put that an observed string starts with: NONE for the initial epoch, SEVERAL if it
+   * is ambiguous, or undefined if no put fits.
    */
   private putUnder(text: string, reader: number): number | undefined {
     const { finder } = this.puts;
@@ -157,7 +157,7 @@ export class AppendedText extends BlockObject<TextEffect> {
       length === text.length || this.appended.finder.longestAt(text, length) !== NONE;
     let under = goesOn(0) ? NONE : undefined;
     const longest = finder.longestAt(text, 0);
-    // If there is but one way, whether it was in time is a question for later.
+    // With only one candidate, its timing is checked later, when the blocks are placed.
     const inDoubt = longest !== NONE && (under === NONE || finder.nextShorter(longest) !== NONE);
     const { callAt, returnAt } = this.part.timeline;
     const call = callAt[reader]!;
@@ -204,14 +204,15 @@ export class AppendedText extends BlockObject<TextEffect> {
   }
 
   /**
-   * The append that must have made the text longer than it was; NONE if there is none, SEVERAL if
-   * in doubt. One that was found elsewhere is there in every linearization.
+   * Returns the append that must have extended the string at offset `at`, or NONE, or SEVERAL if it
+   * is ambiguous. An append that is already placed elsewhere cannot be used again.
    */
   private appendAt(text: string, at: number, window: Window): number {
     const { finder } = this.appended;
     const taken = (operation: number): boolean => this.blocks.has(operation);
-    const { said, after, before } = window;
-    if (said !== NONE && !taken(said) && text.startsWith(this.valueAt(said), at)) return said;
+    const { claimedBy, after, before } = window;
+    if (claimedBy !== NONE && !taken(claimedBy) && text.startsWith(this.valueAt(claimedBy), at))
+      return claimedBy;
     const first = finder.longestAt(text, at);
     if (first === NONE) return NONE;
     const single = finder.nextShorter(first) === NONE ? this.appended.single(first) : SEVERAL;
@@ -233,7 +234,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     if (epoch === undefined) return undefined;
     const found = this.foundBy(operation, effect)!;
     const { longest, appends, block } = epoch;
-    // Both sides of the comparison are contiguous: it costs next to nothing for each character.
+    // Comparing a slice is a fast contiguous memory comparison.
     if (found !== longest && longest.slice(0, found.length) !== found) {
       return this.disagree(epoch, operation, found);
     }
@@ -268,15 +269,15 @@ export class AppendedText extends BlockObject<TextEffect> {
     };
   }
 
-  /** Nothing can have been appended that makes the text longer than this. */
-  private cannotGoOn(epoch: Epoch, length: number, window: Window): Evidence {
+  /** Explains why no append can have extended the string beyond this length. */
+  private explainMissingAppend(epoch: Epoch, length: number, window: Window): Evidence {
     const number = this.appended.finder.longestAt(epoch.longest, length);
     if (number === NONE) {
       const why = `but nobody appended what comes after the first ${length} characters`;
       return this.impossible('text that nobody wrote', this.shortestBeyond(epoch, length), why);
     }
     const sources = this.appended.sourcesOf(number);
-    // One that is not read elsewhere has only its time against it.
+    // An append that is not used elsewhere must have been ruled out by its timing.
     const source = sources.find((each) => !this.blocks.has(each));
     if (source !== undefined) return this.outOfTime(epoch, source, window);
     const times = sources.length === 1 ? 'once' : `${sources.length} times`;
@@ -285,7 +286,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     return this.impossible('append read twice', this.shortestBeyond(epoch, length), why);
   }
 
-  /** The append is over before, or called after, what has its text behind, or in it. */
+  /** Explains an append whose real-time order contradicts its position in the observed string. */
   private outOfTime({ reader, longest }: Epoch, source: number, window: Window): Evidence {
     const { words } = this;
     const { callAt, returnAt } = this.part.timeline;
@@ -302,7 +303,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     };
   }
 
-  /** Who found the shortest text of the epoch that is longer than this. */
+  /** Returns the operation that observed the epoch's shortest string longer than `length`. */
   private shortestBeyond({ longest, reader, readers }: Epoch, length: number): number {
     let shortest = longest.length;
     let found = reader;
@@ -345,7 +346,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     };
   }
 
-  /** The text that the operation found when it acted. */
+  /** Returns the string that an operation observed, if its result reveals one. */
   private foundBy(operation: number, effect: TextEffect): string | undefined {
     if (!this.returned(operation)) return undefined;
     if (effect.kind === 'get') return effect.value;
@@ -373,8 +374,8 @@ export class AppendedText extends BlockObject<TextEffect> {
 }
 
 /**
- * For each put the position after which there has been another one: the first return of a put that
- * was called after it had returned.
+ * For each put, returns the position by which it has certainly been overwritten: the earliest
+ * return of a put that was called after it returned.
  */
 function replacedAt(puts: readonly Source[], { operationCount }: Timeline): Int32Array {
   const replaced = new Int32Array(operationCount);

@@ -4,18 +4,17 @@ import type { Decision } from '../../model/decision.ts';
 import { AppendedText, type TextEffect } from './appended-text.ts';
 
 /**
- * Decides texts that are put and appended to by blocks (see `placeBlocks`). Each text that was read
- * is taken apart into what was put and what was appended to it; a put, the appends that are found
- * behind it and the reads of what they make are one block. Puts and appends that nobody read are
- * blocks of their own.
+ * Decides a history of gets, puts and appends on a string, using blocks (see `placeBlocks`). Each
+ * observed string is split into a put and the appends that followed it. That put, those appends and
+ * the reads of their results form one block. Each put or append that was never read is its own
+ * block.
  *
- * Does not qualify: a text that can be taken apart in several ways, as far as can be seen without
- * looking ahead.
+ * Returns undefined if a string can be split in more than one way without lookahead.
  *
- * A pending put or append is left out unless its text was read.
+ * A pending put or append is omitted unless its value was read.
  *
- * O(n log n) comparisons of texts, and linear in the number of characters read: of the texts that
- * begin with one put, only the longest is taken apart, and the others are compared with it.
+ * It takes O(n log n) string comparisons and is linear in the number of characters read. Only the
+ * longest string after each put is split, and the others are compared with it.
  */
 export function decideAppendedText<I, O>(
   part: Part<I, O>,

@@ -1,26 +1,26 @@
 import { NONE } from '../blocks/blocks.ts';
 import { TextFinder } from './text-finder.ts';
 
-/** No single operation: there are several that it may be. */
+/** Returned instead of an operation index when there is more than one candidate. */
 export const SEVERAL = -2;
 
-/** An operation that put or appended a text. */
+/** An operation that put or appended a string. */
 export interface Source {
   readonly operation: number;
   readonly text: string;
-  /** Position of its call. */
+  /** Position of the operation's call in the timeline. */
   readonly from: number;
-  /** Position after which it can have nothing to do with what is read; it is beyond `from`. */
+  /** Position after which the operation cannot be the source of a read. Always after `from`. */
   readonly until: number;
 }
 
-/** Of one text, by call; each with the latest `until` up to it. */
+/** The sources of one string in call order, with the running maximum of their `until`. */
 interface SameText {
   readonly sources: readonly Source[];
   readonly latest: readonly number[];
 }
 
-/** Who may have put, or appended, what stands at a place of a text. */
+/** Finds the operations that may have put or appended a given substring. */
 export class Sources {
   readonly finder: TextFinder;
   private readonly byText: readonly SameText[];
@@ -40,20 +40,20 @@ export class Sources {
     });
   }
 
-  /** All sources of that text, by call. */
+  /** Returns all sources of the string with this number, in call order. */
   sourcesOf(text: number): number[] {
     return this.byText[text]!.sources.map(({ operation }) => operation);
   }
 
-  /** The source, if there is but one of that text. */
+  /** Returns the string's source if it has exactly one, and otherwise {@link SEVERAL}. */
   single(text: number): number {
     const { sources } = this.byText[text]!;
     return sources.length === 1 ? sources[0]!.operation : SEVERAL;
   }
 
   /**
-   * The only source of that text with `from` before `end` and `until` after `start` that is not
-   * `taken`; else {@link NONE} or {@link SEVERAL}.
+   * Returns the string's only source that overlaps `start` to `end` and is not `taken`. Returns
+   * {@link NONE} or {@link SEVERAL} if there is not exactly one.
    */
   within(text: number, start: number, end: number, taken: (operation: number) => boolean): number {
     const { sources, latest } = this.byText[text]!;

@@ -1,16 +1,16 @@
 import { NONE } from '../blocks/blocks.ts';
 
 /**
- * Finds which of many texts stand at a place of a longer one.
+ * Finds which of a set of strings occur at a given offset in a longer string.
  *
- * The texts are sorted. Those that a text begins with are at or before its own place in that order,
- * and the last text there is begins with all of them: so one binary search finds the longest, and
- * each text knows the next shorter one that it begins with.
+ * The strings are sorted. Every prefix of a query sorts at or before the query, and is also a
+ * prefix of the last string that does so. One binary search therefore finds the longest match, and
+ * each string links to its next shorter prefix.
  */
 export class TextFinder {
-  /** The texts, sorted and each once. */
+  /** The distinct strings, sorted. */
   readonly texts: readonly string[];
-  /** For each text the number of the longest other text that it begins with. */
+  /** For each string, the index of the longest other string that is a prefix of it. */
   private readonly shorter: Int32Array;
   private readonly longestLength: number;
 
@@ -25,7 +25,7 @@ export class TextFinder {
     this.longestLength = longest;
   }
 
-  /** Number of the longest text that stands in `source` at `at`; {@link NONE} if there is none. */
+  /** Returns the index of the longest string that occurs in `source` at `at`, or {@link NONE}. */
   longestAt(source: string, at: number): number {
     const { texts } = this;
     const rest = source.slice(at, at + this.longestLength);
@@ -39,7 +39,7 @@ export class TextFinder {
     return this.firstFrom(low - 1, source, at);
   }
 
-  /** Number of the next shorter text that stands where the given one does. */
+  /** Returns the index of the next shorter string that matches at the same offset. */
   nextShorter(number: number): number {
     return this.shorter[number]!;
   }

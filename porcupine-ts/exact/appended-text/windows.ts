@@ -1,36 +1,38 @@
 import type { Timeline } from '../../history/timeline.ts';
 import { NONE } from '../blocks/blocks.ts';
 
-/** An operation that found a text. */
+/** An operation that observed the string. */
 export interface Reader {
   readonly operation: number;
-  /** Length of the text that it found. */
+  /** Length of the string that it observed. */
   readonly length: number;
-  /** Did it append to that text? */
+  /** True if the operation also appended to that string. */
   readonly appends: boolean;
 }
 
-/** When the append that made a text longer must have acted. */
+/** The time bounds on the append that extended the string at some offset. */
 export interface Window {
-  /** It returned after this operation was called, which acts before it; NONE = any time. */
+  /**
+   * An operation that took effect before the append, or NONE. The append returned after its call.
+   */
   readonly after: number;
-  /** It was called before this operation returned, which acts after it. */
+  /** An operation that took effect after the append. The append was called before its return. */
   readonly before: number;
-  /** An append whose answer says that it is the one. */
-  readonly said: number;
+  /** An append whose result says that it extended the string at this offset, or NONE. */
+  readonly claimedBy: number;
 }
 
-/** What the readers of the texts of one put say about the appends that made them, one by one. */
+/** Derives the time bounds of each append in an epoch from the epoch's readers. */
 export class Windows {
   private readonly timeline: Timeline;
   private readonly readers: readonly Reader[];
-  /** For each reader which of it and of those after it returns first. */
+  /** For each reader, the operation that returns first among it and all longer readers. */
   private readonly returnsFirst: Int32Array;
   private next: number = 0;
-  /** What is called last of all that acts before the next append. */
+  /** The latest-called operation that must take effect before the next append. */
   private calledLast: number;
 
-  /** @param readers - by length */
+  /** @param readers - sorted by the length that they observed */
   constructor(timeline: Timeline, put: number, readers: readonly Reader[]) {
     this.timeline = timeline;
     this.readers = readers;
@@ -45,19 +47,19 @@ export class Windows {
     }
   }
 
-  /** The append to the text of a length, which is not the longest; lengths must rise. */
+  /** Returns the bounds of the append at offset `length`. Call it with increasing offsets. */
   at(length: number): Window {
-    let said = NONE;
+    let claimedBy = NONE;
     for (; this.next < this.readers.length; this.next++) {
       const reader = this.readers[this.next]!;
       if (reader.length > length) break;
       if (!reader.appends) this.add(reader.operation);
-      else if (reader.length === length) said = reader.operation;
+      else if (reader.length === length) claimedBy = reader.operation;
     }
-    return { after: this.calledLast, before: this.returnsFirst[this.next]!, said };
+    return { after: this.calledLast, before: this.returnsFirst[this.next]!, claimedBy };
   }
 
-  /** The operation acts before the next append. */
+  /** Records that an operation takes effect before the next append. */
   add(operation: number): void {
     const { callAt } = this.timeline;
     if (this.calledLast === NONE || callAt[operation]! > callAt[this.calledLast]!) {

@@ -1,35 +1,37 @@
 import type { Part } from '../../history/partition.ts';
 import { NEVER } from '../../history/timeline.ts';
 import type { Decision, Evidence } from '../../model/decision.ts';
-import { type OperationText, Words } from '../words.ts';
+import { type OperationText, OperationPhrases } from '../operation-phrases.ts';
 import { Blocks } from './blocks.ts';
-import { type BlockWords, explainConflict } from './explain-conflict.ts';
+import { type BlockPhrases, explainConflict } from './explain-conflict.ts';
 import { explainLostAppend } from './lost-append.ts';
 import { placeBlocks } from './place-blocks.ts';
 
-/** Why blocks are not even placed: the part is illegal, or the algorithm cannot decide it. */
+/** Why block placement is skipped: the part is already illegal, or the algorithm does not apply. */
 export type Problem = Evidence | 'unqualified';
 
-/** An object whose history is decided by blocks; a subclass for each kind of object fills them. */
-export abstract class BlockObject<E> implements BlockWords {
+/**
+ * Base class for objects that are decided with blocks. Each subclass assigns operations to blocks.
+ */
+export abstract class BlockObject<E> implements BlockPhrases {
   readonly blocks: Blocks;
-  readonly words: Words;
+  readonly words: OperationPhrases;
   protected readonly part: Part<unknown, unknown>;
-  /** What each operation has to do with the object. */
+  /** The effect of each operation on the object. */
   protected readonly effects: readonly E[];
 
   constructor(part: Part<unknown, unknown>, effects: readonly E[]) {
     this.part = part;
     this.effects = effects;
     this.blocks = new Blocks(part.timeline);
-    this.words = new Words(part, (operation) => this.textOf(effects[operation]!));
+    this.words = new OperationPhrases(part, (operation) => this.textOf(effects[operation]!));
   }
 
   abstract held(block: number): string;
   abstract law(block: number): string;
   protected abstract textOf(effect: E): OperationText;
 
-  /** @param problem - the first that was found while the blocks were filled */
+  /** Places the blocks and returns the decision, unless filling them already found a `problem`. */
   decide(problem: Problem | undefined): Decision | undefined {
     if (problem === 'unqualified') return undefined;
     if (problem !== undefined) return { verdict: 'illegal', ...problem };

@@ -1,35 +1,37 @@
 import type { Timeline } from '../../history/timeline.ts';
 
-/** No operation, no block. */
+/** Marks the absence of an operation or a block. */
 export const NONE = -1;
 
-/** The block that the state before any operation belongs to; it may have no operations. */
+/** The block of the initial state. It may contain no operations. */
 export const INITIAL_BLOCK = 0;
 
-/** What an operation tells of the state that it found or left. */
+/** The operation observed or produced exactly the state at its rank. */
 export const EXACTLY = 0;
-/** That it had been reached; it may have been left since. Only where there is one block. */
+/** The operation only shows that the state had been reached. Only valid with a single block. */
 export const REACHED = 1;
-/** That it had not been left; it may not have been reached. Only where there is one block. */
+/**
+ * The operation only shows that the state had not been left yet. Only valid with a single block.
+ */
 export const NOT_LEFT = 2;
 
 /**
- * The operations of one object, sorted into blocks.
+ * The operations of one object, grouped into blocks.
  *
- * Where every state of an object is reached at most once, operations that find or leave the same
- * state must act next to each other: the write of a value and the reads of it. So must those of
- * states that are known to follow each other: of a list, the append of the first element, the reads
- * of a list of one, the append of the second. All of these form a **block**. Its operations have
- * **ranks**: lower ones act first, those of one rank in any order.
+ * If every state of an object occurs at most once, then the operations that produce or observe one
+ * state must be adjacent in any linearization, like the write of a value and its reads. The same
+ * holds for states that are known to be consecutive, like the first append to a list, the reads of
+ * the one-element list, and the second append. Such a group is a **block**. Within a block,
+ * operations take effect in order of **rank**, and those with equal rank in any order.
  */
 export class Blocks {
   /** Number of blocks, the initial one included. */
   count: number = 1;
-  /** For each operation its block; {@link NONE} if it is in none. */
+  /** The block of each operation, or {@link NONE}. */
   readonly of: Int32Array;
   readonly ranks: Int32Array;
   readonly tells: Uint8Array;
-  /** Operations that returned and may have acted in any state. */
+  /** Completed operations that are legal in any state, and so belong to no block. */
   readonly free: number[] = [];
 
   constructor({ operationCount }: Timeline) {
@@ -38,30 +40,30 @@ export class Blocks {
     this.tells = new Uint8Array(operationCount);
   }
 
-  /** A new block, without operations. */
+  /** Creates an empty block and returns its number. */
   open(): number {
     return this.count++;
   }
 
-  /** Places an operation in a block; each at most once. */
+  /** Assigns an operation to a block. Each operation may be assigned only once. */
   place(operation: number, block: number, rank: number, tells: number = EXACTLY): void {
     this.of[operation] = block;
     this.ranks[operation] = rank;
     this.tells[operation] = tells;
   }
 
-  /** The operation acts within its interval, in whatever state it finds, and changes nothing. */
+  /** Marks an operation as legal in any state and without effect, so that it needs no block. */
   release(operation: number): void {
     this.free.push(operation);
   }
 
-  /** Is the operation in a block? */
+  /** Returns true if the operation is in a block. */
   has(operation: number): boolean {
     return this.of[operation] !== NONE;
   }
 }
 
-/** The operations of all blocks, block by block, and by rank within a block. */
+/** Returns the operations of all blocks, sorted by block and then by rank. */
 export function inOrder({ count, of, ranks }: Blocks): Int32Array {
   const ranksOf = new Int32Array(count);
   let size = 0;
@@ -71,7 +73,7 @@ export function inOrder({ count, of, ranks }: Blocks): Int32Array {
     size++;
     ranksOf[block] = Math.max(ranksOf[block]!, ranks[operation]! + 1);
   }
-  // A counting sort: blocks and their ranks in one row.
+  // Counting sort, with one slot per rank of each block.
   const firstRank = new Int32Array(count);
   let total = 0;
   for (let block = 0; block < count; block++) {

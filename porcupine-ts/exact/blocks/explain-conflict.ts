@@ -1,43 +1,43 @@
 import type { Timeline } from '../../history/timeline.ts';
 import type { Evidence } from '../../model/decision.ts';
-import type { Words } from '../words.ts';
+import type { OperationPhrases } from '../operation-phrases.ts';
 import { NONE } from './blocks.ts';
 import type { Conflict } from './place-blocks.ts';
 import type { Zones } from './zones.ts';
 
-/** What a kind of object says about its blocks. */
-export interface BlockWords {
-  readonly words: Words;
-  /** What is the case while a block goes on: `the register held "a"`. */
+/** The phrases that an object type provides for explaining a conflict between blocks. */
+export interface BlockPhrases {
+  readonly words: OperationPhrases;
+  /** Describes the state during a block, for example `the register held "a"`. */
   held(block: number): string;
-  /** Why its states do not come back: `"a" was written once`. */
+  /** Explains why the block's state cannot recur, for example `"a" was written once`. */
   law(block: number): string;
-  /** An operation that found all changes of the block in their order, if there is one. */
+  /** Returns an operation that observed all of the block's changes in order, if there is one. */
   witness?(block: number): number;
   isAppend?(operation: number): boolean;
 }
 
-/** The conflict, for people. */
+/** Turns a conflict into a readable explanation. */
 export function explainConflict(
   timeline: Timeline,
   conflict: Conflict,
   zones: Zones,
-  says: BlockWords,
+  phrases: BlockPhrases,
 ): Evidence {
-  if (conflict.kind === 'order') return explainOrder(conflict, says);
+  if (conflict.kind === 'order') return explainOrder(conflict, phrases);
   const { held, other } = conflict;
-  if (conflict.kind === 'overlap') return explainOverlap(held, other, zones, says);
-  return explainInside(timeline, held, other, zones, says);
+  if (conflict.kind === 'overlap') return explainOverlap(held, other, zones, phrases);
+  return explainInside(timeline, held, other, zones, phrases);
 }
 
 function explainOrder(
   { block, earlier, later }: Extract<Conflict, { kind: 'order' }>,
-  says: BlockWords,
+  phrases: BlockPhrases,
 ): Evidence {
-  const { words } = says;
+  const { words } = phrases;
   const bothChange = words.changes(earlier) && words.changes(later);
-  const witness = bothChange ? (says.witness?.(block) ?? NONE) : NONE;
-  const why = witness === NONE ? says.law(block) : `but ${words.did(witness)}`;
+  const witness = bothChange ? (phrases.witness?.(block) ?? NONE) : NONE;
+  const why = witness === NONE ? phrases.law(block) : `but ${words.did(witness)}`;
   return {
     kind: orderKind(words.changes(earlier), words.changes(later)),
     reason:
@@ -48,19 +48,24 @@ function explainOrder(
   };
 }
 
-/** The class of a conflict between an operation and one that came later and should precede it. */
+/** Returns the violation kind for two operations whose real-time order contradicts their ranks. */
 function orderKind(earlierChanges: boolean, laterChanges: boolean): string {
   if (earlierChanges) return laterChanges ? 'effects out of order' : 'effect seen before its cause';
   return laterChanges ? 'old state read after a change' : 'old state read after a newer one';
 }
 
-function explainOverlap(held: number, other: number, zones: Zones, says: BlockWords): Evidence {
-  const { words } = says;
+function explainOverlap(
+  held: number,
+  other: number,
+  zones: Zones,
+  phrases: BlockPhrases,
+): Evidence {
+  const { words } = phrases;
   return {
     kind: 'two states at one time',
     reason:
-      `${words.where}${during(held, zones, says)}, and ${during(other, zones, says)}; ` +
-      says.law(held),
+      `${words.where}${during(held, zones, phrases)}, and ${during(other, zones, phrases)}; ` +
+      phrases.law(held),
     culprit: zones.calledLast[held]!,
     operations: known([...endsOf(held, zones), ...endsOf(other, zones)]),
   };
@@ -71,12 +76,12 @@ function explainInside(
   held: number,
   other: number,
   zones: Zones,
-  says: BlockWords,
+  phrases: BlockPhrases,
 ): Evidence {
-  const { words } = says;
+  const { words } = phrases;
   const opened = zones.calledLast[other]!;
   const closed = zones.returnsFirst[other]!;
-  // One operation that is inside by itself is easier to see than two that enclose an instant.
+  // Prefer naming one operation that lies wholly inside, which is clearer than two that overlap.
   const alone =
     returnAt[opened]! < zones.lastCall(held)
       ? opened
@@ -85,30 +90,30 @@ function explainInside(
         : NONE;
   const between =
     alone === NONE
-      ? `${says.held(other)} at some time from ${words.callStamp(opened)} ` +
+      ? `${phrases.held(other)} at some time from ${words.callStamp(opened)} ` +
         `(${words.did(opened)}) to ${words.returnStamp(closed)} (${words.did(closed)})`
       : `in between ${words.did(alone)} (${words.call(alone)}, ${words.return(alone)})`;
   return {
     kind: 'state read after it was replaced',
-    reason: `${words.where}${during(held, zones, says)}, but ${between}; ${says.law(held)}`,
+    reason: `${words.where}${during(held, zones, phrases)}, but ${between}; ${phrases.law(held)}`,
     culprit: zones.calledLast[held]!,
     operations: known([...endsOf(held, zones), ...(alone === NONE ? [opened, closed] : [alone])]),
   };
 }
 
 /**
- * `the register held "a" from 10 at the latest (client 1 wrote "a") to 50 at the earliest (client 2
- * read "a")`
+ * Describes a block's forward zone, for example `the register held "a" from 10 at the latest
+ * (client 1 wrote "a") to 50 at the earliest (client 2 read "a")`.
  */
-function during(block: number, zones: Zones, says: BlockWords): string {
-  const { words } = says;
+function during(block: number, zones: Zones, phrases: BlockPhrases): string {
+  const { words } = phrases;
   const [first, last] = endsOf(block, zones);
   const start =
     first === NONE
       ? 'the start'
       : `${words.returnStamp(first)} at the latest (${words.did(first)})`;
   const end = `${words.callStamp(last)} at the earliest (${words.did(last)})`;
-  return `${says.held(block)} from ${start} to ${end}`;
+  return `${phrases.held(block)} from ${start} to ${end}`;
 }
 
 function endsOf(block: number, zones: Zones): readonly [number, number] {

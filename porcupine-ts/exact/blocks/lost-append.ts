@@ -1,28 +1,28 @@
 import type { Timeline } from '../../history/timeline.ts';
 import type { Evidence } from '../../model/decision.ts';
-import type { BlockWords } from './explain-conflict.ts';
+import type { BlockPhrases } from './explain-conflict.ts';
 import type { Conflict } from './place-blocks.ts';
 import type { Zones } from './zones.ts';
 
 /**
- * The conflict, if it is that an append had returned, and something later was done to the same list
- * or text that does not have it.
+ * Explains a conflict as a lost append, if an append completed and a later operation does not
+ * reflect it. Otherwise returns undefined.
  */
 export function explainLostAppend(
   timeline: Timeline,
   conflict: Conflict,
   zones: Zones,
-  says: BlockWords,
+  phrases: BlockPhrases,
 ): Evidence | undefined {
   if (conflict.kind !== 'inside') return undefined;
   const { held, other } = conflict;
   const append = zones.returnsFirst[other]!;
-  // Nothing but the append, which nobody saw.
-  if (append !== zones.calledLast[other] || says.isAppend?.(append) !== true) return undefined;
+  // The other block must consist of just one append that was never observed.
+  if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
-  const { words } = says;
+  const { words } = phrases;
   const last = zones.calledLast[held]!;
-  const witness = words.changes(last) ? says.witness?.(held) : last;
+  const witness = words.changes(last) ? phrases.witness?.(held) : last;
   if (witness === undefined || witness < 0) return undefined;
   const lost = `${words.hadDone(append)} (${words.return(append)}) before `;
   const seen =

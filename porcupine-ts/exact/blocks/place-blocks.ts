@@ -2,49 +2,49 @@ import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, inOrder, NONE, NOT_LEFT, REACHED } from './blocks.ts';
 import { Zones } from './zones.ts';
 
-/** Why blocks cannot be placed, by the operations that say so. */
+/** The reason why blocks cannot be ordered. */
 export type Conflict =
-  /** Of one block: `later` has the higher rank and returned before `earlier` was called. */
+  /** Within one block, `later` has the higher rank but returned before `earlier` was called. */
   | {
       readonly kind: 'order';
       readonly block: number;
       readonly earlier: number;
       readonly later: number;
     }
-  /** Each of the two blocks goes on all the time between two instants, and these times overlap. */
+  /** The forward zones of two blocks overlap. */
   | { readonly kind: 'overlap'; readonly held: number; readonly other: number }
-  /** `held` goes on all the time between two instants, and `other` is there in between. */
+  /** Block `other` must take effect inside the forward zone of block `held`. */
   | { readonly kind: 'inside'; readonly held: number; readonly other: number };
 
-/** What came of placing blocks. */
+/** The result of placing blocks: a linearization or a conflict. */
 export type Placement =
   { readonly order: Int32Array } | { readonly conflict: Conflict; readonly zones: Zones };
 
 /**
- * Is there an order of all operations in which each block is in one piece, by rank, and the initial
- * one, if it has operations, comes first? The algorithm of Gibbons & Korach ("Testing shared
- * memories", 1997, §4.2) for registers whose values are unique, for blocks of any kind.
+ * Finds an order of all operations in which each block is contiguous and sorted by rank, and the
+ * initial block comes first. This generalises the algorithm of Gibbons & Korach ("Testing shared
+ * memories", 1997, §4.2) for registers with unique values.
  *
- * **Within a block**, an operation acts after those of lower ranks, so it must not return before
- * one of these is called. That is enough: let each act as soon as it and all of lower rank have
- * been called. (1)
+ * **Condition 1.** Within a block, an operation takes effect after those of lower rank, so it must
+ * not return before any of them is called. This is sufficient within a block: each operation can
+ * take effect as soon as it and all lower ranks have been called.
  *
- * **The zone** of a block lies between the first return f of its operations and their last call s.
- * If f < s, it is a *forward* zone: one operation acts before f and one after s, so the block goes
- * on all the time from f to s. Otherwise it is a *backward* zone: all its operations are open from
- * s to f, and could all act at one instant of that time. The initial block begins before
- * everything: its f is at -1.
+ * **Zones.** A block's zone lies between the first return f and the last call s of its operations.
+ * If f < s, it is a *forward* zone: one operation takes effect before f and one after s, so the
+ * block spans all of f to s. Otherwise it is a *backward* zone: all its operations are in progress
+ * from s to f, and can take effect together at any instant in that range. The initial block has f =
+ * -1.
  *
- * **Necessary:** (1); that forward zones are disjoint, since no two blocks go on at one time; and
- * that no backward zone lies inside a forward one: of its operations one acts after s and one
- * before f, hence on the two sides of the other block, and then it is not in one piece.
+ * **Necessary conditions.** Condition 1 must hold. Forward zones must be disjoint, because two
+ * blocks cannot be active at once. No backward zone may lie inside a forward zone, because it would
+ * split the forward block in two.
  *
- * **Sufficient:** the operations of a forward block act as in (1), but not before the last instant
- * before f; so the last of them acts at the first instant after s. Those of a backward block act
- * together, at an instant of its zone that is in no forward zone. There is one: either its very
- * beginning, or the end of the forward zone that covers the beginning. So no two blocks mix.
+ * **These are sufficient.** The operations of a forward block take effect as in condition 1, but no
+ * earlier than just before f, so the last one takes effect just after s. Those of a backward block
+ * take effect together, at an instant of its zone that is outside all forward zones: either its
+ * start, or the end of the forward zone that covers its start. No two blocks then interleave.
  *
- * O(n log n): it sorts numbers, and else is linear.
+ * It takes O(n log n) for sorting, and is otherwise linear.
  */
 export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
   const chains = inOrder(blocks);
@@ -57,7 +57,7 @@ export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
   return { order: orderOf(timeline, blocks, { chains, zones, gaps, turns }) };
 }
 
-/** Finds the first gap in which each operation can act, its block taken by itself. */
+/** Computes each operation's earliest gap within its own block, or finds a rank conflict. */
 function actInRankOrder(
   { callAt, returnAt }: Timeline,
   { of, ranks, tells }: Blocks,
@@ -67,7 +67,7 @@ function actInRankOrder(
   let conflict: Extract<Conflict, { kind: 'order' }> | undefined;
   let block = NONE;
   let rank = NONE;
-  /** The operations of lower ranks, and of this one too, that are called last. */
+  /** The latest-called operation among the lower ranks. `latest` includes the current rank too. */
   let below = NONE;
   let latest = NONE;
   for (const operation of chains) {
@@ -82,7 +82,7 @@ function actInRankOrder(
     const call = callAt[operation]!;
     const binding = below === NONE || tells[operation] === NOT_LEFT ? NONE : callAt[below]!;
     gaps[operation] = Math.max(call, binding);
-    // Of several conflicts, the one that is complete first.
+    // Of several conflicts, report the one that becomes certain first.
     if (returnAt[operation]! < binding) {
       if (conflict === undefined || binding < callAt[conflict.earlier]!) {
         conflict = { kind: 'order', block, earlier: below, later: operation };
@@ -95,7 +95,7 @@ function actInRankOrder(
   return conflict;
 }
 
-/** The blocks that have operations, in the order in which they act; gaps of backward ones. */
+/** The non-empty blocks in linearization order, and the gap chosen for each backward block. */
 interface Turns {
   readonly blocks: Int32Array;
   readonly gaps: Int32Array;
@@ -117,7 +117,7 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // In one gap: what is left of a forward block comes first.
+      // Within one gap, the end of a forward block comes before any backward block.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -126,7 +126,7 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
   return { blocks: Int32Array.from(sorted, (key) => key % count), gaps };
 }
 
-/** For each gap the block whose forward zone it is in. */
+/** Returns, for each gap, the block whose forward zone covers it, or a conflict if two overlap. */
 function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   const starts = new Int32Array(gapCount + 1).fill(NONE);
   for (let block = 0; block < zones.count; block++) {
@@ -146,7 +146,7 @@ function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   return cover;
 }
 
-/** All that is known when every block has its turn. */
+/** The intermediate results from which the final order is built. */
 interface Plan {
   readonly chains: Int32Array;
   readonly zones: Zones;
@@ -155,8 +155,8 @@ interface Plan {
 }
 
 /**
- * The operations in the order in which they act. In one gap: first those that must act before a
- * state is left, then the blocks, then those that must act after a state was reached.
+ * Builds the linearization. Within one gap, NOT_LEFT operations come first, then the blocks, then
+ * REACHED operations.
  */
 function orderOf({ callAt }: Timeline, blocks: Blocks, plan: Plan): Int32Array {
   const { chains, zones, gaps, turns } = plan;

@@ -1,12 +1,12 @@
 import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, INITIAL_BLOCK, NONE } from './blocks.ts';
 
-/** Between which instants the blocks act; see `placeBlocks`. */
+/** The zone of each block, bounded by its first return and its last call. See `placeBlocks`. */
 export class Zones {
   readonly count: number;
-  /** For each block its operation that returned first; {@link NONE} of the initial block. */
+  /** For each block, the operation that returned first. {@link NONE} for the initial block. */
   readonly returnsFirst: Int32Array;
-  /** For each block its operation that was called last; {@link NONE} if the block is empty. */
+  /** For each block, the operation that was called last. {@link NONE} if the block is empty. */
   readonly calledLast: Int32Array;
   private readonly timeline: Timeline;
 
@@ -29,24 +29,24 @@ export class Zones {
     }
   }
 
-  /** Has the block no operations? */
+  /** Returns true if the block has no operations. */
   isEmpty(block: number): boolean {
     return this.calledLast[block] === NONE;
   }
 
-  /** Position of the first return; -1 of the initial block, which begins before everything. */
+  /** Returns the position of the block's first return, or -1 for the initial block. */
   firstReturn(block: number): number {
     const first = this.returnsFirst[block]!;
     return first === NONE ? -1 : this.timeline.returnAt[first]!;
   }
 
-  /** Position of the last call; -1 if the block is empty. */
+  /** Returns the position of the block's last call, or -1 if the block is empty. */
   lastCall(block: number): number {
     const last = this.calledLast[block]!;
     return last === NONE ? -1 : this.timeline.callAt[last]!;
   }
 
-  /** Does the block go on all the time from its first return to its last call? */
+  /** Returns true if the block must span the whole time from its first return to its last call. */
   isForward(block: number): boolean {
     return this.firstReturn(block) < this.lastCall(block);
   }

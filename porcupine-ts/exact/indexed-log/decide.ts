@@ -4,17 +4,17 @@ import type { Decision } from '../../model/decision.ts';
 import { IndexedLog, type LogEffect } from './indexed-log.ts';
 
 /**
- * Decides logs whose appends answer their index by one block (see `placeBlocks`): the entries in
- * order, each after the one before it, with the reads of the whole log and of single entries
- * between them. Holes, that is entries that must exist and that no append claims, are filled with
- * pending appends.
+ * Decides a history of a log whose appends return their index, using a single block (see
+ * `placeBlocks`). The block contains the appends in index order, with the reads between them.
+ * Entries that must exist but that no completed append claims (holes) are filled with pending
+ * appends.
  *
- * Does not qualify: an append that returned, and nobody knows with which index.
+ * Returns undefined if a completed append has an unknown index.
  *
- * O(n log n), and linear in the number of entries read.
+ * It takes O(n log n) and is linear in the number of entries read.
  *
- * @param effectOf - indices count from 1
- * @param firstIndex - what people call the first index
+ * @param effectOf - returns effects with one-based indices
+ * @param firstIndex - the number of the first index, as used in messages
  */
 export function decideIndexedLog<I, O>(
   part: Part<I, O>,

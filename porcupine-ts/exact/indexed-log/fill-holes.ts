@@ -1,15 +1,15 @@
 import { NONE } from '../blocks/blocks.ts';
 
-/** A place in the log whose entry exists, and of which nobody said that it is theirs. */
+/** A log index that must hold an entry, but that no completed append has claimed. */
 export interface Hole {
   readonly index: number;
-  /** What was read there; undefined if nobody read it. */
+  /** The value that was read at this index. Undefined if it was never read. */
   readonly found: { readonly value: unknown } | undefined;
-  /** Position before which its append must have been called. */
+  /** Timeline position before which the entry's append must have been called. */
   readonly deadline: number;
 }
 
-/** An append that may fill any hole. */
+/** A pending append that may fill a hole. */
 export interface Filler {
   readonly operation: number;
   readonly value: unknown;
@@ -17,15 +17,15 @@ export interface Filler {
 }
 
 /**
- * Which append fills which hole, as operations by hole; or the hole that stays empty.
+ * Matches holes with fillers. Returns the operation for each hole, or a hole that cannot be filled.
  *
- * A filler fits a hole if it was called before the deadline, and holds what was read there. Holes
- * that were read choose first, from the lowest, each the filler that was called *last*: if some
- * solution takes an earlier one, the two can be exchanged, since deadlines grow with the index.
- * So the earliest ones are left for the holes that nobody read, of which the lowest takes the
- * earliest, by the same exchange.
+ * A filler fits a hole if it was called before the deadline and has the value that was read there.
+ * Holes that were read choose first, lowest index first, and each takes the fitting filler that was
+ * called *last*. This is safe because deadlines grow with the index, so any solution that uses an
+ * earlier filler can swap the two. That leaves the earliest fillers for the unread holes, which
+ * take them in order.
  *
- * @param holes - by index; deadlines never fall
+ * @param holes - sorted by index, with non-decreasing deadlines
  */
 export function fillHoles(
   holes: readonly Hole[],
@@ -40,7 +40,7 @@ export function fillHoles(
   }
   const taken = new Set<Filler>();
   const filled = holes.map(() => NONE);
-  /** For each value how many fillers were called in time, and those of them that are left. */
+  /** For each value, the number of fillers called before the deadline, and those still unused. */
   const inTime = new Map<unknown, { count: number; readonly left: Filler[] }>();
   for (const [nth, { found, deadline }] of holes.entries()) {
     if (found === undefined) continue;

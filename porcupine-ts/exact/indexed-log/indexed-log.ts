@@ -1,28 +1,28 @@
 import type { Part } from '../../history/partition.ts';
 import { EXACTLY, INITIAL_BLOCK, NONE, NOT_LEFT, REACHED } from '../blocks/blocks.ts';
 import type { Evidence } from '../../model/decision.ts';
-import { brief, type OperationText } from '../words.ts';
+import { brief, type OperationText } from '../operation-phrases.ts';
 import { fillHoles, type Hole } from './fill-holes.ts';
 import { BlockObject } from '../blocks/block-object.ts';
 
-/** What an operation has to do with a log. Indices count from 1. */
+/** The effect of an operation on a log. Indices start at 1. */
 export type LogEffect =
-  /** `index` undefined = unknown. */
+  /** `index` is undefined if the append's result is unknown. */
   | { readonly kind: 'append'; readonly value: unknown; readonly index: number | undefined }
-  /** `value` null = there was no entry. */
+  /** `value` is null if there was no entry at the index. */
   | { readonly kind: 'get'; readonly value: unknown; readonly index: number }
   | { readonly kind: 'read'; readonly values: readonly unknown[] }
-  /** Does nothing that anybody could see. */
+  /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
 
-/** What the operations say about the entries of a log, and the block that they form. */
+/** Derives a log's entries from the operations, and arranges the operations in one block. */
 export class IndexedLog extends BlockObject<LogEffect> {
-  /** What people call the first index. */
+  /** The number of the first index, as used in messages. */
   private readonly firstIndex: number;
   /** Number of entries that must exist. */
   private length: number = 0;
-  /** By index, from 1 on: an operation that tells the entry, and the append that claims it. */
-  private teller: Int32Array = new Int32Array(0);
+  /** For each one-based index, an operation that reveals its value. `claimed` has its append. */
+  private revealedBy: Int32Array = new Int32Array(0);
   private claimed: Int32Array = new Int32Array(0);
   private values: unknown[] = [];
 
@@ -47,7 +47,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
     });
   }
 
-  /** Finds out what is at each index; two operations may say different things. */
+  /** Determines the value at each index. Returns evidence if two operations disagree. */
   findEntries(): Evidence | undefined {
     const { effects, words } = this;
     let witness = NONE;
@@ -72,7 +72,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
         operations: [witness],
       };
     }
-    this.teller = new Int32Array(this.length + 1).fill(NONE);
+    this.revealedBy = new Int32Array(this.length + 1).fill(NONE);
     this.claimed = new Int32Array(this.length + 1).fill(NONE);
     this.values = Array.from(this.claimed, () => undefined);
     for (const [operation, effect] of effects.entries()) {
@@ -82,7 +82,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
     return undefined;
   }
 
-  /** Places all operations in the one block. */
+  /** Assigns all operations to the single block. */
   fillBlock(): Evidence | undefined {
     const { blocks, claimed } = this;
     const problem = this.claimHoles();
@@ -107,25 +107,26 @@ export class IndexedLog extends BlockObject<LogEffect> {
     switch (effect.kind) {
       case 'append':
         return (
-          this.claim(operation, effect.index!) ?? this.tell(operation, effect.index!, effect.value)
+          this.claim(operation, effect.index!) ??
+          this.recordValue(operation, effect.index!, effect.value)
         );
       case 'get':
         if (effect.value === null) return undefined;
-        return this.tell(operation, effect.index, effect.value);
+        return this.recordValue(operation, effect.index, effect.value);
       case 'read':
-        return this.tellAll(operation, effect.values);
+        return this.recordValues(operation, effect.values);
       case 'nothing':
         return undefined;
     }
   }
 
-  private tellAll(operation: number, read: readonly unknown[]): Evidence | undefined {
-    const { values, teller } = this;
+  private recordValues(operation: number, read: readonly unknown[]): Evidence | undefined {
+    const { values, revealedBy } = this;
     for (let index = 1; index <= read.length; index++) {
       const value = read[index - 1];
-      // Hot: all reads together may be much longer than the history.
-      if (values[index] === value && teller[index] !== NONE) continue;
-      const problem = this.tell(operation, index, value);
+      // Fast path, because the total length of all reads can far exceed the length of the history.
+      if (values[index] === value && revealedBy[index] !== NONE) continue;
+      const problem = this.recordValue(operation, index, value);
       if (problem !== undefined) return problem;
     }
     return undefined;
@@ -144,11 +145,11 @@ export class IndexedLog extends BlockObject<LogEffect> {
     };
   }
 
-  private tell(operation: number, index: number, value: unknown): Evidence | undefined {
-    const { teller, values, words } = this;
-    const other = teller[index]!;
+  private recordValue(operation: number, index: number, value: unknown): Evidence | undefined {
+    const { revealedBy, values, words } = this;
+    const other = revealedBy[index]!;
     if (other === NONE) {
-      teller[index] = operation;
+      revealedBy[index] = operation;
       values[index] = value;
       return undefined;
     }
@@ -163,9 +164,9 @@ export class IndexedLog extends BlockObject<LogEffect> {
     };
   }
 
-  /** Finds pending appends for the entries that nobody claims. */
+  /** Assigns pending appends to the entries that no completed append claims. */
   private claimHoles(): Evidence | undefined {
-    const { claimed, effects, teller } = this;
+    const { claimed, effects, revealedBy } = this;
     if (!claimed.subarray(1).includes(NONE)) return undefined;
     const { callAt } = this.part.timeline;
     const fillers = effects.flatMap((effect, operation) =>
@@ -177,7 +178,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
     const holes: Hole[] = [];
     for (let index = 1; index <= this.length; index++) {
       if (claimed[index] !== NONE) continue;
-      const found = teller[index] === NONE ? undefined : { value: this.values[index] };
+      const found = revealedBy[index] === NONE ? undefined : { value: this.values[index] };
       holes.push({ index, found, deadline: this.part.timeline.returnAt[first[index]!]! });
     }
     const filled = fillHoles(holes, fillers);
@@ -186,7 +187,10 @@ export class IndexedLog extends BlockObject<LogEffect> {
     return undefined;
   }
 
-  /** For each index the operation that shows an entry there or beyond and returned first. */
+  /**
+   * For each index, returns the earliest-returning operation that proves the log is at least that
+   * long.
+   */
   private firstBeyond(): Int32Array {
     const { returnAt } = this.part.timeline;
     const first = new Int32Array(this.length + 1).fill(NONE);
@@ -206,7 +210,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
 
   private cannotFill({ index, found }: Hole, first: number): Evidence {
     const { words } = this;
-    const teller = this.teller[index]!;
+    const revealedBy = this.revealedBy[index]!;
     const what = found === undefined ? 'an entry' : brief(found.value);
     return {
       kind: 'entry that nobody appended',
@@ -214,7 +218,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
         `${words.where}${words.did(first)} (${words.return(first)}), so there is ${what} ` +
         `${this.at(index)}, but by then no append can have put it there`,
       culprit: first,
-      operations: teller === NONE || teller === first ? [first] : [teller, first],
+      operations: revealedBy === NONE || revealedBy === first ? [first] : [revealedBy, first],
     };
   }
 
@@ -254,7 +258,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
   }
 }
 
-/** How many entries it proves to exist, and which one it found or left, if it is one. */
+/** Returns the log length that an effect proves, and the index that it refers to (1 if none). */
 function reachOf(effect: LogEffect): { readonly length: number; readonly index: number } {
   if (effect.kind === 'read') return { length: effect.values.length, index: 1 };
   if (effect.kind === 'append') return { length: effect.index!, index: effect.index! };

@@ -11,27 +11,27 @@ import { randomSource } from '../../testing/random-source.ts';
 import { harmedHistory } from '../../testing/versioned-kv-history.ts';
 
 const models = { strict: versionedKvModel, lab: versionedKvLabModel };
-/** The brute force tries every order: seven operations are enough for it. */
-const ORACLE_MAX = 7;
-/** The deep tests draw more. */
+/** Maximum history size for the brute-force oracle, which tries every order. */
+const MAX_ORACLE_SIZE = 7;
+/** The deep tests configure more runs. */
 const numRuns = 3 * (fc.readConfigureGlobal().numRuns ?? 100);
 
 interface Comparison {
   readonly flavour: 'strict' | 'lab';
   readonly runs: number;
   readonly options: fc.Arbitrary<LoopOptions>;
-  /** Budget of the general search; what it leaves undecided is not compared. */
+  /** Step budget of the general search. Histories that it cannot decide are not compared. */
   readonly maxSteps: number;
 }
 
-/** Compares, and answers how often the exact algorithm gave which verdict. */
+/** Compares the algorithms, and returns how often the exact one gave each verdict. */
 function compare({ flavour, runs, options, maxSteps }: Comparison) {
   const model = models[flavour];
   const exact = { ok: 0, illegal: 0, unknown: 0 };
   const varieties = fc.record({
     flavour: fc.constant(flavour),
     keys: fc.constantFrom(1, 1, 2),
-    // The lab's gets tell only the value: with few values the versions cannot be told.
+    // In the lab flavour gets only report values, so few distinct values make versions ambiguous.
     values: fc.constantFrom(...(flavour === 'strict' ? [2, 3, 50] : [3, 1000, 1e6])),
   });
   fc.assert(
@@ -44,7 +44,7 @@ function compare({ flavour, runs, options, maxSteps }: Comparison) {
       const searched = checkOperations(model, history, { algorithm: 'search', maxSteps });
       if (searched.verdict === 'unknown') return;
       expect(verdict).toBe(searched.verdict);
-      if (history.length <= ORACLE_MAX) {
+      if (history.length <= MAX_ORACLE_SIZE) {
         expect(verdict).toBe(isLinearizable(model, history) ? 'ok' : 'illegal');
       }
       if (steps === 0) exact[verdict]++;
@@ -54,7 +54,7 @@ function compare({ flavour, runs, options, maxSteps }: Comparison) {
   return exact;
 }
 
-/** Culprit and evidence are of the key that is illegal, few, and each is named once. */
+/** Asserts that the evidence is small, has no duplicates, and belongs to the illegal key. */
 function expectRightPlace(
   violation: Violation<VersionedKvInput, VersionedKvOutput>,
   history: readonly { readonly input: VersionedKvInput }[],
@@ -95,7 +95,7 @@ describe.each(['strict', 'lab'] as const)('%s: the exact algorithm agrees', (fla
     expect(illegal).toBeGreaterThan(0.1 * numRuns);
   });
 
-  test('with the search on histories of many clients, where that decides', () => {
+  test('with the search on histories of many clients, if the search finishes', () => {
     const options = loops([200, 2000], [20, 50]).map((loop) => ({ ...loop, pendingPercent: 0 }));
     const runs = numRuns / 10;
     const { ok, illegal } = compare({ flavour, runs, options, maxSteps: 10_000 });
@@ -104,10 +104,7 @@ describe.each(['strict', 'lab'] as const)('%s: the exact algorithm agrees', (fla
   });
 });
 
-/**
- * The history with nothing but the evidence, and the other puts as if they were pending, unless
- * they were refused.
- */
+/** Returns only the evidence, plus the other puts that were not rejected as pending operations. */
 function relaxed(history: readonly VersionedKvOperation[], kept: readonly number[]) {
   return history.flatMap((operation, index) => {
     if (kept.includes(index)) return [operation];

@@ -6,36 +6,36 @@ import { noPlaceReason } from './reasons.ts';
 import type { Sweep } from './sweep.ts';
 import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
-/** At most so many operations are named. */
-const EVIDENCE_MAX = 6;
+/** Maximum number of operations that an explanation names. */
+const MAX_EVIDENCE = 6;
 
 /**
- * The last resort of the explanations: the version at which the sweep was stuck, the gaps in which
- * it can have been created, and the operations that then bound the transition to the next one. No
- * two of them exclude each other: refused puts, which prove one thing or another, do it together.
+ * The fallback explanation, used when no pair of operations conflicts and the cause is a
+ * combination of rejected puts. It lists the version at which the sweep got stuck, when that
+ * version can have been created, and the operations that constrain the next version.
  */
 export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sweep): Evidence {
   const { version } = sweep;
-  const say = (index: number) => claimOf(table.part, table.claims, index);
+  const claimAt = (index: number) => claimOf(table.part, table.claims, index);
   const created = creationPhrase(table, sweep);
   const named: number[] = [];
   const phrases = created === undefined ? [] : [created];
   const name = (index: number, phrase: (index: number) => string): void => {
-    if (index === NONE || named.includes(index) || named.length === EVIDENCE_MAX) return;
+    if (index === NONE || named.includes(index) || named.length === MAX_EVIDENCE) return;
     named.push(index);
     phrases.push(phrase(index));
   };
-  const whole = (index: number): string => `${claimed(say(index))} (${span(say(index))})`;
+  const whole = (index: number): string => `${claimed(claimAt(index))} (${span(claimAt(index))})`;
   for (const put of bindingRefusals(table, sweep, version)) name(put, whole);
   const writers = writersAt(table, version);
   if (writers.length === 0) phrases.push(`nobody else may have written version ${version + 1}`);
   for (const put of writers.slice(0, 2)) {
     name(put, (index) => {
-      const may = say(index).claim === WROTE ? 'wrote' : 'may have written';
-      return `${who(say(index))} ${may} version ${version + 1} (${span(say(index))})`;
+      const may = claimAt(index).claim === WROTE ? 'wrote' : 'may have written';
+      return `${who(claimAt(index))} ${may} version ${version + 1} (${span(claimAt(index))})`;
     });
   }
-  // What bounds the version itself.
+  // Add the operations that constrain the stuck version itself.
   for (const put of version > 0 ? bindingRefusals(table, sweep, version - 1) : []) name(put, whole);
   name(bounds.earliestBy[version + 1]!, whole);
   name(bounds.latestBy[version + 1]!, whole);
@@ -43,11 +43,13 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
   name(bounds.earliestBy[version]!, whole);
   name(bounds.latestBy[version]!, whole);
   const [culprit] = named;
-  const key = keyOf(say(culprit!));
+  const key = keyOf(claimAt(culprit!));
   return { ...noPlaceReason(key, version + 1, phrases), culprit: culprit!, operations: named };
 }
 
-/** `version 7 was created between 100 and 105`; undefined for version 0. */
+/**
+ * Returns a phrase like `version 7 was created between 100 and 105`, or undefined for version 0.
+ */
 function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefined {
   const { version, frontiers } = sweep;
   if (version === 0) return undefined;
@@ -67,7 +69,8 @@ function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefine
 }
 
 /**
- * For each possible creation of the version, the first to return of the refusals called after it.
+ * For each possible creation time of a version, returns the first-returning rejected put called
+ * after it.
  */
 function bindingRefusals(
   { part, claims, firstPut, puts }: VersionTable,
@@ -94,7 +97,7 @@ function writersAt(table: VersionTable, version: number): number[] {
   return writers;
 }
 
-/** The get of the version that was called last. */
+/** Returns the latest-called get that observed a version. */
 function lastSeen({ part, claims }: VersionTable, version: number): number {
   const { callAt } = part.timeline;
   let last = NONE;

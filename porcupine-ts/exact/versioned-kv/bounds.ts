@@ -4,27 +4,26 @@ import { START } from './frontier.ts';
 import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
 /**
- * For each version, what single operations prove about when it was created.
+ * For each version v, the bounds on its creation time T_v that single operations imply.
  *
- * Bounds are inherited: what was there after version w had been created was there after all before
- * it, and a version is never created before one below it. What refused puts prove is left out, as
- * far as they prove one thing *or* another.
+ * Bounds propagate between versions, because versions are created in order. Rejected puts are
+ * ignored where they only imply that one of two conditions holds.
  */
 export interface Bounds {
-  /** T_v is not before this gap; {@link NEVER}: there is no put that can have created v. */
+  /** The earliest gap for T_v, or {@link NEVER} if no put can have created v. */
   readonly earliest: Int32Array;
-  /** The operation that was called then: a get that saw a lower version, or a creator. */
+  /** The operation whose call sets `earliest`: a get of a lower version, or a possible creator. */
   readonly earliestBy: Int32Array;
-  /** T_v is not after this gap; {@link NEVER}: nothing shows that v existed. */
+  /** The latest gap for T_v, or {@link NEVER} if nothing shows that v existed. */
   readonly latest: Int32Array;
   /**
-   * The operation that returned then and had seen or written version v or a higher one; or which
-   * was the last to return of the puts that may have written it, where it must have been written.
+   * The operation whose return sets `latest`. It observed or wrote version v or higher, or is the
+   * last to return among the puts that may have written a required version.
    */
   readonly latestBy: Int32Array;
 }
 
-/** Finds the bounds of all versions. */
+/** Computes the bounds of all versions. */
 export function boundVersions(table: VersionTable): Bounds {
   const rows = table.writer.length;
   const bounds: Bounds = {

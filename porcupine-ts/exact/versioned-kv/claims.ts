@@ -7,55 +7,54 @@ import type {
   VersionedPutOutput,
 } from './operation.ts';
 
-/** The part of a versioned key/value history that is about one key. */
+/** The operations on one key of a versioned key/value history. */
 export interface VersionedKvPart {
   readonly operations: OperationList<VersionedKvInput, VersionedKvOutput>;
   /** The order of their calls and returns. */
   readonly timeline: Timeline;
 }
 
-/** By which of the two models: `versioned-kv` or `versioned-kv-lab`. */
+/** The model to apply: `strict` for `versioned-kv`, or `lab` for `versioned-kv-lab`. */
 export type Flavour = 'strict' | 'lab';
 
 /**
- * What an operation claims about the versions of its key: one of the constants below, or 0 for
- * nothing, as a get whose answer is not known.
+ * What an operation's result implies about its key's version. It is one of the constants below, or
+ * 0 if it implies nothing, as for a get with an unknown result.
  */
 export type Claim = number;
-/** A get that saw a version. */
+/** A get that observed a version. */
 export const SAW: Claim = 1;
-/** A put that answered OK: it created the version after the one that it names. */
+/** A put that returned OK, so it created the version after the one that it specified. */
 export const WROTE: Claim = 2;
-/** A put that answered ErrVersion: the key was not at the version that it names. */
+/** A put that returned ErrVersion, so the key was not at the version that it specified. */
 export const REFUSED: Claim = 3;
-/** A put that answered ErrNoKey: the key was at version 0. */
+/** A put that returned ErrNoKey, so the key was at version 0. */
 export const FOUND_NO_KEY: Claim = 4;
-/** A put that returned without telling its effect, with ErrMaybe or nobody knows what. */
+/** A put that returned ErrMaybe or an unknown result, so it may or may not have written. */
 export const UNSURE: Claim = 5;
 /** A put that never returned. */
 export const MAY_WRITE: Claim = 6;
-/** Something that is wrong in whatever state the key is. */
+/** An operation whose result is wrong in every state. */
 export const IMPOSSIBLE: Claim = 7;
 
-/** A version that the key cannot come to: there are too few puts, or it is no natural number. */
+/** Marks a version that the key cannot reach, because it is invalid or there are too few puts. */
 export const UNREACHABLE: number = -1;
-/** A value that is not known to belong to one version. */
+/** Marks a value that may belong to more than one version. */
 const AMBIGUOUS = -2;
 
-/** For each operation of a part: what it claims, and of which version. */
+/** The claim, version and value of each operation in a part, as parallel arrays. */
 export interface Claims {
   readonly flavour: Flavour;
   readonly claim: Uint8Array;
-  /** The version that a get saw, or that a put names; {@link UNREACHABLE}, or at most n. */
+  /** The version that a get observed or a put specified, or {@link UNREACHABLE}. */
   readonly version: Int32Array;
-  /** The value that a get read or a put would write; here, where it is near to the others. */
+  /** The value that a get read or a put would write, copied here for memory locality. */
   readonly value: readonly string[];
 }
 
 /**
- * Reads the operations of a part. Undefined if the versions cannot be told: the lab's gets tell
- * only values, and one of them read a value that can have belonged to several versions. So it is
- * with puts of unknown errors, too.
+ * Extracts the claims of a part. Returns undefined if a put has an unknown error code, or if the
+ * versions are ambiguous. That can happen in the lab flavour, where gets only report values.
  */
 export function readClaims(part: VersionedKvPart, flavour: Flavour): Claims | undefined {
   const { operations } = part;
@@ -88,7 +87,7 @@ function reachable(version: number, operationCount: number): number {
   return isVersion(version) && version <= operationCount ? version : UNREACHABLE;
 }
 
-/** What a put that returned claims; undefined if the error is none that a put answers. */
+/** Returns the claim of a completed put, or undefined if its error code is not valid for a put. */
 export function claimOfPut(
   err: VersionedPutOutput['err'] | undefined,
   version: number,
@@ -98,17 +97,17 @@ export function claimOfPut(
   if (err === 'ErrVersion') return REFUSED;
   if (err === 'ErrMaybe' || err === undefined) return UNSURE;
   if (err !== 'ErrNoKey') return undefined;
-  // With version 0, a put creates the key; and the official tests know no ErrNoKey from a put.
+  // A put at version 0 creates the key, and the official tests never accept ErrNoKey from a put.
   return flavour === 'lab' || version === 0 ? IMPOSSIBLE : FOUND_NO_KEY;
 }
 
-/** What a get claims, by the strict model. */
+/** Returns the claim of a get under the strict model. */
 export function claimOfGet({ value, version, err }: VersionedGetOutput): Claim {
   const possible = version === 0 ? err === 'ErrNoKey' && value === '' : err === 'OK';
   return possible ? SAW : IMPOSSIBLE;
 }
 
-/** Can a key ever have this version? */
+/** Returns true if `version` is a non-negative integer. */
 export function isVersion(version: number): boolean {
   return Number.isSafeInteger(version) && version >= 0;
 }
@@ -118,7 +117,7 @@ function readStrictGet(claims: Claims, index: number, output: VersionedGetOutput
   claims.version[index] = reachable(output.version, claims.claim.length);
 }
 
-/** Finds the versions by the values. False if one of them is ambiguous. */
+/** Infers the version of each get from its value. Returns false if a value is ambiguous. */
 function readLabGets({ operations }: VersionedKvPart, { claim, version }: Claims): boolean {
   const versionOf = new Map<string, number>([['', 0]]);
   for (let index = 0; index < operations.length; index++) {

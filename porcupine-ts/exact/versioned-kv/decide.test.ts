@@ -7,7 +7,7 @@ import { done, pending } from '../../testing/build-history.ts';
 
 type Times = readonly [client: number, call: number, end: number];
 
-/** A get that saw a version, of the value that is usual here: `v3` for version 3. */
+/** Builds a get that observed a version, by default with the value `v3` for version 3. */
 const get = (
   [client, call, end]: Times,
   version: number,
@@ -30,11 +30,11 @@ const put = (
 const open = (client: number, call: number, version: number): VersionedKvOperation =>
   pending(client, call, { op: 'put', key: 'x', value: `v${version + 1}`, version });
 
-/** Puts of client 0 that create the versions 1 to `count`, each in 10 units of time. */
+/** Builds puts by client 0 that create versions 1 to `count`, one every 10 time units. */
 const versions = (count: number): VersionedKvOperation[] =>
   Array.from({ length: count }, (_, index) => put([0, 10 * index, 10 * index + 5], index));
 
-/** The reason in the strict model; or `ok` or, by the general search, its verdict. */
+/** Returns the strict model's explanation, or the verdict if it is ok or needed a search. */
 function strict(...history: readonly VersionedKvOperation[]): string {
   const { verdict, steps, violation } = checkOperations(versionedKvModel, history);
   expect(steps).toBe(0);
@@ -46,8 +46,8 @@ function lab(...history: readonly VersionedKvOperation[]): string {
   return steps > 0 ? `searched: ${verdict}` : (violation?.reason ?? verdict);
 }
 
-describe('single answers', () => {
-  test('that are right for no state', () => {
+describe('single results are illegal', () => {
+  test('if they are wrong in every state', () => {
     expect(strict(get([1, 0, 1], 0, 'a'))).toBe(
       'client 1\'s get of key "x" answered ErrNoKey with value "a" and version 0, which is never ' +
         'right',
@@ -59,7 +59,7 @@ describe('single answers', () => {
     expect(lab(put([1, 0, 1], 4, 'ErrNoKey'))).toContain('the official tests expect ErrVersion');
   });
 
-  test('about versions that do not come to be, however large their numbers', () => {
+  test('if they refer to an unreachable version, however large', () => {
     expect(strict(...versions(1), get([1, 20, 21], 2 ** 40))).toBe(
       'client 1 read version 1099511627776 of key "x", which nobody wrote',
     );
@@ -73,7 +73,7 @@ describe('single answers', () => {
 });
 
 describe('gets', () => {
-  test('see the version before or after a put that is open', () => {
+  test('may see the version before or after a concurrent put', () => {
     const history = [...versions(1), put([1, 10, 20], 1), get([2, 11, 12], 2), get([3, 13, 14], 2)];
     expect(strict(...history)).toBe('ok');
     expect(strict(...history, get([4, 11, 12], 1))).toBe('ok');
@@ -83,7 +83,7 @@ describe('gets', () => {
     );
   });
 
-  test('of one version have the value that was written', () => {
+  test('must return the value that was written at their version', () => {
     expect(strict(...versions(2), get([1, 20, 21], 2, 'b'))).toBe(
       'client 1 read value "b" at version 2 of key "x", but client 0 wrote "v2"',
     );
@@ -97,7 +97,7 @@ describe('gets', () => {
     );
   });
 
-  test('see nothing that was not written yet, or never', () => {
+  test('cannot see a version that is written later or never', () => {
     expect(strict(put([0, 5, 6], 0), get([1, 1, 3], 1))).toBe(
       'client 1 read version 1 of key "x" (returned at 3) before the put that wrote version 1, ' +
         'by client 0, was called (at 5)',
@@ -110,7 +110,7 @@ describe('gets', () => {
     );
   });
 
-  test('find a key that exists', () => {
+  test('must find a key that exists', () => {
     expect(strict(...versions(1), get([1, 7, 8], 0))).toBe(
       'client 1 found no key "x" (called at 7) after client 0\'s put at version 0 had been OK ' +
         '(returned at 5)',
@@ -120,7 +120,7 @@ describe('gets', () => {
 });
 
 describe('puts', () => {
-  test('create a version once', () => {
+  test('cannot create the same version twice', () => {
     expect(strict(put([3, 0, 9], 0), put([7, 1, 5], 0, 'OK', 'b'))).toBe(
       'two OK puts at version 0 of key "x": by client 3 (called at 0, returned at 9) and client ' +
         '7 ' +
@@ -128,14 +128,14 @@ describe('puts', () => {
     );
   });
 
-  test('come one after another', () => {
+  test('must take effect in version order', () => {
     expect(strict(put([1, 10, 12], 0), put([2, 5, 8], 1))).toBe(
       'client 2\'s put at version 1 of key "x" was OK (returned at 8) before the put that wrote ' +
         'version 1, by client 1, was called (at 10)',
     );
   });
 
-  test('are refused with ErrVersion before or after their version, but not during it', () => {
+  test('may get ErrVersion before or after their version, but not during it', () => {
     const during = (call: number, end: number) =>
       strict(...versions(3), put([1, call, end], 2, 'ErrVersion'));
     expect(during(5, 14)).toBe('ok');
@@ -154,7 +154,7 @@ describe('puts', () => {
     ).toContain('client 2 still saw version 1 (called at 9)');
   });
 
-  test('are refused with ErrVersion by a key that exists, in the strict model', () => {
+  test('only get ErrVersion from an existing key, in the strict model', () => {
     const early = [put([1, 0, 2], 7, 'ErrVersion'), put([0, 3, 4], 0)];
     expect(strict(...early)).toBe(
       'client 1\'s put at version 7 of key "x" was refused with ErrVersion (returned at 2) ' +
@@ -163,17 +163,17 @@ describe('puts', () => {
     );
     expect(lab(...early)).toBe('ok');
     expect(strict(put([1, 0, 2], 7, 'ErrVersion'))).toContain('but nobody wrote version 1');
-    // Before version 1 there was no key, so it has to have been left.
+    // There is no version before 1, so ErrVersion at version 1 requires version 2.
     const first = [put([0, 0, 9], 0), put([1, 1, 8], 1, 'ErrVersion')];
     expect(strict(...first)).toContain('but the key was at no later version yet');
     expect(lab(...first)).toBe('ok');
     expect(lab(put([1, 0, 2], 0, 'ErrVersion'))).toContain('there was no such key all the time');
   });
 
-  test('are told ErrNoKey only before the key exists', () => {
-    const told = (call: number) => strict(...versions(2), put([1, call, 30], 2, 'ErrNoKey'));
-    expect(told(5)).toBe('ok');
-    expect(told(6)).toBe(
+  test('only get ErrNoKey before the key exists', () => {
+    const verdictAt = (call: number) => strict(...versions(2), put([1, call, 30], 2, 'ErrNoKey'));
+    expect(verdictAt(5)).toBe('ok');
+    expect(verdictAt(6)).toBe(
       'client 1\'s put at version 2 of key "x" was refused with ErrNoKey (called at 6) after ' +
         "client 0's put at version 0 had been OK (returned at 5)",
     );
@@ -181,17 +181,17 @@ describe('puts', () => {
 });
 
 describe('puts of unknown effect', () => {
-  test('may have had it or not, and are chosen by the value that was read', () => {
+  test('may or may not have written, as determined by the value that was read', () => {
     const either = [put([1, 0, 5], 0, 'ErrMaybe', 'a'), put([2, 0, 5], 0, 'ErrMaybe', 'b')];
     expect(strict(...either, get([3, 6, 7], 1, 'b'), put([3, 8, 9], 1))).toBe('ok');
-    // Version 0 has to be left, by one of them.
+    // One of the two puts must have created version 1.
     expect(strict(...either, get([3, 6, 7], 0))).toContain('there was no such key all the time');
     expect(strict(...either, get([3, 6, 7], 1, 'c'))).toContain(
       'but the 2 puts that may have written it had other values',
     );
   });
 
-  test('have it before they return, but at any time if they are pending', () => {
+  test('take effect before they return, or at any time if they are pending', () => {
     const late = [get([2, 6, 7], 0), get([2, 8, 9], 1)];
     expect(strict(open(1, 0, 0), ...late)).toBe('ok');
     expect(strict(put([1, 0, 5], 0, 'ErrMaybe'), ...late)).toBe(
@@ -203,13 +203,13 @@ describe('puts of unknown effect', () => {
     expect(strict(noOutput, ...late)).toContain('had ended (returned at 5)');
   });
 
-  test('that leave no place only together are named, with what they bound', () => {
+  test('are all named if they only conflict in combination', () => {
     const history = [
       put([0, 0, 5], 0),
-      // Version 1 was there before: so it was left by 18.
+      // Version 1 existed before this call, so it must be over by time 18.
       put([1, 10, 18], 1, 'ErrMaybe', 'a'),
       put([2, 8, 40], 1),
-      // Version 3 was created later: so version 2 was not there by 20.
+      // Version 3 was created later, so version 2 cannot have existed at time 20.
       put([3, 20, 21], 2, 'ErrVersion'),
       put([4, 22, 50], 2),
     ];
@@ -228,8 +228,8 @@ describe('puts of unknown effect', () => {
   });
 });
 
-describe("the lab's gets, which tell only the value", () => {
-  test('tell the version if every value was written at one version', () => {
+describe("the lab's gets, which only report the value,", () => {
+  test('reveal the version if every value was written at one version', () => {
     const stale = [...versions(2), get([1, 16, 17], 1)];
     expect(lab(...stale)).toBe(
       'client 1 read "v1" (version 1) of key "x" (called at 16) after client 0\'s put at version ' +
@@ -250,7 +250,7 @@ describe("the lab's gets, which tell only the value", () => {
   });
 });
 
-test('pending puts are in the order only if they are needed', () => {
+test('pending puts are only in the linearization if they are needed', () => {
   const history = [open(1, 0, 0), open(2, 0, 0), get([3, 2, 3], 1), put([3, 4, 5], 1, 'ErrMaybe')];
   const { linearization } = checkOperations(versionedKvModel, history);
   expect(linearization).toEqual([[expect.any(Number), 2, 3]]);

@@ -6,15 +6,14 @@ import { buildVersionTable } from './version-table.ts';
 import { linearize } from './witness.ts';
 
 /**
- * Decides one key of a versioned key/value store in time that is linear in the number of its
- * operations, once they are ordered, and independent of the number of clients.
+ * Decides the history of one key in a versioned key/value store. Once the operations are sorted,
+ * this takes linear time, regardless of the number of clients.
  *
- * Versions grow by one with every write, so a linearization is told by when each version was
- * created. What the operations say about that are bounds of a version's creation by that of the one
- * before, and so the possible gaps are found version by version; see `Frontier`.
+ * Every write increments the version, so a linearization is determined by when each version was
+ * created. Each operation bounds one version's creation time relative to the previous version's, so
+ * the feasible times can be computed version by version. See `Frontier`.
  *
- * @returns undefined if the versions that gets saw cannot be told from their values, in the lab's
- *   flavour
+ * @returns undefined if, in the lab flavour, the versions cannot be inferred from the values
  */
 export function decideVersionedKv(part: VersionedKvPart, flavour: Flavour): Decision | undefined {
   const claims = readClaims(part, flavour);

@@ -17,7 +17,7 @@ import {
 import type { Sweep } from './sweep.ts';
 import { type Contradiction, NONE, type VersionTable } from './version-table.ts';
 
-/** Why a contradiction is one. */
+/** Explains a contradiction that holds regardless of timing. */
 export function explainContradiction(
   part: VersionedKvPart,
   claims: Claims,
@@ -26,18 +26,18 @@ export function explainContradiction(
   const second = claimOf(part, claims, later);
   if (earlier === later) return evidence(impossibleReason(second), later);
   const first = claimOf(part, claims, earlier);
-  // Of a read and a put, the read is the one that is wrong.
+  // If a read and a put disagree, blame the read.
   const isRead = first.claim === SAW && second.claim === WROTE;
   const [culprit, other] = isRead ? [earlier, later] : [later, earlier];
   return evidence(contradictionReason(first, second), culprit, other);
 }
 
 /**
- * Why the versions have no place in time: a pair of operations in the wrong order, if there is one;
- * or a refused put that found the version that it names, and the operations that show it; or all
- * that bounds the transition at which the sweep was stuck.
+ * Explains why the versions cannot be placed in time. It looks for a pair of operations in the
+ * wrong order, then for a put that was rejected although its version matched, and otherwise lists
+ * all constraints on the transition where the sweep got stuck.
  *
- * @param sweep - one that is not complete
+ * @param sweep - a sweep that did not complete
  */
 export function explainSweep(table: VersionTable, sweep: Sweep): Evidence {
   const bounds = boundVersions(table);
@@ -54,9 +54,10 @@ function wrongOrder(table: VersionTable, bounds: Bounds): Evidence | undefined {
     if (earliest[version] === NEVER) return missing(table, version);
     if (earliest[version]! <= latest[version]!) continue;
     const [late, early] = [earliestBy[version]!, latestBy[version]!];
-    const [lateSaid, earlySaid] = [say(table, late), say(table, early)];
-    const need = earlySaid.claim === UNSURE ? [neediest(table, earlySaid.version + 1)] : [];
-    const [needing] = need.map((index) => say(table, index));
+    const [lateSaid, earlySaid] = [claimAt(table, late), claimAt(table, early)];
+    const need =
+      earlySaid.claim === UNSURE ? [operationRequiring(table, earlySaid.version + 1)] : [];
+    const [needing] = need.map((index) => claimAt(table, index));
     if (lateSaid.claim === SAW || lateSaid.claim === FOUND_NO_KEY) {
       return evidence(staleReason(lateSaid, earlySaid, needing), late, early, ...need);
     }
@@ -65,22 +66,22 @@ function wrongOrder(table: VersionTable, bounds: Bounds): Evidence | undefined {
   return undefined;
 }
 
-/** The operation that needs the version most directly, and that nobody wrote it. */
+/** Explains that an operation requires a version that no put can have written. */
 function missing(table: VersionTable, version: number): Evidence {
   const { part, claims, reader, firstPut, puts } = table;
-  const needing = neediest(table, version);
+  const needing = operationRequiring(table, version);
   const others: number[] = [];
   if (needing === reader[version]) {
     for (let at = firstPut[version - 1]!; at < firstPut[version]!; at++) {
       if (claims.claim[puts[at]!] !== REFUSED) others.push(puts[at]!);
     }
   }
-  const told = others.map((put) => claimOf(part, claims, put));
-  const reason = missingReason(say(table, needing), version, told);
+  const otherClaims = others.map((put) => claimOf(part, claims, put));
+  const reason = missingReason(claimAt(table, needing), version, otherClaims);
   return evidence(reason, needing, ...others.slice(0, 3));
 }
 
-function neediest({ claims, reader, writer }: VersionTable, version: number): number {
+function operationRequiring({ claims, reader, writer }: VersionTable, version: number): number {
   for (let above = version; above < reader.length; above++) {
     if (reader[above] !== NONE) return reader[above]!;
     if (writer[above] !== NONE) return writer[above]!;
@@ -102,15 +103,15 @@ function wrongRefusal(table: VersionTable, bounds: Bounds): Evidence | undefined
     const since = version <= first ? NONE : latestBy[version]!;
     const until = earliest[version + 1] === NEVER ? NONE : earliestBy[version + 1]!;
     const [sinceSaid, untilSaid] = [since, until].map((index) =>
-      index === NONE ? undefined : say(table, index),
+      index === NONE ? undefined : claimAt(table, index),
     );
     const others = [since, until].filter((index) => index !== NONE);
-    return evidence(refusedReason(say(table, put), sinceSaid, untilSaid), put, ...others);
+    return evidence(refusedReason(claimAt(table, put), sinceSaid, untilSaid), put, ...others);
   }
   return undefined;
 }
 
-function say({ part, claims }: VersionTable, index: number): ClaimedOperation {
+function claimAt({ part, claims }: VersionTable, index: number): ClaimedOperation {
   return claimOf(part, claims, index);
 }
 

@@ -7,7 +7,7 @@ import { Spans } from './spans.ts';
 const LAST_GAP = 12;
 const gap = fc.integer({ min: 0, max: LAST_GAP });
 
-/** The gaps of some operations, by call; one in five is pending. */
+/** Generates the spans of some operations in call order. One in five is pending. */
 const spans = (max: number): fc.Arbitrary<Spans> =>
   fc.array(fc.tuple(gap, gap, fc.nat(4)), { maxLength: max }).map((pairs) => {
     const result = new Spans();
@@ -30,7 +30,7 @@ const summary: fc.Arbitrary<VersionSummary> = fc.record({
   refusals: spans(4),
 });
 
-/** The conditions as they are written down, one by one. */
+/** Checks the constraints directly from their definitions. */
 const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }: VersionSummary) =>
   now <= next &&
   now <= seenBy &&
@@ -41,8 +41,8 @@ const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }
 const written = (next: number, { writers }: VersionSummary): boolean =>
   writers.calls.some((call, index) => call <= next && next <= writers.lasts[index]!);
 
-test('the frontier is what the conditions allow, version after version', () => {
-  // Nothing but a pending put can write after the last gap, so one gap there stands for all.
+test('the frontier equals the gaps that the constraints allow, at each version', () => {
+  // Only a pending put can write after the last gap, so one extra gap represents all later ones.
   const candidates = Array.from({ length: LAST_GAP + 2 }, (_, index) => index);
   let emptied = 0;
   fc.assert(

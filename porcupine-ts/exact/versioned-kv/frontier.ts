@@ -2,66 +2,69 @@ import { NEVER } from '../../history/timeline.ts';
 import { Intervals } from './intervals.ts';
 import type { Spans } from './spans.ts';
 
-/** Before the first gap: version 0 is there from the start. */
+/** The position before the first gap. Version 0 exists from there on. */
 export const START: number = -1;
 
 /**
- * Everything that a history says about how long version v of a key was there: about T_v, the gap in
- * which it was created, and T_{v+1}, the gap in which the next one was.
+ * The constraints on the lifetime of version v of a key, which lasts from the gap T_v in which it
+ * was created to the gap T_{v+1} in which the next version was.
  */
 export interface VersionSummary {
-  /** T_v is not later: the first last gap among the gets that saw v. `NEVER` if there is none. */
+  /**
+   * Upper bound on T_v: the earliest final gap of a get that observed v. `NEVER` if there is none.
+   */
   readonly seenBy: number;
   /**
-   * T_{v+1} is not earlier: the last call of the gets that saw v and, for version 0, of the puts
-   * that were told there was no such key. `START` if there is none.
+   * Lower bound on T_{v+1}: the latest call of a get that observed v or, for version 0, of a put
+   * that returned ErrNoKey. `START` if there is none.
    */
   readonly keptUntil: number;
   /**
-   * T_{v+1} is not later, whatever T_v is: the first last gap among the operations that saw that
-   * v had been left. Those are, besides what {@link refusals} tells of:
+   * Upper bound on T_{v+1} that is independent of T_v: the earliest final gap of an operation that
+   * proves that v was over, or `NEVER`. Apart from {@link refusals}, those operations are:
    *
-   * - for version 0, every put that was refused with ErrVersion where that means that the key
-   *   exists (`versioned-kv`), whatever its version;
-   * - for version 1, those of them that named version 1: before version 1 there was no key.
-   *
-   * `NEVER` if there is none.
+   * - for version 0, every put that returned ErrVersion, if that implies that the key exists (as in
+   *   `versioned-kv`);
+   * - for version 1, those of them that specified version 1, because no earlier version exists.
    */
   readonly leftBy: number;
   /**
-   * The puts one of which created v + 1 if anything did, by call: the one that answered OK, alone;
-   * or else those whose effect is not known, with the value that was read at v + 1 if one was.
+   * The puts that may have created v + 1, in call order. This is the put that returned OK if there
+   * is one. Otherwise it is the puts with unknown effect whose value matches any read of v + 1.
    */
   readonly writers: Spans;
   /**
-   * The returned puts at v that may have had no effect, by call: each of them created v + 1, or was
-   * called before v existed (T_v >= call), or had its effect after v was left (T_{v+1} <= last
-   * gap). A writer may be one of them, since it satisfies the third condition; a pending put never
-   * is.
+   * The completed puts at v that may have had no effect, in call order. Each one either created v +
+   * 1, was called before v existed (T_v >= call), or took effect after v was over (T_{v+1} <= final
+   * gap). A possible writer can be listed here too, because it satisfies the third condition.
+   * Pending puts are never listed.
    */
   readonly refusals: Spans;
 }
 
 /**
- * The gaps in which the current version of one key can have been created, given all that is known
- * of it and of the versions before it.
+ * The set of gaps in which the current version v of a key can have been created, given the
+ * constraints on it and on all earlier versions.
  *
- * For any T_v in the frontier of v, the part of the history about the versions up to v - 1 has a
- * linearization in which v is created there, and for no other. Versions are handed in one after
- * another, from version 0 on, each as soon as all that touches it is known; so a frontier can
- * follow a running history as well as sweep a finished one. A step takes time in proportion to the
- * operations in the summaries of this version and the one before, whatever the number of clients.
+ * A gap is in the frontier exactly if the history up to version v - 1 has a linearization that
+ * creates v there. Versions are processed in order, each as soon as all its operations are known,
+ * so this works both online and on a finished history. A step takes time proportional to the
+ * operations on this version and the previous one, regardless of the number of clients.
  *
  * Gaps are integers from 0 up to, but not including, `NEVER`.
  */
 export class Frontier {
-  /** v, the version that the frontier is about. */
+  /** The current version, v. */
   version: number = 0;
-  /** Where T_v can be; never empty. */
+  /** The feasible gaps for T_v. Never empty. */
   gaps: Intervals = new Intervals();
-  /** Scratch of a step: for each refusal, the first last gap of it and of those called later. */
+  /**
+   * Scratch space: for each rejected put, the earliest final gap among it and those called later.
+   */
   private readonly firstLastFrom: number[] = [];
-  /** Scratch of a step: where T_{v+1} can be by the refusals, by the writers, and by both. */
+  /**
+   * Scratch space: the gaps for T_{v+1} allowed by the rejected puts, by the writers, and by both.
+   */
   private readonly allowed: Intervals = new Intervals();
   private readonly writable: Intervals = new Intervals();
   private next: Intervals = new Intervals();
@@ -71,8 +74,8 @@ export class Frontier {
   }
 
   /**
-   * Can v be the last version? The earliest T_v for which nothing about v needs a next one, or
-   * undefined. The history is linearizable if nothing is known of any later version, either.
+   * Returns the earliest T_v for which v can be the final version, or undefined if it cannot be. If
+   * it can, and no operation requires a later version, the history is linearizable.
    */
   restingGap({ seenBy, leftBy, refusals }: VersionSummary): number | undefined {
     if (leftBy !== NEVER) return undefined;
@@ -82,8 +85,8 @@ export class Frontier {
   }
 
   /**
-   * Goes on to v + 1. False if there is no gap in which it can have been created: the history is
-   * not linearizable unless v is the last version; the frontier stays where it was.
+   * Advances to version v + 1. Returns false, leaving the frontier unchanged, if v + 1 cannot have
+   * been created in any gap. The history is then only linearizable if v is the final version.
    */
   advance(summary: VersionSummary): boolean {
     this.allowByRefusals(summary);
@@ -100,9 +103,9 @@ export class Frontier {
   }
 
   /**
-   * For one candidate t of T_v, T_{v+1} lies between t and the first last gap of the refusals
-   * called after t. Over the t between two such calls the upper bound is the same, so the earliest
-   * t speaks for all of them: there are no more intervals than refusals, plus one.
+   * Computes the gaps for T_{v+1} that the rejected puts allow. For a candidate T_v = t, they range
+   * from t to the earliest final gap of the rejected puts called after t. That bound only changes
+   * at those calls, so there is at most one more interval than there are rejected puts.
    */
   private allowByRefusals({ seenBy, leftBy, refusals }: VersionSummary): void {
     const { firstLastFrom, allowed, gaps } = this;

@@ -1,11 +1,11 @@
 /** A set of integers as disjoint closed intervals in ascending order. */
 export class Intervals {
-  /** Of these, the first `count` are meant: the arrays are kept when the set is cleared. */
+  /** Only the first `count` elements are valid, because the arrays are reused after `clear`. */
   readonly lows: number[] = [];
   readonly highs: number[] = [];
   count: number = 0;
 
-  /** Adds [low, high], which may be empty; the lows have to come in ascending order. */
+  /** Adds the interval [low, high], which may be empty. Calls must have ascending `low`. */
   add(low: number, high: number): void {
     if (low > high) return;
     const last = this.count - 1;
@@ -22,7 +22,7 @@ export class Intervals {
     this.count = 0;
   }
 
-  /** Becomes the set of what is in both others. */
+  /** Replaces this set with the intersection of `a` and `b`. */
   intersect(a: Intervals, b: Intervals): void {
     this.clear();
     let i = 0;
@@ -34,7 +34,7 @@ export class Intervals {
     }
   }
 
-  /** The smallest element that is not below `bound`. */
+  /** Returns the smallest element that is at least `bound`. */
   firstFrom(bound: number): number | undefined {
     for (let index = 0; index < this.count; index++) {
       if (this.highs[index]! >= bound) return Math.max(this.lows[index]!, bound);

@@ -1,13 +1,13 @@
 import type { Operation } from '../../history/operation.ts';
 import { COUNT, oneOf, operationProblem, type OperationShape, TEXT } from '../../model/shape.ts';
 
-/** Read a key. */
+/** Reads a key. */
 export interface VersionedGet {
   readonly op: 'get';
   readonly key: string;
 }
 
-/** Write a key if it has been written exactly `version` times; 0 = it does not exist. */
+/** Writes a key if its version is `version`. Version 0 means that the key does not exist. */
 export interface VersionedPut {
   readonly op: 'put';
   readonly key: string;
@@ -18,7 +18,7 @@ export interface VersionedPut {
 /** Operations of the versioned key/value server of 6.5840 lab 2. */
 export type VersionedKvInput = VersionedGet | VersionedPut;
 
-/** Answer to a get; with `ErrNoKey` the value is `''` and the version 0. */
+/** The result of a get. With `ErrNoKey`, the value is `''` and the version is 0. */
 export interface VersionedGetOutput {
   readonly value: string;
   readonly version: number;
@@ -26,20 +26,20 @@ export interface VersionedGetOutput {
 }
 
 /**
- * Answer to a put. `ErrMaybe` comes from the clerk and never from the server: a retransmission was
- * refused, and an earlier transmission may be the reason.
+ * The result of a put. `ErrMaybe` comes from the clerk, never from the server. It means that a
+ * retry was rejected, possibly because an earlier attempt succeeded.
  */
 export interface VersionedPutOutput {
   readonly err: 'OK' | 'ErrVersion' | 'ErrNoKey' | 'ErrMaybe';
 }
 
-/** Answers of the versioned key/value server. */
+/** The results of versioned key/value operations. */
 export type VersionedKvOutput = VersionedGetOutput | VersionedPutOutput;
 
 /** An operation of a versioned key/value history. */
 export type VersionedKvOperation = Operation<VersionedKvInput, VersionedKvOutput>;
 
-/** One key: its value, and how often it was written. Version 0 = the key does not exist. */
+/** A key's value and the number of times it was written. Version 0 means that it does not exist. */
 export interface VersionedKvState {
   readonly value: string;
   readonly version: number;
@@ -59,27 +59,27 @@ const SHAPES: Readonly<Record<string, OperationShape>> = {
   },
 };
 
-/** What is wrong with the shape of an operation, in words, or undefined. */
+/** Describes what is wrong with an operation's shape, or returns undefined if it is valid. */
 export function versionedKvProblem(input: unknown, output: unknown): string | undefined {
   return operationProblem(SHAPES, input, output);
 }
 
-/** The state after a put whose version matches. */
+/** Returns the state after a put whose version matches. */
 export function written(state: VersionedKvState, put: VersionedPut): VersionedKvState {
   return { value: put.value, version: state.version + 1 };
 }
 
-/** Key of a state: the version ends at the first colon, so no two states share one. */
+/** Returns a unique string for a state. It is unambiguous because a version contains no colon. */
 export function versionedKvStateKey(state: VersionedKvState): string {
   return `${state.version}:${state.value}`;
 }
 
-/** Does the answer prove that nothing was written? True for gets and for refused puts. */
+/** Returns true if the result proves that nothing was written, as for gets and rejected puts. */
 export function isVersionedKvReadOnly(input: VersionedKvInput, output: VersionedKvOutput): boolean {
   return input.op === 'get' || output.err === 'ErrVersion' || output.err === 'ErrNoKey';
 }
 
-/** `put("x", "a", version 3) -> ErrVersion` */
+/** Formats an operation, for example `put("x", "a", version 3) -> ErrVersion`. */
 export function describeVersionedKv(
   input: VersionedKvInput,
   output: VersionedKvOutput | undefined,
@@ -94,7 +94,7 @@ export function describeVersionedKv(
   return `${call} -> ${JSON.stringify(output.value)}, version ${output.version}, ${output.err}`;
 }
 
-/** `"a", version 3` */
+/** Formats a state, for example `"a", version 3`. */
 export function describeVersionedKvState(state: VersionedKvState): string {
   return state.version === 0
     ? 'no such key'

@@ -1,4 +1,4 @@
-import { calledAt, returnedAt } from '../../history/when.ts';
+import { calledAt, returnedAt } from '../../history/format-time.ts';
 import type { VersionedGetOutput, VersionedKvOperation, VersionedPut } from './operation.ts';
 import {
   type Claim,
@@ -13,16 +13,16 @@ import {
   WROTE,
 } from './claims.ts';
 
-/** An operation with what its answer claims, for the text of a reason. */
+/** An operation together with its claim, for use in explanations. */
 export interface ClaimedOperation {
   readonly operation: VersionedKvOperation;
   readonly claim: Claim;
-  /** The version that it saw, or that it names. */
+  /** The version that the operation observed or specified. */
   readonly version: number;
   readonly flavour: Flavour;
 }
 
-/** What an operation of a part claims. */
+/** Returns an operation of a part together with its claim. */
 export function claimOf(part: VersionedKvPart, claims: Claims, index: number): ClaimedOperation {
   return {
     operation: part.operations.at(index)!,
@@ -32,21 +32,21 @@ export function claimOf(part: VersionedKvPart, claims: Claims, index: number): C
   };
 }
 
-/** Longer texts are cut: a reason is one line. */
-const QUOTE_MAX = 40;
+/** Longer strings are truncated, so that an explanation fits on one line. */
+const MAX_QUOTE_LENGTH = 40;
 
-/** `"a"` */
+/** Quotes a string, truncating it if it is long. */
 export function quote(text: string): string {
-  if (text.length <= QUOTE_MAX) return JSON.stringify(text);
-  return `${JSON.stringify(text.slice(0, QUOTE_MAX))}...`;
+  if (text.length <= MAX_QUOTE_LENGTH) return JSON.stringify(text);
+  return `${JSON.stringify(text.slice(0, MAX_QUOTE_LENGTH))}...`;
 }
 
-/** `client 3` */
+/** Names an operation's client, for example `client 3`. */
 export function who({ operation }: ClaimedOperation): string {
   return `client ${String(operation.clientId)}`;
 }
 
-/** `key "x"` */
+/** Names an operation's key, for example `key "x"`. */
 export function keyOf({ operation }: ClaimedOperation): string {
   return `key ${quote(operation.input.key)}`;
 }
@@ -56,20 +56,20 @@ export function valueOf({ operation: { input, output } }: ClaimedOperation): str
   return quote(input.op === 'put' ? input.value : (output as VersionedGetOutput).value);
 }
 
-/** `called at 1, returned at 5` */
+/** Describes an operation's timing, for example `called at 1, returned at 5`. */
 export function span({ operation }: ClaimedOperation): string {
   const end =
     operation.return === undefined ? 'never returned' : `returned at ${returnedAt(operation)}`;
   return `called at ${calledAt(operation)}, ${end}`;
 }
 
-/** `client 4's put at version 7 of key "x"` */
+/** Names a put, for example `client 4's put at version 7 of key "x"`. */
 export function putOf(put: ClaimedOperation): string {
   const { version } = put.operation.input as VersionedPut;
   return `${who(put)}'s put at version ${version} of ${keyOf(put)}`;
 }
 
-/** What it claims, of which key: `client 3 read version 7 of key "x"`. */
+/** Describes a claim with its key, for example `client 3 read version 7 of key "x"`. */
 export function claimed(subject: ClaimedOperation): string {
   if (subject.claim !== SAW) return `${putOf(subject)} ${outcome(subject)}`;
   const { version, flavour } = subject;
@@ -78,8 +78,8 @@ export function claimed(subject: ClaimedOperation): string {
 }
 
 /**
- * What it had claimed, when the key has been named before: `client 3 had read version 7`. Puts that
- * were unsure come in as the last that may have written their version.
+ * Describes an earlier claim without its key, for example `client 3 had read version 7`. A put with
+ * unknown effect is described as the last put that may have written its version.
  */
 export function hadClaimed(subject: ClaimedOperation): string {
   const { operation, claim } = subject;
@@ -91,7 +91,9 @@ export function hadClaimed(subject: ClaimedOperation): string {
     : `the last put that may have written version ${version + 1}, by ${who(subject)}, had ended`;
 }
 
-/** `version 7`; the lab's gets tell no version, so it is added to their value. */
+/**
+ * Describes what a get observed: `version 7`, or in the lab flavour its value and inferred version.
+ */
 function seen(get: ClaimedOperation): string {
   const { version } = get.operation.output as VersionedGetOutput;
   if (get.flavour === 'strict') return `version ${version}`;

@@ -1,17 +1,17 @@
 import type { VersionedGetOutput } from './operation.ts';
-import { calledAt, returnedAt } from '../../history/when.ts';
+import { calledAt, returnedAt } from '../../history/format-time.ts';
 import type { Evidence } from '../../model/decision.ts';
 import { type Claim, FOUND_NO_KEY, REFUSED, SAW, UNSURE, WROTE } from './claims.ts';
 import { claimed, hadClaimed, keyOf, putOf, quote, span, valueOf, who } from './phrases.ts';
 import type { ClaimedOperation } from './phrases.ts';
 
-/** Why a history is illegal, in words; see `Evidence`. */
+/** The kind and explanation of a violation. See `Evidence`. */
 export type Reason = Pick<Evidence, 'kind' | 'reason'>;
 
 const NEVER_WRITTEN = 'read of something that nobody wrote';
 const OTHER_VALUE = 'read of another value than was written';
 
-/** An operation that is wrong whatever the others are. */
+/** Explains an operation that is wrong regardless of all others. */
 export function impossibleReason(wrong: ClaimedOperation): Reason {
   const { operation, claim, flavour } = wrong;
   if (claim === SAW)
@@ -41,7 +41,7 @@ export function impossibleReason(wrong: ClaimedOperation): Reason {
   };
 }
 
-/** Two operations that exclude each other whenever they took place. */
+/** Explains two operations that contradict each other regardless of their timing. */
 export function contradictionReason(earlier: ClaimedOperation, later: ClaimedOperation): Reason {
   const key = keyOf(earlier);
   if (earlier.claim === WROTE && later.claim === WROTE) {
@@ -70,10 +70,10 @@ export function contradictionReason(earlier: ClaimedOperation, later: ClaimedOpe
 }
 
 /**
- * An operation that saw a version, and was called after another one had seen or made a later one.
+ * Explains an operation that observed a version after another had already observed or created a
+ * later one.
  *
- * @param needing - shows that there was a later one at all, where the other one is a put that only
- *   may have made it
+ * @param needing - proves that the later version existed, if `early` only may have created it
  */
 export function staleReason(
   late: ClaimedOperation,
@@ -92,8 +92,8 @@ export function staleReason(
 }
 
 /**
- * An operation that had seen or made a version, or a later one, before its creator was called;
- * `needing` as above.
+ * Explains an operation that observed or created a version before that version's creator was
+ * called. `needing` is as in {@link staleReason}.
  */
 export function prematureReason(
   early: ClaimedOperation,
@@ -125,8 +125,8 @@ function prematureKind(claim: Claim): string {
 }
 
 /**
- * An operation that needs version `missing`, which nobody wrote; `others` are the puts at the
- * version before it, which had other values than the one that was read.
+ * Explains an operation that requires version `missing`, which no put wrote. `others` are the puts
+ * at the previous version, whose values differ from the one that was read.
  */
 export function missingReason(
   needing: ClaimedOperation,
@@ -155,12 +155,12 @@ export function missingReason(
 }
 
 /**
- * A put that was refused, or may have been, although the key was at the version that it names from
- * its call to its return.
+ * Explains a put that was, or may have been, rejected although the key had the specified version
+ * for its whole duration.
  *
- * @param since - saw or made that version before the call; undefined if nothing had to
- * @param until - was called after the return and still saw that version, or was the first that may
- *   have written the next one; undefined if nobody wrote a next one
+ * @param since - observed or created that version before the put's call; undefined if not needed
+ * @param until - was called after the put's return and still observed that version, or is the first
+ * possible writer of the next; undefined if there is no next version
  */
 export function refusedReason(
   refused: ClaimedOperation,
@@ -197,7 +197,7 @@ function untilPhrase(version: number, until: ClaimedOperation | undefined): stri
   return `${who(until)} ${put} version ${version + 1} ${call}`;
 }
 
-/** The last resort: the bounds of a transition, one by one, which leave no gap for it. */
+/** The fallback explanation, which lists the constraints that leave no time for a transition. */
 export function noPlaceReason(key: string, version: number, bounds: readonly string[]): Reason {
   return {
     kind: 'no place for a transition',

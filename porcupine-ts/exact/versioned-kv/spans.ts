@@ -1,14 +1,14 @@
 /**
- * The gaps in which some operations can have taken effect, from their calls to their last gaps (the
- * one before the return; `NEVER` if they are pending). See `Timeline` for what a gap is.
+ * The ranges of gaps in which operations can take effect, each from its call to its final gap. The
+ * final gap is the one before the return, or `NEVER` if it is pending. `Timeline` defines gaps.
  */
 export class Spans {
-  /** Of these, the first `count` are meant: the arrays are kept when the spans are cleared. */
+  /** Only the first `count` elements are valid, because the arrays are reused after `clear`. */
   readonly calls: number[] = [];
   readonly lasts: number[] = [];
   count: number = 0;
 
-  /** Adds an operation; they have to come in order of their calls. */
+  /** Adds an operation. Operations must be added in call order. */
   push(call: number, last: number): void {
     this.calls[this.count] = call;
     this.lasts[this.count] = last;

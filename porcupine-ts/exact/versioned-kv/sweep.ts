@@ -4,19 +4,19 @@ import { Intervals } from './intervals.ts';
 import { Spans } from './spans.ts';
 import { addRefusals, addWriters, type VersionTable } from './version-table.ts';
 
-/** How the sweep ended. */
+/** The result of sweeping through a key's versions. */
 export interface Sweep {
-  /** Could every version come after the one before, with nothing left to explain? */
+  /** True if all required versions could be placed, so that the history is linearizable. */
   readonly complete: boolean;
   /** The last version that could be created. */
   readonly version: number;
-  /** If complete: T_v for each version v up to that one, not yet made consistent. */
+  /** The feasible creation gaps of each version reached, before a consistent choice is made. */
   readonly frontiers: Frontiers;
-  /** If complete: the gap in which the last version was created. */
+  /** The gap in which the last version was created. Only valid if `complete` is true. */
   readonly restingGap: number;
 }
 
-/** The frontiers of all versions, one after another. */
+/** The frontiers of all versions, concatenated. */
 export interface Frontiers {
   /** The gaps of version v are the intervals `first[v]` to `first[v + 1] - 1`. */
   readonly first: number[];
@@ -24,7 +24,7 @@ export interface Frontiers {
   readonly highs: number[];
 }
 
-/** What the table says of one version, written into `summary`, which is used again and again. */
+/** A reusable {@link VersionSummary} that is loaded from the table for one version at a time. */
 export class Summary implements VersionSummary {
   seenBy: number = NEVER;
   keptUntil: number = START;
@@ -43,7 +43,9 @@ export class Summary implements VersionSummary {
   }
 }
 
-/** Takes the frontier from version to version, until it can rest or is stuck. */
+/**
+ * Advances the frontier version by version, until it reaches a valid final version or gets stuck.
+ */
 export function sweepVersions(table: VersionTable): Sweep {
   const frontier = new Frontier();
   const frontiers: Frontiers = { first: [0], lows: [], highs: [] };

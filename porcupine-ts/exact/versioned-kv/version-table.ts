@@ -14,34 +14,34 @@ import {
 import { START } from './frontier.ts';
 import type { Spans } from './spans.ts';
 
-/** No operation. */
+/** Marks the absence of an operation. */
 export const NONE: number = -1;
 
 /**
- * The claims about one key by version. Versions that the key cannot come to have no row, so that
- * the table is as long as the part, whatever numbers are in it.
+ * The claims about one key, indexed by version. Unreachable versions have no row, so the table's
+ * size depends on the number of operations and not on the version numbers in them.
  */
 export interface VersionTable {
   readonly part: VersionedKvPart;
   readonly claims: Claims;
   /** The highest version that must have existed. */
   readonly required: number;
-  /** For each version v the put at v that answered OK, or {@link NONE}. */
+  /** For each version v, the put at v that returned OK, or {@link NONE}. */
   readonly writer: Int32Array;
-  /** For each version the first get, by call, that saw it, or {@link NONE}. */
+  /** For each version, the earliest-called get that observed it, or {@link NONE}. */
   readonly reader: Int32Array;
-  /** For each version, see `VersionSummary`. */
+  /** The bounds of each version, as defined in `VersionSummary`. */
   readonly seenBy: Int32Array;
   readonly keptUntil: Int32Array;
   readonly leftBy: Int32Array;
-  /** The other puts at v, by call, are `puts[firstPut[v]]` to `puts[firstPut[v + 1] - 1]`. */
+  /** The other puts at v, in call order, are `puts[firstPut[v]]` to `puts[firstPut[v + 1] - 1]`. */
   readonly firstPut: Int32Array;
   readonly puts: Int32Array;
 }
 
 /**
- * Two operations that cannot both be right, whatever the order is; or one, twice, that cannot be
- * right by itself: an answer impossible in every state, or a version that no history can come to.
+ * Two operations that contradict each other in any order. Both fields are the same operation if it
+ * is impossible on its own, such as a read of an unreachable version.
  */
 export interface Contradiction {
   readonly earlier: number;
@@ -50,13 +50,13 @@ export interface Contradiction {
 
 type Draft = { -readonly [K in keyof VersionTable]: VersionTable[K] };
 
-/** Builds the table; or answers the first contradiction, by call, if there is one. */
+/** Builds the table, or returns the first contradiction in call order. */
 export function buildVersionTable(
   part: VersionedKvPart,
   claims: Claims,
 ): VersionTable | Contradiction {
   const { operationCount, entries } = part.timeline;
-  // One more than can be reached, which nobody saw.
+  // Include one row beyond the highest reachable version, as a sentinel.
   const rows = operationCount + 2;
   const table: Draft = {
     part,
@@ -77,7 +77,7 @@ export function buildVersionTable(
   return table;
 }
 
-/** Enters one operation; answers the operation that it contradicts, or {@link NONE}. */
+/** Adds one operation to the table. Returns an operation that it contradicts, or {@link NONE}. */
 function take(table: Draft, operation: number): number {
   const { part, claims, writer, reader, seenBy, keptUntil, leftBy } = table;
   const { value } = claims;
@@ -102,7 +102,7 @@ function take(table: Draft, operation: number): number {
     writer[version] = operation;
     if (version >= table.required) table.required = version + 1;
   } else if (claim === REFUSED && claims.flavour === 'strict') {
-    // It saw that the key existed and, since version 1 is the first, that 1 was no longer there.
+    // ErrVersion shows that the key existed. At version 1, it also shows that version 1 was over.
     if (last < leftBy[0]!) leftBy[0] = last;
     if (version === 1 && last < leftBy[1]!) leftBy[1] = last;
     table.required = Math.max(table.required, version === 1 ? 2 : 1);
@@ -114,7 +114,7 @@ function take(table: Draft, operation: number): number {
   return NONE;
 }
 
-/** Groups the puts that are not known to have had an effect, by version and then by call. */
+/** Groups the puts that are not known to have written, by version and then in call order. */
 function groupPuts(
   { timeline: { entries, operationCount } }: VersionedKvPart,
   { claim, version }: Claims,
@@ -133,20 +133,20 @@ function groupPuts(
   }
   for (let row = 2; row < firstPut.length; row++) firstPut[row]! += firstPut[row - 1]!;
   const puts = new Int32Array(count);
-  // Filling moves each start to the next one's place: hence the counts two rows ahead.
+  // Filling advances each start to the next row's start, which is why the counts are offset by two.
   for (const entry of entries) {
     if (entry < operationCount && isGrouped(entry)) puts[firstPut[version[entry]! + 1]!++] = entry;
   }
   return { firstPut, puts };
 }
 
-/** Adds the puts one of which created `version + 1`, if anything did; see `VersionSummary`. */
+/** Adds the puts that may have created `version + 1`. See `VersionSummary.writers`. */
 export function addWriters(table: VersionTable, version: number, writers: Spans): void {
   const { callAt, returnAt } = table.part.timeline;
   forEachWriter(table, version, (put) => writers.push(callAt[put]!, returnAt[put]! - 1));
 }
 
-/** Goes through those puts, by call. */
+/** Visits, in call order, the puts that may have created `version + 1`. */
 export function forEachWriter(
   { claims, writer, reader, firstPut, puts }: VersionTable,
   version: number,
@@ -164,7 +164,9 @@ export function forEachWriter(
   }
 }
 
-/** Adds the returned puts at `version` that may have had no effect; see `VersionSummary`. */
+/**
+ * Adds the completed puts at `version` that may have had no effect. See `VersionSummary.refusals`.
+ */
 export function addRefusals(
   { part, claims, firstPut, puts }: VersionTable,
   version: number,

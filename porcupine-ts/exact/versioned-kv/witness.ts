@@ -6,29 +6,28 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
 /** When each version was created, and by which put. */
 interface Creations {
-  /** For each version its gap, from version 0, which was there at the start. */
+  /** The creation gap of each version, starting with version 0. */
   readonly gap: Int32Array;
-  /** For each version the put; {@link NONE} for version 0. */
+  /** The put that created each version, or {@link NONE} for version 0. */
   readonly put: Int32Array;
 }
 
-/** Where the operations are put. */
+/** The position of each operation in the linearization. */
 interface Places {
-  /** For each operation a gap in which it can have given its answer. */
+  /** For each operation, a gap in which its result is valid. */
   readonly gap: Int32Array;
   /**
-   * 2 v for the put that created version v, 2 v + 1 for the others that took effect while the key
-   * was at version v, {@link NONE} for those that are left out.
+   * The sort rank: 2v for the put that created version v, 2v + 1 for other operations that took
+   * effect at version v, and {@link NONE} for omitted operations.
    */
   readonly rank: Int32Array;
 }
 
 /**
- * An order of the operations, from a sweep that is complete.
+ * Builds a linearization from a complete sweep.
  *
- * Each operation gets a version during which it took effect and a gap of its own. The gap lies
- * between the creation of that version and of the next, so that the order by version, with the put
- * that created it first, and then by gap is also one by gap, and respects real time.
+ * Each operation is assigned a version and a gap within that version's lifetime. Sorting by version
+ * (creator first) and then by gap therefore also sorts by gap, which respects real-time order.
  */
 export function linearize(table: VersionTable, sweep: Sweep): Int32Array {
   const { entries } = table.part.timeline;
@@ -44,7 +43,10 @@ export function linearize(table: VersionTable, sweep: Sweep): Int32Array {
   return countingSort(byGap, rank, 2 * creations.put.length);
 }
 
-/** Goes back from the last version, each time to the earliest gap that allows the one chosen. */
+/**
+ * Works backwards from the last version, choosing the earliest creation gap consistent with the
+ * next.
+ */
 function chooseCreations(table: VersionTable, sweep: Sweep): Creations {
   const { callAt, returnAt } = table.part.timeline;
   const gap = new Int32Array(sweep.version + 1).fill(START);
@@ -60,9 +62,7 @@ function chooseCreations(table: VersionTable, sweep: Sweep): Creations {
   return { gap, put };
 }
 
-/**
- * The last call of the refusals at `version` that returned before the next version came at `at`.
- */
+/** Returns the latest call among the rejected puts at `version` that returned by gap `at`. */
 function lastCallBefore(table: VersionTable, version: number, at: number): number {
   const { part, claims, firstPut, puts } = table;
   const { callAt, returnAt } = part.timeline;
@@ -79,7 +79,7 @@ function firstGapFrom({ first, lows, highs }: Frontiers, version: number, bound:
   return Math.max(lows[index]!, bound);
 }
 
-/** For each gap the last version that was created until then. */
+/** Returns, for each gap, the latest version created at or before it. */
 function versionsByGap(creationGap: Int32Array, gaps: number): Int32Array {
   const versionAt = new Int32Array(gaps);
   let version = 0;
@@ -108,14 +108,14 @@ function placeOperations(table: VersionTable, creations: Creations, gaps: number
   return { gap, rank };
 }
 
-/** The earliest gap in which the operation can have given its answer. */
+/** Returns the earliest gap in which an operation's result is valid. */
 function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operation: number): number {
   const call = part.timeline.callAt[operation]!;
   const claim = claims.claim[operation]!;
   const version = claims.version[operation]!;
   if (claim === SAW) return Math.max(call, creationGap[version]!);
   if (claim !== REFUSED && claim !== UNSURE) return call;
-  // In `versioned-kv`, ErrVersion says that the key existed.
+  // In `versioned-kv`, ErrVersion implies that the key existed.
   const first = claim === REFUSED && claims.flavour === 'strict' ? 1 : 0;
   const before = Math.max(call, creationGap[first]!);
   if (version === UNREACHABLE || version >= creationGap.length) return before;
@@ -123,20 +123,18 @@ function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operatio
   return Math.max(call, creationGap[version + 1]!);
 }
 
-/**
- * The version during which it does so, if `current` is the last one that was created until then.
- */
+/** Returns the version at which an operation takes effect, given the latest version in its gap. */
 function versionDuring({ claims }: VersionTable, current: number, operation: number): number {
   const claim = claims.claim[operation]!;
   const version = claims.version[operation]!;
   if (claim === SAW) return version;
   if (claim === FOUND_NO_KEY) return 0;
   const isRefusal = claim === REFUSED || claim === UNSURE;
-  // The version that it named may be created in the same gap, but after it.
+  // The put's version may be created in the same gap, so order the rejected put before that.
   return isRefusal && current === version ? version - 1 : current;
 }
 
-/** The items by their keys, which are below `bound`; equal keys stay in order. */
+/** Stably sorts items by their keys, which must be below `bound`. */
 function countingSort(items: Int32Array, keys: Int32Array, bound: number): Int32Array {
   const starts = new Int32Array(bound + 1);
   for (const item of items) starts[keys[item]! + 1]!++;

@@ -20,64 +20,65 @@ import {
   VersionRecord,
 } from './version-record.ts';
 
-/** Below this many stored operations it is not worth looking for those that say nothing. */
+/** Pruning is skipped while fewer operations than this are stored. */
 const PRUNE_MIN = 8;
 
-/** An operation, and a version of which its answer tells that it was there when it returned. */
+/** An operation whose result proves that a version had been created by the time it returned. */
 interface Proof {
   readonly version: number;
   readonly operation: KvOperation;
 }
 
-/** The step of the frontier that is taken back when the value of the new version comes out. */
+/** A frontier step that must be redone once the value of the new version is known. */
 interface Tentative {
   readonly gapsBefore: Intervals;
   readonly step: Step;
 }
 
 /**
- * Judges one key of the strict versioned KV while it happens: the sweep over the versions (see
- * {@link Frontier}), each as soon as it is **closed**.
+ * Checks one key of the strict versioned key/value model online. It advances a {@link Frontier}
+ * over each version as soon as that version is **closed**.
  *
- * Version v is closed when something has returned that proves that v + 1 was there, and everything
- * that was called before that return has settled. All that can still come was called when v + 1 was
- * there: a get of v or an OK put at v is then wrong at once, and what any other put at v could say
- * is true. So all about v is known, the frontier takes the step to v + 1, and v is forgotten.
+ * Version v is closed when a completed operation proves that v + 1 existed, and everything called
+ * before that return has settled. Any later operation was called after v + 1 existed, so a get of v
+ * or an OK put at v is immediately wrong, and any other put at v is consistent. Everything about v
+ * is then known, so the frontier advances and v is discarded.
  *
- * That finds every violation. With all settled, the frontier is at the highest version `top` that
- * is proven. No version above it has a get or an OK put; all that the refused puts above it say is
- * true if `top` is the last; and a put at `top` of which that is not so is a proof of `top + 1`.
+ * This finds every violation. Once all operations have settled, the frontier is at the highest
+ * proven version, `top`. No higher version has a get or an OK put, rejected puts above `top` are
+ * consistent with it being the last, and a put at `top` that is not consistent with that proves
+ * `top + 1`.
  */
 export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, VersionedKvOutput> {
   outcome: OnlineOutcome<VersionedKvInput, VersionedKvOutput> = 'open';
 
   private readonly frontier = new Frontier();
-  /** What is known of the versions that are not closed. */
+  /** The records of the versions that are not closed yet. */
   private readonly records = new Map<number, VersionRecord>();
-  /** How many operations they hold. */
+  /** Total number of operations held in `records`. */
   private stored = 0;
   private pruneAt = PRUNE_MIN;
-  /** Operations by call; those that have settled are taken out when they are at the head. */
+  /** Operations in call order. Settled ones are removed when they reach the head. */
   private readonly calls = new Queue<KvOperation>();
-  /** The last event known of. */
+  /** The number of the latest event. */
   private now = START;
-  /** Proofs of higher and higher versions, by return. */
+  /** Proofs of increasingly high versions, in return order. */
   private readonly proofs = new Queue<Proof>();
   private highestProven = 0;
-  /** The proof that version `top` was there by which the version before it was closed. */
+  /** The operation that proved version `top`, and so closed the previous version. */
   private passedBy: KvOperation | undefined;
-  /** Of those that saw a version before it, the one that was called last. */
+  /** The latest-called operation that observed a version below `top`. */
   private keptBy: KvOperation | undefined;
   /** The last gap in which `top` can have been created. */
   private lastCreation = START;
-  /** The first operation known to tell, since `top` was reached, that `top + 1` was there. */
+  /** The earliest rejected put at `top` that proves that `top + 1` existed. */
   private forced: KvOperation | undefined;
-  /** Set while it is not known which of several values `top` has. */
+  /** Set while `top` could have one of several values. */
   private tentative: Tentative | undefined;
   private readonly spans: SummarySpans = { writers: new Spans(), refusals: new Spans() };
 
   get held(): number {
-    // Two are kept for the sake of reasons only.
+    // These two operations are only kept for explanations.
     const kept = (this.passedBy === undefined ? 0 : 1) + (this.keptBy === undefined ? 0 : 1);
     return this.calls.size + this.stored + kept + (this.tentative?.step.record.size ?? 0);
   }
@@ -92,7 +93,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     this.now = operation.return ?? this.now;
     while (this.calls.first()?.open === false) this.calls.shift();
     if (this.now >= NEVER) {
-      // Gaps are integers of 32 bits.
+      // Give up, because gaps are stored as 32-bit integers.
       this.outcome = 'memory';
       return;
     }
@@ -124,7 +125,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private settlePut(put: KvOperation, { version, value }: VersionedPut): void {
     const { top } = this;
     const past = version < top;
-    // A version that can never be there is as good as one of the far future.
+    // An invalid version never matches, just like one in the far future.
     const named = isVersion(version);
     switch (put.output?.err) {
       case 'OK':
@@ -138,7 +139,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
         else this.note(0, (record) => record.sawUntil(put));
         return;
       case 'ErrVersion':
-        // The key existed, and if version 1 was not its version, version 2 did.
+        // ErrVersion proves that the key existed. At version 1, it also proves that version 2 did.
         for (const left of version === 1 ? [0, 1] : [0]) {
           if (left < top) continue;
           this.note(left, (record) => (record.left ??= put));
@@ -174,11 +175,11 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
 
   private settleRefusal(put: KvOperation, version: number): void {
     this.note(version, (record) => record.refused.push(put));
-    // Called when the version was there for certain, and it was not, when this took effect.
+    // The put was called after its version was created, so its rejection proves the next version.
     if (version === this.top && put.call > this.lastCreation) this.prove(version + 1, put);
   }
 
-  /** The version has this value, as the operation tells. False if it has another one. */
+  /** Records a version's value as revealed by an operation. Returns false on a contradiction. */
   private learnValue(version: number, value: string, from: KvOperation): boolean {
     const record = this.records.get(version);
     if (record?.value !== undefined) {
@@ -193,7 +194,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return version !== this.top || this.tentative === undefined || this.takeAgain(this.tentative);
   }
 
-  /** Changes what is known of a version. */
+  /** Updates a version's record, and the count of stored operations. */
   private note(version: number, change: (record: VersionRecord) => void): void {
     let record = this.records.get(version);
     if (record === undefined) {
@@ -221,7 +222,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     }
   }
 
-  /** What was the first to return and tell that `top + 1` was there. */
+  /** Returns the earliest-returning operation that proves that `top + 1` existed. */
   private earliestProof(): KvOperation | undefined {
     const { proofs, forced, top } = this;
     let first = proofs.first();
@@ -269,7 +270,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     }
   }
 
-  /** The frontier goes on by one version; false if it cannot. */
+  /** Advances the frontier by one version. Returns false if that is impossible. */
   private take(step: Step): boolean {
     if (!this.frontier.advance(step.record.summarize(step.writers, this.spans))) {
       this.outcome = blocked(step);
@@ -278,7 +279,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.arrive(step);
   }
 
-  /** Takes the step to `top` once more, now that its value is known. */
+  /** Redoes the step to `top`, now that its value is known. */
   private takeAgain({ gapsBefore, step }: Tentative): boolean {
     const { frontier } = this;
     const { value, valueFrom } = this.records.get(this.top)!;
@@ -289,7 +290,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.take({ ...step, writers, proof: writers.length === 0 ? valueFrom! : step.proof });
   }
 
-  /** Looks at what is known already of the version that the frontier has come to. */
+  /** Applies the existing records of the version that the frontier has just reached. */
   private arrive(step: Step): boolean {
     const { gaps } = this.frontier;
     const record = this.records.get(this.top);
@@ -310,8 +311,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   }
 
   /**
-   * Forgets puts at versions above `top` that name a version of the future as long as nothing else
-   * could be true: called before `top + 1` can have been there, or unable to create anything.
+   * Discards puts at versions above `top` that can no longer matter: rejected ones that were called
+   * before `top + 1` can have existed, and unsure ones that ended too early to create a version.
    */
   private prune(): void {
     const { top } = this;
@@ -327,11 +328,11 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     this.pruneAt = Math.max(PRUNE_MIN, 2 * this.stored);
   }
 
-  /** No version above `top` can have been created before this gap. */
+  /** Returns the earliest gap in which a version above `top` can have been created. */
   private nextCreationFrom(): number {
     const record = this.records.get(this.top);
     const kept = Math.max(this.frontier.gaps.lows[0]!, record?.lastSeen?.call ?? START);
-    // What creates it is known, or open, or yet to come.
+    // The creator is a recorded put, a call in progress, or a future call.
     let writer = this.calls.first()?.call ?? this.now;
     for (const put of record?.writersOf(undefined) ?? []) writer = Math.min(writer, put.call);
     return Math.max(kept, writer);

@@ -32,102 +32,114 @@ import type {
   VersionedKvInput,
   VersionedKvOutput,
 } from '../../exact/versioned-kv/operation.ts';
-import { calledAt, returnedAt } from '../../history/when.ts';
+import { calledAt, returnedAt } from '../../history/format-time.ts';
 import type { OnlineEvidence } from '../../model/online-part.ts';
 import { type KvOperation, lastGap, type VersionRecord } from './version-record.ts';
 
 type KvEvidence = OnlineEvidence<VersionedKvInput, VersionedKvOutput>;
 
-/** How many operations a reason names that has no smaller form. */
-const NAMED_MAX = 6;
+/** Maximum number of operations that the fallback explanation names. */
+const MAX_NAMED = 6;
 
-/** A step of the frontier from a version to the one after it. */
+/** A step of the frontier from one version to the next. */
 export interface Step {
-  /** The version before the step, and what is known about it. */
+  /** The version before the step. `record` holds what is known about it. */
   readonly version: number;
   readonly record: VersionRecord;
-  /** It cannot have been created before this event. */
+  /** The earliest event at which this version can have been created. */
   readonly earliest: number;
-  /** The puts one of which must have created the next version. */
+  /** The puts that may have created the next version. */
   readonly writers: readonly KvOperation[];
-  /** Tells that the next version was there when it returned. */
+  /** The operation that proves that the next version existed. */
   readonly proof: KvOperation;
-  /** Told the same of this version; undefined for version 0. */
+  /** The operation that proved that this version existed. Undefined for version 0. */
   readonly passedBy: KvOperation | undefined;
-  /** Of those that saw this version or one before it, the one that was called last. */
+  /** The latest-called operation that observed this version or an earlier one. */
   readonly keptBy: KvOperation | undefined;
 }
 
-/** The answer is wrong whatever the state. */
+/** Explains a result that is wrong in every state. */
 export function impossible(operation: KvOperation): KvEvidence {
-  return evidence(impossibleReason(say(operation)), operation);
+  return evidence(impossibleReason(withClaim(operation)), operation);
 }
 
 /**
- * The operation tells of a version that was no longer there when it was called.
+ * Explains an operation that refers to a version that was already over when it was called.
  *
- * @param passedBy - it had told that a later version was there
+ * @param passedBy - the operation that had proved a later version
  */
 export function late(operation: KvOperation, passedBy: KvOperation): KvEvidence {
-  const [told, passed] = [say(operation), say(passedBy)];
-  if (told.claim !== WROTE && passed.claim !== UNSURE) {
-    return evidence(staleReason(told, passed), operation, passedBy);
+  const [subject, passed] = [withClaim(operation), withClaim(passedBy)];
+  if (subject.claim !== WROTE && passed.claim !== UNSURE) {
+    return evidence(staleReason(subject, passed), operation, passedBy);
   }
-  const kind = told.claim === WROTE ? 'OK put at a version of the past' : 'stale read';
+  const kind = subject.claim === WROTE ? 'OK put at a version of the past' : 'stale read';
   const before = passed.claim === UNSURE ? claimed(passed) : hadClaimed(passed);
   const reason =
-    `${claimed(told)} (called at ${calledAt(operation)}) after ${before} ` +
+    `${claimed(subject)} (called at ${calledAt(operation)}) after ${before} ` +
     `(returned at ${returnedAt(passedBy)})`;
   return evidence({ kind, reason }, operation, passedBy);
 }
 
-/** Two OK puts at one version, or two values of one version. */
+/** Explains two OK puts at one version, or two values for one version. */
 export function contradiction(first: KvOperation, second: KvOperation): KvEvidence {
-  const [earlier, later] = [say(first), say(second)];
+  const [earlier, later] = [withClaim(first), withClaim(second)];
   if (earlier.claim === UNSURE || earlier.claim === MAY_WRITE) {
-    // It is the only one that may have written what the second one read.
+    // The earlier put is the only one that may have written the version that was read.
     return evidence(missingReason(later, later.version, [earlier]), second, first);
   }
-  // Of a read and a put, the read is the one that is wrong.
+  // If a read and a put disagree, blame the read.
   const isRead = earlier.claim === SAW && later.claim === WROTE;
   const [culprit, other] = isRead ? [first, second] : [second, first];
   return evidence(contradictionReason(earlier, later), culprit, other);
 }
 
-/** A get saw the version after the step, and returned before it can have been created. */
+/** Explains a get that observed the next version before it can have been created. */
 export function premature(get: KvOperation, step: Step): KvEvidence {
   return wrongOrder(get, step) ?? noPlace(step, get);
 }
 
-/** There must have been a next version, and there is no instant at which it was created. */
+/** Explains a next version that must exist but cannot have been created at any time. */
 export function blocked(step: Step): KvEvidence {
   const { version, record, writers, proof, keptBy } = step;
   if (writers.length === 0) {
-    const told = say(proof);
-    const others = told.claim === SAW && told.version === version + 1 ? record.unsure : [];
+    const subject = withClaim(proof);
+    const others = subject.claim === SAW && subject.version === version + 1 ? record.unsure : [];
     return (
       wrongRefusal(step) ??
-      evidence(missingReason(told, version + 1, others.map(say)), proof, ...others.slice(0, 3))
+      evidence(
+        missingReason(subject, version + 1, others.map(withClaim)),
+        proof,
+        ...others.slice(0, 3),
+      )
     );
   }
   const last = writers.reduce((a, b) => (lastGap(a) < lastGap(b) ? b : a));
   if (keptBy !== undefined && keptBy.call > lastGap(last)) {
-    const needing = say(last).claim === WROTE ? [] : [proof];
-    const [need] = needing.map(say);
-    return evidence(staleReason(say(keptBy), say(last), need), keptBy, last, ...needing);
+    const needing = withClaim(last).claim === WROTE ? [] : [proof];
+    const [need] = needing.map(withClaim);
+    return evidence(
+      staleReason(withClaim(keptBy), withClaim(last), need),
+      keptBy,
+      last,
+      ...needing,
+    );
   }
   return wrongOrder(proof, step) ?? wrongRefusal(step) ?? noPlace(step);
 }
 
-/** Something that tells of the next version came before what tells that it was not there yet. */
+/**
+ * Explains an operation that proves the next version before another shows that it did not exist
+ * yet.
+ */
 function wrongOrder(early: KvOperation, { keptBy, writers }: Step): KvEvidence | undefined {
   if (keptBy !== undefined && keptBy.call > early.return!) return late(keptBy, early);
   const first = writers[0]!;
   if (first.call < early.return!) return undefined;
-  return evidence(prematureReason(say(early), say(first)), early, first);
+  return evidence(prematureReason(withClaim(early), withClaim(first)), early, first);
 }
 
-/** A put that was refused although the key was at the version that it names all the time. */
+/** Explains a put that was rejected although the key had its version throughout. */
 function wrongRefusal(step: Step): KvEvidence | undefined {
   const { version, record, writers, passedBy } = step;
   const { lastSeen } = record;
@@ -139,36 +151,36 @@ function wrongRefusal(step: Step): KvEvidence | undefined {
       continue;
     }
     const others = [passedBy, isSeen ? lastSeen : firstWriter];
-    const [since, until] = others.map((each) => (each === undefined ? undefined : say(each)));
-    const reason = refusedReason(say(put), since, until);
+    const [since, until] = others.map((each) => (each === undefined ? undefined : withClaim(each)));
+    const reason = refusedReason(withClaim(put), since, until);
     return evidence(reason, put, ...others.filter((each) => each !== undefined));
   }
   return undefined;
 }
 
-/** The last resort: what bounds the step, one by one. */
+/** The fallback explanation, which lists the constraints on the step. */
 function noPlace(step: Step, get?: KvOperation): KvEvidence {
   const { version, record, earliest, writers, proof, passedBy } = step;
   const { firstSeen, lastSeen, left, refused } = record;
   const bounds = [get, lastSeen, left, passedBy, firstSeen, ...refused, proof];
   const named = new Set<KvOperation>(writers.slice(0, 2));
   for (const each of bounds) {
-    if (each !== undefined && named.size < NAMED_MAX) named.add(each);
+    if (each !== undefined && named.size < MAX_NAMED) named.add(each);
   }
   const phrases = Array.from(named, (operation) => {
-    const told = say(operation);
-    const may = told.claim === WROTE ? 'wrote' : 'may have written';
+    const subject = withClaim(operation);
+    const may = subject.claim === WROTE ? 'wrote' : 'may have written';
     return writers.includes(operation)
-      ? `${who(told)} ${may} version ${version + 1} (${span(told)})`
-      : `${claimed(told)} (${span(told)})`;
+      ? `${who(subject)} ${may} version ${version + 1} (${span(subject)})`
+      : `${claimed(subject)} (${span(subject)})`;
   });
   if (version > 0) phrases.unshift(`version ${version} was not created before ${earliest}`);
   const [culprit = proof, ...others] = named;
-  const reason = noPlaceReason(keyOf(say(culprit)), version + 1, phrases);
+  const reason = noPlaceReason(keyOf(withClaim(culprit)), version + 1, phrases);
   return evidence(reason, culprit, ...others);
 }
 
-function say(operation: KvOperation): ClaimedOperation {
+function withClaim(operation: KvOperation): ClaimedOperation {
   const { input, output, return: end } = operation;
   const flavour = 'strict';
   if (input.op === 'get') {

@@ -11,26 +11,26 @@ import type { OnlineOperation } from '../../model/online-operation.ts';
 /** An operation on a key. */
 export type KvOperation = OnlineOperation<VersionedKvInput, VersionedKvOutput>;
 
-/** All that is to be remembered of the operations that tell of one version v of a key. */
+/** What the online checker remembers about one version v of a key. */
 export class VersionRecord {
-  /** Its value, as soon as there is only one that it can have; not used for version 0. */
+  /** The value of v, once only one is possible. Unused for version 0. */
   value: string | undefined;
-  /** The operation from which that is known. */
+  /** The operation that revealed the value. */
   valueFrom: KvOperation | undefined;
   /** The get of v that returned first. */
   firstSeen: KvOperation | undefined;
-  /** The one that was called last, of the gets of v and, for version 0, puts told ErrNoKey. */
+  /** The latest-called get of v or, for version 0, put that returned ErrNoKey. */
   lastSeen: KvOperation | undefined;
-  /** The put that was the first to return with an answer that says that v had been left. */
+  /** The earliest-returning put whose result proves that v was over. */
   left: KvOperation | undefined;
-  /** The put at v that answered OK. */
+  /** The put at v that returned OK. */
   written: KvOperation | undefined;
-  /** Without that: the puts at v of which it is not known whether they had their effect. */
+  /** The puts at v whose effect is unknown. Empty once `written` is set. */
   unsure: KvOperation[] = [];
   /** The puts at v that returned and may have had no effect. */
   refused: KvOperation[] = [];
 
-  /** How many operations it holds, at most. */
+  /** An upper bound on the number of operations that this record holds. */
   get size(): number {
     return (
       this.unsure.length +
@@ -43,19 +43,21 @@ export class VersionRecord {
     );
   }
 
-  /** Notes that the operation saw v at some time after its call. */
+  /** Records that an operation observed v at some time after its call. */
   sawUntil(operation: KvOperation): void {
     if (this.lastSeen === undefined || operation.call > this.lastSeen.call) {
       this.lastSeen = operation;
     }
   }
 
-  /** The last gap in which v can have been created, by the gets of it. */
+  /** The last gap in which v can have been created, according to the gets that observed it. */
   get seenBy(): number {
     return this.firstSeen === undefined ? NEVER : lastGap(this.firstSeen);
   }
 
-  /** The puts one of which created v + 1, by call; `value` is that of v + 1 if known. */
+  /**
+   * Returns the puts that may have created v + 1, in call order. `value` is its value, if known.
+   */
   writersOf(value: string | undefined): readonly KvOperation[] {
     if (this.written !== undefined) return [this.written];
     if (this.unsure.length > 1) this.unsure.sort(byCall);
@@ -63,7 +65,7 @@ export class VersionRecord {
     return this.unsure.filter((put) => valueOf(put) === value);
   }
 
-  /** What the frontier needs to know; the spans are filled anew. */
+  /** Builds the summary for the frontier, overwriting `spans`. */
   summarize(writers: readonly KvOperation[], spans: SummarySpans): VersionSummary {
     if (this.refused.length > 1) this.refused.sort(byCall);
     fill(spans.writers, writers);
@@ -77,10 +79,10 @@ export class VersionRecord {
   }
 }
 
-/** Room for the lists of a summary. */
+/** Reusable storage for the lists in a summary. */
 export type SummarySpans = Pick<VersionSummary, 'writers' | 'refusals'>;
 
-/** The last gap in which the operation can have taken effect. */
+/** Returns the last gap in which an operation can have taken effect. */
 export function lastGap({ return: end }: KvOperation): number {
   return end === undefined ? NEVER : end - 1;
 }

@@ -1,23 +1,23 @@
 import type { Part } from '../history/partition.ts';
-import { calledAt, returnedAt } from '../history/when.ts';
+import { calledAt, returnedAt } from '../history/format-time.ts';
 
-/** Characters of a text, and elements of a list, that a reason shows before it shortens. */
+/** Maximum number of characters, and of list elements, that an explanation shows in full. */
 const TEXT_SHOWN = 40;
 const ELEMENTS_SHOWN = 8;
 
-/** The text for one operation: `wrote`, `written`, `"a"`. */
+/** The words that describe one operation, such as `wrote`, `written` and `"a"`. */
 export interface OperationText {
-  /** `client 1 wrote "a"` */
+  /** The verb in the past tense, as in `client 1 wrote "a"`. */
   readonly did: string;
-  /** `client 1 had written "a"` */
+  /** The past participle, as in `client 1 had written "a"`. */
   readonly done: string;
   readonly what: string;
-  /** Can it change the state? */
+  /** True if the operation can change the state. */
   readonly changes: boolean;
 }
 
-/** Builds the phrases about the operations of a part from which reasons are made. */
-export class Words {
+/** Builds the phrases about a part's operations that explanations are composed of. */
+export class OperationPhrases {
   private readonly part: Part<unknown, unknown>;
   private readonly textOf: (operation: number) => OperationText;
 
@@ -26,45 +26,45 @@ export class Words {
     this.textOf = textOf;
   }
 
-  /** `key "x": `, or nothing if there is but one object. */
+  /** The prefix `key "x": `, or an empty string if there is only one object. */
   get where(): string {
     const { key } = this.part;
     return key === undefined || key === '' ? '' : `key ${JSON.stringify(key)}: `;
   }
 
-  /** Can the operation change the state? */
+  /** Returns true if the operation can change the state. */
   changes(operation: number): boolean {
     return this.textOf(operation).changes;
   }
 
-  /** `"a"` */
+  /** Returns the operation's value, for example `"a"`. */
   what(operation: number): string {
     return this.textOf(operation).what;
   }
 
-  /** `client 1` */
+  /** Returns a phrase like `client 1`. */
   client(operation: number): string {
     return `client ${String(this.part.operations[operation]!.clientId)}`;
   }
 
-  /** `client 1 wrote "a"` */
+  /** Returns a phrase like `client 1 wrote "a"`. */
   did(operation: number): string {
     const { did, what } = this.textOf(operation);
     return `${this.client(operation)} ${did} ${what}`;
   }
 
-  /** `client 1 had written "a"` */
+  /** Returns a phrase like `client 1 had written "a"`. */
   hadDone(operation: number): string {
     const { done, what } = this.textOf(operation);
     return `${this.client(operation)} had ${done} ${what}`;
   }
 
-  /** `called at 10` */
+  /** Returns a phrase like `called at 10`. */
   call(operation: number): string {
     return `called at ${this.callStamp(operation)}`;
   }
 
-  /** `returned at 20` */
+  /** Returns a phrase like `returned at 20`. */
   return(operation: number): string {
     return `returned at ${this.returnStamp(operation)}`;
   }
@@ -78,7 +78,7 @@ export class Words {
   }
 }
 
-/** A value as JSON; of a long text both ends, of a long list the end. */
+/** Formats a value as JSON, keeping only both ends of a long string and the end of a long list. */
 export function brief(value: unknown): string {
   if (Array.isArray(value) && value.length > ELEMENTS_SHOWN) {
     const last = value.slice(-ELEMENTS_SHOWN / 2).map(brief);

@@ -1,6 +1,6 @@
 import type { Operation } from './operation.ts';
 
-/** Times that an operation may carry in its metadata, in µs. */
+/** Optional times in an operation's metadata, in µs. */
 interface Times {
   readonly invokedUs?: unknown;
   readonly completedUs?: unknown;
@@ -8,17 +8,19 @@ interface Times {
 
 type Stamped = Pick<Operation<unknown, unknown>, 'call' | 'return' | 'metadata'>;
 
-/** When it was called, for people: `1.204 s` if its metadata has the time, else its stamp. */
+/**
+ * Formats the call time: like `1.204 s` if the metadata has a time, and otherwise as the timestamp.
+ */
 export function calledAt({ call, metadata }: Stamped): string {
   return timeOr(call, (metadata as Times | undefined)?.invokedUs);
 }
 
-/** When it returned, in the same way. */
+/** Formats the return time, in the same way as {@link calledAt}. */
 export function returnedAt({ return: end, metadata }: Stamped): string {
   return timeOr(end, (metadata as Times | undefined)?.completedUs);
 }
 
-/** Does its metadata say when it was called? */
+/** Returns true if the operation's metadata has a call time. */
 export function hasTime({ metadata }: Stamped): boolean {
   return typeof (metadata as Times | undefined)?.invokedUs === 'number';
 }

@@ -1,13 +1,12 @@
 import { buildTimeline } from '../history/timeline.ts';
 import type { Operation } from '../history/operation.ts';
 
-/** Columns from one call or return to the next. */
+/** Number of columns between consecutive calls and returns. */
 const STEP = 2;
 
 /**
- * One bar from call to return for each operation, `|--|`, all of one length. Time goes to the right
- * and is not to scale: calls and returns stand at equal distances. An operation that never returned
- * goes on to the end: `|---...`.
+ * Draws each operation as a bar from call to return (`|--|`), on lines of equal length. Time runs
+ * to the right, with events evenly spaced. A pending operation extends to the end (`|---...`).
  */
 export function drawIntervals(operations: readonly Operation<unknown, unknown>[]): string[] {
   const { entries, callAt, returnAt } = buildTimeline(operations);
