@@ -1,0 +1,96 @@
+import { describe, expect, test } from 'vitest';
+import { inspectCode } from '../harness/run/node-target.ts';
+import { loaders, userModules } from '../scenarios/node-catalogue.ts';
+import { idCountersIn } from './node-counters.ts';
+import { watchRetries } from './retry-watch.ts';
+import { decodeServiceSnapshot, encodeServiceSnapshot } from './saver.ts';
+import { edited, fixedLeader, hasGo, labsOf2024, open, run } from './testing/node-solutions.ts';
+import type { Peer } from '../sim/index.ts';
+
+const RAFT = 'raft1/raft.go';
+
+describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
+  test('accepts a variadic constructor and named parameter types', async () => {
+    const variadic = edited(fixedLeader, RAFT, ') raftapi.Raft {', ', labels ...string) *Server {');
+    const start = 'func (s *Server) Start(command ';
+    const named = edited(
+      variadic,
+      RAFT,
+      `${start}interface{}`,
+      `type Any interface{}\n${start}Any`,
+    );
+    expect(await run(named, 'raft/basic-agree')).toMatchObject({ verdict: 'pass' });
+  });
+
+  test("gives no verdict if Faultlab's own Go code panics", async () => {
+    const concrete = edited(fixedLeader, RAFT, ') raftapi.Raft {', ') *Server {');
+    const module = edited(
+      concrete,
+      RAFT,
+      'Start(command interface{})',
+      'Start(command interface{}, n int)',
+    );
+    await expect(run(module, 'raft/basic-agree')).rejects.toThrow(
+      /Faultlab's own Go code failed.*too few input arguments/,
+    );
+  });
+
+  test("says which layers are the user's and which are Faultlab's", async () => {
+    const { info } = await open(fixedLeader, 'rsm/basic');
+    expect(info.remarks![0]).toBe("your code: Raft; Faultlab's code: replicated state machine");
+    const { origins = [] } = await inspectCode(fixedLeader, userModules, loaders);
+    const own = origins.filter(({ isUsers }) => isUsers).map(({ lab, name }) => `${lab} ${name}`);
+    expect(own).toEqual(['3 Raft', '4 Raft', '5 Raft']);
+  });
+
+  test("finds an older clerk's Put that does not replace the value", async () => {
+    const module = edited(labsOf2024, 'kvraft/client.go', 'value, "Put")', 'value, "Append")');
+    expect(await run(module, 'kvraft/basic')).toMatchObject({ check: 'Put replaces the value' });
+  });
+
+  test('starts a package-level id counter at a random value, and says so', async () => {
+    const text = 'var ids int64\nfunc nextId() { ids++; if ids/2 == 0 { panic("not unique") } }\n';
+    const declared = edited(
+      labsOf2024,
+      'kvraft/client.go',
+      'func MakeClerk',
+      `${text}func MakeClerk`,
+    );
+    const module = edited(declared, 'kvraft/client.go', 'return &Clerk', 'nextId(); return &Clerk');
+    const target = await open(module, 'kvraft/basic');
+    expect(target.info.remarks!.join()).toMatch(
+      'kvraft takes ids from the package-level counter ids',
+    );
+    const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
+    expect(result).toMatchObject({ verdict: 'pass' });
+  });
+});
+
+test.each([
+  ['var n atomic.Int32', 'n.Add(1)', ['n atomic.Int32']],
+  ['var (\n\tmu sync.Mutex\n\tn = int64(0)\n)', 'atomic.AddInt64(&n, 1)', ['n int64']],
+  ['var n int', 'n++; clerks[n] = nil', []],
+  ['var n int', 'ck.n++', []],
+])('detects id counters in %j used as %j', (declaration, use, expected) => {
+  const source = `${declaration}\nfunc MakeClerk() {\n\t${use}\n}\n`;
+  expect(idCountersIn(source).map(({ name, type }) => `${name} ${type}`)).toEqual(expected);
+});
+
+test('persists binary snapshots without loss, and keeps text readable', () => {
+  const binary = '\xff\x00{"index":9}';
+  expect(decodeServiceSnapshot(encodeServiceSnapshot(binary))).toBe(binary);
+  expect(encodeServiceSnapshot('\xc3\xa9')).toBe('é');
+});
+
+test('ends the run only if a clerk never tries another server', () => {
+  const callSilentServers = (next: (call: number) => number): number => {
+    let calls = 0;
+    const request: Peer['request'] = (_method, _args, done) => done(undefined);
+    const silent = ['s0', 's1'].map((id) => ({ id, request }) as Peer);
+    const peers = watchRetries({ id: 'c0', monotonic: () => calls * 100 }, silent);
+    while (calls < 1000) peers[next(calls++)]!.request('get', '', () => {});
+    return calls;
+  };
+  expect(callSilentServers((call) => call % 2)).toBe(1000);
+  expect(() => callSilentServers(() => 0)).toThrow('c0 has called get on s0 301 times in 30 s');
+});
