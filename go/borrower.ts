@@ -1,6 +1,6 @@
-import path from 'node:path';
 import { declaredNames, extractDeclarations, packageOf } from './declarations.ts';
 import { functionsIn, maskCommentsAndLiterals } from './source-text.ts';
+import { dirname } from './posix-path.ts';
 
 /** Matches the compiler's error for an undefined name: the file, the package and the name. */
 const UNDEFINED_NAME = /^(.+\.go):\d+:\d+: undefined: (?:(\w+)\.)?(\w+)/gm;
@@ -87,8 +87,8 @@ export class Borrower {
 
   private filesInPackageOf({ user, qualifier }: MissingName): [string, string][] {
     return [...this.testerFiles].filter(([file, source]) => {
-      const folder = path.posix.dirname(file);
-      if (qualifier === undefined) return folder === path.posix.dirname(user.replaceAll('\\', '/'));
+      const folder = dirname(file);
+      if (qualifier === undefined) return folder === dirname(user.replaceAll('\\', '/'));
       return qualifier.endsWith(`/${folder}"`) || packageOf(source) === qualifier;
     });
   }

@@ -7,10 +7,10 @@ import {
   type Tried,
 } from '../shardkv/index.ts';
 import { invariant, type Env, type Peer } from '../sim/index.ts';
-import { Life, type Start } from './life.ts';
+import { GoProcess, type Start } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
 import { watchRetries } from './retry-watch.ts';
-import { textIn, utf8 } from './text.ts';
+import { decodeUtf8, utf8 } from './text.ts';
 
 /** The error for a scenario that gives a Go controller a replicated configuration store. */
 export const SINGLE_STORE_ONLY =
@@ -22,17 +22,17 @@ const PUT_FAILED = 'failed: ';
 /** A client node: one Go program with any number of clerks, locks and controllers. */
 class Client {
   private readonly env: Env;
-  private readonly life: Life;
+  private readonly process: GoProcess;
   private made = 0;
 
   constructor(env: Env, start: Start) {
     this.env = env;
-    this.life = new Life(env, start);
+    this.process = new GoProcess(env, start);
   }
 
   /** Ends the run if this client keeps calling only one of these servers without a reply. */
   watch(servers: readonly Peer[]): void {
-    this.life.reach(
+    this.process.usePeers(
       watchRetries(
         this.env,
         servers.map(({ id }) => this.env.peer(id)),
@@ -60,11 +60,14 @@ class Client {
 
   /** Creates a lock that uses one of Faultlab's clerks, so that its requests can be observed. */
   lock(clerk: KvClerk, name: string): ReturnType<KvLayers['makeLock']> {
-    this.life.offer(`clerk ${this.made + 1}`, (method, [key = '', value = ''], version, done) => {
-      if (method === 'get')
-        void clerk.get(textIn(key)).then((reply) => done(utf8(encodeGetReply(reply))));
-      else void clerk.put(textIn(key), textIn(value), version).then(done);
-    });
+    this.process.provide(
+      `clerk ${this.made + 1}`,
+      (method, [key = '', value = ''], version, done) => {
+        if (method === 'get')
+          void clerk.get(decodeUtf8(key)).then((reply) => done(utf8(encodeGetReply(reply))));
+        else void clerk.put(decodeUtf8(key), decodeUtf8(value), version).then(done);
+      },
+    );
     const id = this.make('lock', name);
     return {
       acquire: async () => void (await this.ask('acquire', id)),
@@ -113,14 +116,14 @@ class Client {
 
   private make(layer: string, name: string): number {
     const id = ++this.made;
-    this.life.make(layer, id, utf8(name));
+    this.process.make(layer, id, utf8(name));
     return id;
   }
 
   private ask(question: string, id: number, ...parts: string[]): Promise<string> {
     return new Promise((resolve) => {
-      this.life.ask(question, id, parts.map(utf8), ({ parts: [answer = ''] }) =>
-        resolve(textIn(answer)),
+      this.process.invoke(question, id, parts.map(utf8), ({ parts: [answer = ''] }) =>
+        resolve(decodeUtf8(answer)),
       );
     });
   }

@@ -1,6 +1,6 @@
-import path from 'node:path';
 import type { Env } from '../sim/index.ts';
 import { FileError } from './file-call.ts';
+import { basename, dirname, resolvePath } from './posix-path.ts';
 
 /** A file or directory. As in Unix, it stays usable through open descriptors after its removal. */
 export class Inode {
@@ -56,7 +56,7 @@ export class FileSystem {
   constructor(home: string, directories: readonly string[] = []) {
     this.home = home;
     for (const directory of [home, ...directories]) {
-      for (let at = directory; !this.entries.has(at); at = path.posix.dirname(at)) {
+      for (let at = directory; !this.entries.has(at); at = dirname(at)) {
         this.entries.set(at, this.newInode(true, 0));
       }
     }
@@ -64,7 +64,7 @@ export class FileSystem {
 
   /** Returns the absolute form of a path that is relative to {@link home}. */
   resolve(file: string): string {
-    return path.posix.resolve(this.home, file);
+    return resolvePath(this.home, file);
   }
 
   /** Creates an inode that has no name yet. */
@@ -97,8 +97,8 @@ export class FileSystem {
   list(directory: string): string[] {
     if (!this.get(directory).isDirectory) throw new FileError('ENOTDIR');
     return [...this.entries.keys()]
-      .filter((file) => file !== '/' && path.posix.dirname(file) === directory)
-      .map((file) => path.posix.basename(file));
+      .filter((file) => file !== '/' && dirname(file) === directory)
+      .map((file) => basename(file));
   }
 
   removeFile(file: string): void {
@@ -162,7 +162,7 @@ export class FileSystem {
   }
 
   private checkParent(file: string): void {
-    if (!this.get(path.posix.dirname(file)).isDirectory) throw new FileError('ENOTDIR');
+    if (!this.get(dirname(file)).isDirectory) throw new FileError('ENOTDIR');
   }
 }
 

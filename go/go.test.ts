@@ -192,8 +192,8 @@ describe.skipIf(!hasGo)(
       ['loops', 'Start has not returned for 10 s', /habits\.go:67\).*a loop that does not wait/s],
       ['jumps back', 'a loop does not end', /habits\.go:72/],
       ['calls itself', 'stack overflow, probably caused by infinite recursion', /^/],
-      ['reads a file', 'open /etc/hosts: there are no files here', /habits\.go:80/],
-      ['dials', 'there are no sockets here', /habits\.go:83/],
+      ['reads a file', 'open /etc/hosts: Faultlab simulates files only in lab 1', /habits\.go:80/],
+      ['dials', 'but no other sockets', /habits\.go:83/],
     ])('that %s is told so, with the line', async (habit, told, place) => {
       const { verdict, reason, stack = '' } = await run(withHabit(habit), basic);
       expect(verdict).toBe('crash');
@@ -260,7 +260,7 @@ describe.skipIf(!hasGo)(
       }
       const { verdict, reason, stack } = await run(module, 'raft/basic-agree');
       expect(verdict).toBe('crash');
-      expect(reason).toMatch(/^the program ends itself with exit code 1; .*no more$/);
+      expect(reason).toMatch(/^the process exited with code 1; .*no more$/);
       expect(stack).toMatch(/Start \(.*raft1\/raft\.go:40\)\n +in goroutine/);
     });
 

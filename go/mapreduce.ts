@@ -1,5 +1,4 @@
 /** Runs the coordinator and the workers of a Go solution of lab 1 as nodes of a scenario. */
-import path from 'node:path';
 import { perRun } from '../harness/define/per-run.ts';
 import {
   mapOf,
@@ -14,11 +13,12 @@ import {
 import type { Env } from '../sim/index.ts';
 import type { Edition } from './edition.ts';
 import { FileSystem } from './file-system.ts';
-import { Life, type Start, type Target } from './life.ts';
-import type { GoPanic } from './panic.ts';
+import { GoProcess, type Start, type Target } from './go-process.ts';
+import type { GoExitError } from './panic.ts';
 import { ProcessFiles, type FileHooks } from './process-files.ts';
 import { socketHandlers, socketService, SocketTable } from './sockets.ts';
-import { textIn, utf8 } from './text.ts';
+import { decodeUtf8, utf8 } from './text.ts';
+import { basename, dirname } from './posix-path.ts';
 
 /** The socket name that the 2026 edition passes in. Earlier editions choose their own. */
 const SOCKET = '/var/tmp/mr-socket';
@@ -83,7 +83,7 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
     const { fileSystem, sockets } = lab.machineOf(env);
     let isDone = false;
     let isAsking = false;
-    const onExit = (exit: GoPanic): void => {
+    const onExit = (exit: GoExitError): void => {
       // The test script ignores the coordinator's exit code. The Go tests of 2026 do not.
       const hasOutput = fileSystem.list(fileSystem.home).some((f) => lab.outputPattern.test(f));
       const isIgnored = lab.edition < 2026 && (isDone || (hasOutput && !exit.isPanic));
@@ -91,7 +91,7 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
       isDone = true;
     };
     const process = startProcess(lab, env, { inputs: inputsOf(lab, splits, input) }, onExit, fail);
-    process.offer('socket', socketService(env, sockets));
+    process.provide('socket', socketService(env, sockets));
     const paths = splits.map((split) => lab.pathOf(split));
     process.make('coordinator', reduces, SOCKET, utf8(JSON.stringify(paths)));
     return {
@@ -100,7 +100,7 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
         // As in the course, there is one call at a time. Some solutions block until the job ends.
         if (isDone || isAsking) return isDone;
         isAsking = true;
-        process.askSoon('done', [], ({ n }) => {
+        process.invokeNonBlocking('done', [], ({ n }) => {
           isAsking = false;
           isDone ||= n === 1;
         });
@@ -128,20 +128,21 @@ function workerLayer(lab: Lab1): MakeWorker {
     const hooks: FileHooks = {
       inputs: inputsOf(lab, host.splits ?? [], host.input),
       onRename(file) {
-        const name = path.posix.relative(fileSystem.home, file);
-        if (lab.outputPattern.test(name)) host.events?.outputRenamed(name);
+        const isOutput =
+          dirname(file) === fileSystem.home && lab.outputPattern.test(basename(file));
+        if (isOutput) host.events?.outputRenamed(basename(file));
       },
     };
     await new Promise<void>((resolve, reject) => {
-      const onExit = (exit: GoPanic): void => {
+      const onExit = (exit: GoExitError): void => {
         if (exit.exitCode !== 0) host.events?.failed(exit.summary, exit.isPanic);
         resolve();
       };
       const process = startProcess(lab, env, hooks, onExit, reject);
       env.serve(socketHandlers(env, process));
-      process.offer('socket', socketService(env, sockets, host.coordinator));
-      process.offer('application', applicationService(lab, host, app, reject));
-      process.ask('work', 0, [SOCKET], () => {
+      process.provide('socket', socketService(env, sockets, host.coordinator));
+      process.provide('application', applicationService(lab, host, app, reject));
+      process.invoke('work', 0, [SOCKET], () => {
         process.end();
         resolve();
       });
@@ -153,11 +154,11 @@ function startProcess(
   lab: Lab1,
   env: Env,
   hooks: FileHooks,
-  onExit: (exit: GoPanic) => void,
+  onExit: (exit: GoExitError) => void,
   onError: (error: unknown) => void,
-): Life {
+): GoProcess {
   const { fileSystem, sockets } = lab.machineOf(env);
-  return new Life(env, lab.start, undefined, {
+  return new GoProcess(env, lab.start, undefined, {
     files: new ProcessFiles(env, fileSystem, hooks),
     bind: (network, address) => sockets.bind(env, network, address),
     onExit,
@@ -188,7 +189,7 @@ function applicationService(
     return JSON.stringify([...pairs].flatMap((pair) => [pair.key, pair.value]));
   };
   return (phase, [key = '', value = ''], _n, done) => {
-    run(phase, textIn(key), textIn(value))
+    run(phase, decodeUtf8(key), decodeUtf8(value))
       .then((result) => done(utf8(result)))
       .catch(onError);
   };

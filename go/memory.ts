@@ -1,11 +1,14 @@
-import { textIn } from './text.ts';
+import { decodeUtf8 } from './text.ts';
 
-/** A field of a struct in Go, where it is in the memory of its program; see shims/host/shape.go. */
+/** The location and type of a Go struct field in a program's memory. See shims/host/shape.go. */
 export interface Field {
   readonly name: string;
   readonly kind: 'int' | 'bool' | 'string' | 'any' | 'list' | 'lock';
   readonly at: number;
-  /** Pointers to follow: where the first is, and where in what it leads to the next. */
+  /**
+   * The pointers that lead to the field's struct: the address of the first, then the offset of each
+   * next one in its target.
+   */
   readonly via?: readonly number[];
   readonly size: number;
   readonly entry?: readonly Field[];
@@ -13,18 +16,18 @@ export interface Field {
   readonly hasPtrs?: boolean;
 }
 
-/** What a program says of its Raft. */
+/** The memory layout of a program's Raft, as the program reports it. */
 export interface Shape {
-  /** What its remote methods begin with: `Raft`. */
+  /** The prefix of its RPC methods, usually `Raft`. */
   readonly service: string;
   readonly fields: readonly Field[];
-  /** Of commands: the word that stands for their type. */
+  /** The type word that an interface has when it holds each kind of command. */
   readonly types: Readonly<Record<'int' | 'string' | 'json', number>>;
-  /** Fields of the structs that may be commands, or stand in them, by the word for their type. */
+  /** The fields of the struct types that can occur in commands, by their type word. */
   readonly structs: Readonly<Record<number, readonly Field[]>>;
 }
 
-/** Reads the memory of a program, without entering it. */
+/** Reads a program's memory without running the program. */
 export interface Memory {
   readInt32LE(at: number): number;
   readInt16LE(at: number): number;
@@ -32,7 +35,9 @@ export interface Memory {
   latin1Slice(from: number, to: number): string;
 }
 
-/** Fields, and those of the first entries of lists: some logs say there where they begin. */
+/**
+ * Adds the integer fields of each list's first entry, where some logs store their starting index.
+ */
 export function withFirstEntries(fields: readonly Field[]): readonly Field[] {
   return fields.flatMap((field) => {
     const { name, at, entry = [], hasPtrs, via = [] } = field;
@@ -42,7 +47,7 @@ export function withFirstEntries(fields: readonly Field[]): readonly Field[] {
   });
 }
 
-/** Its address. */
+/** Returns the address of a field. */
 export function placeOf(memory: Memory, { at, via }: Field): number {
   if (via === undefined) return at;
   let from = 0;
@@ -65,32 +70,32 @@ export function acquisitionsOf(memory: Memory, lock: Field): number {
   return memory.readInt32LE(placeOf(memory, lock) + lock.size - 4);
 }
 
-/** Is a lock held by somebody who writes? */
+/** Returns true if a lock is held for writing. */
 export function isHeld(memory: Memory, lock: Field): boolean {
   return (memory.readInt32LE(placeOf(memory, lock)) & 1) === 1;
 }
 
-/** Whatever kind it is of, as something that can be compared. */
+/** Returns the value of a string, integer or boolean field in a form that can be compared. */
 export function rawAt(memory: Memory, field: Field): number | string {
   return field.kind === 'string' ? textAt(memory, placeOf(memory, field)) : intAt(memory, field);
 }
 
 function textAt(memory: Memory, at: number): string {
   const from = memory.readInt32LE(at);
-  return textIn(memory.latin1Slice(from, from + memory.readInt32LE(at + 8)));
+  return decodeUtf8(memory.latin1Slice(from, from + memory.readInt32LE(at + 8)));
 }
 
 export function lengthOf(memory: Memory, list: Field): number {
   return memory.readInt32LE(placeOf(memory, list) + 8);
 }
 
-/** Where an entry of a list begins. */
+/** Returns the address of a list element. */
 export function entryAt(memory: Memory, list: Field, place: number): number {
   const at = memory.readInt32LE(placeOf(memory, list)) + place * list.entrySize!;
   return list.hasPtrs === true ? memory.readInt32LE(at) : at;
 }
 
-/** A command in an interface; undefined if it is of a type that nobody has registered. */
+/** Decodes the command in an interface. Returns undefined if its type is not registered. */
 export function commandAt(memory: Memory, shape: Shape, at: number): unknown {
   const { types, structs } = shape;
   const type = memory.readInt32LE(at);
@@ -105,7 +110,7 @@ export function commandAt(memory: Memory, shape: Shape, at: number): unknown {
   );
 }
 
-/** A field of a command; undefined if it is a list and the like. */
+/** Decodes a field of a command. Returns undefined for lists and other unsupported kinds. */
 function partAt(memory: Memory, shape: Shape, { kind, size }: Field, at: number): unknown {
   if (kind === 'string') return textAt(memory, at);
   if (kind === 'any') return commandAt(memory, shape, at);

@@ -14,7 +14,7 @@ import {
   type Observations,
   type Sample,
 } from './field-matching.ts';
-import type { Start } from './life.ts';
+import type { Start } from './go-process.ts';
 import { withFirstEntries, type Shape } from './memory.ts';
 import { CONFIG_FILE, type FieldNames, type GoConfig } from './node-config.ts';
 import { Trial, TrialFailure, type WatchInvariants } from './node-trial.ts';

@@ -136,7 +136,7 @@ export class Template {
 export class Instance {
   /** Undefined until the program exits. */
   exitCode: number | undefined = undefined;
-  /** The monotonic time at which {@link wake} must be called, in ns. Infinity if no timer is set. */
+  /** The monotonic time at which to call {@link wake}, in ns. Infinity if no timer is set. */
   wakeAtNs: number = Infinity;
   /** The import path of the student's module. */
   readonly module: string;

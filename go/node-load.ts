@@ -6,7 +6,7 @@ import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
-import type { Start } from './life.ts';
+import type { Start } from './go-process.ts';
 import { buildModule } from './node-build.ts';
 import { readConfig, type GoConfig } from './node-config.ts';
 import { describeIdCounter, findIdCounters } from './node-counters.ts';

@@ -2,7 +2,7 @@ import type { Tester } from '../harness/define/tester.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { applier, diskPersister, type Raft, type RaftView } from '../raft/index.ts';
 import { InvariantViolation, World, type Env } from '../sim/index.ts';
-import type { Start } from './life.ts';
+import type { Start } from './go-process.ts';
 import { acquisitionsOf, lengthOf, rawAt, withFirstEntries, type Shape } from './memory.ts';
 import type { RaftFields } from './raft-fields.ts';
 import type { RaftProgram } from './raft-view.ts';

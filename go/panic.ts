@@ -1,73 +1,83 @@
-import { READ_ATTEMPT } from './no-file-system.ts';
+import { NO_FILES, READ_ATTEMPT } from './no-file-system.ts';
 
-/** A goroutine, as Go prints it. */
+/** A goroutine from one of Go's stack dumps. */
 interface Goroutine {
-  /** `goroutine 7 [sync.Mutex.Lock]` */
+  /** The header, for example `goroutine 7 [sync.Mutex.Lock]`. */
   readonly title: string;
-  /** Functions of the solution that it is in, with their places; innermost first. */
+  /** The frames in the student's code, innermost first. */
   readonly frames: readonly string[];
-  /** It is in the function that makes a layer. */
+  /** True if the goroutine is inside a constructor such as `Make`. */
   readonly isMaking: boolean;
 }
 
-/** What solutions call the questions that should not take long. */
-const ASKED: Readonly<Record<string, string>> = {
+/** The student's names for the functions that must not block for long. */
+const FUNCTION_NAMES: Readonly<Record<string, string>> = {
   start: 'Start',
   state: 'GetState',
   done: 'Done',
   make: 'the function that makes the server',
 };
 
-/** What a goroutine is at that looks again and again; see shims/host/loop.go. */
+/** The state shown for a goroutine in a busy loop. See shims/host/loop.go. */
 const BUSY = '[a loop that does not wait]';
 
-/** What goroutines wait for that stand in each other's way, and not for time to pass. */
+/** Matches the states of goroutines that wait for another goroutine, and not for a timer. */
 const BLOCKED = /\[(a loop|sync\.(RW)?Mutex\.R?Lock|semacquire|chan send|chan receive)/;
 
-/** What Go says of what a server here does not have, and what its author should read. */
-const LACKS: readonly (readonly [RegExp, string])[] = [
-  [/: not implemented on js$/, ': there are no files here'],
-  [/ on \[::1\]:53: .*$/, ': there are no sockets here, and no network but labrpc'],
+/** Go's errors for features that the simulator lacks, each with a clearer replacement. */
+const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
+  [/: not implemented on js$/, `: ${NO_FILES}`],
+  [/ on \[::1\]:53: .*$/, ': Faultlab simulates labrpc and net/rpc, but no other sockets'],
   [
     /(?<=dial \w+ \S+): .*connection refused$/i,
-    ': there are no sockets here, and no network but labrpc',
+    ': Faultlab simulates labrpc and net/rpc, but no other sockets',
   ],
-  [/: executable file not found in \$PATH$/, ': there are no other programs here'],
+  [/: executable file not found in \$PATH$/, ': Faultlab cannot run other programs'],
 ];
 
-function inWords(line: string): string {
-  return LACKS.reduce((text, [theirs, ours]) => text.replace(theirs, ours), line);
+function explainUnsupported(line: string): string {
+  return UNSUPPORTED.reduce(
+    (text, [pattern, replacement]) => text.replace(pattern, replacement),
+    line,
+  );
 }
 
-/** Go itself prints this line, and what goroutines are at behind it; see node-patches.ts. */
-function endIn(printed: readonly string[]): number {
+/**
+ * Returns the index of the line that reports a panic or an exit, or -1. Stack dumps follow that
+ * line.
+ */
+function exitLineIndex(printed: readonly string[]): number {
   return printed.findIndex((line) => /^(panic: |fatal error: |exit code \d+$)/.test(line));
 }
 
-/** What a program itself has printed. */
-export function beforeEnd(printed: readonly string[]): readonly string[] {
-  const from = endIn(printed);
+/** Returns the program's own output, without the runtime's report of a panic or an exit. */
+export function outputBeforeExit(printed: readonly string[]): readonly string[] {
+  const from = exitLineIndex(printed);
   return from === -1 ? printed : printed.slice(0, from);
 }
 
-/** A program in Go has ended by itself: an error of its node, with what it said. */
-export class GoPanic extends Error {
+/** A Go process has panicked or called `os.Exit`. The stack shows the student's Go frames. */
+export class GoExitError extends Error {
   readonly exitCode: number;
   readonly isPanic: boolean;
+  /** The message and the innermost frame, on one line. */
   readonly summary: string;
 
-  /** @param module the name of the solution's module, with which its places begin */
+  /** @param module the import path of the student's module, which prefixes its file names */
   constructor(exitCode: number, printed: readonly string[], module: string) {
-    const from = endIn(printed);
-    const cause = inWords(printed[from] ?? 'exit code');
-    const own = beforeEnd(printed);
-    const said = [own.find((line) => line.startsWith(READ_ATTEMPT)), inWords(own.at(-1) ?? '')];
-    const ends = [`the program ends itself with exit code ${exitCode}`, ...said];
+    const from = exitLineIndex(printed);
+    const cause = explainUnsupported(printed[from] ?? 'exit code');
+    const own = outputBeforeExit(printed);
+    const details = [
+      own.find((line) => line.startsWith(READ_ATTEMPT)),
+      explainUnsupported(own.at(-1) ?? ''),
+    ];
+    const parts = [`the program parts itself with exit code ${exitCode}`, ...details];
     const isExit = cause.startsWith('exit code');
-    super(isExit ? ends.filter((part) => part !== undefined && part !== '').join('; ') : cause);
+    super(isExit ? parts.filter((part) => part !== undefined && part !== '').join('; ') : cause);
     this.name = 'Error';
-    // The first goroutine is the one that has failed.
-    const [failed] = goroutinesIn(printed.slice(Math.max(0, from)), module);
+    // Go prints the failing goroutine first.
+    const [failed] = parseGoroutines(printed.slice(Math.max(0, from)), module);
     const where = failed === undefined ? [] : [...failed.frames, `    in ${failed.title}`];
     this.stack = [this.message, ...where].join('\n');
     this.exitCode = exitCode;
@@ -78,35 +88,40 @@ export class GoPanic extends Error {
   }
 }
 
-/** A program in Go does not answer any more, because its goroutines wait for each other. */
-export class Standstill extends Error {
-  /** The same in a line, with where the lock was taken, if the program has noted that. */
+/** A call into a Go process has not returned, usually because of a deadlock. */
+export class BlockedCallError extends Error {
+  /**
+   * A one-line description for the trace. It says where the held locks were taken, if that is
+   * known.
+   */
   readonly line: string;
-  /** It is none: a coordinator's Done may wait for the end of the job, though not for a lock. */
+  /** True if blocking is legal: a coordinator's `Done` may wait for the job, but not for a lock. */
   readonly isAllowed: boolean;
 
-  constructor(question: string, ms: number, printed: readonly string[], module: string) {
-    const name = ASKED[question] ?? question;
-    const all = goroutinesIn(printed, module).filter(({ frames }) => frames.length > 0);
+  constructor(call: string, ms: number, printed: readonly string[], module: string) {
+    const name = FUNCTION_NAMES[call] ?? call;
+    const all = parseGoroutines(printed, module).filter(({ frames }) => frames.length > 0);
     const isBusy = all.some(({ title }) => title.includes(BUSY));
     const waits =
-      question === 'make'
-        ? 'it has to return at once, and leave what waits to goroutines'
-        : 'a goroutine waits while it holds the lock';
+      call === 'make'
+        ? 'it must return quickly. Start a goroutine for work that blocks'
+        : 'a goroutine is blocked while it holds the lock';
     const why = isBusy ? 'a loop does not end' : waits;
     super(`${name} has not returned for ${ms / 1000} s: ${why}`);
     this.name = 'Error';
-    this.isAllowed = question === 'done' && !all.some((one) => isInDone(one) && isForLock(one));
+    this.isAllowed = call === 'done' && !all.some((one) => isInDone(one) && waitsForLock(one));
     const blocked = all.filter(({ title, isMaking }) =>
-      question === 'make' ? isMaking : BLOCKED.test(title),
+      call === 'make' ? isMaking : BLOCKED.test(title),
     );
-    // Who waits for a channel may hold the lock that the others wait for, or who took it before.
-    const told = blocked.toSorted(
-      (a, b) => Number(isForLock(a)) - Number(isForLock(b)) || b.frames.length - a.frames.length,
+    // Goroutines blocked on a channel come first, because one of them may hold the lock that the
+    // others want.
+    const sorted = blocked.toSorted(
+      (a, b) =>
+        Number(waitsForLock(a)) - Number(waitsForLock(b)) || b.frames.length - a.frames.length,
     );
-    // Many wait at the same place.
+    // Many goroutines are blocked at the same line. Show each line once.
     const places = new Map<string, string>();
-    for (const { title, frames } of told) {
+    for (const { title, frames } of sorted) {
       const place = frames.slice(0, 2).join('\n');
       if (!places.has(place)) places.set(place, `    in ${title}`);
     }
@@ -118,7 +133,7 @@ export class Standstill extends Error {
   }
 }
 
-function isForLock({ title }: Goroutine): boolean {
+function waitsForLock({ title }: Goroutine): boolean {
   return title.includes('Lock');
 }
 
@@ -126,8 +141,10 @@ function isInDone({ frames }: Goroutine): boolean {
   return frames.at(-1)!.includes('.Done (');
 }
 
-/** Go says function and place in two lines. */
-function goroutinesIn(lines: readonly string[], module: string): Goroutine[] {
+/**
+ * Parses a stack dump, in which each frame takes two lines: the function, then the file and line.
+ */
+function parseGoroutines(lines: readonly string[], module: string): Goroutine[] {
   const starts = [...lines.keys()].filter((i) => /^goroutine \d+/.test(lines[i]!));
   return starts.map((start) => {
     const frames: string[] = [];
@@ -137,7 +154,7 @@ function goroutinesIn(lines: readonly string[], module: string): Goroutine[] {
       if (lines[i]!.includes('/faultlab/host.pauseLoop')) title = title.replace(/\[.*\]/, BUSY);
       isMaking ||= lines[i]!.includes('/faultlab/program.Fill(');
       const place = /^\t(.*?:\d+)/.exec(lines[i + 1]!)?.[1] ?? '';
-      // Those of Go's own library and of ours say nothing to the author.
+      // Frames in the standard library and in Faultlab's shims do not help the student.
       const isOwn = place.startsWith(`${module}/`) && !/\/(faultlab|labrpc|labgob)\//.test(place);
       if (!isOwn || lines[i]!.startsWith('created by ')) continue;
       frames.push(`    at ${lines[i]!.replace(/\([^()]*\)$/, '')} (${place})`);

@@ -1,7 +1,7 @@
-import path from 'node:path';
 import type { Env } from '../sim/index.ts';
 import { FileError, OPEN_FLAGS } from './file-call.ts';
 import type { FileSystem, Inode } from './file-system.ts';
+import { basename, dirname, resolvePath } from './posix-path.ts';
 
 /** The parts of a process's files that the job provides or observes. */
 export interface FileHooks {
@@ -49,7 +49,7 @@ export class ProcessFiles {
 
   /** Returns the absolute form of a path. */
   resolve(file: string): string {
-    return path.posix.resolve(this.cwd, file);
+    return resolvePath(this.cwd, file);
   }
 
   /** @throws FileError if the path is not a directory */
@@ -162,8 +162,8 @@ export class ProcessFiles {
   }
 
   private list(directory: string): string[] {
-    const inputs = [...this.inputs.keys()].filter((file) => path.posix.dirname(file) === directory);
-    return [...this.fileSystem.list(directory), ...inputs.map((file) => path.posix.basename(file))];
+    const inputs = [...this.inputs.keys()].filter((file) => dirname(file) === directory);
+    return [...this.fileSystem.list(directory), ...inputs.map((file) => basename(file))];
   }
 
   private read(file: OpenFile, into: Uint8Array, position: number | null): number {

@@ -12,12 +12,12 @@ import type {
 import type { Env } from '../sim/index.ts';
 import { STARTS_FROM_SNAPSHOT } from './diagnosis.ts';
 import { handlersOf } from './handlers.ts';
-import { Life, type Start } from './life.ts';
+import { GoProcess, type Start } from './go-process.ts';
 import type { Frame } from './node-instance.ts';
 import type { RaftFields } from './raft-fields.ts';
 import { GoRaftView, type RaftProgram } from './raft-view.ts';
 import { decodeServiceSnapshot, encodeServiceSnapshot, saverOf } from './saver.ts';
-import { commandIn, commandText, textIn, utf8 } from './text.ts';
+import { decodeCommand, encodeCommand, decodeUtf8, utf8 } from './text.ts';
 
 /** The error if one of Faultlab's services calls Start, and the call does not return at once. */
 export const START_BLOCKED = 'Start waits for a lock';
@@ -37,20 +37,20 @@ export interface GoRaftOptions {
 export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
   const { fields, onStart, mayWrapSnapshot = false, hasSnapshots = true } = options;
   const make: MakeRaft = (env, peers, me, persister, apply): Raft => {
-    const life = new Life(env, start, {
+    const process = new GoProcess(env, start, {
       save: saverOf(persister, encodeServiceSnapshot),
-      apply: (frame) => deliver(apply, frame, () => life.ask('taken', 0, [])),
+      apply: (frame) => deliver(apply, frame, () => process.invoke('taken', 0, [])),
     });
-    life.reach(peers);
+    process.usePeers(peers);
     const ids = peers.map(({ id }) => id).join(' ');
     traceSnapshot(env, persister);
     const snapshot = decodeServiceSnapshot(persister.readSnapshot() ?? '');
-    life.makeServer('raft', me, ids, persister.readState(), snapshot);
-    const program = raftProgramOf(life, true);
+    process.makeServer('raft', me, ids, persister.readState(), snapshot);
+    const program = raftProgramOf(process, true);
     if (program !== undefined) onStart?.(program);
-    const view = attachView(env, life, program, fields);
+    const view = attachView(env, process, program, fields);
     const startInTime = (command: Command, done: (result: StartResult) => void): void =>
-      life.askSoon('start', [utf8(commandText(command))], ({ parts: [numbers] }) => {
+      process.invokeNonBlocking('start', [utf8(encodeCommand(command))], ({ parts: [numbers] }) => {
         const [index = 0, term = 0, isLeader] = numbers!.split(' ').map(Number);
         done({ index, term, isLeader: isLeader === 1 });
       });
@@ -62,13 +62,13 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
         throw new Error(START_BLOCKED);
       },
       startInTime,
-      getState: stateOf(life),
+      getState: stateOf(process),
       snapshot(index, content): void {
         if (!hasSnapshots) return;
         if (fields?.snapshot === undefined) view?.distrustLog();
-        life.ask('snapshot', index, [utf8(content)]);
+        process.invoke('snapshot', index, [utf8(content)]);
       },
-      handlers: handlersOf(life),
+      handlers: handlersOf(process),
       ...viewMethod(view),
     };
   };
@@ -81,10 +81,10 @@ export function traceSnapshot(env: Env, persister: Persister): void {
 }
 
 /** Returns a function that calls GetState, or returns its last result while it is blocked. */
-export function stateOf(life: Life): () => ServerState {
+export function stateOf(process: GoProcess): () => ServerState {
   let last: ServerState = { term: 0, isLeader: false };
   return () => {
-    life.askSoon('state', [], ({ parts: [numbers] }) => {
+    process.invokeNonBlocking('state', [], ({ parts: [numbers] }) => {
       const [term = 0, isLeader] = numbers!.split(' ').map(Number);
       last = { term, isLeader: isLeader === 1 };
     });
@@ -96,22 +96,25 @@ export function stateOf(life: Life): () => ServerState {
  * Returns access to the Raft struct of a running program, or undefined if it has none.
  * @param isServiceObserved see {@link RaftProgram.isServiceObserved}
  */
-export function raftProgramOf(life: Life, isServiceObserved: boolean): RaftProgram | undefined {
-  const { shape, memory } = life;
-  return shape && { shape, memory, lockWatcher: life, isServiceObserved };
+export function raftProgramOf(
+  process: GoProcess,
+  isServiceObserved: boolean,
+): RaftProgram | undefined {
+  const { shape, memory } = process;
+  return shape && { shape, memory, lockWatcher: process, isServiceObserved };
 }
 
 /** Creates a view of a program's Raft that is refreshed whenever the program has run. */
 export function attachView(
   env: Env,
-  life: Life,
+  process: GoProcess,
   program: RaftProgram | undefined,
   fields: RaftFields | undefined,
 ): GoRaftView | undefined {
   if (program === undefined || fields === undefined) return undefined;
   const view = new GoRaftView(program, fields);
   if (env.incarnation > 1 && !fields.isValidAfterRestart) view.distrustLog();
-  life.looked = () => view.refresh();
+  process.afterEntry = () => view.refresh();
   return view;
 }
 
@@ -125,7 +128,7 @@ function deliver(apply: Apply, { id, n, parts }: Frame, taken: () => void): void
   const [snapshot, command] = parts;
   const message: ApplyMessage =
     command === undefined
-      ? { kind: 'snapshot', index: n, term: id, snapshot: textIn(snapshot!) }
-      : { kind: 'command', index: n, command: commandIn(textIn(command)) };
+      ? { kind: 'snapshot', index: n, term: id, snapshot: decodeUtf8(snapshot!) }
+      : { kind: 'command', index: n, command: decodeCommand(decodeUtf8(command)) };
   void apply(message, taken);
 }

@@ -1,7 +1,7 @@
 import type { Persister } from '../raft/index.ts';
-import type { Receiver } from './life.ts';
+import type { Receiver } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
-import { storable, textIn, utf8 } from './text.ts';
+import { storable, decodeUtf8, utf8 } from './text.ts';
 
 /** The kinds of save frames. shims/host/persister.go uses the same numbers. */
 const SAVE = { withoutSnapshot: 0, withSnapshot: 1, withLastSnapshot: 2, append: 3 };
@@ -29,7 +29,7 @@ export function saverOf(
  * that Raft has added to the service's text is preserved.
  */
 export function encodeServiceSnapshot(snapshot: Bytes): string {
-  const text = textIn(snapshot);
+  const text = decodeUtf8(snapshot);
   return utf8(text) === snapshot ? text : BINARY + snapshot;
 }
 

@@ -4,11 +4,11 @@ import type { MakeShardGroup, ShardGroupHost } from '../shardkv/index.ts';
 import type { Env, Peer } from '../sim/index.ts';
 import { SINGLE_STORE_ONLY } from './clients.ts';
 import { handlersOf } from './handlers.ts';
-import { Life, type Start } from './life.ts';
+import { GoProcess, type Start } from './go-process.ts';
 import type { RaftFields } from './raft-fields.ts';
 import { attachView, raftProgramOf, stateOf, traceSnapshot, viewMethod } from './raft.ts';
 import { saverOf } from './saver.ts';
-import { commandIn, commandText, storable, textIn, utf8 } from './text.ts';
+import { decodeCommand, encodeCommand, storable, decodeUtf8, utf8 } from './text.ts';
 
 /** The compiled Go program from which the servers of a lab are started. */
 export interface ServerProgram {
@@ -20,9 +20,9 @@ export interface ServerProgram {
 /** Returns a factory for lab 2's key/value server. A crash loses its data, as in the course. */
 export function kvServerOf(start: Start): MakeKvServer {
   return (env) => {
-    const life = new Life(env, start);
-    life.makeServer('server', 0, env.id, '', '', '0 -1');
-    return { handlers: handlersOf(life) as never };
+    const process = new GoProcess(env, start);
+    process.makeServer('server', 0, env.id, '', '', '0 -1');
+    return { handlers: handlersOf(process) as never };
   };
 }
 
@@ -62,24 +62,24 @@ export function rsmOf(program: ServerProgram): MakeRsm {
   const make: MakeRsm = (env, host, machine) => {
     // DoOp receives no log index, so requests are counted instead. Snapshots include the count.
     let index = 0;
-    const prepare = (life: Life): void =>
-      life.offer('machine', (method, [content = ''], _n, done) => {
+    const prepare = (process: GoProcess): void =>
+      process.provide('machine', (method, [content = ''], _n, done) => {
         if (method === 'snapshot') return done(utf8(`${index} ${machine.snapshot()}`));
-        const text = textIn(content);
+        const text = decodeUtf8(content);
         if (method === 'restore') {
           const end = text.indexOf(' ');
           index = Number(text.slice(0, end));
           machine.restore(text.slice(end + 1));
           return done('');
         }
-        const answer = machine.doOp(commandIn(text), ++index);
-        return done(utf8(commandText({ index, answer })));
+        const answer = machine.doOp(decodeCommand(text), ++index);
+        return done(utf8(encodeCommand({ index, answer })));
       });
-    const { life, handlers, getState } = replicated(env, program, host, 'rsm', 1, prepare);
+    const { process, handlers, getState } = replicated(env, program, host, 'rsm', 1, prepare);
     const propose = (request: unknown, done: (result: SubmitResult) => void): void =>
-      life.ask('submit', 0, [utf8(commandText(request))], ({ n, parts }) => {
+      process.invoke('submit', 0, [utf8(encodeCommand(request))], ({ n, parts }) => {
         if (n === 0) return done({ err: 'ErrWrongLeader', isMaybe: true });
-        const applied = commandIn(textIn(parts[0]!)) as { index: number; answer: unknown };
+        const applied = decodeCommand(decodeUtf8(parts[0]!)) as { index: number; answer: unknown };
         return done({ err: 'OK', result: applied.answer, index: applied.index });
       });
     const submit = (request: unknown): Promise<SubmitResult> =>
@@ -90,7 +90,7 @@ export function rsmOf(program: ServerProgram): MakeRsm {
 }
 
 interface Replicated {
-  readonly life: Life;
+  readonly process: GoProcess;
   /** Typed as `never` to fit every contract. The harness checks the handlers at run time. */
   readonly handlers: never;
   getState(): ServerState;
@@ -126,15 +126,15 @@ function replicated(
   }: RsmHost & Pick<ShardGroupHost, 'store'>,
   layer: string,
   gid: number,
-  prepare?: (life: Life) => void,
+  prepare?: (process: GoProcess) => void,
 ): Replicated {
-  const life = new Life(env, start, { save: saverOf(persister, storable) });
-  life.reach(peers);
-  prepare?.(life);
+  const process = new GoProcess(env, start, { save: saverOf(persister, storable) });
+  process.usePeers(peers);
+  prepare?.(process);
   traceSnapshot(env, persister);
   const ids = peers.map(({ id }) => id).join(' ');
   const numbers = `${gid} ${maxRaftState}`;
-  life.makeServer(
+  process.makeServer(
     layer,
     me,
     ids,
@@ -143,13 +143,18 @@ function replicated(
     numbers,
     store.join(' '),
   );
-  const getState = stateOf(life);
+  const getState = stateOf(process);
   const isReadable = fields?.snapshot !== undefined || maxRaftState < 0;
-  const view = attachView(env, life, raftProgramOf(life, false), isReadable ? fields : undefined);
-  const handlers = handlersOf(life);
+  const view = attachView(
+    env,
+    process,
+    raftProgramOf(process, false),
+    isReadable ? fields : undefined,
+  );
+  const handlers = handlersOf(process);
   embeddedRafts.set(env, (watched) => {
-    life.reach(watched);
-    const own = handlersOf(life, `${life.shape?.service}.`);
+    process.usePeers(watched);
+    const own = handlersOf(process, `${process.shape?.service}.`);
     return {
       start: rejectCall,
       snapshot: rejectCall,
@@ -159,7 +164,7 @@ function replicated(
     };
   });
   const raft = makeRaft(env, peers, me, persister, rejectCall);
-  return { life, handlers: { ...handlers, ...raft.handlers } as never, getState };
+  return { process, handlers: { ...handlers, ...raft.handlers } as never, getState };
 }
 
 /** Fills a method of a contract that is only ever called from within the Go program. */

@@ -5,7 +5,7 @@
 import { LaterReply, type CallHandler, type Env, type Peer } from '../sim/index.ts';
 import { FileError } from './file-call.ts';
 import type { FileSystem } from './file-system.ts';
-import type { Life, Target } from './life.ts';
+import type { GoProcess, Target } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
 
 /** The pause before a message is sent again, in ms. */
@@ -88,7 +88,7 @@ export class SocketTable {
 }
 
 /** Returns the handlers through which other processes call the RPC methods of this process. */
-export function socketHandlers(env: Env, process: Life): Record<string, CallHandler> {
+export function socketHandlers(env: Env, process: GoProcess): Record<string, CallHandler> {
   const replies = new Map<string, LaterReply>();
   const inFlight = new Set<LaterReply>();
   process.afterExit = () => {
@@ -106,7 +106,7 @@ export function socketHandlers(env: Env, process: Life): Record<string, CallHand
       const reply = new LaterReply();
       replies.set(call.id, reply);
       inFlight.add(reply);
-      process.ask('call', 0, [call.method, call.args], ({ parts: [answer] }) => {
+      process.invoke('call', 0, [call.method, call.args], ({ parts: [answer] }) => {
         if (inFlight.delete(reply)) reply.answer({ answer });
       });
       return reply;

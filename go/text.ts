@@ -1,23 +1,25 @@
 import type { Bytes } from './node-instance.ts';
 
-/** A command as the program takes it: a letter says what it is; see shims/host/command.go. */
-export function commandText(command: unknown): string {
+/**
+ * Encodes a command for a Go program. The first letter gives its type. See shims/host/command.go.
+ */
+export function encodeCommand(command: unknown): string {
   if (typeof command === 'string') return `s${command}`;
   return Number.isSafeInteger(command) ? `i${String(command)}` : `j${JSON.stringify(command)}`;
 }
 
-export function commandIn(text: string): unknown {
+export function decodeCommand(text: string): unknown {
   const content = text.slice(1);
   if (text.startsWith('s')) return content;
   return text.startsWith('i') ? Number(content) : JSON.parse(content);
 }
 
-/** Text as a program takes it. */
+/** Encodes a string as UTF-8. */
 export function utf8(text: string): Bytes {
   return isAscii(text) ? text : Buffer.from(text).toString('latin1');
 }
 
-export function textIn(bytes: Bytes): string {
+export function decodeUtf8(bytes: Bytes): string {
   return isAscii(bytes) ? bytes : Buffer.from(bytes, 'latin1').toString();
 }
 
@@ -26,12 +28,13 @@ function isAscii(text: string): boolean {
   return !/[^\0-\x7f]/.test(text);
 }
 
-/** Added to each byte of what is saved. */
+/** The offset that {@link storable} adds to each byte. */
 const SHIFT = 0x100;
 
 /**
- * Bytes as a text for a disk, of the same length. Files hold JSON, which would write most small
- * bytes with six characters; whoever takes the text for {@link Bytes} finds the same as before.
+ * Converts bytes to a string of the same length for the simulated disk. Saved traces are JSON,
+ * which needs six characters for most small bytes, so each byte is moved to the range from U+0100.
+ * The low byte of each character is unchanged, so the result can still be used as {@link Bytes}.
  */
 export function storable(bytes: Bytes): string {
   const given = Buffer.from(bytes, 'latin1');

@@ -45,11 +45,11 @@ func Lock(makeLock interface{}) {
 type simulatorClerk struct{ name string }
 
 func (ck *simulatorClerk) Get(key string) (string, rpc.Tversion, rpc.Err) {
-	parts := strings.SplitN(string(host.Back(ck.name, "get", 0, []byte(key))), " ", 3)
+	parts := strings.SplitN(string(host.CallSimulator(ck.name, "get", 0, []byte(key))), " ", 3)
 	version, _ := strconv.Atoi(parts[1])
 	return parts[2], rpc.Tversion(version), rpc.Err(parts[0])
 }
 
 func (ck *simulatorClerk) Put(key, value string, version rpc.Tversion) rpc.Err {
-	return rpc.Err(host.Back(ck.name, "put", int(version), []byte(key), []byte(value)))
+	return rpc.Err(host.CallSimulator(ck.name, "put", int(version), []byte(key), []byte(value)))
 }

@@ -7,12 +7,12 @@ import (
 	"6.5840/faultlab/codec"
 )
 
-// Json is a command of a service in TypeScript that is neither a whole number nor a string.
+// Json is a command from a TypeScript service that is neither an integer nor a string.
 type Json string
 
 func init() { codec.Register(Json("")) }
 
-// Command is what a service wants agreed on: a letter says what it is.
+// Command decodes a command from a TypeScript service. The first byte gives its type.
 func Command(b []byte) interface{} {
 	text := string(b[1:])
 	switch b[0] {
@@ -28,7 +28,7 @@ func Command(b []byte) interface{} {
 	return Json(text)
 }
 
-// CommandText is the opposite of Command.
+// CommandText encodes a command for a TypeScript service. It is the inverse of Command.
 func CommandText(command interface{}) []byte {
 	switch c := command.(type) {
 	case int:
@@ -38,6 +38,6 @@ func CommandText(command interface{}) []byte {
 	case Json:
 		return []byte("j" + string(c))
 	}
-	// Nobody has started it; the service will say so.
+	// The service never started such a command, and will report it as a violation.
 	return []byte("s" + fmt.Sprintf("%T %v", command, command))
 }

@@ -9,13 +9,13 @@ import (
 )
 
 func init() {
-	// A collection begins where the simulator says, when all goroutines wait: otherwise what is
-	// allocated for a print would move a switch between goroutines.
+	// The simulator starts each collection, while all goroutines are blocked. Otherwise memory that
+	// is allocated for a print could change the order of goroutines.
 	debug.SetGCPercent(-1)
 	runtime.MemProfileRate = 0
 }
 
-// Control takes the frames that are for no layer.
+// Control handles the frames that are not addressed to a layer.
 func Control(f Frame) {
 	switch f.Op {
 	case Collect:

@@ -21,7 +21,7 @@ func Held(lock interface{}) {
 		runtime.Callers(3, callers[:])
 		holders[lock] = &callers
 	}
-	if box.watched != 0 && *(*uint32)(unsafe.Pointer(uintptr(box.watched))) != box.seen {
+	if mailbox.watched != 0 && *(*uint32)(unsafe.Pointer(uintptr(mailbox.watched))) != mailbox.seen {
 		changed.Invoke(int(uintptr((*[2]unsafe.Pointer)(unsafe.Pointer(&lock))[1])))
 	}
 }

@@ -1,6 +1,6 @@
-// Package host is the border between Go code and the simulator. Both sides write frames into the
-// memory of this program: the simulator one at a time, before it enters; the program as many as it
-// likes, which are carried out when all goroutines wait.
+// Package host connects a Go program to the simulator. Both sides write frames into the program's
+// memory. The simulator writes one frame before each entry. The program writes any number, which
+// the simulator handles once all goroutines are blocked.
 package host
 
 import (
@@ -10,36 +10,36 @@ import (
 	"unsafe"
 )
 
-// Frames that the simulator sends.
+// The kinds of frames that the simulator sends.
 const (
-	Make    = iota + 1 // make a layer: its name, parameters
-	Request            // a remote call: method, arguments; N = 1 if in JSON, as of a clerk in TypeScript
-	Answer             // to a call of ours: N = 1 if there is one
+	Make    = iota + 1 // create a layer; the parts are its name and its parameters
+	Request            // an incoming RPC: method, arguments; N is 1 if they are JSON
+	Answer             // the outcome of a Call; N is 1 if a reply has arrived
 	Ask                // call a method of a layer
 	Collect            // collect garbage
-	Seed               // a new life begins here
-	Trace              // say what happens, for a trace
-	Stacks             // say what all goroutines are at
+	Seed               // seed the random number generators
+	Trace              // turn tracing on
+	Stacks             // print the stacks of all goroutines
 )
 
-// Frames that the program sends.
+// The kinds of frames that the program sends.
 const (
-	Made   = iota + 1 // names of the remote methods
-	Call              // a remote call: to, method, arguments
-	Reply             // to a request: N as there
-	Result            // of Ask
-	Save              // the persister: state, snapshot; N = 1 if there is a snapshot
-	Apply             // something for the service: N = its index
+	Made   = iota + 1 // a server has started; the parts are its RPC methods and its shape
+	Call              // an outgoing RPC: destination, method, arguments
+	Reply             // the reply to a Request, with the same N
+	Result            // the result of an Ask
+	Save              // persist state and a snapshot; see Persister.Save
+	Apply             // a message from applyCh; N is its index
 )
 
-// Frame is a message over the border.
+// Frame is a message between the program and the simulator.
 type Frame struct {
 	Op, Id uint32
 	N      int32
 	Parts  [][]byte
 }
 
-// Numbers are the content of a part.
+// Numbers formats integers as one part of a frame.
 func Numbers(numbers ...int) []byte {
 	var b []byte
 	for i, n := range numbers {
@@ -51,7 +51,7 @@ func Numbers(numbers ...int) []byte {
 	return b
 }
 
-// TwoNumbers is the opposite of Numbers; 0 for those that are missing.
+// TwoNumbers parses the first two integers of a part. A missing one is 0.
 func TwoNumbers(text string) (int, int) {
 	parts := append(strings.Fields(text), "0", "0")
 	first, _ := strconv.Atoi(parts[0])
@@ -59,7 +59,7 @@ func TwoNumbers(text string) (int, int) {
 	return first, second
 }
 
-// Text is a part as a string; the empty one if there is no such part.
+// Text returns part i as a string, or "" if there is no such part.
 func (f Frame) Text(i int) string {
 	if i >= len(f.Parts) {
 		return ""
@@ -67,10 +67,18 @@ func (f Frame) Text(i int) string {
 	return string(f.Parts[i])
 }
 
-// box is read and written by the simulator. Garbage = 1 if it is time for a collection.
-// Switches: seed of the moments at which goroutines switch in this entry; 0 = only when they wait.
-// Watched is the address of an integer, and seen what it was when the simulator looked there.
-var box struct{ outPtr, outLen, inPtr, inLen, inCap, garbage, switches, watched, seen, rounds uint32 }
+// mailbox is shared with the simulator. MAILBOX in node-instance.ts has the offsets of its fields.
+var mailbox struct {
+	outPtr, outLen, inPtr, inLen, inCap uint32
+	// needsGC is 1 if the simulator should send a Collect frame.
+	needsGC uint32
+	// switchSeed drives extra goroutine switches. If it is 0, goroutines switch only when they block.
+	switchSeed uint32
+	// watched is the address of an integer, and seen is the value that the simulator last read there.
+	watched, seen uint32
+	// iterations counts the loop iterations of the current entry.
+	iterations uint32
+}
 
 var (
 	in, out []byte
@@ -81,39 +89,41 @@ func init() {
 	resize(&in, 1<<14)
 	resize(&out, 1<<14)
 	js.Event = event
-	js.Global().Call("setMailbox", int(address(unsafe.Pointer(&box))))
+	js.Global().Call("setMailbox", int(address(unsafe.Pointer(&mailbox))))
 }
 
-// How much a program may leave behind before it is worth to collect it.
-const mostGarbage = 16 << 20
+// maxGarbage is the number of bytes that may be allocated, beyond twice the live heap, before a
+// collection.
+const maxGarbage = 16 << 20
 
-// Making is how many layers are being made. Nobody rests meanwhile: a server has to be there at once.
+// Making is the number of constructors that are running. Goroutines are not paused meanwhile,
+// because a server must start at once.
 var Making int
 
-// Pause is for how many ms a goroutine rests after it has let go of a lock: 0 = others that are ready
-// go on first, -1 = it goes on itself. In an entry with switches something happens one time in four.
+// Pause returns how many ms a goroutine should sleep after it has released a lock. 0 means yield,
+// and -1 means continue. If extra switches are enabled, one call in four yields or sleeps.
 func Pause() int {
-	x := box.switches
+	x := mailbox.switchSeed
 	if x == 0 || Making > 0 {
 		return -1
 	}
 	x ^= x << 13
 	x ^= x >> 17
 	x ^= x << 5
-	box.switches = x
+	mailbox.switchSeed = x
 	switch x >> 29 {
 	case 0:
 		return 0
 	case 1:
-		return int(x>>8)%longestPause + 1
+		return int(x>>8)%maxPauseMs + 1
 	}
 	return -1
 }
 
-// In ms: an election has room for a few of them.
-const longestPause = 20
+// maxPauseMs is short enough that several pauses fit into an election timeout.
+const maxPauseMs = 20
 
-// Listen says who takes frames. They are taken by a goroutine that must not wait.
+// Listen sets the handler for incoming frames. The handler must not block.
 func Listen(f func(Frame)) { take = f }
 
 func address(p unsafe.Pointer) uint32 { return uint32(uintptr(p)) }
@@ -122,29 +132,30 @@ func resize(b *[]byte, size int) {
 	grown := make([]byte, size)
 	copy(grown, *b)
 	*b = grown
-	box.inPtr, box.inCap = 0, uint32(len(in))
+	mailbox.inPtr, mailbox.inCap = 0, uint32(len(in))
 	if len(in) > 0 {
-		box.inPtr = address(unsafe.Pointer(&in[0]))
+		mailbox.inPtr = address(unsafe.Pointer(&in[0]))
 	}
 	if len(out) > 0 {
-		box.outPtr = address(unsafe.Pointer(&out[0]))
+		mailbox.outPtr = address(unsafe.Pointer(&out[0]))
 	}
 }
 
-// event is called whenever the simulator enters; it says whether that was for a frame.
+// event runs on every entry. It returns true if the entry has delivered a frame, and false for a
+// timer.
 func event() bool {
 	newEntry()
-	size := int(box.inLen)
+	size := int(mailbox.inLen)
 	if size == 0 {
 		return false
 	}
-	box.inLen = 0
+	mailbox.inLen = 0
 	if size > len(in) {
-		resize(&in, size*2) // The frame comes after this.
+		resize(&in, size*2) // The simulator enters again with the frame.
 		return true
 	}
-	if used, marked := js.Heap(); used > 2*marked+mostGarbage {
-		box.garbage = 1
+	if used, marked := js.Heap(); used > 2*marked+maxGarbage {
+		mailbox.needsGC = 1
 	}
 	f := Frame{Op: word(in[0:]), Id: word(in[4:]), N: int32(word(in[8:]))}
 	f.Parts = make([][]byte, word(in[12:]))
@@ -158,7 +169,7 @@ func event() bool {
 	return true
 }
 
-// sent counts the frames that the simulator has got, or will get.
+// sent is the number of frames that have been queued so far.
 var sent uint32
 
 // Send queues a frame for the simulator.
@@ -167,7 +178,7 @@ func Send(op, id uint32, n int, parts ...[]byte) {
 	for _, part := range parts {
 		size += 4 + len(part)
 	}
-	at := int(box.outLen)
+	at := int(mailbox.outLen)
 	if at+size > len(out) {
 		resize(&out, 2*(at+size))
 	}
@@ -181,7 +192,7 @@ func Send(op, id uint32, n int, parts ...[]byte) {
 		copy(out[at+4:], part)
 		at += 4 + len(part)
 	}
-	box.outLen = uint32(at)
+	mailbox.outLen = uint32(at)
 	sent++
 }
 

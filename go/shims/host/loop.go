@@ -2,55 +2,55 @@ package host
 
 import "time"
 
-// Nothing interrupts a goroutine here, so that one that looks again and again whether something has
-// changed would keep the simulator for ever. After many rounds it rests for a moment, as if others
-// had been given the processor: time passes, and messages arrive.
+// Go cannot preempt a goroutine in WebAssembly, so a busy loop would block the simulator forever.
+// After many iterations the goroutine sleeps briefly, as if it had been preempted. Virtual time
+// then advances and messages arrive.
 
 const (
-	mostRounds  = 100_000
-	leastRounds = 1_000
-	rest        = time.Millisecond
-	// A round that takes a lock costs as much as so many others.
-	lockRounds = 50
+	maxIterations   = 100_000
+	minIterations   = 1_000
+	preemptionSleep = time.Millisecond
+	// An iteration that takes a lock counts as this many ordinary ones.
+	iterationsPerLock = 50
 )
 
-var limit uint32 = mostRounds
+var limit uint32 = maxIterations
 
-var toldAt time.Time
+var reportedAt time.Time
 
-// Loop is called at the beginning of each round of each loop of a solution.
+// Loop is called at the start of each iteration of each loop in the student's code.
 func Loop() {
-	if box.rounds++; box.rounds > limit {
+	if mailbox.iterations++; mailbox.iterations > limit {
 		pauseLoop()
 	}
 }
 
-// Unlocked is called when a solution has let go of a lock: it may be in a loop that goes on until
-// somebody else has changed something. Once a program is known for that, such loops rest early.
+// Unlocked is called when the student's code releases a lock. If the program has recently been in a
+// busy loop, polling under a lock is preempted sooner.
 func Unlocked() {
-	if limit <= 8*leastRounds {
-		box.rounds += lockRounds
+	if limit <= 8*minIterations {
+		mailbox.iterations += iterationsPerLock
 	}
 	Loop()
 }
 
 func pauseLoop() {
-	// Once a second is enough: otherwise a trace would say little else.
-	if Traced && time.Since(toldAt) >= time.Second {
-		toldAt = time.Now()
-		Tell("at " + Place() + ": a loop that does not wait; others go on")
+	// Report at most once per second, so that the trace is not flooded.
+	if Traced && time.Since(reportedAt) >= time.Second {
+		reportedAt = time.Now()
+		Tell("at " + Place() + ": a loop that does not wait; other goroutines continue")
 	}
-	// It will probably do so again: the next time this takes less.
-	if limit /= 4; limit < leastRounds {
-		limit = leastRounds
+	// The loop will probably continue, so preempt it sooner next time.
+	if limit /= 4; limit < minIterations {
+		limit = minIterations
 	}
-	box.rounds = 0
-	time.Sleep(rest)
+	mailbox.iterations = 0
+	time.Sleep(preemptionSleep)
 }
 
 func newEntry() {
-	if box.rounds < limit && limit < mostRounds {
+	if mailbox.iterations < limit && limit < maxIterations {
 		limit *= 2
 	}
-	box.rounds = 0
+	mailbox.iterations = 0
 }

@@ -2,12 +2,12 @@ package host
 
 import "encoding/binary"
 
-// Solutions save their whole log at every change, which is long in the end. What travels, and what
-// the disk takes, is a record of the blocks that have changed: the length of the new state, and for
-// each piece its length, where it goes and its bytes; 0 ends it.
+// Solutions persist their whole log on every change, and the log grows long. Only the changed
+// blocks are sent to the simulated disk, as a record. A record holds the length of the new state,
+// then the length, offset and bytes of each changed range, then a 0.
 
-// mostWaste: records may be longer than the state that they make by one part in so many.
-const mostWaste = 16
+// The state is rewritten in full when its records exceed its size by more than 1/wasteDivisor.
+const wasteDivisor = 16
 
 const block = 16
 
@@ -40,7 +40,7 @@ func isSameBlock(old, state []byte, at int) bool {
 		binary.LittleEndian.Uint64(a[8:]) == binary.LittleEndian.Uint64(b[8:])
 }
 
-// patched makes the state of the first record, and says which records are left.
+// patched applies the first record to old. It returns the new state and the remaining records.
 func patched(old, records []byte) (state, rest []byte) {
 	next := func() int {
 		n, size := binary.Uvarint(records)

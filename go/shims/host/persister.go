@@ -2,20 +2,20 @@ package host
 
 import "bytes"
 
-// Persister holds what survives a crash.
+// Persister stores Raft's state and snapshot on the simulated disk.
 type Persister struct {
 	state, snapshot []byte
-	// How much longer its records are than the state.
+	// waste is the number of bytes by which the stored records exceed the state.
 	waste int
-	// Both as they were before the last save, and whether that went without the snapshot.
+	// The state and waste before the last save, and whether that save left the snapshot unchanged.
 	stateBefore   []byte
 	wasteBefore   int
 	hadNoSnapshot bool
-	// Where the frame of the last save begins, and how many had been sent then.
+	// The offset of the last save's frame in the output buffer, and the frame count after it.
 	start, sent uint32
 }
 
-// Restore says what was saved before: one record or several.
+// Restore loads the records and the snapshot that an earlier incarnation has saved.
 func (p *Persister) Restore(records, snapshot []byte) {
 	p.waste = len(records)
 	for len(records) > 0 {
@@ -30,14 +30,15 @@ func (p *Persister) ReadSnapshot() []byte  { return Clone(p.snapshot) }
 func (p *Persister) RaftStateSize() int    { return len(p.state) }
 func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 
-// Save replaces both. N of the frame: 0 = there is no snapshot, 1 = a new one, 2 = it is as it was,
-// 3 = that, and the record goes behind those that are there.
+// Save replaces the state and the snapshot atomically. N of the frame is 0 if there is no snapshot,
+// 1 for a new snapshot, 2 for an unchanged one, and 3 if the record is also appended to the stored
+// ones.
 func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
 	isSame := bytes.Equal(snapshot, p.snapshot)
-	if p.sent == sent && box.outLen > p.start {
-		// Nobody has heard anything since the last save: this one takes its place.
-		box.outLen = p.start
+	if p.sent == sent && mailbox.outLen > p.start {
+		// No frame has been sent since the last save, so no node can have observed it. Replace it.
+		mailbox.outLen = p.start
 		isSame = isSame && p.hadNoSnapshot
 	} else {
 		p.stateBefore, p.state, p.wasteBefore = p.state, p.stateBefore, p.waste
@@ -46,10 +47,10 @@ func (p *Persister) Save(state, snapshot []byte) {
 	if !isSame {
 		p.snapshot = Clone(snapshot)
 	}
-	p.start, p.hadNoSnapshot = box.outLen, isSame
+	p.start, p.hadNoSnapshot = mailbox.outLen, isSame
 	record := patch(p.stateBefore, p.state)
 	p.waste = p.wasteBefore + len(record) - (len(p.state) - len(p.stateBefore))
-	if isSame && p.waste <= len(p.state)/mostWaste {
+	if isSame && p.waste <= len(p.state)/wasteDivisor {
 		Send(Save, 0, 3, record)
 	} else {
 		p.saveAll(isSame)
@@ -70,14 +71,10 @@ func (p *Persister) saveAll(isSame bool) {
 	}
 }
 
-// SaveRaftState and SaveStateAndSnapshot are those of the editions until 2022.
-func (p *Persister) SaveRaftState(state []byte)                  { p.Save(state, p.snapshot) }
-func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.Save(state, snapshot) }
-
-// Holds says whether these are what was saved last.
+// Holds reports whether these are the most recently saved state and snapshot.
 func (p *Persister) Holds(state, snapshot []byte) bool {
 	return bytes.Equal(state, p.state) && bytes.Equal(snapshot, p.snapshot)
 }
 
-// Clone is a copy. As in the course, one of nothing is empty, and not nil.
+// Clone copies b. As in the course, the copy of nil is an empty slice.
 func Clone(b []byte) []byte { return append([]byte{}, b...) }

@@ -8,7 +8,7 @@ import (
 	"6.5840/faultlab/codec"
 )
 
-// method is one that other nodes can call.
+// method is an RPC handler.
 type method struct {
 	call        reflect.Value
 	args, reply reflect.Type
@@ -23,11 +23,12 @@ var (
 	calls    = map[uint32]chan answer{}
 	lastCall uint32
 	methods  = map[string]method{}
-	// By the name of a service: the names of its methods.
+	// services lists the RPC methods of each service.
 	services = map[string][]string{}
 )
 
-// Do calls a method of another node. False: it may or may not have been carried out.
+// Do calls a method on another node. If it returns false, the call may or may not have been
+// executed.
 func Do(to, method string, args, reply interface{}) bool {
 	check(method)
 	a := exchange(to, method, 0, Encode(args))
@@ -41,7 +42,7 @@ func Do(to, method string, args, reply interface{}) bool {
 	return a.ok
 }
 
-// check panics as the course does if a service that this program has, too, has no such method.
+// check panics, as labrpc does, if this program has the named service but not the method.
 func check(name string) {
 	if _, ok := methods[name]; ok {
 		return
@@ -51,7 +52,7 @@ func check(name string) {
 	}
 }
 
-// DoPlain is Do for a server in TypeScript: what travels are the fields alone.
+// DoPlain is like Do, for a server written in TypeScript. It sends the arguments as JSON.
 func DoPlain(to, method string, args, reply interface{}) bool {
 	text, err := json.Marshal(args)
 	if err != nil {
@@ -66,8 +67,9 @@ func DoPlain(to, method string, args, reply interface{}) bool {
 	return a.ok
 }
 
-// Back calls something on this node that the simulator has, and waits for its answer.
-func Back(to, method string, n int, args ...[]byte) []byte {
+// CallSimulator calls a function that the simulator provides on this node, and waits for its
+// result.
+func CallSimulator(to, method string, n int, args ...[]byte) []byte {
 	return exchange(to, method, n, args...).data
 }
 
@@ -80,7 +82,7 @@ func exchange(to, method string, n int, args ...[]byte) answer {
 	return <-done
 }
 
-// Answered takes the answer to a call.
+// Answered delivers a reply to the goroutine that is waiting for it.
 func Answered(f Frame) {
 	if done, ok := calls[f.Id]; ok {
 		delete(calls, f.Id)
@@ -88,7 +90,7 @@ func Answered(f Frame) {
 	}
 }
 
-// Serve lets others call the methods of a value that have the form of handlers.
+// Serve registers the RPC handlers among the methods of service, and returns their names.
 func Serve(service interface{}) []string {
 	value := reflect.ValueOf(service)
 	name := reflect.Indirect(value).Type().Name()
@@ -105,10 +107,11 @@ func Serve(service interface{}) []string {
 	return names
 }
 
-// Goroutines that have carried out a request wait for the next one: their stacks have grown already.
+// idle holds the handler goroutines that are waiting for a request. They are reused because their
+// stacks have already grown.
 var idle []chan Frame
 
-// Handle carries out a request, in a goroutine of its own.
+// Handle executes a request in a separate goroutine.
 func Handle(f Frame) {
 	if last := len(idle) - 1; last >= 0 {
 		idle[last] <- f
@@ -150,7 +153,7 @@ func handle(f Frame) {
 
 var encoded []byte
 
-// Encode is what the course does with arguments and replies. The result holds until the next call.
+// Encode encodes the arguments or the reply of an RPC. The result is valid until the next call.
 func Encode(value interface{}) []byte {
 	b, err := codec.Append(encoded[:0], value)
 	if err != nil {
@@ -160,7 +163,7 @@ func Encode(value interface{}) []byte {
 	return b
 }
 
-// Decode is the opposite of Encode.
+// Decode is the inverse of Encode.
 func Decode(data []byte, value interface{}) {
 	if err := codec.Decode(data, value); err != nil {
 		panic("labgob: " + err.Error())

@@ -1,8 +1,8 @@
-// Package http stands in for net/http where that serves the socket of the coordinator, and nothing
-// else: the real one makes programs four times as large.
+// Package http replaces net/http in files that only call Serve. The real package makes a program
+// four times as large.
 package http
 
 import "net"
 
-// Serve waits for ever: calls come through the simulator.
+// Serve blocks forever. Requests arrive through the simulator.
 func Serve(l net.Listener, handler interface{}) error { select {} }

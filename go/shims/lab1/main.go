@@ -1,4 +1,5 @@
-// A node of lab 1: the coordinator, or a worker with an application that the simulator has.
+// The program of lab 1. A node runs either the coordinator or a worker. The map and reduce
+// functions run in the simulator.
 package main
 
 import (
@@ -23,7 +24,7 @@ func main() {
 func makeCoordinator(f host.Frame) {
 	var files []string
 	decode(f.Parts[program.State], &files)
-	// It may be asked while it still reads its input.
+	// Done may be called while the constructor is still reading the input.
 	var made interface{ Done() bool }
 	program.Questions["done"] = func(f host.Frame) {
 		host.Send(host.Result, f.Id, program.Yes(made != nil && made.Done()))
@@ -33,7 +34,7 @@ func makeCoordinator(f host.Frame) {
 
 func mapf(file, content string) []mr.KeyValue {
 	var texts []string // keys and values in turn
-	decode(host.Back("application", "map", 0, []byte(file), []byte(content)), &texts)
+	decode(host.CallSimulator("application", "map", 0, []byte(file), []byte(content)), &texts)
 	pairs := make([]mr.KeyValue, len(texts)/2)
 	for i := range pairs {
 		pairs[i] = mr.KeyValue{Key: texts[2*i], Value: texts[2*i+1]}
@@ -46,7 +47,7 @@ func reducef(key string, values []string) string {
 	if err != nil {
 		panic(err)
 	}
-	return string(host.Back("application", "reduce", 0, []byte(key), text))
+	return string(host.CallSimulator("application", "reduce", 0, []byte(key), text))
 }
 
 func decode(text []byte, value interface{}) {

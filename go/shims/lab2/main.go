@@ -1,4 +1,4 @@
-// A node of lab 2: the key/value server, or a client with clerks and locks.
+// The program of lab 2. A node runs either the key/value server or a client with clerks and locks.
 package main
 
 import (

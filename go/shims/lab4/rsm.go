@@ -12,12 +12,12 @@ import (
 type machine struct{}
 
 func (machine) DoOp(request interface{}) interface{} {
-	return host.Command(host.Back("machine", "doOp", 0, host.CommandText(request)))
+	return host.Command(host.CallSimulator("machine", "doOp", 0, host.CommandText(request)))
 }
 
-func (machine) Snapshot() []byte { return host.Back("machine", "snapshot", 0) }
+func (machine) Snapshot() []byte { return host.CallSimulator("machine", "snapshot", 0) }
 
-func (machine) Restore(snapshot []byte) { host.Back("machine", "restore", 0, snapshot) }
+func (machine) Restore(snapshot []byte) { host.CallSimulator("machine", "restore", 0, snapshot) }
 
 func makeRsm(f host.Frame) {
 	labgob.Register(rsm.Op{}) // The course's tests register this type too.

@@ -1,12 +1,12 @@
-// Package labrpc is the course's network, as the simulator offers it.
+// Package labrpc replaces the course's package of the same name with the simulated network.
 package labrpc
 
 import "6.5840/faultlab/host"
 
-// ClientEnd is a way to another server.
+// ClientEnd is a connection to one server.
 type ClientEnd struct{ name string }
 
-// Connect says which server it leads to.
+// Connect sets the server that Call sends to.
 func (e *ClientEnd) Connect(name string) { e.name = name }
 
 // Call returns false if the request or its reply was lost.

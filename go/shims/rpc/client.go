@@ -39,7 +39,7 @@ type Call struct {
 
 // Dial connects to the process that listens on the address.
 func Dial(network, address string) (*Client, error) {
-	if connection := host.Back("socket", "dial", 0, []byte(network), []byte(address)); len(connection) > 0 {
+	if connection := host.CallSimulator("socket", "dial", 0, []byte(network), []byte(address)); len(connection) > 0 {
 		return &Client{address: address, connection: connection}, nil
 	}
 	refused := os.NewSyscallError("connect", syscall.ECONNREFUSED)
@@ -57,7 +57,7 @@ func (c *Client) Call(method string, args interface{}, reply interface{}) error 
 	if err := gob.NewEncoder(&request).Encode(args); err != nil {
 		return err
 	}
-	response := host.Back("socket", "call", 0, c.connection, []byte(method), request.Bytes())
+	response := host.CallSimulator("socket", "call", 0, c.connection, []byte(method), request.Bytes())
 	switch {
 	case c.isClosed:
 		return ErrShutdown

@@ -1,4 +1,5 @@
-// Package tester is what solutions use of the course's tester.
+// Package tester replaces the parts of the course's tester that solutions use. The build adds
+// Persister from ../raft/persister.go.
 package tester
 
 import (
@@ -8,7 +9,7 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// Tgid is the number of a group of servers.
+// Tgid identifies a group of servers.
 type Tgid int
 
 const (
@@ -16,19 +17,19 @@ const (
 	GRP1 = 1
 )
 
-// UseRaftStateMachine would put a Raft of the course under the solution's RSM.
+// UseRaftStateMachine would select the course's own Raft. It is always false.
 var UseRaftStateMachine = false
 
-// MaxRaftState is how large Raft's state may become before a snapshot is due; -1 = there are none.
+// MaxRaftState is the size of Raft's state at which a snapshot is due. -1 disables snapshots.
 var MaxRaftState = -1
 
-// TesterClnt and IService are what servers are made with, and what they are.
+// TesterClnt and IService appear in the signatures of the functions that start servers.
 type (
 	TesterClnt struct{}
 	IService   interface{}
 )
 
-// Clnt is a client's way to servers, by their names.
+// Clnt lets a client call servers by name.
 type Clnt struct{}
 
 // Call returns false if the request or its reply was lost.
@@ -39,11 +40,11 @@ func (*Clnt) Call(server, method string, args interface{}, reply interface{}) bo
 	return host.Do(server, method, args, reply)
 }
 
-// Store is the server of group 0, which keeps the configurations: one in TypeScript, since those of
-// lab 2 lose their data in a crash.
+// Store names the server of group 0, which holds the shard configurations. It is written in
+// TypeScript, because the server of lab 2 loses its data in a crash.
 var Store string
 
-// ServerName is how clerks call a server of a group.
+// ServerName returns the name by which clerks address a server.
 func ServerName(group Tgid, server int) string {
 	if group == GRP0 && Store != "" {
 		return Store
@@ -51,7 +52,7 @@ func ServerName(group Tgid, server int) string {
 	return fmt.Sprintf("server-%d-%d", group, server)
 }
 
-// Annotations of a solution are words for the trace.
+// A solution's annotations are written to the trace.
 
 func Annotate(tag, text, details string)                             { println(tag + ": " + text) }
 func AnnotateInterval(tag string, start int64, text, details string) { println(tag + ": " + text) }
