@@ -19,6 +19,12 @@ const MIN_REPEATS = 10;
 /** A causal chain is not followed past the start of an operation or of a process. */
 const ORIGINS: readonly string[] = ['invocation', 'start', 'restart'];
 
+/** A controller counts as stuck if it repeats a call in this last part of a run, in µs. */
+const RECENT_US = 10_000_000;
+
+/** Matches the names of servers, such as `s0` and `g1.s0`. */
+const SERVER = /(^|\.)s\d+$/;
+
 /** Checks on Raft itself, which a service's Snapshot and Restore cannot cause to fail. */
 const RAFT_CHECK = /^(Election|Leader|Log|State Machine|Commit|Monotone|one leader|apply order)/;
 
@@ -148,8 +154,7 @@ function lastChanges(lines: readonly Line[], named: readonly string[]): Line[] {
 
 /** Describes the call that the oldest pending operation has repeated most recently. */
 function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[] {
-  for (const { status, client, invokedUs, input } of history) {
-    if (status !== 'pending') continue;
+  for (const { client, invokedUs, input } of pendingWork(history, lines)) {
     const calls = lines
       .filter(({ node, timeUs }) => node === client && timeUs >= invokedUs)
       .map(({ text }) => CALL.exec(text))
@@ -160,16 +165,34 @@ function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[]
     const [place, count = 0] = [...counts].toSorted((a, b) => b[1] - a[1])[0] ?? [];
     if (count < MIN_REPEATS) continue;
     const own = calls.filter((call) => call[4] === place);
-    const targets = [...new Set(own.map(([, target]) => target!))].toSorted();
-    const reply = own.findLast((call) => call[3] !== undefined)?.[3];
+    // Earlier calls of the same operation may have succeeded.
+    const recent = own.slice(-MIN_REPEATS);
+    const targets = [...new Set(recent.map(([, target]) => target!))].toSorted();
+    const reply = recent.findLast((call) => call[3] !== undefined)?.[3];
     const outcome = reply === undefined ? 'without a reply' : `and the last reply was ${reply}`;
-    const { op = 'operation', key } = (input ?? {}) as { op?: string; key?: string };
+    const { op = 'current call', key } = (input ?? {}) as { op?: string; key?: string };
     return [
       `${client} is stuck in its ${op}${key === undefined ? '' : ` of "${key}"`}: at ${place} it ` +
         `has called ${own[0]![2]} on ${targets.join(', ')} ${count} times, ${outcome}`,
     ];
   }
   return [];
+}
+
+/** Returns the pending operations, and then the busy controllers, which have no history. */
+function pendingWork(
+  history: FailedRun['history'],
+  lines: readonly Line[],
+): Pick<FailedRun['history'][number], 'client' | 'invokedUs' | 'input'>[] {
+  const sinceUs = (lines.at(-1)?.timeUs ?? 0) - RECENT_US;
+  const callers = lines.filter(({ text, timeUs }) => timeUs >= sinceUs && CALL.test(text));
+  const others = [...new Set(callers.map(({ node }) => node))].filter(
+    (node) => !SERVER.test(node) && !history.some(({ client }) => client === node),
+  );
+  return [
+    ...history.filter(({ status }) => status === 'pending'),
+    ...others.map((client) => ({ client, invokedUs: sinceUs, input: undefined })),
+  ];
 }
 
 function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[]): string[] {

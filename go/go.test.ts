@@ -35,7 +35,7 @@ import {
 const raft = 'raft1/raft.go';
 const basic = 'raft/basic-agree';
 
-/** Rests for as long as three kinds of chance say. */
+/** Go code that sleeps for a time that depends on rand, select and map iteration order. */
 const RESTS = `
 func rest() {
 	a, b := make(chan int, 1), make(chan int, 1)
@@ -56,7 +56,7 @@ func rest() {
 }
 `;
 
-/** Something to print for which Go itself draws: a map on the stack, one on the heap, a select. */
+/** Go code for which the runtime draws random numbers: two kinds of map, and a select. */
 const NOTES = `package raft
 
 var kept map[int]int
@@ -81,7 +81,7 @@ func note(n int) int {
 }
 `;
 
-/** The fixed leader with one of the habits in testing/habits: all of them are one program. */
+/** Returns the fixed leader with one behavior from testing/habits. All share one build. */
 function withHabit(habit: string): string {
   vi.stubEnv('HABIT', habit);
   const started = edited(fixedLeader, raft, 's.last++', 's.last++; s.started()');
@@ -93,12 +93,12 @@ function withHabit(habit: string): string {
 
 afterEach(() => void vi.unstubAllEnvs());
 
-/** The first build for this target compiles Go's own library. */
-const SLOWLY = 300_000;
+/** The first build compiles Go's standard library for WebAssembly. */
+const TIMEOUT_MS = 300_000;
 
 describe.skipIf(!hasGo)(
-  'a module in Go (skipped where there is no Go)',
-  { timeout: SLOWLY },
+  'a Go module (skipped if Go is not installed)',
+  { timeout: TIMEOUT_MS },
   () => {
     test('runs as the nodes of a scenario, with the same digest each time', async () => {
       const first = await run(fixedLeader, 'raft/basic-agree');
@@ -107,12 +107,12 @@ describe.skipIf(!hasGo)(
       expect(again.digest).toBe(first.digest);
     });
 
-    test('is told which checks are off if nobody can look into its Raft', async () => {
+    test('reports which checks are off if Raft fields cannot be inferred', async () => {
       const { info } = await open(fixedLeader, 'raft/basic-agree');
       expect(info.remarks?.join()).toMatch(/are not checked, because in a trial run/);
     });
 
-    test('has the same run after prints, maps and a select were added', async () => {
+    test('keeps its digest when prints, maps and a select are added', async () => {
       const drawing = edited(
         fixedLeader,
         raft,
@@ -132,7 +132,7 @@ describe.skipIf(!hasGo)(
         '"fmt"; "log"; "sync"',
       );
       writeFileSync(path.join(printing, 'raft1/note.go'), NOTES);
-      // Also if it crashes at one of the calls that it makes.
+      // The prints must not move a crash point that counts calls, either.
       const faults: FaultAction[] = [
         { id: 'c', kind: 'crash-point', atMs: 0, node: 's0', call: 70, downMs: 10 },
       ];
@@ -145,7 +145,7 @@ describe.skipIf(!hasGo)(
 
     test('shows a race between two locks only if goroutines switch there', async () => {
       const params = { clients: 5, forMs: 60 };
-      // Each of them takes part in one run of four.
+      // Each fault is active in one run out of four.
       const faults = Array.from({ length: 8 }, (_, i): FaultAction => {
         return { id: `u${i}`, kind: 'buggify', atMs: 0, points: ['goroutine switches'] };
       });
@@ -167,13 +167,13 @@ describe.skipIf(!hasGo)(
       expect({ verdict, reason }).toEqual({ verdict: 'pass' });
     });
 
-    test('sees another time in each of the calls that come at one moment', async () => {
+    test('reads a different time in each of several simultaneous calls', async () => {
       const naming = withHabit('names commands by the time');
-      // It does not panic, and goes on to apply them out of order, as this leader does.
+      // There is no panic. The violation comes from the fixed leader, which applies out of order.
       expect(await run(naming, 'raft/concurrent-starts')).toMatchObject({ verdict: 'violation' });
     });
 
-    test('that never lets go of its lock is told so, with the line', async () => {
+    test('reports a lock that is never released, with its line', async () => {
       const target = await open(withHabit('keeps its lock'), basic);
       const { result, trace } = await target.run({ from: { seed: '1' }, isTraced: true });
       expect(result.verdict).toBe('crash');
@@ -194,14 +194,14 @@ describe.skipIf(!hasGo)(
       ['calls itself', 'stack overflow, probably caused by infinite recursion', /^/],
       ['reads a file', 'open /etc/hosts: Faultlab simulates files only in lab 1', /habits\.go:80/],
       ['dials', 'but no other sockets', /habits\.go:83/],
-    ])('that %s is told so, with the line', async (habit, told, place) => {
+    ])('reports a solution that %s, with the line', async (habit, told, place) => {
       const { verdict, reason, stack = '' } = await run(withHabit(habit), basic);
       expect(verdict).toBe('crash');
       expect(reason).toMatch(told);
       expect(stack).toMatch(place);
     });
 
-    test('may use what the tests declare, have a config.go, and go.mod above src/', async () => {
+    test('may use test declarations, have a config.go, and have go.mod above src/', async () => {
       const uses = 's.last += Step * len(tester.Word()) * util.One; _ = tester.UseRaftStateMachine';
       const module = withFiles(edited(fixedLeader, raft, 's.last++', uses), {
         'raft1/raft_test.go': 'package raft\nimport "testing"\nconst Step = one\nvar t *testing.T',
@@ -236,12 +236,12 @@ describe.skipIf(!hasGo)(
       expect(await run(module, basic)).toMatchObject({ verdict: 'pass' });
     });
 
-    test('is built once, wherever it lies', async () => {
+    test('shares its build with a copy in another folder', async () => {
       const [one, copy] = [fixedLeader, withFiles(fixedLeader, {})].map(findModule);
       expect((await recipeOf(copy!, 'lab3')).folder).toBe((await recipeOf(one!, 'lab3')).folder);
     });
 
-    test('sends and saves what gob would, also if who reads it knows other fields', async () => {
+    test('encodes like gob, also if the receiver has different fields', async () => {
       const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
       cpSync(packageFile('go/shims/codec'), folder, { recursive: true });
       cpSync(path.join(import.meta.dirname, 'testing/codec'), folder, { recursive: true });
@@ -251,7 +251,7 @@ describe.skipIf(!hasGo)(
       expect(tested.stdout).toMatch(/^ok/);
     });
 
-    test('that ends its process is told so, with the line, whatever its name is', async () => {
+    test('reports an exit with its line, under any module name', async () => {
       const fatal = edited(fixedLeader, raft, 's.last++', 's.last++; log.Fatal("no more")');
       const module = edited(fatal, raft, '"sync"', '"log"; "sync"');
       for (const file of ['go.mod', raft]) {
@@ -264,7 +264,7 @@ describe.skipIf(!hasGo)(
       expect(stack).toMatch(/Start \(.*raft1\/raft\.go:40\)\n +in goroutine/);
     });
 
-    test('is told which methods there are if it calls another, and may note loops', async () => {
+    test('lists the known methods for an unknown RPC, and ignores loops in comments', async () => {
       const wrong = edited(fixedLeader, raft, '"Server.Apply"', '"Server.Aply"');
       const notes = '/*\nfor each of them {\n*/\nfunc (s *Server) GetState()';
       const noted = edited(wrong, raft, 'func (s *Server) GetState()', notes);
@@ -275,7 +275,7 @@ describe.skipIf(!hasGo)(
       expect(reason).toMatch('unknown method Server.Aply; expecting one of Server.Apply');
     });
 
-    test('may be as old as 2020, without a go.mod', async () => {
+    test('may use the 2020 layout without a go.mod', async () => {
       const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
       mkdirSync(path.join(folder, 'raft'));
       mkdirSync(path.join(folder, 'labrpc'));
@@ -313,17 +313,17 @@ describe.skipIf(!hasGo)(
       ['kvraft/basic', 'kvraft/unreliable'],
     ])('may have clerks that append, as until 2024: %s', async (reliable, unreliable) => {
       expect(await run(labsOf2024, reliable)).toMatchObject({ verdict: 'pass' });
-      // Appends that are sent again are carried out again.
+      // The fixture applies a retransmitted append twice.
       expect(await run(labsOf2024, unreliable)).toMatchObject({ verdict: 'violation' });
     });
 
     test('may have groups that fetch their shards, as until 2024', async () => {
       expect(await run(labsOf2024, 'shardkv/any-version')).toMatchObject({ verdict: 'pass' });
-      // Its servers lose all that they have in a crash.
+      // The fixture's servers lose their data in a crash.
       expect(await run(labsOf2024, 'shardkv/shutdown')).toMatchObject({ verdict: 'violation' });
     });
 
-    test('is not waited for to do what it cannot', async () => {
+    test('is not required to hit probes that its edition cannot hit', async () => {
       const { info } = await open(labsOf2024, 'shardkv/chaos-3');
       expect(info.probes.map(({ name }) => name)).toEqual([
         'a shard moved',
@@ -333,7 +333,7 @@ describe.skipIf(!hasGo)(
       ]);
     });
 
-    test('is told how its labs are called here', () => {
+    test('is described with the lab numbers of its edition', () => {
       const older = edited(labsOf2024, 'go.mod', '6.5840', '6.824');
       rmSync(path.join(older, 'kvsrv'), { recursive: true });
       expect(aboutOf(findModule(labsOf2024))).toBe('6.5840 of 2024, labs 2, 3, 4, 5');
@@ -350,7 +350,7 @@ describe.skipIf(!hasGo)(
   },
 );
 
-describe('what cannot be loaded', { timeout: SLOWLY }, () => {
+describe('loading fails for', { timeout: TIMEOUT_MS }, () => {
   const empty = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
 
   test('a folder without a module, and a module that is no lab', async () => {
@@ -362,13 +362,13 @@ describe('what cannot be loaded', { timeout: SLOWLY }, () => {
       'contains no Go code of the labs',
     );
   });
-  test('anything where there is no Go', async () => {
+  test('any module if Go is not installed', async () => {
     vi.stubEnv('PATH', empty);
     await expect(open(fixedLeader, 'raft/basic-agree')).rejects.toThrow('there is no "go"');
   });
-  test.skipIf(!hasGo)('what does not compile, in the words of the compiler', async () => {
+  test.skipIf(!hasGo)('code that does not compile, with the compiler output', async () => {
     const wrong = edited(fixedLeader, raft, 's.last++', 's.lost++');
-    // The compiler says it otherwise if the cache is near, as both are in a home folder.
+    // The compiler prints relative paths if the cache is close to the module.
     vi.stubEnv('GOCACHE', (await runGo(['env', 'GOCACHE'], '.')).stdout.trim());
     vi.stubEnv('XDG_CACHE_HOME', path.join(wrong, '.cache'));
     await expect(open(wrong, 'raft/basic-agree')).rejects.toThrow(
@@ -382,20 +382,20 @@ describe('what cannot be loaded', { timeout: SLOWLY }, () => {
 });
 
 describe.skipIf(solutions === undefined || !hasGo)(
-  'whole solutions (skipped unless FAULTLAB_GO_SOLUTIONS names their folder, and there is Go)',
-  { timeout: SLOWLY },
+  'complete solutions (skipped without Go or without FAULTLAB_GO_SOLUTIONS)',
+  { timeout: TIMEOUT_MS },
   () => {
     const right = path.join(solutions ?? '', 'right');
 
-    // solutions.deep.test.ts has all mistakes.
-    test('a right one passes, among the files of the tests of 2026', async () => {
+    // solutions.deep.test.ts covers all known bugs.
+    test('a correct solution passes next to the test files of 2026', async () => {
       const module = withFiles(right, {
         'kvraft1/rsm/proxy.go': 'package rsm\nvar _ *tester.DaemonClnt',
       });
       expect(await run(module, 'shardkv/join-leave')).toMatchObject({ verdict: 'pass' });
     });
 
-    test('is understood alike by all who open it at once, as threads do', async () => {
+    test('concurrent loads infer the same fields', async () => {
       const copy = edited(right, 'go.mod', 'module 6.5840', `module 6.5840 // ${randomUUID()}`);
       const opened = await Promise.all([open(copy, basic), open(copy, basic)]);
       expect(opened.map(({ info }) => info.remarks)).toEqual([
@@ -404,7 +404,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       ]);
     });
 
-    test('is understood if its role is atomic, and other fields have such names', async () => {
+    test('fields are inferred despite an atomic role and misleading names', async () => {
       const fields = 'leaderId int; role atomic.Int32; pending struct{ term int }';
       const text = readFileSync(path.join(right, raft), 'utf8')
         .replace('"sync"', '"sync"; "sync/atomic"')
@@ -444,7 +444,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect((await run(module, 'mapreduce/long-job')).reason).toMatch('Done has not returned');
     });
 
-    test('keeps configurations on one server, unless somebody says otherwise', async () => {
+    test('stores configurations on one server unless the user sets another store', async () => {
       const { info } = await open(right, 'shardkv/chaos-3');
       expect(info.remarks).toEqual([
         expect.stringMatching('^your code'),
@@ -457,7 +457,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
     test.each([
       ['without snapshots', 'kvraft/basic', false],
       ['with them', 'kvraft/snapshot-recover', true],
-    ])('shows its log below a service of its own, %s', async (_how, scenario, hasSnapshots) => {
+    ])('shows the Raft log below a Go service, %s', async (_how, scenario, hasSnapshots) => {
       const target = await open(right, scenario);
       const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
       const logs = report.picture!.revealed.filter(({ view }) => view === 'log');
@@ -465,7 +465,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect(JSON.stringify(logs)).toMatch(/\[1,"Id=\d+ Req=\{Key=k Value=c0\.0\.0 Version=0\}"\]/);
     });
 
-    test('commits of older terms are found also where snapshots are taken', async () => {
+    test('finds commits of older terms in runs with snapshots', async () => {
       const { file, from, to } = mistakesIn(solutions!).find(({ id }) => id.startsWith('r13'))!;
       const params = { clients: 3 };
       const target = await open(edited(right, file, from, to), 'kvraft/chaos-3', { params });
@@ -473,7 +473,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect(result).toMatchObject({ verdict: 'violation', check: 'Commit Rule' });
     });
 
-    test('votes of an earlier election that count are found', async () => {
+    test('finds that votes of an earlier election are counted', async () => {
       const { file, from, to } = mistakesIn(solutions!).find(({ id }) => id === 'r9-late-votes')!;
       const wrong = edited(right, file, from, to);
       expect(await run(wrong, 'raft/late-votes')).toMatchObject({ verdict: 'violation' });

@@ -1,4 +1,4 @@
-/** The solutions that a variable names, with every known mistake; see testing/node-solutions.ts. */
+/** Runs the solution in FAULTLAB_GO_SOLUTIONS with each of its known bugs. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -6,12 +6,12 @@ import type { RunResult } from '../harness/judge/result.ts';
 import type { PlanOverrides } from '../harness/run/make-plan.ts';
 import { edited, hasGo, mistakesIn, open, run, solutions } from './testing/node-solutions.ts';
 
-interface Found {
+interface Detection {
   readonly scenario: string;
   readonly overrides?: PlanOverrides;
 }
 
-const FOUND: Readonly<Record<string, Found>> = {
+const DETECTED_BY: Readonly<Record<string, Detection>> = {
   'r1-timer-of-any-vote': { scenario: 'raft/stale-candidates' },
   'r3-same-timeout': { scenario: 'raft/initial-election' },
   'r9-late-votes': { scenario: 'raft/late-votes' },
@@ -38,10 +38,10 @@ const FOUND: Readonly<Record<string, Found>> = {
 };
 
 /**
- * Let all functions of a file print something now and then, out of maps on the stack and on the
- * heap; its lines stay where they are.
+ * Adds occasional prints to every function of a file, without changing its line numbers. The prints
+ * use maps on the stack and on the heap.
  */
-function printing(module: string, file: string): void {
+function addPrints(module: string, file: string): void {
   const place = path.join(module, file);
   const text = readFileSync(place, 'utf8');
   writeFileSync(place, text.replace(/^func .*\{$/gm, '$& say()'));
@@ -69,20 +69,20 @@ func say() {
   );
 }
 
-/** So many seeds it takes at most until a mistake shows. */
+/** Each known bug shows with at least one of these seeds. */
 const SEEDS = ['1', '2', '3', '4', '5'];
 
 describe.skipIf(solutions === undefined || !hasGo)(
-  'whole solutions (skipped unless FAULTLAB_GO_SOLUTIONS names their folder, and there is Go)',
+  'complete solutions (skipped without Go or without FAULTLAB_GO_SOLUTIONS)',
   () => {
     const right = path.join(solutions ?? '', 'right');
     const mistakes = solutions === undefined ? [] : mistakesIn(solutions);
 
-    test('a right one passes where votes come late', async () => {
+    test('a correct solution passes when votes arrive late', async () => {
       expect(await run(right, 'raft/late-votes')).toMatchObject({ verdict: 'pass' });
     });
 
-    test('a trace changes no run, also if goroutines switch at locks', async () => {
+    test('tracing does not change a run in which goroutines switch at locks', async () => {
       const target = await open(right, 'raft/chaos-3', { schedule: 'switches' });
       const [quiet, traced] = [
         await target.run({ from: { seed: '5' }, isTraced: false }),
@@ -91,13 +91,13 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect(traced.result.digest).toBe(quiet.result.digest);
     });
 
-    test('all of them are told where they show', () => {
-      expect(mistakes.map(({ id }) => id).toSorted()).toEqual(Object.keys(FOUND).toSorted());
+    test('every known bug has a scenario that finds it', () => {
+      expect(mistakes.map(({ id }) => id).toSorted()).toEqual(Object.keys(DETECTED_BY).toSorted());
     });
 
     test.each(mistakes)('$id is found, and prints change nothing', async (mistake) => {
       const { id, file, from, to } = mistake;
-      const { scenario, overrides } = FOUND[id]!;
+      const { scenario, overrides } = DETECTED_BY[id]!;
       const wrong = edited(right, file, from, to);
       const target = await open(wrong, scenario, overrides);
       let found: RunResult | undefined;
@@ -112,7 +112,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
         return result.digest;
       };
       const switching = await digestOf('switches');
-      printing(wrong, file);
+      addPrints(wrong, file);
       expect([await digestOf(), await digestOf('switches')]).toEqual([found!.digest, switching]);
     });
   },

@@ -18,6 +18,9 @@ const DOWN_MS = 1000;
 /** A new controller has finished what the old one left in so long, in ms. */
 const RECOVERY_MS = 10_000;
 
+/** The time that the course gives a reconnected controller, in ms. */
+const RECONNECT_MS = 100;
+
 /** A controller that was cut off, with its work unfinished. */
 export interface CutOff {
   /** It hears and is heard again. Resolves when it has finished what it was at, and stopped. */
@@ -50,7 +53,8 @@ export async function cutOffInAChange(run: ScriptRun, round: number): Promise<Cu
   return {
     async comeBack() {
       old.reconnect();
-      await work;
+      // The course does not wait for the old controller, which may retry a group that has left.
+      await (hasCourseRules(t.params) ? t.sleep(RECONNECT_MS) : work);
     },
   };
 }

@@ -40,6 +40,8 @@ func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{
 	return results
 }
 
+// param returns the argument for one parameter. It consumes numbers and lists in the order in which
+// the course's constructors take them.
 func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, lists *[]int) reflect.Value {
 	for _, value := range given {
 		if v := reflect.ValueOf(value); v.Type().ConvertibleTo(t) && t.Kind() != reflect.Int {
@@ -76,6 +78,7 @@ func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, 
 
 type connector interface{ Connect(name string) }
 
+// ends returns a slice of client ends of type t that are connected to the named servers.
 func ends(t reflect.Type, names []string) reflect.Value {
 	list := reflect.MakeSlice(t, len(names), len(names))
 	for i, name := range names {
