@@ -14,7 +14,7 @@ const withRule = (rule: Partial<CoordinatorRules>): Pick<Bug, 'layers'> => ({
 const CHAOS = ['mapreduce/chaos-shared', 'mapreduce/chaos-local'];
 const ASYNC = 'examples/mapreduce-async.ts';
 
-/** The bugs of lab 1. */
+/** The known bugs of lab 1. */
 export const bugs: readonly Bug[] = [
   {
     id: 'MR1',

@@ -12,9 +12,9 @@ import {
 import { bulk, type CallHandler, type Env, type Peer, type World } from '../../sim/index.ts';
 
 /**
- * Jobs with sizes instead of data: a pair stands for as many bytes as its value says, and these
- * take time on disks and network cards. So a terabyte costs as little as a line, and the sizes of
- * the outputs show whether each map task is in them once.
+ * Jobs that carry sizes instead of data. The value of a pair is a number of bytes, and those bytes
+ * take time on disks and network cards. Simulating a terabyte then costs as little as one line, and
+ * the sizes of the outputs show whether they contain each map task exactly once.
  */
 const RECORDS = 'records';
 const RATE = 1_000_000;
@@ -24,11 +24,14 @@ export interface Pace {
   readonly reduceMsPerMB: number;
 }
 
-/** Reads its input from the disk of its machine (§3.4), and hands on as much as it has read. */
+/**
+ * Returns an application whose map function reads its input from the local disk (§3.4) and emits
+ * the same number of bytes.
+ */
 export function bulkApplication({ mapMsPerMB, reduceMsPerMB }: Pace): MakeApplication {
   return (env): Application => {
     const work = (bytes: number, msPerMB: number): Promise<void> =>
-      // No two tasks take the same time.
+      // Task durations vary by up to 25%.
       env.compute((bytes * msPerMB * env.random.between(75, 125)) / (100 * RATE));
     return {
       async map(_file, size) {
@@ -50,11 +53,14 @@ export function bulkOutput(bytes: number): string {
   return `${RECORDS} ${bytes}\n`;
 }
 
-/** One file for each map attempt, which holds its size: the same share for each reduce task. */
+/** Each map attempt writes one file that holds its size. Every reduce task gets an equal share. */
 const nameOf = ({ map, attempt }: Pick<MapOutput, 'map' | 'attempt'>): string =>
   `mr-${map}.${attempt}`;
 
-/** Keep sizes; ask the coordinator for work less often, since it has many workers. */
+/**
+ * Worker ports that store sizes instead of pairs, and poll less often because there are many
+ * workers.
+ */
 export const bulkPorts: Pick<WorkerPorts, 'keep' | 'waitMs'> = {
   waitMs: (env) => env.random.between(2000, 4000),
   async keep(env, { task, attempt }, buckets) {
@@ -66,8 +72,8 @@ export const bulkPorts: Pick<WorkerPorts, 'keep' | 'waitMs'> = {
 };
 
 /**
- * Hands out what the machines of a rack hold, through its uplink: one reply for all of them. What
- * it reads of their disks is not charged to them.
+ * Serves the map outputs of all machines in a rack in one reply, through the rack's uplink. The
+ * disk reads are not charged to those machines.
  */
 export function rack(
   world: World,
@@ -84,7 +90,7 @@ export function rack(
   let known: { readonly asOf: number; readonly crashes: number; readonly sum: number } | undefined;
   return {
     async fetch(args: FetchArgs) {
-      // Nothing gets lost but by a crash.
+      // Only a crash can lose an output, so the result stays valid until the next one.
       if (known?.asOf !== args.asOf || known.crashes !== world.crashes) {
         const found = await heldFor(held, args, sizeOf);
         if (found.contents === undefined) return found;
@@ -97,13 +103,13 @@ export function rack(
   };
 }
 
-/** Attempts at storing a replica, and the time for each, in ms. */
+/** The number of attempts to store a replica, and the timeout of each in ms. */
 const TRIES = 5;
 const STORE_MS = 60_000;
 
 /**
- * Files whose content is on the disks of two machines, this one and another, as on GFS; their names
- * and sizes are where they were.
+ * Wraps `files` so that each write also goes to the local disk and to one other machine, as in GFS.
+ * Names and sizes remain in `files`.
  */
 export function replicated(env: Env, files: Files, pickOther: () => string): Files {
   return {
@@ -125,7 +131,10 @@ export function replicated(env: Env, files: Files, pickOther: () => string): Fil
   };
 }
 
-/** Keeps a replica for others. @param bytes of each */
+/**
+ * Returns the handlers that store replicas for other machines.
+ * @param bytes the size of each replica
+ */
 export function storing(env: Env, bytes: number): Readonly<Record<string, CallHandler>> {
   return {
     async store() {

@@ -13,15 +13,15 @@ export interface ChaosParams extends Phases {
   readonly reads: number;
 }
 
-/** Most power cuts in a run. */
-const MOST_CUTS = 2;
-/** Disks that are lost in a run. */
+/** The maximum number of power cuts in a run. */
+const MAX_CUTS = 2;
+/** The number of disks that are lost in a run. */
 const LOST_DISKS = 4;
 
 /** The client that reads outputs while the job runs. */
 export const READER = 'reader';
 
-/** Faults, and how many of each at most. */
+/** The kinds of faults, with the maximum number of each. */
 const KINDS: Kinds = {
   crash: 5,
   'crash-all': 1,
@@ -43,15 +43,24 @@ const KINDS: Kinds = {
   bandwidth: 1,
   clock: 2,
 };
-/** A worker restarts with an empty disk. Not where all share one: it would take everything. */
+/**
+ * Restarts with an empty disk. They are not used with a shared disk, where they would erase the
+ * whole job.
+ */
 const WIPES = { wipe: 2 } as const;
-/** On a shared disk several limps multiply, and an access takes minutes: pauses make stragglers. */
+/**
+ * On a shared disk, slowdowns multiply until one access takes minutes. Pauses create the stragglers
+ * instead.
+ */
 const SHARED_LIMPS = { limp: 1, pause: 6 } as const;
 
-/** Faults of every run. */
+/** The faults that every run has. */
 const ALWAYS: readonly RecipeName[] = ['crash', 'duplicate'];
 
-/** Draw a chaos plan. The coordinator does not crash, as in the lab (§3.3), nor do the files. */
+/**
+ * Draws a chaos plan. As in the lab, the coordinator never crashes (§3.3). Neither does the file
+ * server.
+ */
 export function drawJobChaos(
   stream: DrawStream,
   params: ChaosParams,
@@ -75,13 +84,13 @@ export function drawJobChaos(
 }
 
 /**
- * Draw a plan with power cuts alone, of one worker at a time: its disk keeps a part of what was not
- * synced. It is soon back, so that reduce tasks ask it for that part.
+ * Draws a plan in which one worker at a time loses power, and with it part of its unsynced writes.
+ * The worker restarts quickly, so that reduce tasks fetch the damaged data.
  */
 export function drawPowerCuts(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   const random = stream('cuts');
   const workers = workerIds(params.workers);
-  const cuts = random.between(1, MOST_CUTS);
+  const cuts = random.between(1, MAX_CUTS);
   const spanMs = Math.max(1, Math.floor(params.chaosMs / cuts));
   const faults = Array.from({ length: cuts }, (_, i): FaultAction => {
     const atMs = params.warmUpMs + i * spanMs + random.below(Math.ceil(spanMs / 2));
@@ -99,8 +108,8 @@ export function drawPowerCuts(stream: DrawStream, params: ChaosParams): Partial<
 }
 
 /**
- * Draw a plan in which workers come back with empty disks, each time while another one pauses: what
- * it has collected by then is from before, and the rest from after.
+ * Draws a plan in which a worker loses its disk while another is paused. The paused worker has
+ * fetched some map outputs before the loss, and fetches the rest after it.
  */
 export function drawLostDisks(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   const random = stream('disks');
@@ -118,7 +127,7 @@ export function drawLostDisks(stream: DrawStream, params: ChaosParams): Partial<
       { id: `disk${i}`, kind: 'crash', ...disk },
     ];
   });
-  // Collecting takes so long that pauses come in the middle of it.
+  // Delays make fetching slow enough for pauses to interrupt it.
   const slow = { extraMs: [0, 20], atMs: warmUpMs, untilMs: warmUpMs + chaosMs } as const;
   return {
     profile: 'lan',

@@ -23,8 +23,8 @@ import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';
 
-/** Defaults, as far as scenarios differ in them. */
-const USUAL = {
+/** The defaults that individual scenarios override. */
+const DEFAULTS = {
   workers: 5,
   words: 60,
   reduces: 10,
@@ -35,8 +35,8 @@ const USUAL = {
   chaosMs: 2500,
 };
 
-function paramsWith(own: Partial<typeof USUAL>) {
-  const usual = { ...USUAL, ...own };
+function paramsWith(own: Partial<typeof DEFAULTS>) {
+  const usual = { ...DEFAULTS, ...own };
   return z.object({
     workers: z.int().min(1).max(100).default(usual.workers).describe('number of workers'),
     files: z.int().min(1).max(1000).default(24).describe('number of input files: map tasks'),
@@ -70,12 +70,12 @@ const apps: Readonly<Record<Params['app'], Application>> = {
   'inverted-index': invertedIndex,
 };
 
-/** Number of different words. */
+/** The number of distinct words in the input. */
 const VOCABULARY = 150;
 const POLL_MS = 20;
 
-/** The same application, with tasks that take CPU time. */
-function taking(app: Application, { mapMs, reduceMs }: Params): MakeApplication {
+/** Wraps an application so that each call takes a random amount of CPU time. */
+function withCpuTime(app: Application, { mapMs, reduceMs }: Params): MakeApplication {
   return (env) => ({
     ...app,
     async map(file, content) {
@@ -106,12 +106,12 @@ const probes: readonly Probe[] = [
   },
 ];
 
-/** All faults at once, during a job. */
+/** Creates a scenario that runs a job under all kinds of faults at once. */
 export function mapReduceChaos(intermediate: Intermediate): Scenario {
   const where = intermediate === 'shared' ? 'one disk for all' : 'a disk for each worker';
   return underFaults(intermediate, {
     name: `mapreduce/chaos-${intermediate}`,
-    description: `${where}, all faults at once; then the world heals, and the job must end`,
+    description: `${where}, all faults at once; the job must finish after they heal`,
     atLeast: { operations: 60, 'under faults': 30, crashes: 3, 'maps done again': 2 },
     isChaos: true,
     params,
@@ -120,12 +120,10 @@ export function mapReduceChaos(intermediate: Intermediate): Scenario {
   });
 }
 
-/**
- * The outputs of map tasks are larger than a block of a disk, so that a power cut can tear them.
- */
+/** Map outputs are larger than a disk block here, so that a power cut can tear them. */
 export const powerCuts: Scenario = underFaults('local', {
   name: 'mapreduce/power-cuts',
-  description: 'workers lose power and a part of what they have not synced, and are soon back',
+  description: 'workers lose power and part of their unsynced writes, and restart quickly',
   params: paramsWith({ words: 300, reduces: 5, chaosMs: 1200 }),
   atLeast: { operations: 60, crashes: 1 },
   probes: [CRASHED, AGAIN],
@@ -133,12 +131,12 @@ export const powerCuts: Scenario = underFaults('local', {
 });
 
 /**
- * Reduce tasks take long to collect their input, and part of it is made again meanwhile. Tasks do
- * not expire soon: whoever was slow must be right all the same.
+ * Reduce tasks fetch their input slowly, while part of it is lost and recomputed. The task timeout
+ * is long, so a slow attempt still counts and must produce the right output.
  */
 export const movedOutputs: Scenario = underFaults('local', {
   name: 'mapreduce/moved-outputs',
-  description: 'workers lose their disks while others collect what was on them, and pause',
+  description: 'workers lose their disks while paused workers are fetching map outputs from them',
   params: paramsWith({
     workers: 8,
     words: 30,
@@ -154,7 +152,7 @@ export const movedOutputs: Scenario = underFaults('local', {
   plan: drawLostDisks,
 });
 
-/** A job under faults, which must end once the world has healed. */
+/** Defines a scenario whose job runs under faults and must finish after they have healed. */
 function underFaults(
   intermediate: Intermediate,
   own: Pick<
@@ -173,7 +171,7 @@ function underFaults(
         ...drawInputs(t.world, { files, words, vocabulary: VOCABULARY }),
         workers,
         reduces,
-        makeApplication: taking(apps[app], t.params),
+        makeApplication: withCpuTime(apps[app], t.params),
         intermediate,
         expiryMs,
         backups,
@@ -183,7 +181,7 @@ function underFaults(
       for (const client of t.clients) addReader(t, cluster, client);
       return cluster;
     },
-    run: throughChaos,
+    run: runChaos,
   });
 }
 
@@ -197,7 +195,7 @@ function addReader(t: Run, cluster: Cluster, client: Plan['clients'][number]): v
   });
 }
 
-async function throughChaos(t: Run, cluster: Cluster): Promise<void> {
+async function runChaos(t: Run, cluster: Cluster): Promise<void> {
   let isDone = await throughPhases(t, () => cluster.untilDone());
   // A solution in Go has the lab's task timeout of 10 s, and may sleep for seconds between tasks.
   // It gets more time for as long as the job makes progress.
@@ -221,7 +219,7 @@ async function throughChaos(t: Run, cluster: Cluster): Promise<void> {
   await cluster.checkOutput(apps[t.params.app]);
 }
 
-/** Read all outputs once more, for the history. */
+/** Reads every output once more, so that the history includes its final content. */
 async function readAll(t: Run, cluster: Cluster): Promise<void> {
   cluster.addReader(`${READER} of the end`, async (_env, read) => {
     for (let i = 0; i < t.params.reduces; i++) await read(outputName(i));

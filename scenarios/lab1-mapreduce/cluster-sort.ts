@@ -33,13 +33,13 @@ type Run = Tester<Params, MapReduceLayers>;
 
 const MB = 1_000_000;
 const SECOND = 1000;
-/** A killed worker is started again at once (§5.5). */
+/** A killed worker is restarted immediately (§5.5). */
 const RESTART_MS = 1000;
 const LIMIT_MS = 3_000_000;
 
 /**
- * The network of §5.1 is a tree of two levels with 100 to 200 Gbit/s at its root: of those a rack
- * of 40 machines among 1,800 has about 3.3 as its uplink.
+ * The network of §5.1 is a two-level tree with 100 to 200 Gbit/s at its root. That leaves about 3.3
+ * Gbit/s for the uplink of a rack with 40 of the 1,800 machines.
  */
 const UPLINK_BYTES_PER_MS = 10_400;
 
@@ -48,13 +48,16 @@ function uplink(machines: number): HardwareProfile {
   return { ...hardwareByName('cluster-2004'), name: 'uplink', stepUs: 0, nicOutBytesPerMs };
 }
 
-/** What a map task has for each reduce task, in bytes. */
+/** The number of bytes that one map task produces for one reduce task. */
 const shareOf = ({ mapMB, reduces }: Params): number => Math.ceil((mapMB * MB) / reduces);
 
 const rackOf = (worker: string, { rackSize }: Params): string =>
   `rack${Math.floor(Number(worker.slice(1)) / rackSize)}`;
 
-/** Machines that are slow from the start, and others that are killed, together. */
+/**
+ * Draws the machines that are slow from the start, and others that are all killed at the same
+ * moment.
+ */
 function drawTroubles(stream: DrawStream, chosen: Params): FaultAction[] {
   const { slow, slowFactor: factor, killed, killAtMs: atMs, workers } = chosen;
   const nodes = stream('fault').shuffle(workerIds(workers));
@@ -62,7 +65,7 @@ function drawTroubles(stream: DrawStream, chosen: Params): FaultAction[] {
     const id = `limp-${i}`;
     return { id, kind: 'limp', atMs: 0, untilMs: LIMIT_MS, node, factor, of: ['disk'] };
   });
-  // Its output goes with it, as in the paper.
+  // A killed worker loses its map outputs, as in the paper.
   const crashes = nodes.slice(slow, slow + killed).map((node, i): FaultAction => {
     return { id: `kill-${i}`, kind: 'crash', atMs, untilMs: atMs + RESTART_MS, node, wipe: true };
   });
@@ -103,7 +106,10 @@ function build(t: Run): Cluster {
   return cluster;
 }
 
-/** The sort of §5.3 with the machines of §5.1: every task, message and crash, and no byte. */
+/**
+ * The sort of §5.3 on the cluster of §5.1. It simulates every task, message and crash, but only the
+ * sizes of the data.
+ */
 export const clusterSort: Scenario = defineScenario({
   name: 'mapreduce/cluster-sort',
   description: "the paper's sort: sizes instead of data, stragglers with backups, killed workers",

@@ -10,19 +10,21 @@ import { drawInputs } from './inputs.ts';
 const WORKERS = 4;
 const DEAD = 'w0';
 const FILES = 24;
-/** Twice as many as workers: half of them begin when the dead one is gone. */
+/**
+ * Twice the number of workers, so that half of the reduce tasks start after the worker has died.
+ */
 const REDUCES = 8;
 const WORDS = 60;
 const VOCABULARY = 150;
-/** CPU time of a map task and of a reduce for one key, in ms. */
+/** The CPU time of a map task, and of the reduce call for one key, in ms. */
 const MAP_MS = 20;
 const REDUCE_MS = 10;
 const EXPIRY_MS = 1000;
 const POLL_MS = 20;
-/** The others have so long to end the job, in ms: many times what they need. */
-const PATIENCE_MS = 20_000;
-/** A worker without work asks for some less often than this. */
-const MOST_REQUESTS = 20;
+/** The time limit for the remaining workers, in ms. It is many times what they need. */
+const TIMEOUT_MS = 20_000;
+/** The maximum number of requests that an idle worker may send within {@link WINDOW_MS}. */
+const MAX_REQUESTS = 20;
 const WINDOW_MS = 100;
 
 const slowWordCount: MakeApplication = (env) => ({
@@ -38,12 +40,12 @@ const slowWordCount: MakeApplication = (env) => ({
 });
 
 /**
- * In chaos everybody is back in the end, and whoever asks a dead worker for ever has an answer
- * after all. Machines that are broken stay broken.
+ * A worker dies permanently. In the chaos scenarios every worker restarts, so they cannot catch an
+ * implementation that retries a dead worker forever.
  */
 export const deadWorker: Scenario = defineScenario({
   name: 'mapreduce/dead-worker',
-  description: 'a worker dies for good, and with it what it has mapped: the others end the job',
+  description: 'a worker dies permanently with its map outputs; the others must finish the job',
   params: z.object({}),
   layers: mapReduceLayers,
   checks: [outputsAreWrittenOnce],
@@ -59,13 +61,13 @@ export const deadWorker: Scenario = defineScenario({
       backups: false,
       pollMs: POLL_MS,
       lingerMs: POLL_MS,
-      hostOf: ({ id }, host) => ({ ...host, coordinator: counted(t, id, host.coordinator) }),
+      hostOf: ({ id }, host) => ({ ...host, coordinator: rateChecked(t, id, host.coordinator) }),
     }),
   async run(t, cluster) {
-    const hasBegun = async (): Promise<void> => {
+    const untilFirstOutput = async (): Promise<void> => {
       while (cluster.outputs().every((output) => output === undefined)) await t.sleep(POLL_MS);
     };
-    await expectDone(t, hasBegun(), () => 'there is no output');
+    await expectDone(t, untilFirstOutput(), () => 'there is no output');
     t.world.inject([{ id: 'death', kind: 'crash', node: DEAD, atMs: t.world.now() }]);
     const living = workerIds(WORKERS).filter((id) => id !== DEAD);
     await expectDone(t, cluster.untilDone(living), () => {
@@ -80,22 +82,22 @@ export const deadWorker: Scenario = defineScenario({
 type Run = Tester<unknown, unknown>;
 
 async function expectDone(t: Run, work: Promise<void>, state: () => string): Promise<void> {
-  await t.expectDone('the job is done in time', PATIENCE_MS, work, () => {
-    return `after ${PATIENCE_MS} ms ${state()}`;
+  await t.expectDone('the job is done in time', TIMEOUT_MS, work, () => {
+    return `after ${TIMEOUT_MS} ms ${state()}`;
   });
 }
 
-/** The same coordinator, for a worker that must not ask it without a pause. */
-function counted(t: Run, worker: string, coordinator: Peer): Peer {
+/** Wraps the coordinator's peer to check that a worker pauses between its requests. */
+function rateChecked(t: Run, worker: string, coordinator: Peer): Peer {
   const sentAt: number[] = [];
   return {
     ...coordinator,
     call(method, args, options) {
       const now = t.world.now();
       sentAt.push(now);
-      const first = sentAt.at(-MOST_REQUESTS - 1) ?? -Infinity;
+      const first = sentAt.at(-MAX_REQUESTS - 1) ?? -Infinity;
       t.expectWithin('workers pause before they ask again', now - first > WINDOW_MS, () => {
-        const bound = `${MOST_REQUESTS} requests in ${WINDOW_MS} ms`;
+        const bound = `${MAX_REQUESTS} requests in ${WINDOW_MS} ms`;
         return `${worker} sends the coordinator more than ${bound}`;
       });
       return coordinator.call(method, args, options);

@@ -5,13 +5,17 @@ import { clusterSort } from './cluster-sort.ts';
 /** The cluster and the job of the paper, §5.1 and §5.3. */
 export const PAPER: JsonObject = {
   ...{ workers: 1700, rackSize: 40, maps: 15_000, reduces: 4000, killAtMs: 120_000 },
-  // The paper does not say how long its tasks compute: with this the first point is where it is.
+  // The paper does not give the CPU time of its tasks. These values are fitted to the first data
+  // point.
   ...{ mapMsPerMB: 350, reduceMsPerMB: 715 },
-  // Nor how slow some machines are, and when a task is given up: chosen by what backups save.
+  // It does not give the speed of the slow machines or the task timeout either. These values are
+  // fitted to the time that backup tasks save.
   ...{ slow: 17, slowFactor: 40, expiryMs: 600_000 },
 };
 
-/** Two of the three points are fitted; what crashes cost follows from them. */
+/**
+ * Figure 3 of the paper. Two of its three points are fitted, and the cost of crashes is predicted.
+ */
 export const figure3: Figure = {
   name: '3',
   title: 'Time to sort a terabyte, by workers that are killed',

@@ -1,6 +1,6 @@
 import type { Hint } from '../../harness/define/pack.ts';
 
-/** What broken guarantees of a MapReduce job say to those who are to find the bug. */
+/** Hints for students, by the check that failed. */
 export const hints: readonly Hint[] = [
   {
     checks: [

@@ -2,13 +2,13 @@ import type { Split } from '../../mapreduce/index.ts';
 import type { World } from '../../sim/index.ts';
 import { ZipfText } from './zipf-text.ts';
 
-/** Input of a job, in memory. */
+/** The input of a job, held in memory. */
 export interface Inputs {
   readonly splits: readonly Split[];
   readonly read: (split: Split) => string;
 }
 
-/** Texts of so many words, as many as there shall be map tasks; drawn from the run's own seed. */
+/** Generates one input file per map task from the run's seed. `also` is appended to each file. */
 export function drawInputs(
   world: World,
   { files, words, vocabulary }: { files: number; words: number; vocabulary: number },

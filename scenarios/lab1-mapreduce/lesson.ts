@@ -1,6 +1,6 @@
 import type { Lesson } from '../../harness/live/lesson.ts';
 
-/** §3.3: the master pings workers, and gives the tasks of those that do not answer to others. */
+/** A lesson on §3.3: the master reassigns the tasks of workers that stop responding. */
 export const lastTask: Lesson = {
   name: 'last-task',
   title: 'The last task is handed out: is the job done?',

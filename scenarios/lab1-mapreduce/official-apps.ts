@@ -7,15 +7,15 @@ import {
 } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 
-/** Told when a task of a test's application runs. */
-type See = (worker: string, parallel: number) => void;
+/** Called for each task, with its worker and the number of tasks that were running at its start. */
+type OnTask = (worker: string, parallel: number) => void;
 
 /** How long the tasks of the parallelism tests take, in ms. */
 const SECOND = 1000;
 
 /**
- * How many workers run a task of this kind at the moment, this one among them, as the lab finds
- * out: each leaves a file while it is at it.
+ * Counts the workers that are running a task of this kind, including this one. As in the course,
+ * each worker creates a marker file for the duration of its task.
  */
 async function countPeers(env: Env, kind: TaskKind): Promise<number> {
   const { id, disk } = env;
@@ -27,11 +27,11 @@ async function countPeers(env: Env, kind: TaskKind): Promise<number> {
   return peers;
 }
 
-/** Maps take a second each, and see who else is at it. */
-export function parallelMaps(see: See): MakeApplication {
+/** An application whose map calls take one second and report how many others are running. */
+export function parallelMaps(onTask: OnTask): MakeApplication {
   return (env) => ({
     async map(file) {
-      see(env.id, await countPeers(env, 'map'));
+      onTask(env.id, await countPeers(env, 'map'));
       return [{ key: file, value: '1' }];
     },
     reduce: (_key, values) => String(values.length),
@@ -40,22 +40,25 @@ export function parallelMaps(see: See): MakeApplication {
 
 const TEN_KEYS: readonly KeyValue[] = 'abcdefghij'.split('').map((key) => ({ key, value: '1' }));
 
-/** The same of reduces: ten keys. */
-export function parallelReduces(see: See): MakeApplication {
+/**
+ * An application with ten keys, whose reduce calls take one second and report how many others are
+ * running.
+ */
+export function parallelReduces(onTask: OnTask): MakeApplication {
   return (env) => ({
     map: () => TEN_KEYS,
     async reduce(_key, values) {
-      see(env.id, await countPeers(env, 'reduce'));
+      onTask(env.id, await countPeers(env, 'reduce'));
       return String(values.length);
     },
   });
 }
 
-/** Maps take 2 to 5 s, and are counted. */
-export function countedMaps(see: () => void): MakeApplication {
+/** An application whose map calls take 2 to 5 s, and call `onMap` when they start. */
+export function countedMaps(onMap: () => void): MakeApplication {
   return (env) => ({
     async map() {
-      see();
+      onMap();
       await env.sleep(env.random.between(2000, 5000));
       return [{ key: 'a', value: 'x' }];
     },
@@ -63,7 +66,7 @@ export function countedMaps(see: () => void): MakeApplication {
   });
 }
 
-/** Two words that {@link slowWords} takes its time for. */
+/** The words that {@link slowWords} reduces slowly. */
 export const SLOW_WORDS = ['sherlock', 'tom'] as const;
 
 /** Word count, in which some keys take 3 s to reduce. */
@@ -76,8 +79,9 @@ export const slowWords: MakeApplication = (env) => ({
 });
 
 /**
- * A few facts about each file, and for each of them all files. As in the course each key is in a
- * reduce task of its own: two that may die in one task would often outlast the 120 s.
+ * An application that emits four facts about each file. As in the course, each key falls into a
+ * different reduce task. With two keys that can crash in one task, the job would often exceed 120
+ * s.
  */
 export const facts: Application = {
   map: (file, content) => [
@@ -89,14 +93,16 @@ export const facts: Application = {
   reduce: (_key, values) => values.toSorted().join(' '),
 };
 
-/** Each call of the same dies in a third of the cases, and in another third takes up to 10 s. */
+/**
+ * Like {@link facts}, but a third of all calls crash the worker, and another third take up to 10 s.
+ */
 export function crashing(die: (worker: string) => void): MakeApplication {
   return (env) => {
     const mayCrash = async (): Promise<void> => {
       const draw = env.random.below(1000);
       if (draw < 330) {
         die(env.id);
-        // It does not come back from this.
+        // The crash takes effect during this sleep, so the call never returns.
         await env.sleep(1);
       } else if (draw < 660) await env.sleep(env.random.between(0, 10_000));
     };
@@ -113,10 +119,12 @@ export function crashing(die: (worker: string) => void): MakeApplication {
   };
 }
 
-/** Any text is a key, also one that every object of JavaScript has. */
+/**
+ * Any string is a valid key, including the names of properties that every JavaScript object has.
+ */
 const KEYS = ['', ' ', 'a b', '"', 'é', '7', '__proto__', 'constructor'];
 
-/** Keys and values of any kind, in place of words and numbers. */
+/** An application whose keys and values contain unusual characters. */
 export const anyPairs: Application = {
   map: (file, content) => KEYS.map((key) => ({ key, value: `${file}: ${key}\n${content}` })),
   reduce: (_key, values) => `${values.length} with ${values.join('').length} characters`,

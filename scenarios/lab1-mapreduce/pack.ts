@@ -11,7 +11,7 @@ import { hints } from './hints.ts';
 import { lastTask } from './lesson.ts';
 import { mapReduceViews } from './views.ts';
 
-/** Lab 1: MapReduce. The course publishes no times of its own for it. */
+/** Lab 1: MapReduce. The course publishes no reference timings for this lab. */
 export const lab1: Pack = definePack({
   name: 'lab1-mapreduce',
   file: 'scenarios/lab1-mapreduce/pack.ts',

@@ -4,15 +4,16 @@ import type { Tester } from '../../harness/define/tester.ts';
 
 type Recorder = Pick<Tester<unknown, unknown>, 'count' | 'probe' | 'record'>;
 
-/** Stands for the content of an output in a history. */
+/** Returns a short string that represents the content of an output in a history. */
 export function fingerprintOf(content: string): string {
   return `${content.length}:${(pack(content).hash >>> 0).toString(16)}`;
 }
 
 /**
- * The same files, with each output recorded as a register that is written once, by its commit.
- * Content written in place is not recorded, so a read of it finds a value that was never written.
- * @param outputs their names
+ * Wraps `files` so that the history records each output as a write-once register, which its commit
+ * writes. Content that is written in place is not recorded, so reading it yields a value that was
+ * never written.
+ * @param outputs the names of the output files
  */
 export function recordedFiles(
   t: Recorder,
@@ -43,7 +44,7 @@ export function recordedFiles(
   };
 }
 
-/** Read an output, and record the read. */
+/** Reads an output and records the read in the history. */
 export async function readOutput(
   t: Recorder,
   client: { readonly id: string },

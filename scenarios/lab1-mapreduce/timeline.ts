@@ -2,10 +2,10 @@ import type { Application, Split } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-type Told = Pick<Tester<unknown, unknown>, 'span' | 'reveal' | 'world'>;
+type Recorder = Pick<Tester<unknown, unknown>, 'span' | 'reveal' | 'world'>;
 
-/** The present task of a worker. */
-interface Open {
+/** The task that a worker is running. */
+interface RunningTask {
   readonly what: string;
   readonly mark: string;
   readonly fromMs: number;
@@ -20,28 +20,31 @@ const REDUCE_AGAIN = { what: 'reduce again', mark: 'R' };
 const DEAD = { what: 'lost in a crash', mark: 'x' };
 
 /**
- * Shows which worker works on what: a map task begins when its input is read and ends with its last
- * pair; a reduce task begins with its first key and ends when its output is committed.
+ * Records which worker runs which task. A map task lasts from reading its input to returning its
+ * pairs. A reduce task lasts from its first key to the commit of its output.
  */
 export class Timeline {
-  private readonly t: Told;
-  private readonly open = new Map<string, Open>();
-  /** How many workers map each piece of input now. */
+  private readonly t: Recorder;
+  private readonly open = new Map<string, RunningTask>();
+  /** The number of workers that are currently mapping each split. */
   private readonly readers = new Map<string, number>();
-  /** How often each piece of input was read before. */
+  /** The number of times that each split has been read. */
   private readonly read = new Map<string, number>();
 
-  constructor(t: Told) {
+  constructor(t: Recorder) {
     this.t = t;
   }
 
-  /** A worker starts: the task that it had when it crashed is over. */
+  /**
+   * Records that a worker has started. Any task that it was running when it crashed is marked as
+   * lost.
+   */
   workerStarted({ id }: Env): void {
     const before = this.close(id);
     if (before === undefined) return;
     if (before.split !== undefined) {
       const attempts = this.read.get(before.split) ?? 1;
-      this.tell(`map ${before.split}`, { state: 'lost', worker: id, attempts });
+      this.updateRow(`map ${before.split}`, { state: 'lost', worker: id, attempts });
     }
     this.t.span({ row: id, ...DEAD, fromMs: before.fromMs, toMs: this.t.world.now() });
   }
@@ -53,18 +56,18 @@ export class Timeline {
     const kind = readers > 0 ? BACKUP : this.read.has(split) ? MAP_AGAIN : MAP;
     const attempts = (this.read.get(split) ?? 0) + 1;
     this.read.set(split, attempts);
-    this.tell(`map ${split}`, { state: 'running', worker, attempts });
+    this.updateRow(`map ${split}`, { state: 'running', worker, attempts });
     this.readers.set(split, readers + 1);
     this.open.set(worker, { ...kind, fromMs: this.t.world.now(), split });
   }
 
-  /** The same application, watched. */
+  /** Wraps an application so that its calls start and end tasks on the timeline. */
   observe({ id }: Env, app: Application): Application {
     return {
       ...app,
       map: async (file, content) => {
         const pairs = await app.map(file, content);
-        this.ends(id);
+        this.finishTask(id);
         return pairs;
       },
       reduce: (key, values) => {
@@ -78,27 +81,27 @@ export class Timeline {
 
   fileCommitted(worker: string, file: string, isFirst: boolean): void {
     const { split } = this.open.get(worker) ?? {};
-    this.ends(worker, isFirst ? REDUCE : REDUCE_AGAIN);
-    if (split === undefined && isFirst) this.tell(file, { state: 'written', worker });
+    this.finishTask(worker, isFirst ? REDUCE : REDUCE_AGAIN);
+    if (split === undefined && isFirst) this.updateRow(file, { state: 'written', worker });
   }
 
-  private tell(row: string, cells: Readonly<Record<string, string | number>>): void {
+  private updateRow(row: string, cells: Readonly<Record<string, string | number>>): void {
     this.t.reveal('tasks', '', () => [{ row, cells }]);
   }
 
-  private ends(worker: string, as?: typeof REDUCE): void {
+  private finishTask(worker: string, as?: typeof REDUCE): void {
     const task = this.close(worker);
     if (task === undefined) return;
     const { split } = task;
     if (split !== undefined) {
       const attempts = this.read.get(split) ?? 1;
-      this.tell(`map ${split}`, { state: 'done', worker, attempts });
+      this.updateRow(`map ${split}`, { state: 'done', worker, attempts });
     }
     const { what, mark } = as ?? task;
     this.t.span({ row: worker, what, mark, fromMs: task.fromMs, toMs: this.t.world.now() });
   }
 
-  private close(worker: string): Open | undefined {
+  private close(worker: string): RunningTask | undefined {
     const task = this.open.get(worker);
     if (task === undefined) return undefined;
     this.open.delete(worker);

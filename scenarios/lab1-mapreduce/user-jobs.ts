@@ -55,7 +55,7 @@ const params = z.object({
 });
 type Params = z.output<typeof params>;
 
-/** A user's file may bring an application of its own, under this name. */
+/** A user's file may export its own application as `application`. */
 type JobLayers = MapReduceLayers & { readonly application: Application };
 type Run = Tester<Params, JobLayers>;
 
@@ -69,15 +69,18 @@ interface Running {
   readonly applicationOf: MakeApplication;
 }
 
-/** A job; a user's own application takes the place of this one. */
+/** The definition of a job. A user's application replaces the job's default one. */
 interface OwnJob<S extends JobSchema> {
   readonly name: string;
   readonly what: string;
   readonly params: S;
   readonly application: Application;
-  /** The same, where it depends on settings or on the input. Default: as it is. */
+  /**
+   * Creates the application if it depends on the params or the input. Default: the job's
+   * application.
+   */
   readonly made?: (t: Tester<z.output<S>, JobLayers>, inputs: Inputs) => Application;
-  /** What more its outputs have to be, one after the other. Default: nothing. */
+  /** Additional checks on the outputs, which are given in order. Default: none. */
   readonly judge?: (t: Run, outputs: readonly string[]) => void;
 }
 
@@ -87,7 +90,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
   const { name, what, application, made, judge } = job;
   return defineScenario<S, JobLayers, Running>({
     name: `mapreduce/${name}`,
-    description: `${what} over files of yours (--input), under faults`,
+    description: `${what} over your own files (--input), under faults`,
     params: job.params,
     layers: { ...mapReduceLayers, application },
     maxSimMs: 3_600_000,
@@ -129,7 +132,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
   });
 }
 
-/** @throws PlanError naming what an application lacks, or has in the place of a function */
+/** @throws PlanError if a function of the application is missing or is not a function */
 function checkApplication(application: Partial<Application> | null): void {
   for (const part of ['map', 'reduce', 'combine', 'partition'] as const) {
     const found = typeof application?.[part];
@@ -139,7 +142,10 @@ function checkApplication(application: Partial<Application> | null): void {
   }
 }
 
-/** Files in pieces of the wanted size, or generated texts. Nothing of a file is read yet. */
+/**
+ * Splits the input files into pieces of the requested size, or generates input. No file is read
+ * yet.
+ */
 function inputsOf(t: Run): Inputs {
   const { input, splitKB, files, words } = t.params;
   if (input.length === 0) return drawInputs(t.world, { files, words, vocabulary: VOCABULARY });
@@ -153,7 +159,7 @@ function inputsOf(t: Run): Inputs {
     try {
       return t.readInput(file, from, to);
     } catch (error) {
-      // It was there when the run began, or when its plan was made.
+      // The file existed when the run started or when its plan was made.
       t.refuse(`${file}: cannot be read: ${(error as Error).message}`);
       throw error;
     }
@@ -161,7 +167,7 @@ function inputsOf(t: Run): Inputs {
   return { splits, read };
 }
 
-/** Say on which line of which file the application throws. */
+/** Rejects the run with the file and line on which the application throws. */
 function refuse(t: Run, { read }: Inputs, error: RecordError): void {
   const { split, line, reason, message } = error;
   const advice = 'Lines and keys like that are left out with --set skipBadRecords=true';
@@ -171,7 +177,8 @@ function refuse(t: Run, { read }: Inputs, error: RecordError): void {
     return;
   }
   const { file, from = 0 } = split;
-  // Pieces that meet have every line once: those before say where this one begins.
+  // Adjacent splits contain each line exactly once, so the earlier splits give this one's first
+  // line number.
   let [bytes, lines] = [0, 1];
   const size = t.params.splitKB * 1000;
   for (let at = 0; at < from; at += size) {
@@ -197,7 +204,7 @@ function takingTime(applicationOf: MakeApplication, cpuMsPerMB: number): MakeApp
   };
 }
 
-/** @returns the outputs in order; undefined if the job need not end */
+/** @returns the outputs in order, or undefined if the job does not have to finish */
 async function throughJob(
   t: Run,
   { cluster, applicationOf }: Running,
@@ -205,13 +212,16 @@ async function throughJob(
   const { convergeMs, safetyOnly, compare } = t.params;
   const isDone = await throughPhases(t, () => cluster.untilDone());
   t.expectInTime('the job is done once the world has healed', isDone, () => {
-    return `${convergeMs} ms after healing somebody is still at work`;
+    return {
+      kind: `${convergeMs} ms after healing somebody is still at work`,
+      message: `${convergeMs} ms after healing ${cluster.describeUnfinished()}`,
+    };
   });
   cluster.recordCounts();
   if (safetyOnly) return undefined;
   if (compare) {
-    // In a node, since it is the user's code that runs. Each piece has a turn of its own: all of a
-    // large input in one turn would pass for a loop without end.
+    // The sequential run executes the user's code, so it must run in a node. Each split gets its
+    // own event, because processing a large input in one event would look like an infinite loop.
     cluster.addReader('sequential', (env) =>
       cluster.checkOutput(applicationOf(env), async (split) => {
         await env.sleep(0);
@@ -226,10 +236,10 @@ async function throughJob(
   return outputs;
 }
 
-/** So many pieces of the input are looked at for a sample, and so many lines of each. */
+/** The size of a sample: the number of splits, and the bytes and lines taken from each. */
 const SAMPLED = { pieces: 50, bytes: 4000, lines: 40 };
 
-/** Lines from all over the input (§5.3). */
+/** Samples lines from across the input (§5.3). */
 function sampleOf({ splits, read }: Inputs): string[] {
   const step = Math.max(1, Math.floor(splits.length / SAMPLED.pieces));
   return splits.flatMap((split, i) => {
@@ -252,7 +262,7 @@ function expectSorted(t: Run, outputs: readonly string[]): void {
   });
 }
 
-/** @throws PlanError if it is none */
+/** @throws PlanError if the pattern is not a valid regular expression */
 function regexOf(pattern: string): RegExp {
   try {
     return new RegExp(pattern, 'u');
@@ -261,7 +271,7 @@ function regexOf(pattern: string): RegExp {
   }
 }
 
-/** Jobs for a user's own files, and for applications of one's own. */
+/** The scenarios that run a user's own input files and applications. */
 export const ownJobs: readonly Scenario[] = [
   jobScenario({
     name: 'word-count',

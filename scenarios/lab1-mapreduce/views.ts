@@ -1,7 +1,7 @@
 import type { View } from '../../harness/define/view.ts';
 import { mapReduceWords } from './words.ts';
 
-/** What the viewer shows of a job. */
+/** The viewer's panels for a job. */
 export const mapReduceViews: readonly View[] = [
   { kind: 'timeline', title: 'Workers' },
   {

@@ -3,7 +3,7 @@ import type { AssignReply, Attempt, CompleteArgs, CompleteReply } from '../../ma
 
 const nameOf = ({ kind, task }: Pick<Attempt, 'kind' | 'task'>): string => `${kind} ${task}`;
 
-/** What workers and their coordinator say to each other. */
+/** Labels for the messages between the workers and the coordinator. */
 export const mapReduceWords: MessagesView = {
   kind: 'messages',
   words: {

@@ -1,43 +1,46 @@
 import type { Random } from '../../sim/index.ts';
 
-/** Weight of the most frequent word; that of the word of rank r is this by r, rounded down. */
-const MOST = 1 << 20;
+/**
+ * The weight of the most frequent word. The word of rank r has this weight divided by r, rounded
+ * down.
+ */
+const MAX_WEIGHT = 1 << 20;
 const CONSONANTS = 'bdfglmnprstv';
 const VOWELS = 'aeiou';
 const WORDS_A_LINE = 12;
 
 /**
- * A text whose words are as frequent as those of a language are (Zipf: the word of rank r occurs a
- * r-th as often as the first one), in whole numbers, so that it is the same on every machine.
+ * Generates text whose word frequencies follow Zipf's law: the word of rank r occurs 1/r times as
+ * often as the first. It uses only integers, so the text is the same on every machine.
  */
 export class ZipfText {
-  /** Of each rank, the sum of the weights up to it. */
-  private readonly upTo: number[] = [];
+  /** The prefix sums of the weights, by rank. */
+  private readonly prefixSums: number[] = [];
   private readonly words: readonly string[];
 
-  /** @param vocabulary how many different words there are, up to 100,000 */
+  /** @param vocabulary the number of distinct words, up to 100,000 */
   constructor(vocabulary: number) {
     this.words = Array.from({ length: vocabulary }, (_, rank) => wordOf(rank));
     let sum = 0;
     for (let rank = 1; rank <= vocabulary; rank++) {
-      sum += Math.floor(MOST / rank);
-      this.upTo.push(sum);
+      sum += Math.floor(MAX_WEIGHT / rank);
+      this.prefixSums.push(sum);
     }
   }
 
   word(random: Random): string {
-    const at = random.below(this.upTo.at(-1)!);
+    const at = random.below(this.prefixSums.at(-1)!);
     let from = 0;
-    let to = this.upTo.length - 1;
+    let to = this.prefixSums.length - 1;
     while (from < to) {
       const middle = (from + to) >> 1;
-      if (this.upTo[middle]! > at) to = middle;
+      if (this.prefixSums[middle]! > at) to = middle;
       else from = middle + 1;
     }
     return this.words[from]!;
   }
 
-  /** So many words, in lines. */
+  /** Generates the given number of words, broken into lines. */
   text(random: Random, words: number): string {
     let text = '';
     for (let n = 1; n <= words; n++) {
@@ -47,7 +50,7 @@ export class ZipfText {
   }
 }
 
-/** The word of a rank: one of its own, and the shorter the more frequent. */
+/** Returns the unique word of a rank. More frequent words are shorter. */
 function wordOf(rank: number): string {
   const syllables = CONSONANTS.length * VOWELS.length;
   let rest = rank;

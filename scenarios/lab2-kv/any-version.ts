@@ -7,7 +7,7 @@ const PUTS = 60;
 
 export const kvAnyVersion: Scenario = defineScenario({
   name: 'kv/any-version',
-  description: 'one client puts at versions that a key has, had, and has not come to',
+  description: 'one client puts with current, past and future versions of a key',
   layers: kvLayers,
   checks: [kvIsLinearizable],
   atLeast: { OK: PUTS / 10, ErrVersion: PUTS / 4, ErrNoKey: 1 },

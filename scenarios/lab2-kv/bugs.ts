@@ -28,7 +28,7 @@ const withLock = (rule: Partial<LockRules>): Wrong => ({
 
 const KV_SCENARIOS = ['kv/unreliable-net', 'kv/chaos'];
 
-/** The bugs of lab 2, each seen in somebody's solution or warned of by the course. */
+/** The known bugs of lab 2. Each occurs in a real solution, or the course warns about it. */
 export const bugs: readonly Bug[] = [
   {
     id: 'KV1',

@@ -11,8 +11,8 @@ export interface ChaosParams extends Phases {
 }
 
 /**
- * Faults, and how many of each at most. No duplicates: if the network repeats a request, a clerk of
- * this lab cannot tell what ErrVersion means, and the labs' own network never does that.
+ * The kinds of faults, with the maximum number of each. Messages are never duplicated, as in the
+ * labs' network. If they were, a clerk of this lab could not tell what ErrVersion means.
  */
 const KINDS = {
   crash: 4,
@@ -36,12 +36,12 @@ const KINDS = {
 
 const { crash: _, 'crash-point': __, ...withoutCrashes } = KINDS;
 
-/** The one server may be down for a while; its disk must survive. */
+/** The server may be down for a while, but its disk must survive. */
 export const BUDGET: FaultBudget = { nodes: [SERVER], most: 1 };
 
 /**
- * Draw a chaos plan: network, faults and clients, each from streams of its own.
- * @param intents draws what one client means to do, from that client's stream
+ * Draws a chaos plan. The network, the faults and each client use separate random streams.
+ * @param intents draws one client's operations from that client's stream
  */
 export function drawKvChaos(
   stream: DrawStream,
@@ -60,7 +60,10 @@ export function drawKvChaos(
   return { ...drawKvWorld(stream), faults, clients };
 }
 
-/** The same for a server that keeps its data in memory, as the course lets it. */
+/**
+ * Like {@link drawKvChaos}, but without crashes, because the course lets the server keep its data
+ * in memory.
+ */
 export function drawWithoutCrashes(
   stream: DrawStream,
   params: ChaosParams,
@@ -69,11 +72,13 @@ export function drawWithoutCrashes(
   return drawKvChaos(stream, params, intents, withoutCrashes);
 }
 
-/** How many times the server crashes, and after how many steps of its code at most. */
+/**
+ * The number of server crashes, and the maximum number of steps that the server runs before each.
+ */
 const LIVES = 12;
 const MOST_STEPS = 60;
 
-/** The same with crash points alone, one after each start of the server. */
+/** Draws a plan whose only faults are crash points, one after each start of the server. */
 export function drawCrashPoints(
   stream: DrawStream,
   params: ChaosParams,
@@ -97,9 +102,9 @@ function drawKvWorld(stream: DrawStream): Partial<Decisions> {
   });
   return {
     ...world,
-    // As in the labs; on other networks a crash loses what was not synced.
+    // The labs' disk never loses writes. With other networks a crash loses unsynced writes.
     disk: world.profile === 'lan' ? world.disk : 'perfect',
-    // From the network's stream, so that seeds keep their meaning.
+    // Drawn from the network's stream, so that existing seeds produce the same plans.
     ties: stream('network').pick(['fifo', 'random'] as const),
   };
 }

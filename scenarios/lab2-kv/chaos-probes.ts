@@ -1,14 +1,14 @@
 import type { Probe } from '../../harness/judge/check.ts';
 import { seen, withFault } from '../../harness/judge/probes.ts';
 
-/** What a sweep must have seen of the network. */
+/** The network faults that must occur during a sweep. */
 export const networkProbes: readonly Probe[] = [
   { name: 'a request arrived late', within: 20, when: withFault('delay'), seen: seen.late },
   { name: 'a message was lost', within: 5, seen: seen.lost },
   { name: 'a message was held', within: 20, when: withFault('clog'), seen: seen.held },
 ];
 
-/** What a sweep must have seen where the server crashes, too. */
+/** The faults that must occur during a sweep in which the server also crashes. */
 export const chaosProbes: readonly Probe[] = [
   { name: 'the server crashed', within: 20, when: withFault('crash'), seen: seen.crash },
   ...networkProbes,

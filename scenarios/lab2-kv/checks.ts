@@ -12,10 +12,9 @@ import { canGiveUp } from '../../harness/workload/clients.ts';
 const inAll: Check = linearizable(versionedKvModel, {
   name: 'linearizable',
   description: 'all answers are those of one versioned map, each at one instant of its call',
-  // The model's ErrMaybe was answered by the server, after a retransmission: it acted, or met
-  // another version, before the clerk returned. That reading finds most, but does not hold for a
-  // clerk that gave up (perhaps nothing ever arrived), nor where the network delivered requests
-  // late.
+  // In the model, ErrMaybe means that the server replied to a retransmission, so the put took
+  // effect or failed before the clerk returned. That strict reading finds the most bugs. It does
+  // not hold if a clerk can give up, or if the network delivered requests late.
   reading({ counters, plan }) {
     const isOpen = counters.late > 0 || plan.clients.some(canGiveUp);
     return (operation) => (isOpen ? (openMaybe([operation])[0] ?? operation) : operation);
@@ -25,8 +24,9 @@ const inAll: Check = linearizable(versionedKvModel, {
 const inValues: Check = linearizable(versionedKvLabModel);
 
 /**
- * Values, versions and errors of all gets and puts are those of a single versioned map. By the
- * course's rules only the values of gets count, and a check that runs out of its budget passes.
+ * Checks that the values, versions and errors of all gets and puts match a single versioned map.
+ * With the course's rules only the values of gets count, and a check that exhausts its budget
+ * passes.
  */
 export const kvIsLinearizable: Check = {
   ...inAll,

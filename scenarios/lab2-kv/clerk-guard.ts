@@ -2,43 +2,43 @@ import type { KvClerk, PutArgs, PutOutcome } from '../../kvsrv/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world'>;
+type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world'>;
 
-/** A clerk that sends more requests than this for one operation within the window is a storm. */
+/** The maximum number of requests that a clerk may send for one operation within the window. */
 const STORM_REQUESTS = 20;
 const STORM_WINDOW_MS = 100;
 
 /**
- * Watches what one clerk sends and is told: an operation may send only so many requests in a short
- * time, and who knows what has become of a put must say so.
+ * Observes the requests and replies of one clerk. It checks that an operation does not flood the
+ * server, and that a clerk that knows the outcome of a put reports it.
  */
 export class ClerkGuard {
-  private readonly t: Judge;
+  private readonly t: Checker;
   private readonly env: Env;
   private sent = 0;
-  // Of the present operation, and dropped afterwards.
-  /** When its requests were sent. */
+  // The next three fields describe the current operation, and are reset after it.
+  /** The times at which the operation's requests were sent. */
   private sentAt: number[] | undefined = undefined;
-  /** The last of them to which a server has answered OK. */
+  /** The last request to which the server replied OK. */
   private done: Partial<PutArgs> | undefined = undefined;
-  /** The last of them that a server has refused for its version. */
+  /** The last request that the server rejected because of its version. */
   private refused: Partial<PutArgs> | undefined = undefined;
 
-  constructor(t: Judge, env: Env) {
+  constructor(t: Checker, env: Env) {
     this.t = t;
     this.env = env;
   }
 
-  /** The same server, with requests to it watched. */
+  /** Wraps a server's peer so that the guard sees the requests and replies. */
   peer(server: Peer): Peer {
     return {
       ...server,
       call: (method, args, options) => {
         this.sending();
         const reply = server.call(method, args, options);
-        // Before the clerk's own code goes on.
-        void reply.then((said) => {
-          const { err } = (said ?? {}) as { readonly err?: unknown };
+        // This callback is registered first, so it runs before the clerk sees the reply.
+        void reply.then((received) => {
+          const { err } = (received ?? {}) as { readonly err?: unknown };
           if (err === 'OK') this.done = args as Partial<PutArgs>;
           if (err === 'ErrVersion' || err === 'ErrNoKey') this.refused = args as Partial<PutArgs>;
         });
@@ -47,7 +47,7 @@ export class ClerkGuard {
     };
   }
 
-  /** The same clerk, which uses such servers. */
+  /** Wraps a clerk whose peers come from {@link peer}, so that the guard sees its operations. */
   clerk(clerk: KvClerk): KvClerk {
     return {
       get: (key) => this.operation(() => clerk.get(key)),
@@ -55,7 +55,7 @@ export class ClerkGuard {
         const before = this.sent;
         return this.operation(
           () => clerk.put(key, value, version),
-          (outcome) => this.hasPut({ key, value, version }, outcome, this.sent - before),
+          (outcome) => this.checkPut({ key, value, version }, outcome, this.sent - before),
         );
       },
     };
@@ -64,7 +64,7 @@ export class ClerkGuard {
   private sending(): void {
     const { t, env } = this;
     const sentAt = (this.sentAt ??= []);
-    // In world time, since the client's clock may be set back.
+    // Uses the simulator's time, because the client's clock may jump backwards.
     const now = t.world.now();
     sentAt.push(now);
     this.sent++;
@@ -75,17 +75,17 @@ export class ClerkGuard {
     });
   }
 
-  private async operation<T>(work: () => Promise<T>, judge?: (result: T) => void): Promise<T> {
+  private async operation<T>(work: () => Promise<T>, check?: (result: T) => void): Promise<T> {
     const result = await work();
-    judge?.(result);
+    check?.(result);
     this.sentAt = undefined;
     this.done = undefined;
     this.refused = undefined;
     return result;
   }
 
-  /** @param sent requests while it lasted, those of other tasks included */
-  private hasPut({ key, value, version }: PutArgs, outcome: PutOutcome, sent: number): void {
+  /** @param sent the number of requests sent during the put, including those of other tasks */
+  private checkPut({ key, value, version }: PutArgs, outcome: PutOutcome, sent: number): void {
     const { t, env, done, refused } = this;
     const isThis = (args: Partial<PutArgs> | undefined): boolean =>
       args?.key === key && args.value === value && args.version === version;

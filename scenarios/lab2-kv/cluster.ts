@@ -14,17 +14,17 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { recordedClerk } from '../../harness/workload/versioned-kv.ts';
 import { ClerkGuard } from './clerk-guard.ts';
 
-/** Our implementation of lab 2. */
+/** The reference implementation of lab 2. */
 export const kvLayers: KvLayers = { makeKvServer, makeKvClerk, makeLock };
 
-/** The one server of lab 2. */
+/** The name of the only server of lab 2. */
 export const SERVER = 'server';
 
 export function addServer<P>(t: Tester<P, KvLayers>): void {
   t.addNode(SERVER, (env) => env.serve(revealing(t, t.layers(env).makeKvServer(env))));
 }
 
-/** The same handlers; their puts are shown in the viewer's table of keys. */
+/** Wraps a server's handlers so that successful puts appear in the viewer's table of keys. */
 function revealing<P>(
   t: Pick<Tester<P, KvLayers>, 'reveal'>,
   server: KvServer,
@@ -40,14 +40,14 @@ function revealing<P>(
   return {
     ...handlers,
     put: (args: PutArgs) => {
-      // Called as a function, so that its frame in a stack trace has the author's name for it.
+      // Called as a plain function, so that stack traces show the name that its author gave it.
       const reply = put(args);
       return reply instanceof Promise ? reply.then((it) => told(args, it)) : told(args, reply);
     },
   };
 }
 
-/** A clerk of the implementation under test, whose requests are watched. */
+/** Creates a clerk of the implementation under test, whose requests are checked by a guard. */
 export function addClerk<P>(
   t: Tester<P, KvLayers>,
   env: Env,
@@ -58,7 +58,7 @@ export function addClerk<P>(
   return guard.clerk(t.layers(env).makeKvClerk(env, server, options));
 }
 
-/** The same, recorded. */
+/** Like {@link addClerk}, but also records the clerk's operations in the history. */
 export function addRecordedClerk<P>(
   t: Tester<P, KvLayers>,
   env: Env,

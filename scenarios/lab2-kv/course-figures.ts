@@ -1,8 +1,8 @@
 import type { CourseFigure } from '../../harness/define/pack.ts';
 
 /**
- * The run that the course shows with lab 2, of its own solution in 2025. The tests that came in
- * 2026 have none; the memory test had 100,000 clerks then.
+ * The measurements that the 2025 handout of lab 2 shows for the course's own solution. The tests
+ * added in 2026 have none. The memory test had 100,000 clerks in 2025.
  */
 export const courseFigures: Readonly<Record<string, CourseFigure>> = {
   TestReliablePut: { seconds: 0, calls: 5 },

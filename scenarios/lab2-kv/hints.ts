@@ -2,7 +2,7 @@ import type { Hint } from '../../harness/define/pack.ts';
 
 const UNRELIABLE = ['TestUnreliableNet'];
 
-/** What broken guarantees of server, clerk and lock say to those who are to find the bug. */
+/** Hints for students, by the check that failed. */
 export const hints: readonly Hint[] = [
   {
     checks: [

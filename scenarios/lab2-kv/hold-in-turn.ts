@@ -9,20 +9,20 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { patienceSettings } from '../../harness/workload/clients.ts';
 import { addLock } from './recorded-lock.ts';
 
-/** Take locks one inside the other, hold them, and let them go. */
+/** An operation that acquires nested locks, holds them, and releases them. */
 const holdIntent: z.ZodType<{ op: 'hold'; locks: string[]; holdMs: number }> = z.strictObject({
   op: z.literal('hold'),
   locks: z.array(z.string()).min(1),
   holdMs: z.number().min(0).max(3_600_000),
 });
 
-/** Draw what one client does with so many locks: take some, hold them, and let them go. */
+/** Draws one client's operations on the given number of locks. */
 export function drawHolds(
   random: Random,
   what: { readonly rounds: number; readonly locks: number; readonly holdMs: number },
 ): Intent[] {
   return Array.from({ length: what.rounds }, () => {
-    // Always in the same order, or nested locks could deadlock.
+    // Locks are always acquired in the same order, because nested locks could otherwise deadlock.
     const first = random.below(what.locks);
     const last = random.chance(1, 3) ? what.locks - 1 : first;
     const locks = Array.from({ length: last - first + 1 }, (_, j) => `l${first + j}`);
@@ -31,8 +31,8 @@ export function drawHolds(
 }
 
 /**
- * Add the clients of the plan, which take, hold and release locks as drawn.
- * @param isOver ends it early, with no lock held
+ * Adds the plan's clients, which acquire, hold and release locks.
+ * @param isOver makes a client stop early, at a moment when it holds no lock
  */
 export function addHolders<P>(
   t: Tester<P, Pick<KvLayers, 'makeLock'>>,
@@ -68,7 +68,7 @@ async function holdInTurn<P>(
   }
 }
 
-/** A client that holds a lock stands still for a while: the others must wait. */
+/** Pauses a client while it holds a lock. The other clients must wait for it. */
 const holderPauses: AimedFaults = {
   name: 'holder',
   node: { select: 'holder' },

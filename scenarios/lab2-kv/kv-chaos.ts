@@ -46,7 +46,7 @@ function kvScenario({ draw, ...own }: Own): Scenario {
 export const kvChaos: Scenario = kvScenario({
   name: 'kv/chaos',
   isChaos: true,
-  description: 'server crashes, partitions, late requests; then the world heals, and all must end',
+  description: 'server crashes, partitions and late requests; clients must finish after healing',
   atLeast: { operations: 150, 'under faults': 10, crashes: 1 },
   probes: [...chaosProbes, { name: 'a put answered ErrMaybe', within: 20 }],
   draw: drawKvChaos,
@@ -60,10 +60,10 @@ export const kvInMemory: Scenario = kvScenario({
   draw: drawWithoutCrashes,
 });
 
-/** Finds servers that answer a put before it is on the disk, or write it in two steps. */
+/** Finds servers that reply to a put before it is on disk, or that write it in two steps. */
 export const kvCrashPoints: Scenario = kvScenario({
   name: 'kv/crash-points',
-  description: 'the server crashes again and again, before or after some step of its code',
+  description: 'the server crashes repeatedly, before or after a random step of its code',
   atLeast: { operations: 150, 'under faults': 10, crashes: 5 },
   probes: [{ name: 'a crash point was reached', within: 5, seen: seen.crashPoint }],
   draw: drawCrashPoints,

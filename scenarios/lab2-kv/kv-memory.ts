@@ -7,10 +7,12 @@ import { stricter } from '../stricter.ts';
 import { ClerkGuard } from './clerk-guard.ts';
 import { addServer, kvLayers, SERVER } from './cluster.ts';
 
-/** Puts before the first measurement, so that it does not count what the first use costs. */
+/** The number of puts before the first measurement, which excludes one-time costs from it. */
 const WARM_UP = 5000;
 
-/** Every put writes this: the memory of a server that keeps values per client shows at once. */
+/**
+ * The value of every put. It is large, so that a server that stores values per client stands out.
+ */
 const VALUE = 'x'.repeat(1000);
 
 function memoryScenario(
@@ -29,20 +31,22 @@ function memoryScenario(
       rules: rulesField,
       clerks: z.int().min(1).default(clerks).describe('number of clerks'),
       bytesPerClerk: z.int().min(1).default(bytesPerClerk).describe('bound on heap growth'),
-      // The heap moves by some 10 kB for reasons of its own (compiled code, say). State per client
-      // grows in every round, so the least growth tells: one round within the bound is enough.
+      // The heap varies by about 10 kB for other reasons, such as compiled code. Per-client state
+      // grows in every round, so one round within the bound is enough to pass.
       rounds: z.int().min(1).default(rounds).describe('rounds, of which one must keep the bound'),
     }),
     layers: kvLayers,
     once: true,
-    // With the latency of our network so many puts take about as long as the official limit.
+    // With the simulated latency, this many puts take about as long as the official time limit.
     maxSimMs: 600_000,
     probes: [{ name: 'the heap was measured', within: 1 }],
     setup(t) {
       addServer(t);
-      // All clerks in one process, as in the course's tester: what grows is the server's share.
+      // As in the course's tester, all clerks run in one process. The growth is then due to the
+      // server.
       t.addClient('c0', async (env) => {
-        // One guard for all, which put one after the other: what a clerk weighs is then its own.
+        // The clerks take turns and share one guard, so that guards do not add to the memory per
+        // clerk.
         const guard = new ClerkGuard(t, env);
         const server = guard.peer(env.peer(SERVER));
         const clerksOf = (count: number): KvClerk[] =>
@@ -51,12 +55,12 @@ function memoryScenario(
         let least = Infinity;
         for (let round = 0; round < t.params.rounds; round++) {
           const clerks = clerksOf(t.params.clerks);
-          // A measurement collects all garbage, which takes as long as thousands of puts.
+          // A measurement runs a full garbage collection, which takes as long as thousands of puts.
           const isOpen = least > t.params.bytesPerClerk;
           const before = isOpen ? t.heapBytes() : undefined;
           version = await putOnceEach(t, guard, clerks, version);
           const after = isOpen ? t.heapBytes() : undefined;
-          // What is measured must not change the course of the run.
+          // The measurement must not affect the rest of the run.
           if (before === undefined || after === undefined) continue;
           t.probe('the heap was measured');
           least = Math.min(least, Math.max(0, (after - before) / clerks.length));
@@ -71,7 +75,7 @@ function memoryScenario(
   });
 }
 
-/** One put by each clerk, the first at `version`. Returns the version after the last. */
+/** Makes each clerk put once, starting at `version`. Returns the version after the last put. */
 async function putOnceEach<P>(
   t: Tester<P, KvLayers>,
   guard: ClerkGuard,
@@ -88,10 +92,10 @@ async function putOnceEach<P>(
 
 const TEST = 'TestMemPutManyClientsReliable';
 
-/** The bound of 2026 is on the server's memory alone. */
+/** The test of 2026, which limits only the server's memory. */
 export const memory: Scenario = memoryScenario('kv/memory-many-clerks', TEST, 20_000, 10, 3);
 
-/** That of 2025 was on the memory of the whole process, clerks included. */
+/** The test of 2025, which limits the memory of the whole process, including the clerks. */
 export const memory2025: Scenario = memoryScenario(
   'kv/memory-many-clerks-2025',
   `${TEST}2025`,

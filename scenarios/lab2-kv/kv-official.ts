@@ -6,7 +6,7 @@ import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
 import { stricter } from '../stricter.ts';
 
-/** Put and get in turn, for a time. */
+/** An operation that alternates puts and gets for a given time. */
 const loopIntent: z.ZodType<{ op: 'put-then-get'; key: string; forMs: number }> = z.strictObject({
   op: z.literal('put-then-get'),
   key: z.string(),
@@ -16,7 +16,7 @@ const loopIntent: z.ZodType<{ op: 'put-then-get'; key: string; forMs: number }> 
 export const reliablePut: Scenario = defineScenario({
   name: 'kv/reliable-put',
   test: 'TestReliablePut',
-  // Here the course does not check the history: its model knows no ErrNoKey of a put.
+  // The course does not check the history in this test. Its model has no ErrNoKey for puts.
   stricter: [...stricter, kvIsLinearizable.name],
   description: 'one client, reliable network: each answer that the contract names',
   params: z.object({ rules: rulesField }),

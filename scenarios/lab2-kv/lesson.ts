@@ -1,12 +1,12 @@
 import type { Lesson } from '../../harness/live/lesson.ts';
 import type { Edits } from '../../harness/live/wish.ts';
 
-/** The first message of a kind gets lost. */
+/** Returns plan edits that drop the first message of a type on a link. */
 function without(link: string, type: string): Edits {
   return { messages: [{ link, type, n: 0, fate: 'drop' }] };
 }
 
-/** "The Clerk must return ErrMaybe to the application" if it has sent a put again. */
+/** A lesson on why a clerk must return ErrMaybe after it has retransmitted a put. */
 export const errMaybe: Lesson = {
   name: 'err-maybe',
   title: 'Why a put may answer "maybe"',

@@ -9,7 +9,7 @@ import { addClerk, addServer, kvLayers } from './cluster.ts';
 import { addLock } from './recorded-lock.ts';
 import { stricter } from '../stricter.ts';
 
-/** Take a lock and let it go again and again, for a time. */
+/** An operation that acquires and releases a lock repeatedly for a given time. */
 const lockLoopIntent: z.ZodType<{ op: 'lock-loop'; lock: string; forMs: number }> = z.strictObject({
   op: z.literal('lock-loop'),
   lock: z.string(),
@@ -26,19 +26,22 @@ function usesTwoLocks(params: { readonly edition: number }): boolean {
   return !(params.edition === 2025 && hasCourseRules(params));
 }
 
-/** The key that the lock protects in the official tests, besides the lock's own. */
+/** The key that the lock protects in the official tests. */
 const PROTECTED = 'l0';
 
-/** A second lock of every client, which it holds only at first. */
+/** A second lock, which every client holds once at the start. */
 const OTHER = 'other';
 
 /** How long a client holds the lock, in ms. */
 const HOLD_MS = 10;
 
-/** Time for all clients, in ms: a little less than an official test may take. */
+/** The time limit for all clients, in ms. It is slightly below that of an official test. */
 const LIMIT_MS = 115_000;
 
-/** Wait for all clients. One that waits for ever for a lock that is free is told of by the lock. */
+/**
+ * Waits for all clients. If one is stuck on a lock that has been released, the failure names that
+ * lock.
+ */
 async function untilClientsDone(
   t: Pick<Tester<unknown, unknown>, 'clientsDone' | 'inTime' | 'expectInTime' | 'history'>,
 ): Promise<void> {
@@ -62,7 +65,7 @@ function lockClients(test: string, name: string, clients: number, profile: strin
     name,
     test,
     stricter,
-    description: `${clients} lock client(s) for 2 s, ${profile}: nobody else is inside`,
+    description: `${clients} lock client(s) for 2 s, ${profile}; checks mutual exclusion`,
     params: z.object({
       edition: editionField,
       rules: rulesField,
@@ -94,10 +97,10 @@ function lockClients(test: string, name: string, clients: number, profile: strin
               for (const each of [lock, other]) await each.acquire();
               for (const each of [lock, other]) await each.release();
             }
-            // Exactly one of the racing creators succeeds; the key must be there before anybody
-            // reads it.
+            // The key must exist before any client reads it. Exactly one of the racing puts creates
+            // it.
             await clerk.put(PROTECTED, '', 0);
-            while (env.now() < until) await insideOnce(t, env, clerk, lock);
+            while (env.now() < until) await runCriticalSection(t, env, clerk, lock);
           }
         });
       }
@@ -106,8 +109,11 @@ function lockClients(test: string, name: string, clients: number, profile: strin
   });
 }
 
-/** Acquire, mark the protected key as one's own, hold, clear it, release. */
-async function insideOnce<P>(
+/**
+ * Runs the critical section once: acquires the lock, writes the client's name to the protected key,
+ * waits, clears the key, and releases the lock.
+ */
+async function runCriticalSection<P>(
   t: Tester<P, KvLayers>,
   env: Env,
   clerk: KvClerk,
@@ -121,8 +127,8 @@ async function insideOnce<P>(
   });
   const write = async (value: string, version: number): Promise<void> => {
     const err = await clerk.put(PROTECTED, value, version);
-    const isRight = err === 'OK' || err === 'ErrMaybe';
-    t.expect('the holder can write the protected key', isRight, () => `put: "${err}"`);
+    const isAccepted = err === 'OK' || err === 'ErrMaybe';
+    t.expect('the holder can write the protected key', isAccepted, () => `put: "${err}"`);
   };
   await write(env.id, entry.version);
   await env.sleep(HOLD_MS);
@@ -182,7 +188,7 @@ const nested = defineScenario({
 const RELIABLE = 'lab-reliable';
 const UNRELIABLE = 'lab-unreliable';
 
-/** The official lock tests, those of 2026 included. */
+/** The official lock tests, including those added in 2026. */
 export const lockOfficial: readonly Scenario[] = [
   basic,
   nested,

@@ -5,7 +5,7 @@ import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
 
 export const kvLongOutage: Scenario = defineScenario({
   name: 'kv/long-outage',
-  description: 'a get and a put begin two minutes before their clients can reach the server',
+  description: 'a get and a put start two minutes before their clients can reach the server',
   layers: kvLayers,
   checks: [kvIsLinearizable],
   plan: () => ({ profile: 'lab-reliable' }),

@@ -8,9 +8,9 @@ import { addLock } from './recorded-lock.ts';
 
 type Run = Tester<unknown, KvLayers>;
 
-/** How long puts are lost, and then how long a holder stays inside, in ms. */
+/** How long puts are dropped, and how long the next holder then keeps the lock, in ms. */
 const SPAN_MS = 1500;
-/** Time for an operation that nothing holds up, in ms. */
+/** The time limit for an operation that nothing blocks, in ms. */
 const DONE_MS = 20_000;
 
 const UNLUCKY = 'unlucky';
@@ -20,8 +20,8 @@ const LOSSES = [
 ];
 
 /**
- * ErrMaybe in each of its four places: the put of an acquire or of a release was carried out, or
- * was not, and another client comes in between.
+ * Tests all four cases of ErrMaybe: the put belongs to an acquire or a release, and it was or was
+ * not executed. Another client takes the lock in between.
  */
 export const lockLostPuts: Scenario = defineScenario({
   name: 'lock/lost-puts',
@@ -47,7 +47,8 @@ export const lockLostPuts: Scenario = defineScenario({
       await Promise.all([first, rival.visit()]);
 
       await unlucky.do('acquire');
-      // A release has to end while its successor is still inside, and to leave it there.
+      // The release must return while the next client holds the lock, and must not release that
+      // client's lock.
       await Promise.all([lose('release'), unlucky.do('release'), rival.do('acquire')]);
       const again = unlucky.visit();
       await t.sleep(2 * SPAN_MS);
@@ -60,7 +61,7 @@ class Client extends ScriptedNode<Lock> {
   private readonly run: Run;
 
   constructor(t: Run, id: string) {
-    // Its clerk may give up, as those of lock/chaos do.
+    // The clerk may give up, like those of lock/chaos.
     super(t, id, (env) => addLock(t, env, addClerk(t, env, { patienceMs: SPAN_MS / 2 }), 'l'));
     this.run = t;
   }

@@ -3,7 +3,10 @@ import type { Env } from '../../sim/index.ts';
 import type { Selector } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-/** A lock of the implementation under test, recorded for the check of mutual exclusion. */
+/**
+ * Creates a lock of the implementation under test, and records its use for the mutual exclusion
+ * check.
+ */
 export function addLock<P>(
   t: Tester<P, Pick<KvLayers, 'makeLock'>>,
   env: Env,
@@ -27,7 +30,7 @@ export function addLock<P>(
   };
 }
 
-/** A client that holds a lock now. */
+/** Selects a client that currently holds a lock. */
 export const holder: Selector = ({ world }) => {
   const holds = ([, fields]: [string, ReadonlyMap<string, unknown>]): boolean =>
     [...fields.values()].includes('held');

@@ -1,6 +1,6 @@
 import type { View } from '../../harness/define/view.ts';
 
-/** The keys of a store, as the viewer shows them. */
+/** The viewer's table of a store's keys. */
 export const keysView: View = {
   kind: 'table',
   name: 'keys',

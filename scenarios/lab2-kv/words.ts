@@ -6,12 +6,12 @@ import type {
   ReplicatedPutReply,
 } from '../../kvsrv/index.ts';
 
-/** What a server shows of its keys, by name. */
+/** The state that a server shows for its keys. */
 interface Server {
   readonly keys?: Readonly<Record<string, { readonly version: number }>>;
 }
 
-/** What clerks and servers say to each other, whether the servers are replicated or not. */
+/** Labels for the messages between clerks and servers, with or without replication. */
 export const kvWords: MessagesView = {
   kind: 'messages',
   words: {
