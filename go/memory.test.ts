@@ -9,7 +9,7 @@ import {
   type Memory,
 } from './memory.ts';
 
-test('a log behind a pointer is read, and where it begins by its first entry', () => {
+test('reads a log behind a pointer, and its start index from its first entry', () => {
   const memory = Buffer.alloc(200) as Buffer & Memory;
   const write = (at: number, ...words: number[]): void =>
     words.forEach((word, i) => memory.writeInt32LE(word, at + 8 * i));
@@ -34,7 +34,7 @@ test('a log behind a pointer is read, and where it begins by its first entry', (
   expect(intAt(memory, fields.get('log[0].Index')!)).toBe(9);
 });
 
-test('a command that is a struct is read by the type that an interface names', () => {
+test('reads a struct command by the type in its interface', () => {
   const memory = Buffer.alloc(200) as Buffer & Memory;
   const [op, text] = [71, 72];
   // An interface at 8 leads to a struct at 40: a number, and another interface, of a string.

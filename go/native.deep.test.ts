@@ -1,6 +1,6 @@
 /**
- * Failures that were found here, written again in Go for the course's own way of testing: real
- * time, and its network. They fail there, too.
+ * Reproduces failures that the simulator has found as native Go tests, in real time and with a
+ * network like the course's. The bugs must cause failures there too.
  */
 import { execFile } from 'node:child_process';
 import { cpSync } from 'node:fs';
@@ -15,7 +15,7 @@ const FOUND = {
   'r17-truncates-always': { name: 'TestLateEntries', says: /have applied b and c at index 2/ },
 };
 
-/** What `go test` prints of a module that stands in a temporary folder. */
+/** Runs `go test` on a module in a temporary folder, and returns its output. */
 async function tested(module: string, name: string): Promise<string> {
   cpSync(path.join(import.meta.dirname, 'testing/native'), module, { recursive: true });
   const env = { ...process.env, GOPROXY: 'off', GOTOOLCHAIN: 'local', GOWORK: 'off' };
@@ -32,7 +32,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
     test.each(Object.entries(FOUND))('%s', async (id, { name, says }) => {
       const { file, from, to } = mistakesIn(solutions!).find((mistake) => mistake.id === id)!;
       expect(await tested(edited(right, file, from, to), name)).toMatch(says);
-      // The same text: only a copy.
+      // This edit changes nothing. It only copies the module.
       expect(await tested(edited(right, file, from, from), name)).toMatch(/^ok/);
     });
   },

@@ -8,35 +8,35 @@ import { Target } from '../../harness/run/node-target.ts';
 import { findToolchain } from '../node-toolchain.ts';
 import { loaders, packs, userModules } from '../../scenarios/node-catalogue.ts';
 
-/** Is there a Go to test with? */
+/** True if a supported Go is installed. */
 export const hasGo: boolean = await findToolchain('.').then(
   () => true,
   () => false,
 );
 
 /**
- * The folder that holds whole solutions of the labs, if there is one: the course asks that none are
- * published, so that the repository has stubs alone.
+ * The folder with complete solutions of the labs, if one is configured. The course asks that
+ * solutions are not published, so the repository contains only stubs.
  */
 export const solutions: string | undefined = process.env['FAULTLAB_GO_SOLUTIONS'];
 
-/** A server that leads for ever, and two that follow it. */
+/** A stub of Raft in which server 0 is always the leader. */
 export const fixedLeader: string = path.join(import.meta.dirname, 'fixed-leader');
 
-/** A key/value server that looks at a key under one lock, and writes it under the next. */
+/** A key/value server that releases its lock between reading a key and writing it. */
 export const unlockedServer: string = path.join(import.meta.dirname, 'unlocked-server');
 
-/** Labs 2, 4 and 5 as they were until 2024; they do not know repetitions, nor survive a crash. */
+/** Stubs of labs 2, 4 and 5 of 2024. They do not detect duplicates or survive crashes. */
 export const labsOf2024: string = path.join(import.meta.dirname, 'labs-of-2024');
 
-/** A copy of a module, with a text in one of its files replaced. */
+/** Returns a copy of a module in which one string in one file is replaced. */
 export function edited(module: string, file: string, from: string, to: string): string {
   const parts = readFileSync(path.join(module, file), 'utf8').split(from);
   if (parts.length !== 2) throw new Error(`${file}: "${from}" occurs ${parts.length - 1} times`);
   return withFiles(module, { [file]: parts.join(to) });
 }
 
-/** A copy of a module, with more files or other ones. */
+/** Returns a copy of a module with files added or replaced. */
 export function withFiles(module: string, files: Readonly<Record<string, string>>): string {
   const copy = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
   cpSync(module, copy, { recursive: true });
@@ -47,7 +47,7 @@ export function withFiles(module: string, files: Readonly<Record<string, string>
   return copy;
 }
 
-/** A scenario with code under test, to run seeds of. */
+/** Opens a scenario with a Go module as the code under test. */
 export function open(
   impl: string,
   scenario: string,
@@ -66,7 +66,7 @@ export async function run(
   return (await target.run({ from: { seed: '1' }, isTraced: false })).result;
 }
 
-/** An edit of the right solution that makes it wrong. */
+/** An edit that introduces a bug into the correct solution. */
 interface Mistake {
   readonly id: string;
   readonly file: string;

@@ -278,7 +278,7 @@ test.each(titled(cases))('%s', async (_title, guard) => {
   expect(await objections(registry.scenario(guard.scenario), guard)).toEqual([]);
 });
 
-test('a worker does not go on with map output that a crash has torn', async () => {
+test('a worker does not use map output that a crash has torn', async () => {
   const layers = ports({
     // Without any fsync.
     keep: ({ disk }, { task, attempt, reduces }, buckets) => {
@@ -297,7 +297,7 @@ test('a worker does not go on with map output that a crash has torn', async () =
   expect(ours).toMatchObject({ verdict: 'pass' });
 });
 
-test('every scenario of lab 1 has such a case', () => {
+test('every scenario of lab 1 has a failing case here', () => {
   const guarded = new Set(cases.map(({ scenario }) => scenario));
   const lab1 = registry.scenarios.filter(({ lab }) => lab === 1).map(({ name }) => name);
 

@@ -39,7 +39,7 @@ test('the output of a map task is written to its disk', async () => {
   expect(await msOf((env) => bulkPorts.keep(env, split, buckets))).toBeCloseTo(ON_DISK_MS, -2);
 });
 
-test('an output is written to two disks, one of them by another machine that is up', async () => {
+test('an output is written to the local disk and to that of another running machine', async () => {
   const written: string[] = [];
   const files = {
     read: (): Promise<undefined> => Promise.resolve(undefined),
@@ -60,7 +60,7 @@ test('an output is written to two disks, one of them by another machine that is 
   expect(written).toEqual(['out', 'out']);
 });
 
-test('a rack hands out its share through its uplink: what counts, until it is gone', async () => {
+test('a rack serves its valid map outputs through its uplink until they are lost', async () => {
   const output = { map: 0, attempt: 1, worker: 'w1' };
   const changes = [
     { at: 1, output, counts: true },

@@ -14,7 +14,7 @@ async function sorted(seed: number, params: JsonObject): Promise<RunResult> {
 const seconds = ({ activity }: RunResult): number => activity['job seconds']!;
 
 describe('machines with a bad disk', () => {
-  test.each([1, 2, 3])('hold a job up, and backups free it (seed %i)', async (seed) => {
+  test.each([1, 2, 3])('delay a job unless it has backup tasks (seed %i)', async (seed) => {
     const size = { workers: 40, maps: 160, reduces: 60, killed: 0 };
     const alone = await sorted(seed, { ...size, slow: 0 });
     const helped = await sorted(seed, { ...size, slow: 2 });
@@ -32,19 +32,22 @@ describe('machines with a bad disk', () => {
 test.each([
   ['map', 60_000],
   ['reduce', 140_000],
-])('what workers held that die while others %s is made again', async (_what, killAtMs) => {
-  const size = { slow: 0, killed: 8, killAtMs };
-  const run = await sorted(1, size);
-  const undisturbed = await sorted(1, { ...size, killed: 0 });
+])(
+  'the map outputs of workers that die while others %s are recomputed',
+  async (_what, killAtMs) => {
+    const size = { slow: 0, killed: 8, killAtMs };
+    const run = await sorted(1, size);
+    const undisturbed = await sorted(1, { ...size, killed: 0 });
 
-  expect(run.activity).toMatchObject({ crashes: 8 });
-  expect(run.activity['map outputs lost']).toBeGreaterThanOrEqual(8);
-  expect(run.activity['maps done again']).toBeGreaterThan(8);
-  expect(undisturbed.activity).toMatchObject({ 'map outputs lost': 0, 'done again': 0 });
-  expect(seconds(run) / seconds(undisturbed)).toBeLessThan(1.6);
-});
+    expect(run.activity).toMatchObject({ crashes: 8 });
+    expect(run.activity['map outputs lost']).toBeGreaterThanOrEqual(8);
+    expect(run.activity['maps done again']).toBeGreaterThan(8);
+    expect(undisturbed.activity).toMatchObject({ 'map outputs lost': 0, 'done again': 0 });
+    expect(seconds(run) / seconds(undisturbed)).toBeLessThan(1.6);
+  },
+);
 
-test('messages follow the number of tasks, not of map tasks times reduce tasks', async () => {
+test('the number of messages is linear in the number of tasks', async () => {
   const small = await sorted(1, { maps: 300, reduces: 100, killed: 0 });
   const large = await sorted(1, { maps: 1200, reduces: 400, killed: 0 });
 

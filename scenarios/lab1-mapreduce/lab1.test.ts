@@ -59,7 +59,7 @@ describe.each([
     return impl === undefined || registry.scenario(name).onlyOurs === undefined;
   });
 
-  test.each(able)('passes %s, and much has happened', async (name) => {
+  test.each(able)('passes %s with enough activity', async (name) => {
     const least = { ...ACTIVITY[name], ...(impl === undefined ? OURS[name] : {}) };
 
     expect(expectPass(name, await five(name, impl), least).verdict).toBe('pass');
@@ -97,7 +97,7 @@ test.each([
   expectPass(name, await results(name, { seeds: [seed] }));
 });
 
-test('each official test of lab 1 answers to its own name', () => {
+test('each official test of lab 1 can be found by its name in the course', () => {
   const official = registry.scenarios.flatMap(({ lab, test: own, name }) =>
     lab === 1 && own !== undefined ? [[own, name]] : [],
   );

@@ -13,7 +13,7 @@ async function spansOf(seed: number): Promise<readonly Span[]> {
   return (await runPlan(scenario, plan, { host: nodeHost() })).spans;
 }
 
-test('a timeline has every output once, and what was done again as such', async () => {
+test('a timeline shows every output once, and marks repeated tasks', async () => {
   const marks = new Map<string, number>();
   for (let seed = 1; seed <= 10; seed++) {
     const spans = await spansOf(seed);

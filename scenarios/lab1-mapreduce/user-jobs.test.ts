@@ -30,7 +30,7 @@ async function sorted(text: string, application?: Partial<Application>): Promise
   return await runPlan(scenario, plan, { host: nodeHost(), readInput, implementation });
 }
 
-test('where an application throws is told by line and byte, whatever is before', async () => {
+test('an error in an application is reported with its line and byte offset', async () => {
   // The second one goes over three pieces, of which two have no line.
   const text = `a\n${'b'.repeat(2500)}\n${'c\n'.repeat(600)}bad\n`;
   const application: Application = {
@@ -46,7 +46,7 @@ test('where an application throws is told by line and byte, whatever is before',
   );
 });
 
-test('a sort has its sample from all over the input, and like ranges of it', async () => {
+test('a sort samples the whole input and gets ranges of similar size', async () => {
   const lines = Array.from({ length: 4000 }, (_, i) => `${String(i).padStart(6, '0')}\n`);
   const { result, outputs } = await sorted(lines.join(''));
   const sizes = outputs.map(([, text]) => text.split('\n').length - 1);
@@ -67,7 +67,7 @@ test.each(['map', 'reduce', 'combine', 'partition'])(
   },
 );
 
-test('the sequential run has a turn for each piece of input: it is no endless loop', async () => {
+test('the sequential run uses one event per split, so it does not look like a hang', async () => {
   const scenario = registry.scenario('mapreduce/word-count');
   let turns = 0;
   const { result } = await runPlan(scenario, makePlan(scenario, '1', { params: { files: 30 } }), {

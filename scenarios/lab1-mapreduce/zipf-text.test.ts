@@ -6,7 +6,7 @@ const words = (seed: string, count: number): string[] =>
   new ZipfText(500).text(new Streams(seed).stream('text'), count).trim().split(/\s+/);
 
 describe('a generated text', () => {
-  test('is the same for the same seed, and another one for another', () => {
+  test('is the same for the same seed, and differs between seeds', () => {
     expect(words('1', 200)).toEqual(words('1', 200));
     expect(words('1', 200)).not.toEqual(words('2', 200));
   });
@@ -15,7 +15,7 @@ describe('a generated text', () => {
     for (const count of [1, 11, 12, 13, 500]) expect(words('1', count)).toHaveLength(count);
   });
 
-  test('has words as frequent as Zipf says: the r-th a r-th as often as the first', () => {
+  test('has word frequencies that follow a Zipf distribution', () => {
     const counts = new Map<string, number>();
     for (const word of words('1', 200_000)) counts.set(word, (counts.get(word) ?? 0) + 1);
     const sorted = [...counts.values()].toSorted((a, b) => b - a);

@@ -415,7 +415,7 @@ describe.each([
   });
 });
 
-test('every scenario of lab 2 has such a case', () => {
+test('every scenario of lab 2 has a failing case here', () => {
   const guarded = new Set([...kvCases, ...lockCases].map(({ scenario }) => scenario));
   const lab2 = registry.scenarios.filter(({ lab }) => lab === 2).map(({ name }) => name);
 

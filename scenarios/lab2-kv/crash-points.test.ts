@@ -27,7 +27,7 @@ function run(faults: readonly FaultAction[], options: Partial<RunOptions> = {}):
   return runPlan(kvChaos, { ...plan, faults }, { host: nodeHost(), ...options });
 }
 
-test('a server that saves after its reply passes, but for some of its crash points', async () => {
+test('a server that saves after it replies fails only at some crash points', async () => {
   const implementation = hasty;
   expect((await run([], { implementation })).result.verdict).toBe('pass');
   const points = await crashPointsOf((recordCalls) => run([], { implementation, recordCalls }), {

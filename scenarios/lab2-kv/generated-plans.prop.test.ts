@@ -65,7 +65,7 @@ const lockPlans: fc.Arbitrary<Plan> = plans(lock, {
   ties,
 });
 
-describe('ours passes every plan, and much has happened', () => {
+describe('the reference implementation passes every plan with enough activity', () => {
   test.each([
     ['kv/chaos', kv, kvPlans],
     ['lock/chaos', lock, lockPlans],

@@ -39,7 +39,7 @@ test('fewer clients draw the same intents and settings for those that are left',
   );
 });
 
-test('without a fault the run is the same until it would have begun', async () => {
+test('removing a fault leaves the run unchanged until the fault would have started', async () => {
   await fc.assert(
     fc.asyncProperty(chaos, seeds, fc.nat(), async (name, seed, pick) => {
       const plan = makePlan(registry.scenario(name), seed);
@@ -72,7 +72,7 @@ function fatesOf(records: readonly TraceRecord[], link: (from: string) => boolea
   return fates;
 }
 
-test('without a client the links of the others draw as they did', async () => {
+test('removing a client does not change the random draws of other links', async () => {
   await fc.assert(
     fc.asyncProperty(seeds, fc.nat(), async (seed, pick) => {
       const scenario = registry.scenario('kv/chaos');
@@ -98,7 +98,7 @@ test('without a client the links of the others draw as they did', async () => {
   );
 });
 
-test('without a fault the links that it did not touch are as they were, to the end', async () => {
+test('removing a fault does not change the links that it did not affect', async () => {
   await fc.assert(
     fc.asyncProperty(seeds, fc.nat(), async (seed, pick) => {
       const drawn = makePlan(registry.scenario('kv/chaos'), seed, { profile: 'lab-unreliable' });
@@ -129,7 +129,7 @@ test('without a fault the links that it did not touch are as they were, to the e
   );
 });
 
-test('a plan survives its file', () => {
+test('a plan is unchanged after it is saved and loaded', () => {
   fc.assert(
     fc.property(chaos, fc.string(), (name, seed) => {
       const plan = makePlan(registry.scenario(name), seed);
@@ -139,7 +139,7 @@ test('a plan survives its file', () => {
   );
 });
 
-test('a seed is a run: drawn twice, run twice, traced or not, the digest is the same', async () => {
+test('a seed always gives the same digest, with or without a trace', async () => {
   await fc.assert(
     fc.asyncProperty(chaos, seeds, async (name, seed) => {
       const scenario = registry.scenario(name);

@@ -48,14 +48,14 @@ describe.each([
     scenarios: quick,
   },
 ])('$whose', ({ impl, scenarios }) => {
-  test.each(scenarios)('passes %s, and much has happened', async (name) => {
+  test.each(scenarios)('passes %s with enough activity', async (name) => {
     const done = await results(name, { seeds: SEEDS, impl, params: FEWER[name] });
 
     expect(expectPass(name, done, ACTIVITY[name]).verdict).toBe('pass');
   });
 });
 
-test('each official test of lab 2 answers to its own name', () => {
+test('each official test of lab 2 can be found by its name in the course', () => {
   const official = registry.scenarios.flatMap(({ lab, test: own }) =>
     lab === 2 && own !== undefined ? [own] : [],
   );

@@ -88,7 +88,7 @@ async function growBy(bytes: number): Promise<RunResult> {
   return result;
 }
 
-test('ten bytes a clerk are allowed, and not one more', async () => {
+test('at most ten bytes per clerk are allowed', async () => {
   expect((await growBy(1000)).verdict).toBe('pass');
   expect(await growBy(1100)).toMatchObject({
     check: 'no state per client',

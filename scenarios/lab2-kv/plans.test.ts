@@ -20,11 +20,11 @@ const digestOf = async (name: string, seed: string): Promise<string> => {
 
 describe('a plan is complete', () => {
   // Elections and the first changes are over by then; plans.deep.test.ts goes on to the end.
-  test.each(planned)('%s runs from its text alone, without its generator', async (name) => {
+  test.each(planned)('%s runs from its saved plan without the generator', async (name) => {
     await expectCompletePlan(name, 400);
   });
 
-  test('the stream seed is what decides', async () => {
+  test('the stream seed determines the run', async () => {
     const scenario = registry.scenario('kv/chaos');
     const plan = makePlan(scenario, '5');
     const other = await run(scenario, { ...plan, streamSeed: '6' });
@@ -33,12 +33,12 @@ describe('a plan is complete', () => {
   });
 });
 
-describe('what overrides of a plan do', () => {
+describe('message overrides in a plan', () => {
   const scenario = registry.scenario('kv/reliable-put');
   const withOverrides = (overrides: Plan['overrides']): Promise<Run> =>
     run(scenario, { ...makePlan(scenario, '1'), overrides });
 
-  test('a dropped request is lost, and the run goes another way', async () => {
+  test('a dropped request is lost and changes the run', async () => {
     const { result, unmatchedOverrides } = await withOverrides([
       { link: 'c0>server', type: 'get', n: 0, fate: 'drop' },
     ]);
@@ -47,7 +47,7 @@ describe('what overrides of a plan do', () => {
     expect(unmatchedOverrides).toBe(0);
   });
 
-  test('those that find no message are counted', async () => {
+  test('overrides that match no message are counted', async () => {
     const { unmatchedOverrides } = await withOverrides([
       { link: 'c0>server', type: 'get', n: 0, fate: { delayUs: 50 } },
       { link: 'c0>server', type: 'get', n: 99, fate: 'drop' },
@@ -58,7 +58,7 @@ describe('what overrides of a plan do', () => {
   });
 });
 
-describe('a plan that does not fit is refused before it runs', () => {
+describe('an invalid plan is rejected before it runs', () => {
   const scenario = registry.scenario('kv/chaos');
   const plan = makePlan(scenario, '1', { faults: [] });
   const crash: FaultAction = { id: 'f', kind: 'crash', node: 'server', atMs: 5, untilMs: 9 };
@@ -115,7 +115,7 @@ describe('a plan that does not fit is refused before it runs', () => {
   });
 });
 
-describe('after the chaos the world heals, so that faults without an end do end', () => {
+describe('healing after the chaos phase ends permanent faults', () => {
   const endless: FaultAction[] = [
     { id: 'c', kind: 'crash', node: 'server', atMs: 700 },
     { id: 'p', kind: 'partition', atMs: 900, groups: [['server'], ['c0', 'c1']] },
@@ -132,7 +132,7 @@ describe('after the chaos the world heals, so that faults without an end do end'
 });
 
 /** If one of these changes, seeds mean something else than they did: say so in the changelog. */
-describe('no regression: the same seeds are the same runs', () => {
+describe('known seeds keep their digests', () => {
   test('official tests', async () => {
     expect({
       'kv/reliable-put 1': await digestOf('kv/reliable-put', '1'),
@@ -166,7 +166,7 @@ describe('no regression: the same seeds are the same runs', () => {
   });
 });
 
-test('seeds differ: a hundred of them are a hundred runs', async () => {
+test('a hundred seeds give a hundred different runs', async () => {
   const scenario = registry.scenario('kv/reliable-put');
   const digests = new Set<string>();
   for (let seed = 1; seed <= 100; seed++) {
