@@ -18,6 +18,9 @@ const LOCK_STATEMENT = /^([ \t]*)([\w.[\]]+)\.R?Lock\(\)[ \t\r]*$/gm;
 /** Locks of logging helpers. They get no hook, so that calling such a helper changes no run. */
 const LOGGING_LOCK = /log|debug|print|trace/i;
 
+/** The two forms of loop in which the tester's clients send requests until they are stopped. */
+const CLIENT_LOOP = /^for (atomic\.LoadInt32\(&\w+\) == 0|[^{]*\{\s*select \{\s*case <-(done|ch):)/;
+
 /** The start of the `Step` function of a Porcupine model. */
 const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 
@@ -25,7 +28,7 @@ const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 export function instrument(source: string, role: SourceRole): string {
   const code = maskCommentsAndLiterals(source);
   const insertions =
-    role === 'model' ? modelSteps(code) : [...waitingLoops(code), ...lockStatements(code, role)];
+    role === 'model' ? modelSteps(code) : [...waitingLoops(code, role), ...lockStatements(code, role)];
   const clause = /\bpackage\s+\w+/.exec(code);
   if (insertions.length === 0 || clause === null) return source;
   let from = clause.index + clause[0].length;
@@ -56,13 +59,15 @@ function lockStatements(code: string, role: SourceRole): Insertion[] {
  * Finds the loops that may wait for another goroutine. Range loops and counting loops are left
  * alone: they end by themselves, and debugging code uses them to print a log.
  */
-function waitingLoops(code: string): Insertion[] {
+function waitingLoops(code: string, role: SourceRole): Insertion[] {
   return [...code.matchAll(/\bfor\b/g)].flatMap(({ index }) => {
     const loop = loopHeader(code, index + 'for'.length);
     if (loop === undefined || /\b(range|func)\b/.test(loop.header)) return [];
     const [, condition = '', post = ''] = loop.header.split(';');
     const isCounting = /[<>]/.test(condition) && /\+\+|--|[-+]=/.test(post);
-    return isCounting ? [] : [{ offset: loop.bodyStart, hook: 'FaultlabSpin' }];
+    if (isCounting) return [];
+    const isClient = role === 'tester' && CLIENT_LOOP.test(code.slice(index, loop.bodyStart + 80));
+    return [{ offset: loop.bodyStart, hook: isClient ? 'FaultlabPace' : 'FaultlabSpin' }];
   });
 }
 

@@ -8,10 +8,10 @@ import type { CourseTest, TestSuite } from './node-test-suite.ts';
 import { parseTestOutput, type TestOutcome } from './test-output.ts';
 
 /** The default limit for the virtual time of a test, in ms. The course's testers allow 120 s. */
-export const DEFAULT_TIMEOUT_MS = 180_000;
+export const DEFAULT_TIMEOUT_MS = 150_000;
 
-/** The limit for the goroutine switches of a run. It amounts to a few minutes of CPU time. */
-const MAX_SWITCHES = 30_000_000;
+/** The limit for the CPU time of a run, in ms, as runtime/work.go estimates it. */
+const MAX_WORK_MS = 90_000;
 
 /** A run is stopped once its output exceeds this size, so that it cannot fill the disk. */
 const MAX_OUTPUT_BYTES = 2 ** 30;
@@ -79,7 +79,7 @@ function environmentOf({ test, seed, timeoutMs }: TestRun): NodeJS.ProcessEnv {
     // Tests often start alike. With the name in the seed, they still explore different runs.
     FAULTLAB_SEED: `${test.name} ${seed}`,
     FAULTLAB_TIMEOUT_MS: String(timeoutMs),
-    FAULTLAB_MAX_SWITCHES: String(MAX_SWITCHES),
+    FAULTLAB_MAX_WORK_MS: String(MAX_WORK_MS),
     GOMAXPROCS: '1',
     GODEBUG: 'asyncpreemptoff=1,gcstoptheworld=1',
     GOGC: '400',

@@ -27,8 +27,7 @@ const PATCHES: readonly Patch[] = [
       ['runqput(pp, newg, true)', 'faultlabCreated(newg); runqput(pp, newg, true)'],
       atStartOf('runqput', 'if faultlabEnqueue(gp) { return }'),
       atStartOf('gopark', 'faultlabParking(reason)'),
-      atStartOf('goexit0', 'faultlabRelease(gp)'),
-      atStartOf('entersyscallblock', 'faultlabRelease(getg())'),
+      atStartOf('goexit0', 'faultlabExited(gp)'),
       atStartOf('os_beforeExit', 'faultlabBeforeExit(exitCode)'),
     ],
   },
@@ -85,6 +84,15 @@ func (faultlabReader) Read(buffer []byte) (int, error) {
 func init() { Reader = faultlabReader{} }
 `,
   },
+  {
+    file: 'encoding/gob/encoder.go',
+    edits: [
+      [/^package gob$/m, '$&; import "runtime"'],
+      atStartOf(String.raw`\(enc \*Encoder\) writeMessage`, 'runtime.FaultlabEncoded(b.Len())'),
+    ],
+  },
+  // The tester of 2025 catches Ctrl-C. Signals arrive in real time, on a thread of their own.
+  { file: 'os/signal/signal.go', edits: [atStartOf('Notify', 'return')] },
   {
     file: 'testing/testing.go',
     edits: [atStartOf(String.raw`\(c \*common\) Fail`, 'runtime.FaultlabTestFailed()')],

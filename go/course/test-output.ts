@@ -119,7 +119,7 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
   const stacks = report.split('\n\n');
   const stackOf = (pattern: RegExp): Frame[] =>
     framesIn(stacks.find((stack) => pattern.test(stack)) ?? '', context);
-  const stack = stackOf(/^testing\.tRunner\(/m);
+  const stack = stackOf(/^created by testing\.\(\*T\)\.Run/m);
   const running = stackOf(/^goroutine \d+ .*\[running/m);
   switch (stop[1]) {
     case 'deadlock':
@@ -137,7 +137,7 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
       return { status: 'inconclusive', reason, stack: running, blocked: [] };
     }
     default: {
-      const reason = 'stopped because goroutines kept running without a pause for too long';
+      const reason = 'stopped because the test needs more than about 90 s of CPU time';
       return { status: 'inconclusive', reason, stack, blocked };
     }
   }

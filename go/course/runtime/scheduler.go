@@ -42,7 +42,6 @@ var faultlab struct {
 	startNs     int64
 	deadlineNs  int64
 	switches    uint64
-	maxSwitches uint64
 	goroutines  int
 	// The thread that ran the latest turn. The watchdog sends its signal there.
 	thread muintptr
@@ -71,7 +70,7 @@ func faultlabStart() {
 	faketime = (firstDay + int64(faultlabSchedule.below(3650))) * dayNs
 	faultlab.startNs = faketime
 	faultlab.deadlineNs = faketime + faultlabSetting("FAULTLAB_TIMEOUT_MS")*1_000_000
-	faultlab.maxSwitches = uint64(faultlabSetting("FAULTLAB_MAX_SWITCHES"))
+	faultlabWork.maxNs = faultlabSetting("FAULTLAB_MAX_WORK_MS") * 1_000_000
 	faultlabChoosePreemption()
 
 	gp := getg()
@@ -99,6 +98,7 @@ func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
 		faultlabCheckLimits()
 	}
 	faultlab.switches++
+	faultlabAddWork(faultlabWorkPerSwitchNs)
 	faultlabCheckLimits()
 
 	chosen := faultlabSchedule.below(uint64(faultlab.nRunnable))
@@ -121,8 +121,8 @@ func faultlabCheckLimits() {
 	if faketime >= faultlab.deadlineNs {
 		faultlabStop("timeout")
 	}
-	if faultlab.switches > faultlab.maxSwitches {
-		faultlabStop("switches")
+	if faultlabWork.totalNs > faultlabWork.maxNs {
+		faultlabStop("work")
 	}
 }
 
@@ -165,10 +165,8 @@ func faultlabParking(reason waitReason) {
 	faultlab.isTurnTaken = false
 }
 
-// faultlabRelease stops managing a goroutine that exits, or that waits for a signal.
-//
-//go:nosplit
-func faultlabRelease(gp *g) {
+// faultlabExited ends the turn of a goroutine that exits.
+func faultlabExited(gp *g) {
 	if gp.faultlab.isManaged {
 		gp.faultlab.isManaged = false
 		faultlab.goroutines--

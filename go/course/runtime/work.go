@@ -1,0 +1,40 @@
+// Estimates the CPU time of a run from what it does, because measuring it would not be
+// deterministic. The estimate paces the tester's clients and limits the length of a run.
+
+package runtime
+
+const (
+	faultlabWorkPerSwitchNs = 6_000
+	faultlabWorkPerByteNs   = 6
+
+	// Paced clients make a run use about one unit of CPU time in this many units of virtual time.
+	faultlabPaceRatio = 16
+	// A client pauses at most this long, so that even a short test performs many operations.
+	faultlabMaxPaceNs = 80_000_000
+)
+
+var faultlabWork struct {
+	totalNs, maxNs int64
+	// The virtual time at which the tester's clients may start their next operations.
+	resumeAtNs int64
+}
+
+func faultlabAddWork(ns int64) {
+	work := &faultlabWork
+	work.totalNs += ns
+	resumeAtNs := max(work.resumeAtNs, faketime) + ns*faultlabPaceRatio
+	work.resumeAtNs = min(resumeAtNs, faketime+faultlabMaxPaceNs)
+}
+
+// FaultlabEncoded is called for each gob message. Encoding dominates the CPU time of most
+// solutions, because they encode their whole log whenever they persist it.
+func FaultlabEncoded(bytes int) {
+	faultlabAddWork(int64(bytes) * faultlabWorkPerByteNs)
+}
+
+// FaultlabPace is called by a client of the tester that sends requests in a loop until it is told
+// to stop. On a real machine such a client is limited by the CPU. Here it pauses instead, which
+// keeps the run fast. Slowing the servers down would do that too, but could cause false timeouts.
+func FaultlabPace() {
+	timeSleep(max(1, faultlabWork.resumeAtNs-faketime))
+}
