@@ -5,7 +5,7 @@ import { VERSION } from '../harness/define/version.ts';
 import { addBugs } from './definitions/bugs.ts';
 import { addCheck, addVerify } from './definitions/checking.ts';
 import { addDiff, addReplay, addShrink, addView } from './definitions/debugging.ts';
-import { addGrade, addSuite } from './definitions/grading.ts';
+import { addGrade, addSuite, addTest } from './definitions/grading.ts';
 import { addFigure, addReport } from './definitions/reporting.ts';
 import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/running.ts';
 import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
@@ -15,7 +15,7 @@ import { exitCodeOfError, isUsage } from './terminal/errors.ts';
 
 /** The commands, grouped and ordered as `faultlab --help` shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
-  'Main commands:': [addGrade, addRun, addSweep, addShrink, addView],
+  'Main commands:': [addGrade, addTest, addRun, addSweep, addShrink, addView],
   'Get started:': [addDemo, addList, addBugs, addInit, addDoctor, addCompletion],
   'Debug a run:': [addReplay, addDiff, addVerify],
   'More ways to test:': [addSuite, addExplore, addCheck],

@@ -4,6 +4,9 @@ import { gradeHelp } from '../commands/grade/help.ts';
 import { collect, withCodeOptions, withPacks } from '../options/target-options.ts';
 import { JOBS, withSeedRange } from './shared.ts';
 
+const TESTS =
+  'use the test files of this clean copy of the course instead of those in the solution';
+
 export function addGrade(root: Command): void {
   const command = root
     .command('grade')
@@ -17,6 +20,7 @@ export function addGrade(root: Command): void {
       collect,
     );
   withSeedRange(command, '1..10')
+    .option('--tests <folder>', `Go only: ${TESTS}`)
     .option('--only-failed', 'Go only: rerun what failed last time, then continue with new seeds')
     .option('--jobs <n>', JOBS)
     .option('--csv <file>', 'write a table with one row per solution')
@@ -27,6 +31,39 @@ export function addGrade(root: Command): void {
     const { gradeCommand } = await import('../commands/grade/grade.ts');
     process.exitCode = await gradeCommand(files, options);
   });
+}
+
+const TEST_HELP = `
+Each test runs in a process of its own, with a seeded scheduler and a virtual clock. The same seed
+gives the same run, also after you add print statements. Nothing is written to the tested folder.
+
+Exit codes: 0 all tests pass, 1 a test fails, 2 a test is inconclusive, 64 the code does not
+compile or the arguments are invalid, 130 interrupted.`;
+
+export function addTest(root: Command): void {
+  root
+    .command('test')
+    .description("run the course's own Go tests quickly and reproducibly")
+    .argument('[folder]', 'your copy of the labs, from 2020 to 2025', '.')
+    .option(
+      '--lab <lab>',
+      'run only this lab (3), part (3C) or package (raft), as your edition names it (repeatable)',
+      collect,
+    )
+    .option('--run <regex>', 'run only the tests whose name matches')
+    .option('--seed <seed>', 'run with this seed (default: 1)')
+    .option('--count <n>', 'run with seeds 1 to n')
+    .option('--seeds <range>', 'run with a range of seeds, such as 101..200')
+    .option('--tests <folder>', TESTS)
+    .option('--timeout <time>', 'fail a test after this much virtual time (default: 150s)')
+    .option('--jobs <n>', 'number of tests to run at a time (default: one per core)')
+    .option('--verbose', 'print the output of every run')
+    .option('--json', 'print one line of JSON per test')
+    .addHelpText('after', TEST_HELP)
+    .action(async (folder, options) => {
+      const { testCommand } = await import('../commands/test/test.ts');
+      process.exitCode = await testCommand(folder, options);
+    });
 }
 
 export function addSuite(root: Command): void {

@@ -28,7 +28,9 @@ const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 export function instrument(source: string, role: SourceRole): string {
   const code = maskCommentsAndLiterals(source);
   const insertions =
-    role === 'model' ? modelSteps(code) : [...waitingLoops(code, role), ...lockStatements(code, role)];
+    role === 'model'
+      ? modelSteps(code)
+      : [...waitingLoops(code, role), ...lockStatements(code, role)];
   const clause = /\bpackage\s+\w+/.exec(code);
   if (insertions.length === 0 || clause === null) return source;
   let from = clause.index + clause[0].length;

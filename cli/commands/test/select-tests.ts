@@ -1,0 +1,114 @@
+/** Finds the tests that the arguments of `faultlab test` select. */
+import { readTestSuite, whyUnsupported } from '../../../go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
+import { editionName, labNumberIn } from '../../../go/edition.ts';
+import { assignLabs } from '../../../go/node-copies.ts';
+import { findModule, findModules, type LabModule } from '../../../go/node-module.ts';
+import { UsageError } from '../../terminal/errors.ts';
+
+/** The options that select tests. */
+export interface TestFilter {
+  readonly lab?: readonly string[];
+  readonly run?: string;
+  readonly tests?: string;
+}
+
+/** The selected tests of one copy of the labs. */
+export interface Selection {
+  readonly suite: TestSuite;
+  readonly tests: readonly CourseTest[];
+  /** The packages that are left out because they are still the course's skeleton. */
+  readonly unstarted: readonly string[];
+}
+
+/** @throws UsageError if no test is selected, or if the tests cannot run on a virtual clock */
+export function selectTests(path: string, filter: TestFilter): Selection[] {
+  const modules = findModules(path);
+  const labs = (filter.lab ?? []).flatMap((names) => names.toLowerCase().split(','));
+  const pattern = parsePattern(filter.run ?? '');
+  const copies =
+    modules.length === 1 ? [{ module: modules[0]!, labs: [2, 3, 4, 5] }] : assignLabs(modules);
+  const available = copies.map(({ module, labs: assigned }) => {
+    const reason = whyUnsupported(module);
+    if (reason !== undefined) {
+      throw new UsageError(`cannot run these tests, because ${reason}. ${useGrade(path)}`);
+    }
+    const suite = suiteOf(module, filter.tests);
+    const own = new Set(assigned.map((lab) => labNumberIn(module.edition, lab)));
+    return { suite, tests: suite.tests.filter(({ lab }) => own.has(lab)) };
+  });
+  const all = available.flatMap(({ tests }) => tests);
+  if (all.length === 0) {
+    const where = filter.tests ?? path;
+    throw new UsageError(
+      `${where} has no _test.go files for Raft or the key/value labs. ${useGrade(path)}`,
+    );
+  }
+  rejectUnknownLabs(labs, all, path);
+  const isSelected = (test: CourseTest): boolean =>
+    pattern.test(test.name) &&
+    (labs.length === 0 || labs.some((lab) => namesOf(test).includes(lab)));
+  // A lab that is named runs even if it looks unstarted, in case that guess is wrong.
+  const isRun = (test: CourseTest): boolean => test.isStarted || labs.length > 0;
+  const selections = available.map(({ suite, tests }) => {
+    const selected = tests.filter(isSelected);
+    const unstarted = new Set(selected.filter((test) => !isRun(test)).map(({ folder }) => folder));
+    return { suite, tests: selected.filter(isRun), unstarted: [...unstarted] };
+  });
+  if (selections.some(({ tests }) => tests.length > 0)) {
+    return selections.filter(({ tests }) => tests.length > 0);
+  }
+  throw new UsageError(
+    all.some(isSelected)
+      ? `the selected labs in ${path} are still the course's skeleton. Use --lab to run one anyway.`
+      : `--run: no test of the selected labs matches "${filter.run}"`,
+  );
+}
+
+/**
+ * Reads a module's tests, or the clean tests in the folder that `--tests` names.
+ * @throws UsageError if the clean tests belong to another edition
+ */
+export function suiteOf(module: LabModule, testsFolder: string | undefined): TestSuite {
+  const clean = testsFolder === undefined ? undefined : findModule(testsFolder);
+  if (clean !== undefined && clean.raft !== module.raft) {
+    throw new UsageError(
+      `--tests: ${testsFolder} is the edition of ${editionName(clean.edition)}, but the solution ` +
+        `is written for ${editionName(module.edition)}`,
+    );
+  }
+  return readTestSuite(module, clean);
+}
+
+function rejectUnknownLabs(
+  labs: readonly string[],
+  all: readonly CourseTest[],
+  path: string,
+): void {
+  const unknown = labs.find((lab) => !all.some((test) => namesOf(test).includes(lab)));
+  if (unknown === undefined) return;
+  if (unknown === '1' || unknown === 'mr') {
+    throw new UsageError(`--lab ${unknown}: the tests of lab 1 start processes. ${useGrade(path)}`);
+  }
+  const known = new Set([...all.map(({ part }) => part), ...all.map(({ folder }) => folder)]);
+  throw new UsageError(
+    `--lab: this edition has no tests for "${unknown}". Choose from ${[...known].join(', ')}.`,
+  );
+}
+
+/** Returns the values of `--lab` that select a test, in lower case. */
+function namesOf({ lab, part, folder }: CourseTest): string[] {
+  return [String(lab), part.toLowerCase(), folder];
+}
+
+function parsePattern(text: string): RegExp {
+  try {
+    return new RegExp(text);
+  } catch (error) {
+    throw new UsageError(`--run: ${(error as Error).message}`);
+  }
+}
+
+function useGrade(path: string): string {
+  return `Use "faultlab grade ${path}", which runs Faultlab's ports of the tests.`;
+}

@@ -1,0 +1,45 @@
+/** Describes a run that did not pass, for the student. */
+import type { BlockedGoroutines, Frame, TestOutcome } from './test-output.ts';
+
+const MAX_FRAMES = 4;
+const MAX_BLOCKED_GROUPS = 5;
+const MAX_REASON_LENGTH = 300;
+
+/** Go's wait reasons in the words of a student. Other reasons are shown as they are. */
+const WAITS: Readonly<Record<string, string>> = {
+  'chan send': 'sending on a channel',
+  'chan receive': 'receiving from a channel',
+  select: 'in a select',
+  sleep: 'sleeping',
+  RPC: 'waiting for an RPC',
+  'sync.Cond.Wait': 'waiting on a condition variable',
+  'sync.Mutex.Lock': 'waiting for a lock',
+  'sync.RWMutex.Lock': 'waiting for a lock',
+  'sync.RWMutex.RLock': 'waiting for a read lock',
+};
+
+/** Returns the reason of an outcome, shortened if the tester printed whole values or logs. */
+export function shortReason({ reason = '' }: TestOutcome): string {
+  return reason.length > MAX_REASON_LENGTH ? `${reason.slice(0, MAX_REASON_LENGTH)} ...` : reason;
+}
+
+/** Returns the lines that follow the reason: where the test failed, and the blocked goroutines. */
+export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
+  const omitted = blocked.length - MAX_BLOCKED_GROUPS;
+  return [
+    ...stack.slice(0, MAX_FRAMES).map((frame) => `at ${describeFrame(frame)}`),
+    ...(blocked.length > 0 ? ['Goroutines blocked in your code:'] : []),
+    ...blocked.slice(0, MAX_BLOCKED_GROUPS).map((group) => `  ${describeGroup(group)}`),
+    ...(omitted > 0 ? [`  and others at ${omitted} more places`] : []),
+  ];
+}
+
+function describeGroup({ count, reason, waitedMs, stack }: BlockedGoroutines): string {
+  const duration = waitedMs < 1000 ? '' : ` for ${Math.round(waitedMs / 1000)} s`;
+  const calls = stack.slice(0, 2).map(describeFrame).join(', called from ');
+  return `${count} ${WAITS[reason] ?? `in ${reason}`}${duration} at ${calls}`;
+}
+
+function describeFrame({ file, line, function: name }: Frame): string {
+  return `${file}:${line} (${name})`;
+}

@@ -1,0 +1,128 @@
+/** Builds the tested packages and runs their tests with many seeds, several at a time. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { inOrder } from '../../harness/workers/in-order.ts';
+import { findToolchain } from '../node-toolchain.ts';
+import { buildTests, type BuildResult } from './node-build-tests.ts';
+import { runTest } from './node-run-test.ts';
+import type { CourseTest, TestSuite } from './node-test-suite.ts';
+import type { TestOutcome } from './test-output.ts';
+
+/** The outcome of a test with one seed. */
+export interface SeedOutcome extends TestOutcome {
+  readonly seed: string;
+}
+
+/** The result of a test with all of its seeds. */
+export interface TestResult {
+  readonly test: CourseTest;
+  /** In the order of the seeds. Empty if the test was not run. */
+  readonly runs: readonly SeedOutcome[];
+  /** The compiler's messages, if the test's package does not compile. */
+  readonly compileErrors?: string | undefined;
+}
+
+/** Selects the runs, and receives progress. */
+export interface TestSession {
+  readonly suite: TestSuite;
+  readonly tests: readonly CourseTest[];
+  seedsOf(test: CourseTest): Iterable<string>;
+  /** The number of runs at a time. */
+  readonly jobs: number;
+  readonly timeoutMs: number;
+  /**
+   * Decides from a test's earlier runs whether its next seed is wanted. It is asked before a run
+   * starts and again in the order of the results, so that the timing of runs changes no result.
+   */
+  isWanted?(test: CourseTest, earlier: readonly SeedOutcome[]): boolean;
+  /** Called for each run, in order. The run's folder is deleted afterwards. */
+  onRun(test: CourseTest, outcome: SeedOutcome, folder: string): void;
+  /** Called with a description of each step that starts. */
+  onProgress(step: string): void;
+}
+
+interface PlannedRun {
+  readonly test: CourseTest;
+  readonly seed: string;
+}
+
+interface FinishedRun extends PlannedRun {
+  readonly compileErrors?: string;
+  readonly finished?: { readonly outcome: TestOutcome; readonly folder: string };
+}
+
+/**
+ * Yields one result per test, in the order of the tests. It ends early if it is interrupted.
+ * @throws UserCodeError if Go is missing or unsupported
+ */
+export async function* runCourseTests(
+  session: TestSession,
+  interrupted: AbortSignal,
+): AsyncGenerator<TestResult, void, void> {
+  const { suite, tests, jobs, timeoutMs, isWanted = (): boolean => true } = session;
+  const toolchain = await findToolchain(suite.module.root);
+  const workFolder = mkdtempSync(path.join(tmpdir(), 'faultlab-test-'));
+  const builds = new Map<string, Promise<BuildResult>>();
+  const outcomes = new Map(tests.map((test) => [test, [] as SeedOutcome[]]));
+
+  function build(folder: string): Promise<BuildResult> {
+    const onDownload = (): void => session.onProgress('downloading the modules in go.mod');
+    if (!builds.has(folder)) {
+      session.onProgress(`building ${folder} (the first build takes about 15 s)`);
+      builds.set(
+        folder,
+        buildTests({ suite, folder, toolchain, workFolder, onDownload }, interrupted),
+      );
+    }
+    return builds.get(folder)!;
+  }
+
+  async function run(_slot: unknown, { test, seed }: PlannedRun): Promise<FinishedRun> {
+    if (interrupted.aborted || !isWanted(test, outcomes.get(test)!)) return { test, seed };
+    const built = await build(test.folder);
+    if ('compileErrors' in built) return { test, seed, compileErrors: built.compileErrors };
+    session.onProgress(`${test.name} seed ${seed}`);
+    const folder = mkdtempSync(path.join(workFolder, 'run-'));
+    const outcome = await runTest({ suite, test, ...built, seed, timeoutMs, folder }, interrupted);
+    return outcome === undefined ? { test, seed } : { test, seed, finished: { outcome, folder } };
+  }
+
+  try {
+    let compileErrors: string | undefined;
+    const slots = Array.from({ length: jobs });
+    for await (const next of inOrder(slots, plannedRuns(session), async (slot, planned) => ({
+      ...(await run(slot, planned)),
+      isLast: planned.isLast,
+    }))) {
+      const { test, seed, finished } = next;
+      const runs = outcomes.get(test)!;
+      compileErrors ??= next.compileErrors;
+      if (finished !== undefined && isWanted(test, runs)) {
+        runs.push({ ...finished.outcome, seed });
+        session.onRun(test, runs.at(-1)!, finished.folder);
+      }
+      if (finished !== undefined) rmSync(finished.folder, { recursive: true, force: true });
+      if (interrupted.aborted) {
+        if (runs.length > 0) yield { test, runs };
+        return;
+      }
+      if (!next.isLast) continue;
+      yield { test, runs, compileErrors };
+      compileErrors = undefined;
+    }
+  } finally {
+    rmSync(workFolder, { recursive: true, force: true });
+  }
+}
+
+function* plannedRuns(session: TestSession): Generator<PlannedRun & { readonly isLast: boolean }> {
+  for (const test of session.tests) {
+    let previous: string | undefined;
+    for (const seed of session.seedsOf(test)) {
+      if (previous !== undefined) yield { test, seed: previous, isLast: false };
+      previous = seed;
+    }
+    if (previous !== undefined) yield { test, seed: previous, isLast: true };
+  }
+}
