@@ -299,8 +299,8 @@ describe('a violation', () => {
       kind: 'read fits nowhere',
       attempt: { prefix: [0, 1, 2], state: '"b"', candidates: [3] },
       reason:
-        'key "x": client 4: read("x") -> "a" (called at 6, returned at 7) fits nowhere; ' +
-        'the longest linearization without it has 3 of 5 operations and ends in state "b"',
+        'key "x": client 4: read("x") -> "a" (called at 6, returned at 7) cannot be linearized; ' +
+        'the longest legal order without it has 3 of 5 operations and ends in state "b"',
     });
   });
 

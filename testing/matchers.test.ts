@@ -205,8 +205,8 @@ describe('toBeLinearizable', () => {
 
     expect(text).toMatchInlineSnapshot(`
       "not linearizable by the model register
-         client a: read() -> 1 (called at 6, returned at 7) fits nowhere; the longest linearization
-         without it has 3 of 4 operations and ends in state 2
+         client a: read() -> 1 (called at 6, returned at 7) cannot be linearized; the longest legal
+         order without it has 3 of 4 operations and ends in state 2
          before it, in this order:
            client a: write(1) (called at 0, returned at 1)
            client b: read() -> 1 (called at 2, returned at 3)

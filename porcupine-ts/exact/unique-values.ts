@@ -166,13 +166,13 @@ class UniqueValues extends BlockObject<ValueEffect> {
 
   private nobodyWrote(value: unknown, finder: number): Evidence {
     const { words } = this;
-    const nobody =
+    const detail =
       this.effects[finder]!.kind === 'read'
         ? ', which nobody wrote'
         : `, but nobody wrote ${brief(value)}`;
     return {
       kind: 'value that nobody wrote',
-      reason: `${words.where}${words.did(finder)}${nobody}`,
+      reason: `${words.where}${words.did(finder)}${detail}`,
       culprit: finder,
       operations: [finder],
     };

@@ -129,7 +129,7 @@ class WrittenOnce extends BlockObject<OnceEffect> {
 
   protected textOf(effect: OnceEffect): OperationText {
     if (effect.kind === 'nothing') {
-      return { did: 'read', done: 'read', what: 'nobody knows what', changes: false };
+      return { did: 'read', done: 'read', what: 'an unknown value', changes: false };
     }
     const what = brief(effect.value);
     if (effect.kind === 'read') return { did: 'read', done: 'read', what, changes: false };

@@ -37,9 +37,9 @@ export function searchedViolation<S, I, O>(
     operations: global(part, involved),
     kind: `${kindOf(operation.input)} fits nowhere`,
     reason:
-      `${where}${describeOperation(model, operation)} fits nowhere; the longest linearization ` +
-      `without it has ${longest.order.length} of ${part.operations.length} operations ` +
-      `and ends in state ${attempt.state}`,
+      `${where}${describeOperation(model, operation)} cannot be linearized; the longest ` +
+      `legal order without it has ${longest.order.length} of ${part.operations.length} ` +
+      `operations and ends in state ${attempt.state}`,
     attempt,
   };
 }

@@ -184,9 +184,9 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     this.outcome = {
       kind: `${kindOf(operation.input)} fits nowhere`,
       reason:
-        `${describeOperation(model, operation)} fits nowhere; what returned before it leads to ` +
-        `state ${named}${others}, and no order of the operations open at its return leads on ` +
-        'to a state that allows it',
+        `${describeOperation(model, operation)} cannot be linearized; the operations that ` +
+        `returned before it lead to state ${named}${others}, and no order of the ` +
+        'concurrent operations reaches a state that allows it',
       culprit: operation,
       operations: Array.from(slots.used, (slot) => slots.operations[slot]!),
     };

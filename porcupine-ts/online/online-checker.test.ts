@@ -36,7 +36,7 @@ describe('an online check of a register', () => {
       partitionOperations: 2,
     });
     expect(checker.violation?.reason).toMatch(
-      /^client 2: read\(\) -> null \(called at 2, .* fits nowhere; .* state "a", and no/,
+      /^client 2: read\(\) -> null \(called at 2, .* cannot be linearized; .* state "a", and no/,
     );
     expect(checker.held).toBe(0);
     checker.call('r', 2, read);

@@ -190,7 +190,7 @@ describe('bytes without content', () => {
 
 const slow = {
   name: 'slow',
-  description: 'ten bytes a ms',
+  description: 'ten bytes per ms',
   cores: 1,
   stepUs: 0,
   diskBytesPerMs: 10,

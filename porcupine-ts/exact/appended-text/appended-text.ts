@@ -368,7 +368,7 @@ export class AppendedText extends BlockObject<TextEffect> {
         return { did: 'appended', done: 'appended', what: brief(effect.value) + to, changes: true };
       }
       case 'nothing':
-        return { did: 'read', done: 'read', what: 'nobody knows what', changes: false };
+        return { did: 'read', done: 'read', what: 'an unknown value', changes: false };
     }
   }
 }

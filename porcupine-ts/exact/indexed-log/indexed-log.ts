@@ -249,7 +249,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
       case 'read':
         return { did: 'read', done: 'read', what: brief(effect.values), changes: false };
       case 'nothing':
-        return { did: 'read', done: 'read', what: 'nobody knows what', changes: false };
+        return { did: 'read', done: 'read', what: 'an unknown value', changes: false };
     }
   }
 

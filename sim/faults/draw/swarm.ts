@@ -41,8 +41,8 @@ export function drawSwarm(stream: (name: string) => Random, options: SwarmOption
       return drawRecipe(name, id, stream(`faults/${id}`), options, options);
     }).flat();
   });
-  const everybody = [...servers, ...clients];
-  actions.push(...aimed.flatMap((faults) => drawAimed(stream, faults, everybody, options)));
+  const allNodes = [...servers, ...clients];
+  actions.push(...aimed.flatMap((faults) => drawAimed(stream, faults, allNodes, options)));
   return budget === undefined ? actions : withinBudget(actions, budget);
 }
 
