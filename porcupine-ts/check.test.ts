@@ -300,7 +300,7 @@ describe('a violation', () => {
       attempt: { prefix: [0, 1, 2], state: '"b"', candidates: [3] },
       reason:
         'key "x": client 4: read("x") -> "a" (called at 6, returned at 7) cannot be linearized; ' +
-        'the longest legal order without it has 3 of 5 operations and ends in state "b"',
+        'the longest legal sequence without it has 3 of 5 operations and ends in state "b"',
     });
   });
 

@@ -48,7 +48,7 @@ describe('toPass', () => {
     const text = await textOf(() => expect(runScenario(lock, failing, wrong)).toPass());
 
     expect(text).toContain(`VIOLATION  lock/chaos  seed ${failing}  mutual exclusion\n`);
-    expect(text).toMatch(/\bfits\s+nowhere;\s+the\s+longest\s+linearization/);
+    expect(text).toMatch(/\bcannot\s+be\s+linearized;\s+the\s+longest\s+legal/);
     expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}<- here$/m);
     expect(text).toMatch(/^ {3}event \d+ of \d+ +digest [0-9a-f]{16}$/m);
     const again = `npx faultlab run lock/chaos --seed ${failing} --bug LK1  # faultlab`;
@@ -206,7 +206,7 @@ describe('toBeLinearizable', () => {
     expect(text).toMatchInlineSnapshot(`
       "not linearizable by the model register
          client a: read() -> 1 (called at 6, returned at 7) cannot be linearized; the longest legal
-         order without it has 3 of 4 operations and ends in state 2
+         sequence without it has 3 of 4 operations and ends in state 2
          before it, in this order:
            client a: write(1) (called at 0, returned at 1)
            client b: read() -> 1 (called at 2, returned at 3)

@@ -39,7 +39,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
   // --- as right as ours
   'a time-out ends a moment sooner or later': [
     'hasExpired: nowMs - sinceMs >= expiryMs -> >',
-    'wantsBackup: nowMs - running.sinceMs > STRAGGLES * usualMs -> >=',
+    'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> >=',
   ],
   'one more get tells the same': [
     "hasAcquired: outcome === 'OK' -> false",
@@ -61,8 +61,8 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
   'mapreduce/job-table.prop.test.ts fails': [
     'wantsBackup: !job.backups || usualMs === undefined -> true',
     'wantsBackup: nowMs - running.sinceMs -> the first',
-    'wantsBackup: nowMs - running.sinceMs > STRAGGLES * usualMs -> true',
-    'wantsBackup: nowMs - running.sinceMs > STRAGGLES * usualMs -> false',
+    'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> true',
+    'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> false',
   ],
   'raft/core/rules.test.ts fails': [
     'mayGrantVote: state.votedFor === args.candidateId -> false',

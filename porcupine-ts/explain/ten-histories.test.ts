@@ -187,9 +187,9 @@ test('a lock held by two clients', () => {
     ['cyd', 21, 25, release('cyd')],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "key "l": client cyd: acquire("l") by "cyd" (called at 10, returned at 16) fits
-    nowhere; the longest linearization without it has 3 of 6 operations and ends in
-    state held by "bob"
+    "key "l": client cyd: acquire("l") by "cyd" (called at 10, returned at 16) cannot
+    be linearized; the longest legal sequence without it has 3 of 6 operations and
+    ends in state held by "bob"
 
     These 2 answers contradict each other:
                line  client  when
@@ -257,9 +257,9 @@ test('a queue that dequeues one element twice', () => {
     ['bob', 12, 15, dequeue, { value: 'job 2' }],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "client cyd: dequeue() -> "job 1" (called at 6, returned at 11) fits nowhere; the
-    longest linearization without it has 3 of 5 operations and ends in state ["job
-    2"]
+    "client cyd: dequeue() -> "job 1" (called at 6, returned at 11) cannot be
+    linearized; the longest legal sequence without it has 3 of 5 operations and ends
+    in state ["job 2"]
 
     These 2 answers contradict each other:
                line  client  when
@@ -279,8 +279,8 @@ test('a counter that lost an increment', () => {
     ['bob', 10, 14, { op: 'read' }, { value: 3 }],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "client ann: read() -> 1 (called at 7, returned at 9) fits nowhere; the longest
-    linearization without it has 3 of 5 operations and ends in state 3
+    "client ann: read() -> 1 (called at 7, returned at 9) cannot be linearized; the
+    longest legal sequence without it has 3 of 5 operations and ends in state 3
 
     These 3 answers contradict each other:
                    line  client  when

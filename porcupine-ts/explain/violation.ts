@@ -38,7 +38,7 @@ export function searchedViolation<S, I, O>(
     kind: `${kindOf(operation.input)} fits nowhere`,
     reason:
       `${where}${describeOperation(model, operation)} cannot be linearized; the longest ` +
-      `legal order without it has ${longest.order.length} of ${part.operations.length} ` +
+      `legal sequence without it has ${longest.order.length} of ${part.operations.length} ` +
       `operations and ends in state ${attempt.state}`,
     attempt,
   };
