@@ -72,7 +72,9 @@ export class Runs {
     const code = planCode(targetSpec(this.scenario, this.options), this.info.codeHash);
     const { runtime } = this.info;
     const plan = report.plan && { ...report.plan, code: runtime ? { ...code, runtime } : code };
-    return { ...report, plan, result: { ...report.result, repro: this.repro(job) } };
+    const { specimen } = this.options;
+    const bug = specimen === undefined ? {} : { bug: specimen.toUpperCase() };
+    return { ...report, plan, result: { ...report.result, ...bug, repro: this.repro(job) } };
   }
 
   /**

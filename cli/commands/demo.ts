@@ -1,7 +1,7 @@
+import { join } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
 import type { Pack } from '../../harness/define/pack.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
 import { suiteOf } from '../../harness/grade/suite.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { inOrder } from '../../harness/workers/in-order.ts';
@@ -9,9 +9,9 @@ import { availableCores } from '../../harness/workers/node-cores.ts';
 import { OUTPUT, runFolder, writeRun } from '../../report/store/node-output-folder.ts';
 import { ExitCode, worstExitCode } from '../../report/exit-code.ts';
 import { MAX_RUNS } from '../../harness/shrink/shrink-plan.ts';
-import type { PlanSize } from '../../harness/shrink/plan-size.ts';
+import { outcomeText } from '../../report/text/outcome.ts';
 import { seconds, sweepBlock, verdictText, wrap } from '../../report/text/run.ts';
-import type { ProbeRow, SweepSummary } from '../../report/sweep/summary.ts';
+import type { SweepSummary } from '../../report/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { print, StatusLine, textWidth } from '../terminal/output.ts';
@@ -21,73 +21,96 @@ import { sweep, sweepEach, wholeRange, type SweepJob } from './sweep/sweep-runs.
 import type { Reporter } from '../reporters/reporter.ts';
 
 /**
- * Seeds of each scenario beyond the official tests. Fixed, never a time box: the digest is the same
- * on every machine.
+ * Number of seeds per chaos scenario of a lab. It is a count rather than a time limit, so that the
+ * digest is the same on every machine.
  */
-const SEEDS = 10;
+const LAB_SEEDS = 10;
 
-/** So few seeds of each are over before a second worker's code is compiled. */
+/** Number of seeds for the one chaos scenario that is run of each system. */
+const SYSTEM_SEEDS = 3;
+
+/** Workers per pack. These short sweeps would end before a second worker had warmed up. */
 const JOBS = 1;
 
-/** Labs that are run side by side: with more, the slowest one would take as long. */
-const LABS_AT_ONCE = 2;
+/** Number of packs that run in parallel. More would not help, because one lab takes the longest. */
+const PACKS_AT_ONCE = 2;
 
-/** The specimen on show, and where it shows. */
-const SPECIMEN = 'LK1';
-const STAGE = 'lock/chaos';
-const STAGE_SEEDS = 40;
+/** The known bug that the demo finds, the scenario that triggers it, and the seeds to try. */
+const BUG = { id: 'LK1', scenario: 'lock/chaos', seeds: 40 };
 
-/** `demo`, behind `npm start`: everything once, then something wrong, then how to go on. */
+const NEXT_STEPS = `
+Next steps:
+  1. See this failure in a browser   npx faultlab view
+  2. Test your own lab solution      npx faultlab grade ~/6.5840
+  3. Open the playground             npm run site, then open ${OUTPUT}/site/index.html`;
+
+/** `demo` (`npm start`): tests the labs and systems, then finds and shrinks a known bug. */
 export async function demoCommand(): Promise<number> {
   const interrupted = onInterrupt();
-  const exitCodes: number[] = [];
   print(
     `${pc.bold(`faultlab ${VERSION}`)}   node ${process.versions.node}   ` +
-      `${pc.dim('Ctrl-C keeps results')}\n` +
-      `The official tests once each (${minutesInGo()} in Go), then chaos, ${SEEDS} seeds each:\n`,
+      `${pc.dim('Press Ctrl-C to stop early')}\n` +
+      `Labs: each official test once (${courseMinutes()} minutes in the course), ` +
+      `and ${LAB_SEEDS} seeds per chaos scenario\n`,
   );
-  print(pc.dim(`${row(['lab', 'tests', 'chaos', 'simulated', 'wall'])}   verdict`));
-  const summaries: SweepSummary[] = [];
   const labs = packs.filter(({ lab }) => lab !== undefined);
-  const lanes = Array.from({ length: Math.min(LABS_AT_ONCE, availableCores()) }, (_, i) => i);
+  const summaries = await printTable('lab', labs, interrupted);
+  printTotals(summaries, interrupted.aborted);
+  if (!interrupted.aborted) {
+    print(`Systems from the course's reading list: ${SYSTEM_SEEDS} seeds of random faults each\n`);
+    const systems = packs.filter((pack) => !labs.includes(pack) && seedCounts(pack).size > 0);
+    summaries.push(...(await printTable('system', systems, interrupted)));
+  }
+  const exitCodes = summaries.map(({ exitCode }) => exitCode);
+  if (!interrupted.aborted) exitCodes.push(await demonstrateBug(interrupted));
+  if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
+  return worstExitCode(exitCodes);
+}
+
+/** Returns the total time of the official tests, according to the course's published timings. */
+function courseMinutes(): number {
+  const times = suiteOf(packs).map(({ course }) => course?.seconds ?? 0);
+  return Math.round(times.reduce((sum, time) => sum + time, 0) / 60);
+}
+
+/** Returns the scenarios of a pack that the demo runs, with the number of seeds for each. */
+function seedCounts({ lab, scenarios }: Pack): Map<string, number> {
+  if (lab === undefined) {
+    const chaos = scenarios.filter(({ isChaos }) => isChaos === true);
+    const chosen = chaos.find(({ name }) => name.endsWith('/chaos')) ?? chaos[0];
+    return new Map(chosen === undefined ? [] : [[chosen.name, SYSTEM_SEEDS]]);
+  }
+  const shown = scenarios.filter(({ test, isChaos }) => test !== undefined || isChaos === true);
+  return new Map(shown.map(({ name, test }) => [name, test === undefined ? LAB_SEEDS : 1]));
+}
+
+function firstSeeds(count: number): SweepJob {
+  return wholeRange({ prefix: '', first: 1, last: count });
+}
+
+/** Runs the packs and prints one row for each, followed by any failures. */
+async function printTable(
+  heading: string,
+  members: readonly Pack[],
+  interrupted: AbortSignal,
+): Promise<SweepSummary[]> {
+  print(pc.dim(`${row([heading, 'tests', 'chaos', 'simulated', 'wall'])}   verdict`));
+  const all: SweepSummary[] = [];
+  const lanes = Array.from({ length: Math.min(PACKS_AT_ONCE, availableCores()) }, (_, i) => i);
   const status = new StatusLine();
   const run = async (_lane: number, pack: Pack): Promise<readonly [Pack, SweepSummary[]]> => [
     pack,
     await runPack(pack, status, interrupted),
   ];
-  for await (const [pack, done] of inOrder(lanes, labs, run)) {
+  for await (const [pack, summaries] of inOrder(lanes, members, run)) {
     status.clear();
-    summaries.push(...done);
-    exitCodes.push(...done.map((summary) => summary.exitCode));
-    print(packRow(pack, done, interrupted.aborted));
-    for (const bad of done.filter((summary) => summary.failures > 0)) {
-      print(sweepBlock(bad, undefined, textWidth()));
+    all.push(...summaries);
+    print(packRow(pack, summaries, interrupted.aborted));
+    for (const failed of summaries.filter(({ failures }) => failures > 0)) {
+      print(sweepBlock(failed, undefined, textWidth()));
     }
   }
-  printTotals(summaries, interrupted.aborted);
-  if (!interrupted.aborted) exitCodes.push(await showSpecimen(interrupted));
-  if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
-  return worstExitCode(exitCodes);
-}
-
-/** What the course's own runs of the same tests took, as far as it says. */
-function minutesInGo(): string {
-  const seconds = suiteOf(packs).map(({ course }) => course?.seconds ?? 0);
-  return `${Math.round(seconds.reduce((sum, one) => sum + one, 0) / 60)} minutes`;
-}
-
-/** An official test says what it has to say with one seed; chaos differs from seed to seed. */
-function seedCount({ test }: Scenario): number {
-  return test === undefined ? SEEDS : 1;
-}
-
-/** What the first screen tells of: the official tests, and free chaos. */
-function isShown({ test, isChaos = false }: Scenario): boolean {
-  return test !== undefined || isChaos;
-}
-
-function firstSeeds(count: number): SweepJob {
-  return wholeRange({ prefix: '', first: 1, last: count });
+  return all;
 }
 
 async function runPack(
@@ -95,8 +118,7 @@ async function runPack(
   status: StatusLine,
   interrupted: AbortSignal,
 ): Promise<SweepSummary[]> {
-  const shown = pack.scenarios.filter(isShown);
-  const counts = new Map(shown.map((scenario) => [scenario.name, seedCount(scenario)]));
+  const counts = seedCounts(pack);
   const reporter: Reporter = {
     result({ scenario }, { done }) {
       status.show(`${scenario}  ${done} of ${counts.get(scenario)}`);
@@ -115,7 +137,7 @@ async function runPack(
   return summaries;
 }
 
-const WIDTHS = [26, 7, 7, 11, 9];
+const WIDTHS = [40, 7, 7, 11, 9];
 
 function row(cells: readonly string[]): string {
   const [first = '', ...rest] = cells;
@@ -132,8 +154,8 @@ function packRow(pack: Pack, summaries: readonly SweepSummary[], isInterrupted: 
   const bad = summaries.find((summary) => summary.verdict !== 'pass');
   const verdict = verdictText(bad?.verdict ?? 'pass');
   return `${row([
-    `${pack.lab ?? '-'} ${pack.title}`,
-    String(tests),
+    pack.lab === undefined ? pack.title : `${pack.lab} ${pack.title}`,
+    tests === 0 ? '-' : String(tests),
     chaos === 0 ? '-' : String(chaos),
     seconds(total((summary) => summary.simMs)),
     seconds(total((summary) => summary.wallMs)),
@@ -149,71 +171,58 @@ function printTotals(summaries: readonly SweepSummary[], isInterrupted: boolean)
       .filter((activity) => activity.name === name)
       .reduce((sum, activity) => sum + activity.total, 0);
   const probes = summaries.flatMap((summary) => summary.probes);
-  const withStatus = (status: ProbeRow['status']): number =>
-    probes.filter((probe) => probe.status === status).length;
-  const notYet = withStatus('not yet');
-  const undecided = summaries.filter((summary) => summary.verdict === 'unknown').length;
+  const reached = probes.filter(({ status }) => status === 'hit').length;
+  const inconclusive = summaries.filter(({ verdict }) => verdict === 'unknown').length;
   print(
-    `\n ${count('operations')} operations judged, ${undecided} sweeps undecided; ` +
-      `${count('crashes')} crashes, ${count('lost')} messages lost, ` +
-      `${count('late')} requests late\n` +
-      ` ${withStatus('hit')} of ${probes.length} probes hit` +
-      `${notYet === 0 ? '' : `, ${notYet} not yet`}\n` +
+    `\n ${count('operations')} operations checked, under ${count('crashes')} crashes, ` +
+      `${count('lost')} lost messages and ${count('late')} late requests\n` +
+      ` ${reached} of ${probes.length} coverage probes reached; ` +
+      `${inconclusive} scenarios inconclusive\n` +
       (isInterrupted
-        ? ` interrupted; what was done is in ${OUTPUT}/*/*/sweep.jsonl\n`
-        : ` digest ${digest.hex()}   ${pc.dim('(the same on every machine)')}\n`),
+        ? ` Interrupted. The results so far are in ${OUTPUT}/*/*/sweep.jsonl\n`
+        : ` digest ${digest.hex()}   ` +
+          `${pc.dim('(a hash of these runs, identical on every machine)')}\n`),
   );
 }
 
-/** The same failure, as small as it gets. Returns the event at which it was seen. */
-async function showShrunk(
-  runs: Runs,
-  seed: string,
-  interrupted: AbortSignal,
-): Promise<number | undefined> {
+/** Shrinks the failure of a seed, saves it and prints it. Returns false if interrupted. */
+async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): Promise<boolean> {
   const found = await runs.run({ from: { seed }, isTraced: false });
-  if (found?.plan === undefined) return undefined;
+  if (found?.plan === undefined) return false;
   const { verdict, signature = '', events } = found.result;
   const failure = { plan: found.plan, failed: { verdict, signature, events } };
   const { plan, before, after } = await shrinkRuns(runs, failure, MAX_RUNS, interrupted);
-  const report = await runs.run({ from: { plan }, isTraced: true });
-  if (report === undefined) return undefined;
-  writeRun(runFolder(STAGE, `${seed}-shrunk`), report);
-  const sizes = (size: PlanSize): string =>
-    `${size.faults} fault actions, ${size.intents} intents and ${size.events} events`;
-  const { faults, intents, events: left } = after;
-  print(`\nshrunk from ${sizes(before)} to ${faults}, ${intents} and ${left}`);
-  return report.result.event ?? 1;
+  const folder = runFolder(BUG.scenario, `${seed}-shrunk`);
+  const report = await runs.run({
+    from: { plan, file: join(folder, 'plan.json') },
+    isTraced: true,
+  });
+  if (report === undefined) return false;
+  writeRun(folder, report);
+  print(
+    `Shrinking seed ${seed} reduces the run from ${before.events} events to ${after.events}:\n`,
+  );
+  print(outcomeText(report, { width: textWidth(), maxFaultLines: Infinity }));
+  return true;
 }
 
-/** One rule broken on purpose: what a violation looks like. */
-async function showSpecimen(interrupted: AbortSignal): Promise<number> {
-  const specimen = packs.flatMap((pack) => pack.specimens).find(({ id }) => id === SPECIMEN);
-  const intro = `Now the same code with one rule wrong. ${SPECIMEN}: ${specimen?.title}.`;
-  print(
-    wrap(`${intro} It breaks a guarantee: ${specimen?.guarantee}.`, '', textWidth()).join('\n'),
-  );
-  const runs = await Runs.open(STAGE, { specimen: SPECIMEN }, interrupted, JOBS);
+/** Enables a known bug to show what a violation looks like. */
+async function demonstrateBug(interrupted: AbortSignal): Promise<number> {
+  const bug = packs.flatMap((pack) => pack.specimens).find(({ id }) => id === BUG.id);
+  const intro = `Now the lock of lab 2 runs with known bug ${BUG.id} enabled: ${bug?.title}.`;
+  print(`\n${wrap(intro, '', textWidth()).join('\n')}`);
+  const runs = await Runs.open(BUG.scenario, { specimen: BUG.id }, interrupted, JOBS);
   try {
-    const job = firstSeeds(STAGE_SEEDS);
-    const { summary, folders } = await sweep(runs, job, interrupted, {});
+    const { summary } = await sweep(runs, firstSeeds(BUG.seeds), interrupted, {});
+    if (interrupted.aborted) return ExitCode.interrupted;
     const [group] = summary.groups;
     if (group === undefined) {
-      print(pc.red(`${SPECIMEN} was not caught: the checks of ${STAGE} have lost their power`));
+      print(pc.red(`${BUG.scenario} did not catch ${BUG.id}. This is a bug in Faultlab.`));
       return ExitCode.violation;
     }
-    print(sweepBlock({ ...summary, groups: [group] }, folders, textWidth()));
-    const event = await showShrunk(runs, group.smallest.seed, interrupted);
-    if (event === undefined) return ExitCode.interrupted;
-    const next: readonly (readonly [string, string])[] = [
-      ['look', `npx faultlab view ${OUTPUT}/latest`],
-      ['replay', `npx faultlab replay ${OUTPUT}/latest`],
-      ['why', `npx faultlab replay ${OUTPUT}/latest --why ${event}`],
-      ['lesson', `npx faultlab specimens show ${SPECIMEN}`],
-      ['more', 'npx faultlab list'],
-      ['yours', 'npx faultlab init raft my-raft'],
-    ];
-    for (const [name, command] of next) print(` ${name.padEnd(8)} ${command}`);
+    print(`${summary.failures} of ${summary.seeds} seeds of ${BUG.scenario} failed.`);
+    if (!(await printShrunk(runs, group.smallest.seed, interrupted))) return ExitCode.interrupted;
+    print(NEXT_STEPS);
     return ExitCode.asExpected;
   } finally {
     await runs.close();

@@ -12,6 +12,7 @@ export function addFigure(root: Command): void {
     .argument('[name]', 'a figure, such as chain-replication/4; omit it to list the figures')
     .option('--runs <n>', 'number of runs to average per point (default: set by the figure)')
     .option('--jobs <n>', JOBS)
+    .option('--points', 'also print a table of the points of each curve')
     .option('--svg <file>', 'also write the plot as SVG')
     .option('--csv <file>', 'also write a table with one row per point')
     .option('--html <file>', 'also write a page with the plot and the tables')

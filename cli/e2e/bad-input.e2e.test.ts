@@ -45,7 +45,7 @@ describe('names and options that are not there', () => {
     ['sweeep kv/chaos', /unknown command 'sweeep'[^]*Did you mean sweep\?/],
     ['run kv/chaos --seed', /argument missing/],
     ['run kv/chaos lock/chaos', /too many arguments/],
-    ['list --lab 9', /9/],
+    ['list --lab 9', /9/], ['list nothing', /no scenario matches "nothing"/], ['run raft', /"raft"\. That is a system; "faultlab list raft" shows its scenarios/], ['sweep my-store/chaos', /If "my-store" is your own system, add --pack FILE/],
     ['suite --lab 9', /--lab: no official tests of lab 9; there are 1, 2, 3, 3A, 3B, 3C, 3D/],
     ['suite --lab 3E', /--lab: no official tests of lab 3E; there are 1, 2, 3, 3A/],
     ['suite --lab', /argument missing/],

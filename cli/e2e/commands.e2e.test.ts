@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
 import { parseTrace } from '../../harness/files/trace-file.ts';
 import { VERSION } from '../../harness/define/version.ts';
-import { EXAMPLES, run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
+import { run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-e2e-'))));
@@ -530,7 +530,7 @@ describe('verify', () => {
   });
 
   test('of user code, too', async () => {
-    const { code, out } = await faultlab(`verify ${EXAMPLES}counter.scenario.ts`);
+    const { code, out } = await faultlab(`verify examples/counter.scenario.ts`);
 
     expect(code).toBe(0);
     expect(out).toMatch(/^pass {2}counter\/exactly-once/);

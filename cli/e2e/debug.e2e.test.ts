@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync, readFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { EXAMPLES, run, start, type Outcome } from '../testing/built-command.ts';
+import { run, start, type Outcome } from '../testing/built-command.ts';
 
 let cwd = '';
 beforeAll(async () => {
@@ -48,7 +48,7 @@ describe('diff', () => {
     expect(same.out).toMatch(/The runs are the same: \d+ events\./);
     expect(same.code).toBe(0);
 
-    const other = await faultlab(`diff .faultlab/latest --impl ${EXAMPLES}kv-async.ts --json`);
+    const other = await faultlab(`diff .faultlab/latest --impl examples/kv-async.ts --json`);
     expect(other.code).toBe(1);
     const { first, b } = JSON.parse(other.out) as { first: object; b: object };
     expect(first).toMatchObject({ kind: 'content', words: expect.stringContaining('server') });

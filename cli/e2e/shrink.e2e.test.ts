@@ -157,7 +157,7 @@ describe('a regression', () => {
     const cwd = home();
     await faultlab('shrink kv/chaos --bug KV5 --seed 2 --save mine', cwd);
     const { code, out } = await faultlab(
-      `run regressions/mine.json --impl ${EXAMPLES}kv-async.ts`,
+      `run regressions/mine.json --impl examples/kv-async.ts`,
       cwd,
     );
 

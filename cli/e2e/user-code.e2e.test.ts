@@ -33,7 +33,7 @@ const jsonLines = (out: string): Json[] =>
 
 describe('code of one’s own', () => {
   test('a scenario by its path', async () => {
-    const { code, out } = await faultlab(`sweep ${EXAMPLES}counter.scenario.ts --count 10`);
+    const { code, out } = await faultlab(`sweep examples/counter.scenario.ts --count 10`);
 
     expect(out).toMatch(/^pass {2}counter\/exactly-once {2}10 seeds/);
     expect(out).toMatch(/probes: 1 of 1 hit/);
@@ -41,13 +41,31 @@ describe('code of one’s own', () => {
   });
 
   test('an implementation: it passes, and the repro line names it with its hash', async () => {
-    const impl = `${EXAMPLES}kv-async.ts`;
+    const impl = 'examples/kv-async.ts';
     const { code, out } = await faultlab(`run lock/chaos --impl ${impl} --json`);
     const { verdict, repro } = JSON.parse(out) as Record<string, string>;
 
     expect([code, verdict]).toEqual([0, 'pass']);
     expect(repro).toContain(`--impl ${impl}`);
     expect(repro).toMatch(/# faultlab \S+, code \S+-[0-9a-f]{12}$/);
+  });
+
+  test('a pattern skips the scenarios that cannot run the implementation', async () => {
+    const impl = '--impl examples/raft-async.ts --count 1';
+    const { code, out, err } = await faultlab(`sweep raft/lea* raft/initial* kv/ch* ${impl}`);
+
+    expect(err).toMatch(/^Skipping \d+ scenarios that cannot run .*kv\/chaos, .*raft\/leaderless/);
+    expect(out).toMatch(/^pass {2}raft\/initial/m);
+    expect(code).toBe(0);
+    for (const [words, message] of [
+      ['kv/*', /no scenario in kv\/\* can run examples\/raft-async.ts, which exports .*makeRaft/],
+      ['raft/lea* raft/initial* raft/leaderless', /raft\/leaderless has no replaceable components/],
+    ] as const) {
+      expect(await faultlab(`sweep ${words} ${impl}`)).toMatchObject({
+        code: 64,
+        err: expect.stringMatching(message),
+      });
+    }
   });
 
   test('a plan that is no plain data is refused, by a run and by a sweep', async () => {

@@ -41,7 +41,10 @@ export class Telling {
 
   /** What it has come to so far. */
   summary(isInterrupted: boolean): SweepSummary {
-    return this.tally.summary(isInterrupted);
+    const { options } = this.header;
+    const at = options.findIndex((word) => word === '--bug' || word === '--specimen');
+    const bug = at === -1 ? {} : { bug: options[at + 1]?.toUpperCase() };
+    return { ...this.tally.summary(isInterrupted), ...bug };
   }
 
   end(summary: SweepSummary, folders: ReadonlyMap<string, string>): EndedSweep {

@@ -84,7 +84,10 @@ export function expectPrompt(t: Tester<unknown, unknown>, check: string, mostMs:
   for (const { client, invokedUs, completedUs = t.world.kernel.now } of t.history.lines) {
     const tookMs = (completedUs - invokedUs) / 1000;
     t.expectInTime(check, tookMs <= mostMs, () => {
-      return `an operation of ${client} took ${tookMs} ms, of ${mostMs} at most`;
+      return {
+        message: `an operation of ${client} took ${tookMs} ms; the limit is ${mostMs} ms`,
+        kind: `an operation of ${client} took ${tookMs} ms, of ${mostMs} at most`,
+      };
     });
   }
 }

@@ -8,8 +8,8 @@ import type { View } from './view.ts';
 /** A name that nothing answers to. Carries the nearest ones there are. */
 export class UnknownNameError extends Error {
   readonly nearest: readonly string[];
-  constructor(what: string, name: string, nearest: readonly string[]) {
-    super(`unknown ${what} "${name}"; the nearest: ${nearest.join(', ')}`);
+  constructor(what: string, name: string, nearest: readonly string[], advice: string = '') {
+    super(`unknown ${what} "${name}". ${advice}Similar names: ${nearest.join(', ')}`);
     this.name = 'UnknownNameError';
     this.nearest = nearest;
   }
@@ -40,10 +40,18 @@ export class Registry {
    */
   scenario(name: string): Scenario {
     const found = this.byName.get(name);
-    if (found === undefined) {
-      throw new UnknownNameError('scenario', name, nearest(name, [...this.byName.keys()]));
+    if (found !== undefined) return found;
+    const names = [...this.byName.keys()];
+    const [prefix = ''] = name.split('/');
+    const ofSystem = names.filter((known) => known.startsWith(`${prefix}/`));
+    let advice = '';
+    if (name === prefix && ofSystem.length > 0) {
+      advice = `That is a system; "faultlab list ${name}" shows its scenarios. `;
+    } else if (name !== prefix && ofSystem.length === 0) {
+      advice = `If "${prefix}" is your own system, add --pack FILE to load it. `;
     }
-    return found;
+    const similar = nearest(name, ofSystem.length > 0 ? ofSystem : names);
+    throw new UnknownNameError('scenario', name, similar, advice);
   }
 
   /** What a layer of this name must give; undefined = anything. */
@@ -67,7 +75,7 @@ export class Registry {
     const found = this.specimens.find((specimen) => specimen.id === id.toUpperCase());
     if (found === undefined) {
       const ids = this.specimens.map((specimen) => specimen.id);
-      throw new UnknownNameError('specimen', id, nearest(id, ids));
+      throw new UnknownNameError('bug', id, nearest(id, ids));
     }
     return found;
   }

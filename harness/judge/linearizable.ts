@@ -8,6 +8,7 @@ import {
 } from '../../porcupine-ts/index.ts';
 import type { Check, FinishedRun } from './check.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
+import { explainViolation } from './explain-violation.ts';
 import type { StoryLine } from './verdict.ts';
 
 /**
@@ -47,14 +48,15 @@ export function linearizable<S, I, O>(
       const [lines, operations] = readLines(run);
       const result = checkOperations(model, operations, { maxSteps });
       if (result.verdict === 'unknown') {
-        return { verdict: 'unknown', message: `undecided after ${result.steps} steps` };
+        const message = `the linearizability search gave up after ${result.steps} steps`;
+        return { verdict: 'unknown', message, kind: `undecided after ${result.steps} steps` };
       }
       const { violation } = result;
       if (violation === undefined) return undefined;
       return {
         verdict: 'violation',
         class: 'safety',
-        message: violation.reason,
+        message: explainViolation(model, operations, violation),
         kind: violation.kind,
         event: lines[violation.index]?.event,
         story: story(model, violation, lines),

@@ -17,6 +17,8 @@ export interface RunResult {
   readonly seed: string;
   readonly verdict: Verdict;
   readonly expected: Verdict;
+  /** ID of the known bug that was enabled with `--bug`. Sweeps report it in their summary. */
+  readonly bug?: string | undefined;
   readonly class?: ViolationClass | undefined;
   /** The check that found it. */
   readonly check?: string | undefined;

@@ -37,27 +37,41 @@ export function witnessed<S, I, O, C>(
       let latest: HistoryLine | undefined;
       for (const { client, number } of orderOf(cluster).toSorted((a, b) => a.at - b.at)) {
         const line = byClient.get(client)?.[number];
-        if (line === undefined) return violation(`${client} never asked for its ${number}th`);
-        if (seen.has(line)) return violation(`carried out twice: ${text(line)}`, line);
+        if (line === undefined) {
+          const message = `the servers applied operation ${number} of ${client}, which it never sent`;
+          return violation(message, `${client} never asked for its ${number}th`);
+        }
+        if (seen.has(line)) {
+          const message = `the servers applied this operation twice: ${text(line)}`;
+          return violation(message, `carried out twice: ${text(line)}`, line);
+        }
         seen.add(line);
         if (latest !== undefined && (line.completed ?? Infinity) < latest.invoked) {
-          return violation(`${text(line)} ended before, but comes after ${text(latest)}`, line);
+          const message =
+            `[${text(line)}] returned before [${text(latest)}] was called, ` +
+            'but the servers applied them in the opposite order';
+          const kind = `${text(line)} ended before, but comes after ${text(latest)}`;
+          return violation(message, kind, line);
         }
         if (latest === undefined || line.invoked > latest.invoked) latest = line;
         const output = line.status === 'ok' ? (line.output as O) : undefined;
         const next = model.step(state, line.input as I, output);
         if (next === ILLEGAL) {
-          return violation(`${text(line)}, but by then there was ${JSON.stringify(state)}`, line);
+          const before = JSON.stringify(state);
+          const message = `${text(line)}, but in the servers' order the state was ${before}`;
+          return violation(message, `${text(line)}, but by then there was ${before}`, line);
         }
         state = next;
       }
       const lost = history.find((line) => line.status === 'ok' && !seen.has(line));
       if (lost === undefined) return undefined;
-      return violation(`answered, but never carried out: ${text(lost)}`, lost);
+      const message = `this operation returned, but the servers never applied it: ${text(lost)}`;
+      return violation(message, `answered, but never carried out: ${text(lost)}`, lost);
     },
   };
 }
 
-function violation(message: string, line?: HistoryLine): Omit<Finding, 'check'> {
-  return { verdict: 'violation', class: 'safety', message, event: line?.event };
+/** @param kind determines the failure signature, which saved regressions contain; do not reword */
+function violation(message: string, kind: string, line?: HistoryLine): Omit<Finding, 'check'> {
+  return { verdict: 'violation', class: 'safety', message, kind, event: line?.event };
 }

@@ -23,17 +23,24 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
   if (failure !== undefined) return fromFailure(failure, tester);
   if (tester.hasFinished) return undefined;
   const waiting = tester.history.lines.filter((line) => line.status === 'pending').length;
-  const why =
-    world.events >= tester.maxEvents
-      ? `not finished after ${tester.maxEvents} events`
-      : world.now() < tester.maxSimMs
-        ? 'nothing is left to happen, and the scenario still waits'
-        : `not finished after ${tester.maxSimMs} ms of virtual time`;
+  const isOverLimit = world.events >= tester.maxEvents;
+  const isDeadlock = !isOverLimit && world.now() < tester.maxSimMs;
+  const limit = isOverLimit
+    ? `${tester.maxEvents} events`
+    : `${tester.maxSimMs} ms of virtual time`;
+  const cause = isDeadlock
+    ? 'deadlock: the scenario is still waiting, but no message or timer is pending'
+    : `the run had not finished after ${limit}`;
+  // Saved regressions contain a signature that is built from this wording.
+  const kind = isDeadlock
+    ? 'nothing is left to happen, and the scenario still waits'
+    : `not finished after ${limit}`;
   return {
     verdict: 'violation',
     class: 'liveness',
     check: 'the run comes to an end',
-    message: `${why}; ${waiting} operations are pending`,
+    message: `${cause}; ${waiting} operations are pending`,
+    kind: `${kind}; ${waiting} operations are pending`,
     event: world.events,
   };
 }

@@ -252,6 +252,11 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
   }
   const ownLayers = scenario.layers as Readonly<Record<string, unknown>>;
   const known = Object.keys(ownLayers);
+  if (known.length === 0) {
+    throw new UserCodeError(
+      `${code.name}: ${scenario.name} has no replaceable components. Run it without --impl.`,
+    );
+  }
   const exported = code.load();
   const given = known.filter((name) => name in exported);
   if (given.length === 0) {

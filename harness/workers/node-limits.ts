@@ -29,6 +29,8 @@ const GROWTH_MB = 32;
 export interface Excess {
   readonly check: 'hang' | 'out of memory';
   readonly what: string;
+  /** Used instead of `what` in the failure signature, which must not change between versions. */
+  readonly kind: string;
 }
 
 /**
@@ -58,12 +60,20 @@ export function watchLimits(
     const takenMb = memoryMbOf(threadId);
     nextMemoryMs = performance.now() + MEMORY_PAUSE_MS;
     if (takenMb > memoryMb) {
-      return { check: 'out of memory', what: `has taken ${takenMb} MB, more than ${memoryMb}` };
+      return {
+        check: 'out of memory',
+        what: `used ${takenMb} MB of memory; the limit is ${memoryMb} MB (FAULTLAB_MEMORY_MB)`,
+        kind: `has taken ${takenMb} MB, more than ${memoryMb}`,
+      };
     }
     if (!isLate) return undefined;
     // What fills the memory slowly is not taken for a loop that does nothing.
     if (takenMb < largestMb + GROWTH_MB) {
-      return { check: 'hang', what: `did not come back for ${limitMs} ms: a loop without end` };
+      return {
+        check: 'hang',
+        what: `ran for ${limitMs} ms without returning, which suggests an infinite loop`,
+        kind: `did not come back for ${limitMs} ms: a loop without end`,
+      };
     }
     largestMb = takenMb;
     nextHeldMs = Math.max(heldMs, nextHeldMs) + 0.1 * limitMs;

@@ -85,8 +85,8 @@ export class Thread {
   /** Ask for something that runs code under test: if that does not come back, it is killed. */
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
-    const endWatch = watchLimits(threadId, this.watchdog, limits, ({ check, what }) => {
-      this.tookDown(check, what, stackOf(threadId, isInBundle));
+    const endWatch = watchLimits(threadId, this.watchdog, limits, ({ check, what, kind }) => {
+      this.tookDown(check, what, stackOf(threadId, isInBundle), kind);
       void this.kill();
     });
     this.isBusy = true;
@@ -141,13 +141,21 @@ export class Thread {
     else this.tookDown('worker exited', `ended its worker with code ${code}`);
   }
 
-  private tookDown(check: string, what: string, stack?: string): void {
+  private tookDown(check: string, what: string, stack?: string, kind: string = what): void {
     const { node, incarnation, timeUs, event } = this.watchdog.lastSeen();
     const who = incarnation === 0 ? node : `${node}#${incarnation}`;
     const where =
       node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
     const message = `${where} ${what}`;
-    const finding: Finding = { verdict: 'crash', check, message, where, event, stack };
+    const finding: Finding = {
+      verdict: 'crash',
+      check,
+      message,
+      kind: `${where} ${kind}`,
+      where,
+      event,
+      stack,
+    };
     const wallMs = Math.round(performance.now() - this.askedAtMs);
     this.settle?.({ kind: 'killed', finding, plan: this.plan, wallMs });
   }

@@ -29,7 +29,11 @@ export async function outlastOutage(
   const waits = async (id: string, work: Promise<unknown>): Promise<void> => {
     await work;
     t.expect('clerks do not give up', world.now() >= backMs, () => {
-      return `the ${id} had an answer ${backMs - world.now()} ms before it could reach anybody`;
+      const earlyMs = backMs - world.now();
+      return {
+        message: `the ${id}'s call returned ${earlyMs} ms before it could reach any server`,
+        kind: `the ${id} had an answer ${earlyMs} ms before it could reach anybody`,
+      };
     });
   };
   t.addClient('getter', (env) => waits(env.id, makeClerk(env).get('k')));

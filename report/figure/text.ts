@@ -38,19 +38,30 @@ export function verdictOf({ curve, worst, tolerance, isWithin }: MeasuredCurve):
   return `${curve.padEnd(24)} ${signed(worst).padStart(9)} at most, ${verdict} ${range}`;
 }
 
-/** Measured values beside those of the paper. */
-export function figureText({ axes, source }: Figure, curves: readonly MeasuredCurve[]): string {
+/** Formats the overall verdict, one line per curve and, optionally, a table of each curve's points. */
+export function figureText(
+  { title, axes, source }: Figure,
+  curves: readonly MeasuredCurve[],
+  withPoints: boolean,
+): string {
+  const checked = curves.filter(({ worst }) => worst !== undefined);
+  const matching = checked.filter(({ isWithin }) => isWithin).length;
+  const summary = [
+    `${pc.bold(title)}: ${matching} of ${checked.length} curves match the paper`,
+    ...curves.map(verdictOf),
+    pc.dim(`paper: ${source}`),
+  ];
+  if (!withPoints) return [...summary, pc.dim('Add --points to see the values.')].join('\n');
   const heading = ['', 'measured', 'paper', 'deviation'].map((word, i) =>
     word.padStart(i ? 10 : 8),
   );
   const tables = curves.flatMap((curve) => [
     '',
     pc.bold(curve.curve),
-    pc.dim(`${heading.join('')}${'95 % between'.padStart(18)}`),
+    pc.dim(`${heading.join('')}${'95 % interval'.padStart(18)}`),
     ...curve.points.map(row),
   ]);
-  const foot = ['', ...curves.map(verdictOf), pc.dim(`paper: ${source}`)];
-  return [pc.dim(`${axes.y}, by ${axes.x}`), ...tables, ...foot].join('\n');
+  return [...summary, '', pc.dim(`${axes.y}, by ${axes.x}`), ...tables].join('\n');
 }
 
 /** A table with a row a point. */

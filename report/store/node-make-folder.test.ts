@@ -22,7 +22,7 @@ test('what is in its place or in its way is an error', () => {
   symlinkSync(join(root, 'nowhere', 'at', 'all'), join(root, 'link'));
 
   expect(() => makeFolder(file)).toThrow(/EEXIST/);
-  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR/);
+  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR|EEXIST/); // Node 20 | Node 22+
   expect(() => makeFolder(join(root, 'link'))).toThrow(/EEXIST/);
 });
 

@@ -30,6 +30,8 @@ export interface ActivityRow {
 export interface SweepSummary {
   readonly format: 1;
   readonly scenario: string;
+  /** ID of the known bug that was enabled with `--bug`. */
+  readonly bug?: string | undefined;
   readonly seeds: number;
   readonly verdict: Verdict;
   readonly failures: number;

@@ -9,25 +9,51 @@ import { clean, padded, visible, widthOf } from './fold.ts';
 /** Widest line where nobody says how wide the terminal is, in columns. */
 const WIDTH = 100;
 
-/** One line for a run that ended as expected. */
-export function runLine(result: RunResult): string {
+/** Summarizes a run that ended as expected. For an expected failure, this includes the reason. */
+export function runLine(result: RunResult, width: number = WIDTH): string {
   const { scenario, seed, verdict, operations, messages, events, simMs, wallMs, digest } = result;
-  const what = `${operations} operations, ${messages} messages, ${events} events`;
-  return (
-    `${verdictText(verdict)}  ${scenario}  seed ${seed}\n` +
-    `  ${what}; ${seconds(simMs)} simulated in ${seconds(wallMs)}\n` +
-    `  ${activityText(Object.entries(result.activity))}\n` +
-    latencyLines(result.latency, 'latency')
-      .map((line) => `${line}\n`)
-      .join('') +
-    lateLines(result.activity[ANSWERED_LATE], '  ')
-      .map((line) => `${line}\n`)
-      .join('') +
-    `  digest ${digest}` +
-    tableLines(result.table ?? [])
-      .map((line) => `\n${line}`)
-      .join('')
-  );
+  const counts = `${operations} operations, ${messages} messages, ${events} events`;
+  const heading =
+    verdict === 'pass'
+      ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}`]
+      : [
+          `${verdictText(verdict)} (expected)  ${scenario}  seed ${seed}  ${checkName(result)}`,
+          ...reasonLines(result, width),
+          '   This scenario demonstrates the failure on purpose, so the run counts as a success.',
+        ];
+  return [
+    ...heading,
+    ...bugLines(result.bug, '  '),
+    `  ${counts}; ${seconds(simMs)} simulated in ${seconds(wallMs)}`,
+    `  ${activityText(Object.entries(result.activity))}`,
+    ...latencyLines(result.latency, 'latency'),
+    ...lateLines(result.activity[ANSWERED_LATE], '  '),
+    `  digest ${digest}`,
+    ...tableLines(result.table ?? []),
+  ].join('\n');
+}
+
+function checkName({ check = '' }: RunResult): string {
+  return pc.bold(clean(check));
+}
+
+function bugLines(bug: string | undefined, indent: string): string[] {
+  if (bug === undefined) return [];
+  return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
+}
+
+/** Formats the reason for a failure, its location and stack, and the operations involved. */
+function reasonLines({ reason, where, stack, story = [] }: RunResult, width: number): string[] {
+  const lines = reason === undefined ? [] : wrap(reason, '   ', width);
+  if (where !== undefined && reason?.includes(where) !== true)
+    lines.push(...wrap(where, '   ', width));
+  if (stack !== undefined) lines.push(...stackLines(visible(stack)));
+  for (const { timeUs, who, text, isCulprit } of story) {
+    const when = seconds(timeUs / 1000).padStart(11);
+    const line = `   ${when}  ${padded(clean(who), 6)}  ${clean(text)}`;
+    lines.push(isCulprit === true ? `${line}  ${pc.red('<- here')}` : line);
+  }
+  return lines;
 }
 
 /** What a scenario has put in rows, each column as wide as its widest cell. */
@@ -41,36 +67,40 @@ function tableLines(table: readonly TableRow[]): string[] {
   return ['', pc.dim(heading), ...others];
 }
 
-/** A run that did not end as expected: what, where, why, and what to do next. */
+/**
+ * Formats a run that did not end as expected: the failed check, the reason, and the commands to
+ * investigate it.
+ * @param folder the folder of the saved run; undefined if the run was not saved
+ * @param note a sentence to print below the reason
+ */
 export function failureBlock(
   result: RunResult,
   folder: string | undefined,
   width: number = WIDTH,
+  note: string = '',
 ): string {
-  const { scenario, seed, verdict, reason, story = [], where, stack, event } = result;
-  const check = pc.bold(clean(result.check ?? ''));
+  const { scenario, seed, verdict, event } = result;
   const wanted = result.expected === 'pass' ? '' : ` (expected: ${result.expected})`;
   const title =
     verdict === 'pass'
       ? `${verdictText(verdict)}${wanted}  ${scenario}  seed ${seed}`
-      : `${verdictText(verdict)}  ${scenario}  seed ${seed}  ${check}${wanted}`;
-  const lines = [title, ...wrap(reason ?? '', '   ', width)];
-  if (where !== undefined && reason?.includes(where) !== true)
-    lines.push(...wrap(where, '   ', width));
-  if (stack !== undefined) lines.push(...stackLines(visible(stack)));
-  for (const { timeUs, who, text, isCulprit } of story) {
-    const when = seconds(timeUs / 1000).padStart(11);
-    const line = `   ${when}  ${padded(clean(who), 6)}  ${clean(text)}`;
-    lines.push(isCulprit === true ? `${line}  ${pc.red('<- here')}` : line);
-  }
-  lines.push(...lateLines(result.activity[ANSWERED_LATE], '   ', width));
+      : `${verdictText(verdict)}  ${scenario}  seed ${seed}  ${checkName(result)}${wanted}`;
   const at = event === undefined ? '' : `event ${event} of ${result.events}`;
-  lines.push(pc.dim(`   ${at.padEnd(28)} digest ${result.digest || '-'}`));
+  const lines = [
+    title,
+    ...reasonLines(result, width),
+    ...wrap(note, '   ', width),
+    ...bugLines(result.bug, '   '),
+    ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
+    pc.dim(`   ${at.padEnd(28)} digest ${result.digest || '-'}`),
+  ];
   if (folder !== undefined) {
-    lines.push(`   replay   npx faultlab replay ${quoted(folder)}`);
-    lines.push(`   look     npx faultlab view ${quoted(folder)}`);
+    const isShrinkable = verdict !== 'pass' && !folder.endsWith('-shrunk');
+    for (const command of [...(isShrinkable ? ['shrink'] : []), 'view', 'replay']) {
+      lines.push(`   ${command.padEnd(8)} npx faultlab ${command} ${quoted(folder)}`);
+    }
   }
-  lines.push(`   again    ${result.repro}`);
+  lines.push(`   rerun    ${result.repro}`);
   return lines.filter((line) => line.trim() !== '').join('\n');
 }
 
@@ -84,7 +114,7 @@ export function sweepBlock(
   width: number = WIDTH,
 ): string {
   const { scenario, seeds, failures, verdict, simMs, wallMs, digest } = summary;
-  const rate = failures === 0 ? '' : `, ${failures} not as expected`;
+  const total = counted(seeds, 'seed');
   // What was left out might have failed.
   const isOpen = summary.isInterrupted && (verdict === 'pass' || seeds === 0);
   const medians = summary.activity
@@ -92,9 +122,10 @@ export function sweepBlock(
     .map(({ name, median }) => [name, median] as const);
   const lines = [
     `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${scenario}  ` +
-      `${counted(seeds, 'seed')}${rate}; ` +
+      `${failures === 0 ? total : `${failures} of ${total} failed`}; ` +
       `${seconds(simMs)} simulated in ${seconds(wallMs)}`,
-    ...(seeds === 0 ? [] : wrap(`median: ${activityText(medians)}`, '  ', width)),
+    ...bugLines(summary.bug, '  '),
+    ...(seeds === 0 ? [] : wrap(`median per run: ${activityText(medians)}`, '  ', width)),
     ...latencyLines(summary.latency, 'median latency', width),
     ...probeLines(summary, width),
     ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),

@@ -1,39 +1,44 @@
 import pc from 'picocolors';
 import { describeFault, type FaultAction, type MessageOverride } from '../../sim/index.ts';
+import { compact } from '../../harness/define/compact.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import type { PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { toJson } from '../export/json.ts';
+import { clean } from './fold.ts';
+import { counted } from './run.ts';
 
-/** Most lines for any one list: a plan that is still long is read in its file. */
-const MOST_LINES = 20;
+/** Maximum number of lines about clients. The plan file has the rest. */
+const MAX_CLIENT_LINES = 20;
 
 const ROWS: readonly (readonly [name: string, count: keyof PlanSize])[] = [
-  ['fault actions', 'faults'],
+  ['faults', 'faults'],
+  ['message faults', 'overrides'],
   ['clients', 'clients'],
-  ['intents', 'intents'],
-  ['overrides', 'overrides'],
+  ['operations', 'intents'],
   ['events', 'events'],
 ];
 
-/** What a shrinker made of a plan: counts before and after, and all that is left. */
-export function shrunkBlock({ plan, before, after, ...shrunk }: Shrunk, maxRuns: number): string {
+/** Formats the sizes of a plan before and after shrinking, and everything that remains in it. */
+export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: number): string {
+  const clients = plan.clients.flatMap(clientLines);
+  const hidden = clients.splice(MAX_CLIENT_LINES).length;
   const lines = [
-    `shrunk  ${plan.scenario}  seed ${plan.seed}  ${pc.bold(shrunk.signature)}`,
+    `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
     pc.dim(`${''.padEnd(16)}${'before'.padStart(7)}${'after'.padStart(7)}`),
     ...ROWS.map(([name, count]) => {
       const [had, has] = [before[count], after[count]].map((n) => String(n).padStart(7));
       return `  ${name.padEnd(14)}${had}${has}`;
     }),
-    `  ${shrunk.runs} runs, of at most ${maxRuns}; profile ${plan.profile}, ties ${plan.ties}`,
-    ...listed('fault actions', plan.faults.map(faultLine)),
-    ...listed('what clients do', plan.clients.flatMap(clientLines)),
-    ...listed('overrides', plan.overrides.map(overrideLine)),
+    `  network profile: ${plan.profile}`,
+    ...section('Remaining faults:', plan.faults.map(faultLine)),
+    ...section('Remaining message faults:', plan.overrides.map(overrideLine)),
+    ...section('Remaining operations:', clients),
+    ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),
   ];
   return lines.join('\n');
 }
 
-/** `crash1  405-509 ms  crash server`. */
+/** Formats a fault, for example `crash1  405-509 ms  crash server`. */
 export function faultLine(action: FaultAction): string {
   const { id, atMs, untilMs } = action;
   const time = untilMs === undefined ? `from ${atMs}` : `${atMs}-${untilMs}`;
@@ -41,21 +46,19 @@ export function faultLine(action: FaultAction): string {
 }
 
 function clientLines({ id, settings, intents }: Plan['clients'][number]): string[] {
-  const own = Object.keys(settings).length === 0 ? [] : [`${id.padEnd(12)}  ${toJson(settings)}`];
-  return [...own, ...intents.map((intent) => `${id.padEnd(12)}  ${toJson(intent)}`)];
+  const texts = intents.map((intent) => compact(intent));
+  if (Object.keys(settings).length > 0) texts.unshift(`(settings: ${compact(settings)})`);
+  return texts.map((text) => `${id.padEnd(12)}  ${text}`);
 }
 
-/** `c0>server  put #3  lost`. */
+/** Formats a message override, for example `put #3 from c0 to server is dropped`. */
 export function overrideLine({ link, type, n, fate }: MessageOverride): string {
   const { delayUs, and } = typeof fate === 'string' ? { delayUs: undefined, and: fate } : fate;
-  const after = delayUs === undefined ? [] : [`after ${delayUs / 1000} ms`];
-  const what = and === 'drop' ? ['lost'] : and === 'duplicate' ? ['twice'] : [];
-  return `${link.padEnd(12)}  ${type} #${n}  ${[...what, ...after].join(' ')}`;
+  const outcome = and === 'drop' ? 'is dropped' : and === 'duplicate' ? 'arrives twice' : 'arrives';
+  const delay = delayUs === undefined ? '' : ` after ${delayUs / 1000} ms`;
+  return `${type} #${n} from ${link.replace('>', ' to ')} ${outcome}${delay}`;
 }
 
-function listed(title: string, lines: readonly string[]): string[] {
-  if (lines.length === 0) return [];
-  const rest = lines.length - MOST_LINES;
-  const shown = lines.slice(0, MOST_LINES).map((line) => `  ${line}`);
-  return [pc.dim(title), ...shown, ...(rest > 0 ? [`  and ${rest} more`] : [])];
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [pc.dim(title), ...lines.map((line) => `  ${clean(line)}`)];
 }

@@ -23,6 +23,7 @@ export interface FigureOptions extends JobsOption, PackOptions {
   readonly svg?: string;
   readonly csv?: string;
   readonly html?: string;
+  readonly points?: boolean;
   readonly json?: boolean;
 }
 
@@ -43,7 +44,7 @@ export async function figureCommand(
   if (csv !== undefined) writeExport(csv, [figureCsv(curves)]);
   if (html !== undefined) writeExport(html, [figurePage(figure, curves)]);
   if (json) printJson({ format: 1, figure: name, curves });
-  else print(figureText(figure, curves));
+  else print(figureText(figure, curves, options.points === true));
   return curves.every(({ isWithin }) => isWithin) ? ExitCode.asExpected : ExitCode.violation;
 }
 

@@ -26,10 +26,14 @@ export function initCommand(kind: string, folder: string, { json }: InitOptions)
     : `npx faultlab sweep ${quoted(`${name}/chaos`)} --pack ${quoted(file)}`;
   if (json === true) printJson({ format: 1, kind, folder, files, next });
   else {
-    print(`${folder}: ${files.join(', ')}`);
-    if (isOfLab) print(`fill in    ${file}, where it says "Your code here"`);
-    print(`${isOfLab ? 'then' : 'try '}       ${next}`);
-    print(`and read   ${join(folder, 'README.md')}`);
+    print(`Created in ${folder}: ${files.join(', ')}`);
+    print(
+      isOfLab
+        ? `Fill in the parts of ${file} that say "Your code here". Then test it:`
+        : `${file} contains a deliberate bug for you to find, so most seeds fail at first:`,
+    );
+    print(`  ${next}`);
+    print(`For more, read ${join(folder, 'README.md')}`);
   }
   return ExitCode.asExpected;
 }

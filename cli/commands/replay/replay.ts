@@ -1,9 +1,9 @@
 import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
-import { isAsExpected } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { VERSION } from '../../../harness/define/version.ts';
-import { failureBlock, runLine } from '../../../report/text/run.ts';
+import { outcomeText } from '../../../report/text/outcome.ts';
+import { counted } from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
@@ -67,13 +67,15 @@ function refuseExports(name: string, { perfetto, shiviz }: ExportOptions): void 
 function printText(report: JobReport, lines: Iterable<string>): void {
   const { plan, result } = report;
   if (plan !== undefined) {
-    const faults = plan.faults.length === 0 ? 'no faults' : `${plan.faults.length} fault actions`;
-    print(`${result.scenario}  seed ${result.seed}  ${plan.profile}, ties ${plan.ties}, ${faults}`);
+    const settings = [`network ${plan.profile}`, counted(plan.faults.length, 'scheduled fault')];
+    if (plan.overrides.length > 0) settings.push(counted(plan.overrides.length, 'message fault'));
+    if (plan.ties === 'random') settings.push('random event order');
+    print(`${result.scenario}  seed ${result.seed}  ${settings.join(', ')}`);
   }
   for (const line of lines) print(line);
   if (report.spans.length > 0) print(`\n${timelineText(report.spans, textWidth())}`);
   print('');
-  print(isAsExpected(result) ? runLine(result) : failureBlock(result, undefined, textWidth()));
+  print(outcomeText(report, { width: textWidth() }));
   for (const text of unmatchedTexts(report)) print(pc.yellow(text));
 }
 

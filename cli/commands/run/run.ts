@@ -5,7 +5,7 @@ import type { ExpectedFailure } from '../../../harness/files/regression-file.ts'
 import { isAsExpected, isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { failureBlock, runLine } from '../../../report/text/run.ts';
+import { outcomeText } from '../../../report/text/outcome.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import { UsageError } from '../../terminal/errors.ts';
@@ -62,9 +62,10 @@ async function runOnce(
     const remarks = isWritten ? unmatchedTexts(report) : [];
     if (options.json === true) {
       printJson({ ...result, folder, ...(remarks.length === 0 ? {} : { remarks }) });
-    } else if (!isAsExpected(result))
-      print(failureBlock(result, runs.info.once ? undefined : folder, textWidth()));
-    else print(`${runLine(result)}\n  kept in ${folder}`);
+    } else {
+      print(outcomeText(report, { width: textWidth(), folder: isTraced ? folder : undefined }));
+      if (isAsExpected(result)) print(`  saved in ${folder}`);
+    }
     if (options.json !== true && report.spans.length > 0) {
       print(`\n${timelineText(report.spans, textWidth())}`);
     }

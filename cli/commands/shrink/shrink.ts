@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import pc from 'picocolors';
 import type { Plan } from '../../../harness/define/plan.ts';
-import { isAsExpected, isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
+import { isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { counted, failureBlock, runLine } from '../../../report/text/run.ts';
+import { outcomeText } from '../../../report/text/outcome.ts';
+import { counted, runLine } from '../../../report/text/run.ts';
 import { shrunkBlock } from '../../../report/text/shrink.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
@@ -134,14 +135,10 @@ interface End {
   readonly isInterrupted: boolean;
 }
 
-function tell(
-  shrunk: Shrunk,
-  { result, plan }: JobReport,
-  end: End,
-  { json }: ShrinkOptions,
-): void {
+function tell(shrunk: Shrunk, report: JobReport, end: End, { json }: ShrinkOptions): void {
   const { folder, saved, maxRuns, isInterrupted } = end;
   const { before, after, runs, isMinimal } = shrunk;
+  const { result, plan } = report;
   if (json === true) {
     const counts = { isShrunk: true, before, after, runs, maxRuns, isMinimal, isInterrupted };
     printJson({ ...result, ...counts, folder, saved, plan });
@@ -153,6 +150,6 @@ function tell(
     print(pc.yellow(`  all ${maxRuns} runs were used: --max-runs ${maxRuns * 5} may get further`));
   }
   print('');
-  print(isAsExpected(result) ? runLine(result) : failureBlock(result, folder, textWidth()));
+  print(outcomeText(report, { width: textWidth(), folder, maxFaultLines: Infinity }));
   if (saved !== undefined) print(`   saved in ${saved}`);
 }

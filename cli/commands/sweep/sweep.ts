@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
 import { seedCount } from '../../../harness/define/seed-range.ts';
 import { ExitCode, worstExitCode } from '../../../report/exit-code.ts';
+import { counted } from '../../../report/text/run.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { reporterOf, type ReporterOptions } from '../../reporters/by-name.ts';
-import { Runs } from '../../runs.ts';
+import { packs } from '../../packs.ts';
+import { inspectCode, Runs } from '../../runs.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseCount, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
 import { FileWatch } from './file-watch.ts';
@@ -56,9 +58,10 @@ async function sweepOnce(
   interrupted: AbortSignal,
 ): Promise<number> {
   // Once each: a second time would take the place of the first.
-  const scenarios = [...new Set(words.flatMap(scenariosLike))];
+  const named = [...new Set(words.flatMap(scenariosLike))];
   const newJob = jobOf(options);
   const reporter = reporterOf(options);
+  const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
   await refuseSlips(scenarios, options, newJob(), interrupted);
   const exitCodes: number[] = [];
   // Of all scenarios together.
@@ -80,6 +83,38 @@ async function sweepOnce(
   reporter.close?.();
   if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
   return worstExitCode(exitCodes);
+}
+
+/**
+ * Removes the scenarios that a pattern matched but that cannot run the implementation, and prints a
+ * note about them. A scenario that the user named explicitly stays, so that it causes an error.
+ * @param words the scenario arguments as the user typed them
+ * @throws UsageError if no scenario is left
+ */
+async function skipIncompatible(
+  scenarios: readonly string[],
+  words: readonly string[],
+  impl: string | undefined,
+  interrupted: AbortSignal,
+): Promise<readonly string[]> {
+  if (impl === undefined || scenarios.every((name) => words.includes(name))) return scenarios;
+  const { exported } = await inspectCode(impl, interrupted);
+  const skipped = packs
+    .flatMap((pack) => pack.scenarios)
+    .filter(({ name }) => scenarios.includes(name) && !words.includes(name))
+    .filter(({ layers, onlyOurs }) => onlyOurs !== undefined || !exported.some((n) => n in layers))
+    .map(({ name }) => name);
+  if (skipped.length === scenarios.length) {
+    throw new UsageError(
+      `no scenario in ${words.join(', ')} can run ${impl}, which exports ` +
+        `${exported.join(', ') || 'nothing'}. Choose scenarios of the lab that it implements.`,
+    );
+  }
+  if (skipped.length > 0) {
+    const count = counted(skipped.length, 'scenario');
+    process.stderr.write(`Skipping ${count} that cannot run ${impl}: ${skipped.join(', ')}\n`);
+  }
+  return scenarios.filter((name) => !skipped.includes(name));
 }
 
 /** What is to be swept of each scenario; the time it may take begins with it. */
