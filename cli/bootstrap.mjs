@@ -48,7 +48,7 @@ function main([mode, ...rest]) {
   }
 }
 
-/** Ends the process with a message for the reader instead of a stack. */
+/** An error that ends the process with only its message, without a stack trace. */
 class Stop extends Error {
   constructor(message, code = 1) {
     super(message);
@@ -67,19 +67,19 @@ function requireNode() {
 function installIfNeeded() {
   if (isInstalled()) return;
   process.stderr.write('Installing dependencies (npm ci), once ...\n');
-  // npm names its own entry file to the scripts it runs; without it, the shell finds one.
-  // Our own prepare step is left out: what comes next builds if it has to.
+  // Inside an npm script, npm_execpath is npm's entry file. Otherwise the shell has to find npm.
+  // Skip our prepare script, because the next step builds if necessary.
   const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
   const npm = process.env.npm_execpath;
   const result = npm?.endsWith('.js')
     ? spawnSync(process.execPath, [npm, ...args], { cwd: root, stdio: 'inherit' })
     : spawnSync(`npm ${args.join(' ')}`, { cwd: root, stdio: 'inherit', shell: true });
-  if (result.status !== 0) throw new Stop('npm ci failed; its own message is above.');
+  if (result.status !== 0) throw new Stop('npm ci failed; see its output above.');
 }
 
 /**
- * Whether node_modules holds what package-lock.json asks for. npm keeps a lock file of its own in
- * there; contents are compared rather than times, because a git checkout touches every file.
+ * Returns true if node_modules matches package-lock.json, using npm's own lock file in
+ * node_modules. It compares contents instead of times, because a git checkout touches every file.
  */
 function isInstalled() {
   const wanted = readLock(path.join(root, 'package-lock.json'));
@@ -109,18 +109,20 @@ function buildIfStale() {
   if (built !== current) build(current);
 }
 
-/** Compiles next to dist/ and swaps: no stale file is left, and no reader sees half a build. */
+/**
+ * Builds into a new folder and swaps it with dist/, so that no stale or half-built files are seen.
+ */
 function build(current = fingerprint()) {
   process.stderr.write('Building dist/ ...\n');
   const next = `${dist}-${process.pid}`;
   try {
     const args = [tsc, '-p', 'tsconfig.build.json', '--outDir', next];
     const result = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
-    if (result.status !== 0) throw new Stop('The build failed; dist/ is as it was.');
+    if (result.status !== 0) throw new Stop('The build failed; dist/ is unchanged.');
     for (const part of ['cli', 'viewer']) {
       const script = path.join(root, part, 'node-build.mjs');
       const built = spawnSync(process.execPath, [script, next], { cwd: root, stdio: 'inherit' });
-      if (built.status !== 0) throw new Stop(`${part}/ does not build; dist/ is as it was.`);
+      if (built.status !== 0) throw new Stop(`Building ${part}/ failed; dist/ is unchanged.`);
     }
     fs.chmodSync(path.join(next, 'cli', 'main.js'), 0o755);
     fs.writeFileSync(path.join(next, '.fingerprint'), current);
@@ -138,7 +140,7 @@ function swap(next) {
       fs.renameSync(next, dist);
       break;
     } catch (error) {
-      // Another build swapped at the same moment; its result is moved away too.
+      // A concurrent build may have swapped at the same moment. Retry, and replace its result too.
       if (attempt === 5) throw error;
     } finally {
       fs.rmSync(old, { recursive: true, force: true, maxRetries: 3 });
@@ -146,7 +148,7 @@ function swap(next) {
   }
 }
 
-/** A hash over all that the build reads: sources, configuration and the versions of its tools. */
+/** Returns a hash of all build inputs: sources, configuration and tool versions. */
 function fingerprint() {
   const settings = ['package.json', 'tsconfig.json', 'tsconfig.build.json'];
   const files = [...settings, ...folders().flatMap((folder) => sources(folder))];

@@ -1,6 +1,5 @@
-// The folders of the project that hold sources, from the one place that lists them: what
-// tsconfig.json includes, and the page. Plain JavaScript, since it is needed before anything is
-// installed.
+// Lists the project's source folders: those that tsconfig.json includes, plus the viewer. This file
+// is plain JavaScript, because it is needed before anything is installed.
 
 import * as fs from 'node:fs';
 

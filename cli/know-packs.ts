@@ -5,15 +5,15 @@ import { ownPacks, packs } from './packs.ts';
 import { Runs } from './runs.ts';
 
 /**
- * Know systems of the user's, too.
- * @param names files, or packages
- * @throws WorkerError if one cannot be loaded, does not end, or is no system
- * @throws PackError if it has a name that is taken
+ * Loads the user's packs and adds them to {@link packs}.
+ * @param names files or packages
+ * @throws WorkerError if a pack cannot be loaded, hangs or is invalid
+ * @throws PackError if it uses a name that is taken
  */
 export async function knowPacks(names: readonly string[]): Promise<void> {
-  // In a worker first, with some scenario of ours: it can be ended if their code does not.
+  // Load each pack in a worker first, with any built-in scenario, so that a hang can be killed.
   const [{ scenarios } = { scenarios: [] }] = packs;
-  // Those of a command before, if one process carries out several.
+  // Remove the packs of an earlier command, because tests run several commands in one process.
   packs.length -= ownPacks().length;
   for (const name of new Set(names)) {
     const options = { pack: [name] };

@@ -60,17 +60,17 @@ function program(): Command {
   return root;
 }
 
-/** Carry out what the arguments of this process ask for, and set its exit code. */
+/** Runs the command in this process's arguments and sets the exit code. */
 export async function main(): Promise<void> {
-  // A reader that stops reading (`| head`) is no error, nor does it change a verdict that is known;
-  // but what was not finished by then must not look as if it had been.
+  // A closed pipe, as with `| head`, is not an error. Keep the verdict's exit code if there is one
+  // already, and otherwise exit as interrupted.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit(process.exitCode ?? ExitCode.interrupted);
-    // A result that nobody can read must not look like a verdict.
+    // Use the internal-error code, so that lost output is not mistaken for a verdict.
     process.stderr.write(`faultlab: cannot write the output: ${error.message}\n`);
     process.exit(ExitCode.internal);
   });
-  // Where nobody can be told what is wrong, the exit code still says that something is.
+  // If stderr is broken, the exit code still reports the failure.
   process.stderr.on('error', () => {});
   try {
     await program().parseAsync();
@@ -80,11 +80,11 @@ export async function main(): Promise<void> {
 }
 
 async function fail(error: unknown): Promise<number> {
-  // Commander has printed its own message; help and version are no errors.
+  // Commander has already printed its message. Help and version requests are not errors.
   if (error instanceof CommanderError) {
     return error.exitCode === 0 || error.code === 'commander.help' ? 0 : ExitCode.usage;
   }
-  // Interrupted before anything was done.
+  // The command was interrupted before it produced a result.
   if (error instanceof Error && error.name === 'WorkersClosed') return ExitCode.interrupted;
   if (isUsage(error)) process.stderr.write(`faultlab: ${visible(error.message)}\n`);
   else {

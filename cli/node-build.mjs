@@ -1,7 +1,6 @@
-// Builds the command: one script with all that it loads, and what V8 makes of it. Hundreds of files
-// would take several times as long to start, and each worker starts them again. The folders of the
-// library are left as they were compiled: who imports `faultlab/raft` gets the files that its types
-// describe.
+// Bundles the command into one script and saves V8's code cache for it. Loading hundreds of files
+// would take several times as long, in the main thread and again in each worker. The library
+// folders stay unbundled, so that `faultlab/raft` and the others match their type declarations.
 //
 //   node cli/node-build.mjs OUT    writes OUT/cli/
 
@@ -14,10 +13,10 @@ const root = path.resolve(import.meta.dirname, '..');
 const [out = ''] = process.argv.slice(2);
 const folder = path.resolve(out, 'cli');
 
-/** What is started on its own, in a process or a thread: a file each, which loads the script. */
+/** The entry points for processes and threads. Each becomes a small file that loads the script. */
 const parts = {
   main: 'cli/start.ts',
-  // For tests that carry out many commands in one process.
+  // Used by tests, which run many commands in one process.
   program: 'cli/main.ts',
   'node-on-demand': 'scenarios/node-on-demand.ts',
   'node-worker': 'harness/workers/node-worker.ts',
@@ -28,7 +27,7 @@ const getters = Object.entries(parts).map(
   ([name, file]) => `get '${name}'() { return require('./${file}'); }`,
 );
 
-/** Zod brings its messages in fifty languages, a quarter of the script. */
+/** Removes Zod's messages in fifty other languages, which would be a quarter of the script. */
 const oneLanguage = {
   name: 'one-language',
   setup({ onLoad }) {
@@ -47,14 +46,14 @@ await build({
   banner: { js: `(function (require, __url) { const module = {};` },
   footer: { js: 'return module.exports; })' },
   define: { 'import.meta.url': '__url' },
-  // A script that V8 has kept compiled cannot import.
+  // A script that is loaded from V8's code cache cannot use dynamic import.
   supported: { 'dynamic-import': false },
   platform: 'node',
   target: 'node20.19',
-  // It comes with a program.
+  // esbuild cannot be bundled, because it includes a native executable.
   external: ['esbuild'],
   plugins: [oneLanguage],
-  // Without comments it is half as long. Names stay, and with them the stacks that users send.
+  // This halves the script's size. Identifiers are kept, so that stack traces stay readable.
   minifyWhitespace: true,
   lineLimit: 200,
   sourcemap: true,
@@ -69,7 +68,7 @@ for (const name of Object.keys(parts)) {
   writeFileSync(path.join(folder, `${name}.js`), text);
 }
 
-// What has run by now is kept compiled: nearly all that the command and its workers begin with.
+// Run the startup code once, so that V8's code cache includes its lazily compiled functions.
 const { parts: loaded, compiled } = createRequire(import.meta.url)(path.join(folder, 'load.js'));
 void loaded.program;
 await loaded['node-on-demand'].catalogueFor();

@@ -1,7 +1,7 @@
 'use strict';
-// Loads the command, which is one script (node-build.mjs). To compile it takes half of the time in
-// which it starts, and so that is done once, by the build. Where V8 is not that of the build, it
-// refuses what was kept, and compiles the script again.
+// Loads the bundled command (see node-build.mjs). Compiling the bundle would take half of the
+// startup time, so the build caches the compiled code. A different V8 version rejects that cache
+// and compiles the script again.
 
 const { readFileSync } = require('node:fs');
 const path = require('node:path');
@@ -19,16 +19,16 @@ function compiledBefore() {
 }
 
 const script = new Script(readFileSync(file, 'utf8'), {
-  // Kept with what is compiled: it must not change with the folder.
+  // The file name is stored in the code cache, so it must not depend on the install location.
   filename: 'file:///faultlab/dist/cli/script.js',
   cachedData: compiledBefore(),
 });
 
-/** What the script does not have in itself: packages, and files by their URLs. */
+/** Loads what is not in the bundle: external packages, and files given by URL. */
 const others = (name) => require(name.startsWith('file:') ? fileURLToPath(name) : name);
 
-/** By the names in node-build.mjs; each is evaluated when it is first asked for. */
+/** The entry points that node-build.mjs names. Each is evaluated on first access. */
 exports.parts = script.runInThisContext()(others, pathToFileURL(file).href);
 
-/** For the build: all that has run until now, compiled. */
+/** Returns the code cache of everything that has run so far. Used by the build. */
 exports.compiled = () => script.createCachedData();

@@ -9,13 +9,13 @@ import { UsageError } from './terminal/errors.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
 
-/** What worlds in a worker know: the build puts it next to the command. */
+/** The module from which workers load the scenarios. The build puts it next to the command. */
 export const CATALOGUE: URL = new URL('./node-on-demand.js', import.meta.url);
 
-/** An opened target and how the user named it: everything that runs does so through this. */
+/** A scenario and its code, opened in workers. Every command runs its seeds through this class. */
 export class Runs {
   readonly info: TargetInfo;
-  /** The scenario as the user named it, and what else they chose. */
+  /** The scenario as the user named it. */
   readonly scenario: string;
   readonly options: TargetOptions;
   private readonly workers: Workers;
@@ -33,8 +33,10 @@ export class Runs {
   }
 
   /**
-   * @param jobs how many workers share the seeds
-   * @throws WorkerError if the target cannot be opened; WorkersClosed if it was interrupted
+   * Opens a target in new workers.
+   * @param jobs the number of workers
+   * @throws WorkerError if the target cannot be opened
+   * @throws WorkersClosed if interrupted
    */
   static async open(
     scenario: string,
@@ -48,8 +50,8 @@ export class Runs {
   }
 
   /**
-   * One of many targets in a row, in the workers of the one before, which is over by that.
-   * @throws as {@link open} does
+   * Opens a target in the workers of `before`, which must not be used afterwards.
+   * @throws the same errors as {@link open}
    */
   static async next(
     before: Runs | undefined,
@@ -61,11 +63,11 @@ export class Runs {
     const spec = targetSpec(scenario, options);
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec);
-    tell(options.impl ?? scenario, info.remarks ?? []);
+    printNotes(options.impl ?? scenario, info.remarks ?? []);
     return new Runs(workers, info, scenario, options);
   }
 
-  /** Do one job; undefined if it was interrupted. */
+  /** Runs one job. Returns undefined if interrupted. */
   async run(job: Job): Promise<JobReport | undefined> {
     const report = await this.workers.run(job);
     if (report === undefined) return undefined;
@@ -78,9 +80,8 @@ export class Runs {
   }
 
   /**
-   * Run seeds for their results alone, which come in the order of the seeds; undefined =
-   * interrupted.
-   * @throws WorkerError in the place of a seed that cannot be run
+   * Runs seeds and yields their results in seed order. Yields undefined if interrupted.
+   * @throws WorkerError when it reaches a seed that could not be run
    */
   async *results(seeds: Iterable<string>): AsyncGenerator<RunResult | undefined, void, void> {
     for await (const result of this.workers.results(seeds)) {
@@ -89,8 +90,8 @@ export class Runs {
   }
 
   /**
-   * Does the scenario run as it is, with our code and no setting changed? Only then its bounds of
-   * activity hold: a slower implementation of somebody else's is not wrong.
+   * True if the reference implementation runs with the default settings. Only then do the
+   * scenario's minimum activity levels apply, because a user's slower implementation is not wrong.
    */
   get hasOwnSettings(): boolean {
     const { options } = this;
@@ -105,7 +106,8 @@ export class Runs {
   }
 
   /**
-   * A specimen that takes no part in a scenario passes, and would pass for a miss of the checks.
+   * Warns if the enabled bug is not known to affect this scenario, because a pass would otherwise
+   * look as if the checks had missed it.
    */
   async warnOfIdleSpecimen(): Promise<void> {
     const { specimen: id } = this.options;
@@ -114,13 +116,15 @@ export class Runs {
     const isOfIt = (one: Specimen): boolean =>
       one.id === id && one.scenarios.includes(this.info.name);
     if ((await packWith(this.info.name))?.specimens.some(isOfIt) === true) return;
-    // Loaded for this alone: most runs need no catalogue in this thread.
+    // Import the full catalogue lazily, because the main thread rarely needs it.
     const { packs } = await import('./packs.ts');
-    // That of a pack which only a kept plan names is known to the workers alone.
+    // The bug may be missing here if its pack is named only by a saved plan.
     const known = packs.flatMap(({ specimens }) => specimens).find((one) => one.id === id);
     const { scenarios } = known ?? { scenarios: [this.info.name] };
     if (scenarios.includes(this.info.name)) return;
-    process.stderr.write(`${id} is not known to show in ${this.info.name}; it does in `);
+    process.stderr.write(
+      `Note: bug ${id} is not known to affect ${this.info.name}. It is caught by `,
+    );
     process.stderr.write(`${scenarios.join(', ')}\n`);
   }
 
@@ -134,20 +138,20 @@ export class Runs {
   }
 }
 
-const told = new Set<string>();
+const printedNotes = new Set<string>();
 
-/** Once, however many scenarios it is for. */
-function tell(code: string, remarks: readonly string[]): void {
+/** Prints each note to stderr only once, even if it applies to several scenarios. */
+function printNotes(code: string, remarks: readonly string[]): void {
   for (const remark of remarks) {
     const line = `${code}: ${remark}\n`;
-    if (!told.has(line)) process.stderr.write(line);
-    told.add(line);
+    if (!printedNotes.has(line)) process.stderr.write(line);
+    printedNotes.add(line);
   }
 }
 
 /**
- * Load code under test without a scenario, and see what it is.
- * @throws as {@link Runs.open} does
+ * Loads the code under test without a scenario, and describes it.
+ * @throws the same errors as {@link Runs.open}
  */
 export async function inspectCode(file: string, interrupted: AbortSignal): Promise<CodeInfo> {
   const workers = newWorkers(interrupted, 1);
@@ -162,7 +166,7 @@ function newWorkers(signal: AbortSignal, count: number): Workers {
   return new Workers({ catalogue: CATALOGUE, signal, count, ...limits() });
 }
 
-/** The limits that the user has set for code under test. */
+/** Reads the limits for the code under test from the environment. */
 function limits(): Limits {
   return {
     hangMs: limitOf('FAULTLAB_HANG_MS', 'ms', 100, 3_600_000),
@@ -170,11 +174,11 @@ function limits(): Limits {
   };
 }
 
-function limitOf(name: string, unit: string, least: number, most: number): number | undefined {
+function limitOf(name: string, unit: string, min: number, max: number): number | undefined {
   const text = process.env[name] ?? '';
   if (text === '') return undefined;
   const limit = Number(text);
-  if (Number.isInteger(limit) && limit >= least && limit <= most) return limit;
-  const expected = `expected a whole number of ${unit}, from ${least} to ${most}`;
+  if (Number.isInteger(limit) && limit >= min && limit <= max) return limit;
+  const expected = `expected an integer from ${min} to ${max} (in ${unit})`;
   throw new UsageError(`${name}: ${expected}, not "${text}"`);
 }

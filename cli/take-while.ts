@@ -1,7 +1,7 @@
-/** The first items, as long as it is so. */
-export function* takeWhile<T>(items: Iterable<T>, isSo: () => boolean): Iterable<T> {
+/** Yields items until `shouldContinue` returns false. */
+export function* takeWhile<T>(items: Iterable<T>, shouldContinue: () => boolean): Iterable<T> {
   for (const item of items) {
-    if (!isSo()) return;
+    if (!shouldContinue()) return;
     yield item;
   }
 }

@@ -1,6 +1,4 @@
-/**
- * @module What a system needs to define its experiments, in one place: see CONTRIBUTING.md.
- */
+/** @module The API for defining a system's scenarios. See CONTRIBUTING.md for a guide. */
 export {
   drawChaos,
   drawWorld,

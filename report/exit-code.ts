@@ -1,7 +1,7 @@
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
 import type { Verdict } from '../harness/judge/verdict.ts';
 
-/** Exit codes of the command. */
+/** Exit codes of the `faultlab` command. */
 export const ExitCode = {
   asExpected: 0,
   violation: 1,
@@ -12,14 +12,14 @@ export const ExitCode = {
   interrupted: 130,
 } as const;
 
-/** Of several codes the one that tells most: the first that applies in this order. */
+/** Exit codes from most to least severe. */
 const PRECEDENCE: readonly number[] = [130, 70, 3, 1, 2, 0];
 
 export function worstExitCode(codes: readonly number[]): number {
   return PRECEDENCE.find((code) => codes.includes(code)) ?? ExitCode.asExpected;
 }
 
-/** What a run that did not end as expected means. */
+/** Returns the exit code for a run, which is 0 if the run ended as its scenario expects. */
 export function exitCodeOf(result: RunResult): number {
   return isAsExpected(result) ? ExitCode.asExpected : exitCodeOfVerdict(result.verdict);
 }
@@ -31,7 +31,7 @@ export function exitCodeOfVerdict(verdict: Verdict): number {
       return ExitCode.undecided;
     case 'nondeterministic':
       return ExitCode.nondeterminism;
-    // A pass where a violation was expected (a positive control) is a failure, too.
+    // A pass gets here only if the scenario expected a violation, which makes it a failure.
     case 'pass':
     case 'violation':
     case 'crash':

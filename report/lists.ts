@@ -1,4 +1,4 @@
-/** Orders names as people do: n2 before n10. The same everywhere, whatever the locale. */
+/** Compares names in natural order, so that n2 comes before n10, regardless of the locale. */
 export function byName(a: string, b: string): number {
   const [first, second] = [partsOf(a), partsOf(b)];
   for (let i = 0; i < Math.max(first.length, second.length); i++) {
@@ -13,12 +13,12 @@ export function byName(a: string, b: string): number {
   return 0;
 }
 
-/** Digits and what stands between them, in turns. */
+/** Splits a name into alternating runs of non-digits and digits. */
 function partsOf(name: string): string[] {
   return name.split(/(\d+)/);
 }
 
-/** Items by a key that they share: keys as they first occur, items in their order. */
+/** Groups items by key, preserving the order of both the keys and the items. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
@@ -30,7 +30,9 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   return groups;
 }
 
-/** The first index of an ascending list whose value is no less; its length if there is none. */
+/**
+ * Returns the first index in a sorted list whose value is at least `value`, or the list's length.
+ */
 export function lowerBound(sorted: ArrayLike<number>, value: number): number {
   let low = 0;
   let high = sorted.length;

@@ -3,7 +3,7 @@ import type { SweepHeader } from '../harness/files/sweep-file.ts';
 import { VERSION } from '../harness/define/version.ts';
 import { quoted } from './shell-word.ts';
 
-/** What the user chose besides the seed, as they said it. */
+/** The command-line options of a run, other than the seed. */
 export interface Choices extends WorldChoices {
   readonly scenario: string;
   readonly set?: readonly string[] | undefined;
@@ -15,19 +15,19 @@ export interface Choices extends WorldChoices {
   readonly input?: readonly string[] | undefined;
 }
 
-/** What the user chose of the code and of how it is run. */
+/** The options that select the code under test and how strictly it is checked. */
 type CodeChoices = Pick<Choices, 'pack' | 'impl' | 'specimen' | 'strict'>;
 
 /**
- * The command that does a run again. It carries every override; version and hash of the code under
- * test stand behind `#`, so that the line can be pasted as it is.
+ * Returns the shell command that reproduces a run, with all of its options. The version and the
+ * code's hash follow as a comment, so that the line can be pasted as it is.
  */
 export function reproLine(choices: Choices, seed: string, codeHash: string | undefined): string {
   const words = ['run', choices.scenario, '--seed', seed, ...optionWords(choices)];
   return line(words, VERSION, codeHash);
 }
 
-/** What the user chose, as words of the command. */
+/** Converts options back to command-line arguments. */
 export function optionWords(choices: Omit<Choices, 'scenario'>): string[] {
   const { set = [], faults, input = [] } = choices;
   const chosen = worldChoices.map((choice) => [`--${choice}`, choices[choice]] as const);
@@ -41,7 +41,7 @@ export function optionWords(choices: Omit<Choices, 'scenario'>): string[] {
   return options.flat();
 }
 
-/** The commands that do the runs of a stored sweep again, by seed. */
+/** Returns a function that gives the command to reproduce each seed of a saved sweep. */
 export function storedReproLines(header: SweepHeader): (seed: string) => string {
   const { target, options, faultlab, code } = header;
   const before = ['npx', 'faultlab', 'run', target, '--seed'].map(quoted).join(' ');
@@ -49,7 +49,7 @@ export function storedReproLines(header: SweepHeader): (seed: string) => string 
   return (seed) => `${before} ${quoted(seed)}${after}`;
 }
 
-/** The command that runs a plan again: a plan holds all else itself. */
+/** Returns the command that replays a plan file. The plan holds all settings except the code. */
 export function replayLine(file: string, code: CodeChoices, codeHash: string | undefined): string {
   return line(['replay', file, ...codeOptions(code).flat()], VERSION, codeHash);
 }

@@ -1,9 +1,9 @@
 import { visible } from './text/fold.ts';
 
-/** A word as a shell takes it. */
+/** Quotes a string as one shell argument, if it needs quoting. */
 export function quoted(word: string): string {
   if (/^[\w@%+=:,./-]+$/.test(word)) return word;
-  // Between $'...' a shell takes escapes, so that nothing here steers the terminal.
+  // Escape control characters inside $'...', so that printing them cannot affect the terminal.
   if (visible(word) !== word) return `$'${visible(word.replaceAll(/['\\]/g, '\\$&'))}'`;
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,21 +1,21 @@
 import fc from 'fast-check';
 import type { ClientPlan, Intent, JsonObject } from '../harness/define/plan.ts';
 
-/** How many clients and intents to generate. */
+/** Options of {@link clientIntents}. */
 export interface ClientIntentsOptions {
-  /** Number of clients: `c0`, `c1`, ... Default: 3. */
+  /** Number of clients, named `c0`, `c1`, ... Default: 3. */
   readonly clients?: number | undefined;
-  /** Most intents of one client. Default: 10. */
+  /** Maximum number of operations per client. Default: 10. */
   readonly intents?: number | undefined;
-  /** What one client is like. Default: no settings. */
+  /** Generates the settings of one client. Default: no settings. */
   readonly settings?: fc.Arbitrary<JsonObject> | undefined;
 }
 
 /**
- * Clients, with what each means to do. They shrink to fewer and simpler intents. No client is ever
- * renumbered: one that has nothing left to do stays, idle, because a fault may still name it;
- * {@link plans} drops those that no fault names.
- * @param intent generates a single intent
+ * Generates clients with their planned operations. They shrink to fewer and simpler operations. A
+ * client without operations stays in the list, because a fault may still name it. {@link plans}
+ * removes the idle clients that no fault names.
+ * @param intent generates a single operation
  */
 export function clientIntents(
   intent: fc.Arbitrary<Intent>,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/** See {@link drawn}. */
+/** The arbitrary that {@link drawn} returns. */
 class Drawn<T> extends fc.Arbitrary<T> {
   private readonly value: T;
   private readonly simpler: readonly T[];
@@ -19,7 +19,7 @@ class Drawn<T> extends fc.Arbitrary<T> {
     return value === this.value;
   }
 
-  /** The context is the place of the value among the simpler ones. */
+  /** The context is the value's index in `simpler`. Only earlier values are tried. */
   shrink(_value: T, context: unknown): fc.Stream<fc.Value<T>> {
     const before = typeof context === 'number' ? context : this.simpler.length;
     return fc.stream(
@@ -31,7 +31,10 @@ class Drawn<T> extends fc.Arbitrary<T> {
   }
 }
 
-/** A value that was drawn elsewhere; shrinks to the first of the simpler ones that will do. */
+/**
+ * Returns an arbitrary that always generates `value`, and shrinks to the first failing `simpler`
+ * value.
+ */
 export function drawn<T>(value: T, ...simpler: readonly T[]): fc.Arbitrary<T> {
   return new Drawn(value, simpler);
 }

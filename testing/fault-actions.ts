@@ -3,32 +3,29 @@ import { damagesDisks, type FaultAction, type Messages } from '../sim/index.ts';
 
 export type FaultKindName = FaultAction['kind'];
 
-/** Which fault actions to generate. */
+/** Options of {@link faultActions}. */
 export interface FaultActionOptions {
-  /** The nodes that they may hit: at least two for kinds that act between nodes. */
+  /** The nodes that faults may target. Network faults need at least two. */
   readonly nodes: readonly string[];
-  /** Every action is over by then, in ms of virtual time; at least 1. */
+  /** The virtual time by which every fault has ended, in ms. Must be at least 1. */
   readonly untilMs: number;
-  /**
-   * Default: all but those that damage disks or their data, which few protocols can bear, and those
-   * that do nothing under ideal hardware.
-   */
+  /** The kinds of fault to generate. Default: {@link bearableKinds}. */
   readonly kinds?: readonly FaultKindName[] | undefined;
-  /** For kinds that may hit some of the nodes only: `{ crash: ['server'] }`. */
+  /** Restricts some kinds to a subset of the nodes, as in `{ crash: ['server'] }`. */
   readonly only?: Readonly<Partial<Record<FaultKindName, readonly string[]>>> | undefined;
-  /** Most actions of a plan. Default: 5. */
+  /** Maximum number of faults per plan. Default: 5. */
   readonly most?: number | undefined;
 }
 
-/** An action without what all of them have. */
+/** The fields of a fault that are specific to its kind. */
 type Body<K extends FaultKindName> = Omit<
   Extract<FaultAction, { readonly kind: K }>,
   'id' | 'kind' | 'atMs' | 'untilMs'
 >;
 
 /**
- * For each kind what it does, given the nodes that it may hit. Shrinks towards doing less. No disk
- * is ever wiped: few protocols promise to bear that.
+ * A generator of the specific fields of each kind of fault. Each shrinks towards a milder fault.
+ * Disks are never wiped, because few protocols tolerate that.
  */
 const bodies: { readonly [K in FaultKindName]: (nodes: Nodes) => fc.Arbitrary<Body<K>> } = {
   loss: (nodes) => on(nodes, { ppm: ppm(), burstPpm: ppm() }),
@@ -68,23 +65,26 @@ const bodies: { readonly [K in FaultKindName]: (nodes: Nodes) => fc.Arbitrary<Bo
   'stale-read': (nodes) => fc.record({ node: one(nodes), ppm: ppm() }),
 };
 
-/** What only a server bears that expects its disk to fail. */
+/** Returns true for disk faults, which only a server designed for failing disks can tolerate. */
 function failsDisks(kind: string): boolean {
   return kind === 'disk-error' || kind === 'disk-full' || damagesDisks(kind);
 }
 
-/** One does nothing under ideal hardware, the other came later: seeds keep their meaning. */
+/**
+ * Kinds that are generated only on request. `limp` has no effect on ideal hardware, and including
+ * `late-wakes` would change the plans of existing seeds.
+ */
 const ONLY_IF_NAMED: readonly string[] = ['limp', 'late-wakes'];
 
-/** The kinds that are generated unless others are named. */
+/** The default kinds of fault: all except disk failures, `limp` and `late-wakes`. */
 export const bearableKinds: readonly FaultKindName[] = (
   Object.keys(bodies) as FaultKindName[]
 ).filter((kind) => !ONLY_IF_NAMED.includes(kind) && !failsDisks(kind));
 
 /**
- * Lists of fault actions. They shrink to fewer actions, which begin earlier, last shorter and do
- * less; an action keeps its id for as long as it is there, because ids name streams of randomness.
- * @throws RangeError if a kind has too few nodes, or no time
+ * Generates lists of faults. They shrink to fewer, earlier, shorter and milder faults. A fault
+ * keeps its ID while it shrinks, because the ID names its random stream.
+ * @throws RangeError if there are too few nodes for a kind, or `untilMs` is below 1
  */
 export function faultActions(options: FaultActionOptions): fc.Arbitrary<FaultAction[]> {
   const { nodes, untilMs, only = {}, most = 5 } = options;
@@ -103,7 +103,7 @@ function actionOf(kind: FaultKindName, nodes: Nodes, endMs: number): fc.Arbitrar
     .record({
       id: fc.noShrink(fc.noBias(fc.nat(9999))),
       atMs: fc.integer({ min: 0, max: endMs - 1 }),
-      // Half the time at most, or else most plans would be one long chaos.
+      // Limit each fault to half of the time. Otherwise most plans would have no fault-free period.
       lastsMs: fc.integer({ min: 1, max: Math.ceil(endMs / 2) }),
       body: bodies[kind](nodes) as fc.Arbitrary<Body<FaultKindName>>,
     })
@@ -113,23 +113,23 @@ function actionOf(kind: FaultKindName, nodes: Nodes, endMs: number): fc.Arbitrar
     });
 }
 
-// --- what the table is made of ------------------------------------------------------------------
+// Generators that the table of fault kinds uses.
 
 type Nodes = readonly string[];
 
-/** One of the nodes; shrinks towards the first. */
+/** Generates one of the nodes, and shrinks towards the first. */
 function one(nodes: Nodes): fc.Arbitrary<string> {
   return fc.constantFrom(...atLeast(1, nodes));
 }
 
-/** Two different nodes; shrinks towards the first ones. */
+/** Generates two different nodes, and shrinks towards the first two. */
 function pair(nodes: Nodes): fc.Arbitrary<[string, string]> {
   const last = atLeast(2, nodes).length - 1;
   const indices = fc.tuple(fc.nat(last), fc.nat(last - 1));
   return indices.map(([i, j]) => [nodes[i]!, nodes[j < i ? j : j + 1]!]);
 }
 
-/** Some of the nodes, but not all, in their order; shrinks towards fewer. */
+/** Generates a non-empty proper subset of the nodes, and shrinks towards fewer nodes. */
 function some(nodes: Nodes): fc.Arbitrary<string[]> {
   const maxLength = atLeast(2, nodes).length - 1;
   return fc.subarray([...nodes], { minLength: 1, maxLength });
@@ -137,10 +137,12 @@ function some(nodes: Nodes): fc.Arbitrary<string[]> {
 
 function atLeast(count: number, nodes: Nodes): Nodes {
   if (nodes.length >= count) return nodes;
-  throw new RangeError(`nodes: expected ${count} or more for such a fault, got [${nodes.join()}]`);
+  throw new RangeError(
+    `nodes: this kind of fault needs at least ${count}, but got [${nodes.join()}]`,
+  );
 }
 
-/** The messages between two of the nodes, one way or both, with what happens to them. */
+/** Generates a one-way or two-way link between two nodes, together with the fields in `what`. */
 function on<T extends object>(
   nodes: Nodes,
   what: { [K in keyof T]: fc.Arbitrary<T[K]> },
@@ -155,12 +157,12 @@ function int(min: number, max: number): fc.Arbitrary<number> {
   return fc.integer({ min, max });
 }
 
-/** A share in parts per million, in tenths: it shrinks through numbers that people can read. */
+/** Generates a probability in parts per million, in steps of 10% to keep shrunk values readable. */
 function ppm(): fc.Arbitrary<number> {
   return int(0, 10).map((tenths) => tenths * 100_000);
 }
 
-/** Least and most, in whole numbers. */
+/** Generates an integer range as `[low, high]`. */
 function range(min: number, max: number): fc.Arbitrary<[number, number]> {
   const bound = fc.integer({ min, max });
   return fc.tuple(bound, bound).map(([a, b]) => [Math.min(a, b), Math.max(a, b)]);

@@ -4,13 +4,15 @@ import { isAsExpected } from '../harness/judge/result.ts';
 import { judgeHistory } from './judge-history.ts';
 import { failureText, passText, resultOf, type Judged } from './node-failure-text.ts';
 
-/** What a matcher answers, to vitest as to others of its family. */
+/** The result of a matcher, in the form that Vitest and Jest expect. */
 export interface MatcherResult {
   readonly pass: boolean;
   readonly message: () => string;
 }
 
-/** The matchers, for `expect.extend`; `faultlab/testing/matchers` does that, with types. */
+/**
+ * The matchers to pass to `expect.extend`. Importing `faultlab/testing/matchers` does this for you.
+ */
 export interface FaultlabMatchers {
   toPass(received: Judged | Promise<Judged>): MatcherResult | Promise<MatcherResult>;
   toBeLinearizable<S, I, O>(
@@ -33,7 +35,7 @@ export const faultlabMatchers: FaultlabMatchers = {
 
 function judge(judged: Judged): MatcherResult {
   const pass = isAsExpected(resultOf(judged));
-  // Now, not when somebody reads the message: the plan has to be kept in any case.
+  // Build the message eagerly, because that also saves the failing plan.
   const text = pass ? passText(judged) : failureText(judged);
   return { pass, message: () => text };
 }

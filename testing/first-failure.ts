@@ -3,17 +3,20 @@ import type { RunResult } from '../harness/judge/result.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { runScenario } from './run-scenario.ts';
 
-/** Layers with something wrong, and how hard to look for it. */
+/** Deliberately broken layers, and the seeds in which to look for their failure. */
 export interface Broken {
   readonly layers: object;
   readonly params?: JsonObject;
-  /** Seeds of which one must show it; default: the first. */
+  /** Number of seeds to try. Default: 1. */
   readonly seeds?: number;
-  /** The first of them: one in which little else happens takes less time. Default: 1. */
+  /** The first seed to try. Pick a seed with a short failing run to save time. Default: 1. */
   readonly from?: number;
 }
 
-/** What a failing plan came to, with the broken layers and with ours; undefined = none failed. */
+/**
+ * The results of the first failing plan with the broken and the reference layers. Both are
+ * undefined if no plan failed.
+ */
 export interface FirstFailure {
   readonly broken: RunResult | undefined;
   readonly ours: RunResult | undefined;
@@ -22,8 +25,8 @@ export interface FirstFailure {
 const known = new WeakMap<Scenario, Map<string, Promise<RunResult>>>();
 
 /**
- * What a plan comes to with our code. Many broken layers fail in the same plan, and a run is a
- * function of its plan: each is run once.
+ * Runs a plan with the reference implementation. The result is cached, because many broken layers
+ * fail on the same plan and runs are deterministic.
  */
 export function resultOfOurs(scenario: Scenario, plan: Plan): Promise<RunResult> {
   const results = known.get(scenario) ?? new Map<string, Promise<RunResult>>();
@@ -34,7 +37,9 @@ export function resultOfOurs(scenario: Scenario, plan: Plan): Promise<RunResult>
   return result;
 }
 
-/** Run seeds until one fails, and then the same plan with ours. */
+/**
+ * Runs seeds with the broken layers until one fails, then runs that plan with the reference layers.
+ */
 export async function firstFailure(
   scenario: Scenario,
   { layers, params = {}, seeds = 1, from = 1 }: Broken,

@@ -3,21 +3,21 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import type { ViolationClass } from '../harness/judge/verdict.ts';
 import { firstFailure, type Broken } from './first-failure.ts';
 
-/** The claim that a check of a scenario guards against something broken. */
+/** A test case that claims that a scenario's check catches some broken layers. */
 export interface Guard<Layers extends object = object> extends Broken {
   readonly layers: Layers;
-  /** What is broken, in words. */
+  /** A description of the defect, for the test's title. */
   readonly broken: string;
   readonly scenario: string;
   /** The check that must fail. */
   readonly check: string;
-  /** Default: safety. */
+  /** The expected class of violation. Default: safety. */
   readonly class?: ViolationClass;
-  /** How it must tell of it. Default: anyhow. */
+  /** A pattern that the failure's reason must match. Default: any reason. */
   readonly says?: RegExp;
 }
 
-/** Rows for a table of tests: the claim as a sentence, and the claim. */
+/** Returns rows for `test.each`, each with a title and the test case. */
 export function titled(guards: readonly Guard[]): [title: string, guard: Guard][] {
   return guards.map((guard) => {
     const { broken, check, scenario } = guard;
@@ -25,18 +25,21 @@ export function titled(guards: readonly Guard[]): [title: string, guard: Guard][
   });
 }
 
-/** What speaks against the claim that the broken layers trip the check, and ours pass that plan. */
+/**
+ * Verifies that the broken layers fail the check and that the reference passes the same plan.
+ * Returns a description of each discrepancy.
+ */
 export async function objections(scenario: Scenario, guard: Guard): Promise<string[]> {
   const { broken, ours } = await firstFailure(scenario, guard);
   if (broken === undefined || ours === undefined) return ['the broken layers pass every seed'];
   const { check, class: kind = 'safety', says = /./ } = guard;
   const trips = broken.verdict === 'violation' && broken.check === check && broken.class === kind;
   return [
-    ...(trips && says.test(broken.reason ?? '') ? [] : [`broken: ${told(broken)}`]),
-    ...(ours.verdict === 'pass' ? [] : [`ours: ${told(ours)}`]),
+    ...(trips && says.test(broken.reason ?? '') ? [] : [`broken: ${describeResult(broken)}`]),
+    ...(ours.verdict === 'pass' ? [] : [`ours: ${describeResult(ours)}`]),
   ];
 }
 
-function told({ verdict, class: kind, check, reason }: RunResult): string {
+function describeResult({ verdict, class: kind, check, reason }: RunResult): string {
   return [verdict, kind, check, reason].filter((part) => part !== undefined).join(', ');
 }

@@ -1,7 +1,7 @@
 /**
- * @module Property-based and seeded tests of distributed code: arbitraries for fast-check, runs in
- * the same process, matchers. Needs fast-check; the matchers of `faultlab/testing/matchers` need
- * vitest.
+ * @module Helpers for property-based and seeded tests of distributed code: fast-check arbitraries,
+ *   in-process runs and matchers. Requires fast-check. `faultlab/testing/matchers` also requires
+ *   Vitest.
  */
 export { clientIntents, type ClientIntentsOptions } from './client-intents.ts';
 export {

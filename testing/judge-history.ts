@@ -8,20 +8,19 @@ import { MAX_STEPS, toOperation } from '../harness/judge/linearizable.ts';
 import type { HistoryLine } from '../harness/define/history.ts';
 import { wrap } from '../report/text/run.ts';
 
-/** What {@link judgeHistory} says. */
+/** The result of {@link judgeHistory}. */
 export interface HistoryVerdict {
   readonly isLinearizable: boolean;
   readonly text: string;
 }
 
-/** How many operations of one kind are shown: before the culprit, in its place, of the reason. */
+/** Maximum number of operations to print per section of the explanation. */
 const SHOWN_MAX = 4;
 
 /**
- * Is a history linearizable? If not, the text gives the reason and the operations that it is about,
- * or, if only the search knows, the operation that fits nowhere, with those that come before it and
- * those that could stand in its place. Undecided is not linearizable.
- * @param maxSteps budget in search steps; default: 5,000,000
+ * Checks whether a history is linearizable, and explains a violation with the operations involved.
+ * An inconclusive search counts as not linearizable.
+ * @param maxSteps maximum number of search steps. Default: 5,000,000
  */
 export function judgeHistory<S, I, O>(
   history: readonly HistoryLine[] | readonly Operation<I, O>[],
@@ -34,22 +33,28 @@ export function judgeHistory<S, I, O>(
   });
   const { verdict, steps, violation } = checkOperations(model, operations, { maxSteps });
   const count = `${operations.length} operations`;
-  if (verdict === 'ok') return { isLinearizable: true, text: `${count} fit the model` };
+  if (verdict === 'ok') return { isLinearizable: true, text: `${count} are linearizable` };
   if (violation === undefined) {
-    return { isLinearizable: false, text: `undecided after ${steps} steps, ${count}` };
+    return {
+      isLinearizable: false,
+      text: `inconclusive: the search gave up after ${steps} steps on ${count}; raise maxSteps`,
+    };
   }
   const lineOf = (index: number): string => `     ${describeOperation(model, operations[index]!)}`;
   const { operations: involved, attempt, index, reason } = violation;
   const others = involved.filter((other) => other !== index).slice(0, SHOWN_MAX);
-  const lines = [`not linearizable by the model ${model.name}`, ...wrap(reason, '   ')];
+  const lines = [`not linearizable for the model ${model.name}`, ...wrap(reason, '   ')];
   if (attempt === undefined) {
     const about = [...others, index].toSorted((a, b) => operations[a]!.call - operations[b]!.call);
     return { isLinearizable: false, text: [...lines, ...about.map(lineOf)].join('\n') };
   }
   lines.push(
-    ...titled('   before it, in this order:', attempt.prefix.slice(-SHOWN_MAX).map(lineOf)),
-    ...titled('   it fits nowhere:', [lineOf(index)]),
-    ...titled('   nor does, then:', others.map(lineOf)),
+    ...titled(
+      '   the longest valid order ends with:',
+      attempt.prefix.slice(-SHOWN_MAX).map(lineOf),
+    ),
+    ...titled('   this operation cannot come next:', [lineOf(index)]),
+    ...titled('   nor can these concurrent operations:', others.map(lineOf)),
   );
   return { isLinearizable: false, text: lines.join('\n') };
 }

@@ -1,5 +1,6 @@
 /**
- * Matchers for vitest: `import 'faultlab/testing/matchers'`, in a test or in its set-up file.
+ * Registers Faultlab's matchers with Vitest. Add `import 'faultlab/testing/matchers'` to a test or
+ * a setup file.
  *
  * @module
  */
@@ -10,22 +11,21 @@ import { faultlabMatchers } from './faultlab-matchers.ts';
 expect.extend({ ...faultlabMatchers });
 
 declare global {
-  // Vitest takes what chai's assertions have. Its own interface for matchers has other type
-  // parameters in each of the major versions that this works with.
+  // Extend Chai's assertions, which Vitest inherits. Vitest's own matcher interface has different
+  // type parameters in each supported major version.
   // oxlint-disable-next-line typescript/no-namespace -- that is how chai declares it
   namespace Chai {
     interface Assertion {
       /**
-       * The run (or its result, or a promise of either: await it then) ended as its scenario
-       * expects: with a pass, unless it says otherwise. The failure has check, reason, seed, and
-       * the line to run it again.
+       * Asserts that a run or result ended as its scenario expects, which is usually a pass. If
+       * given a promise, the assertion must be awaited. A failure shows the check, the reason, the
+       * seed and the command to reproduce it.
        */
       // oxlint-disable-next-line typescript/no-explicit-any -- a promise only if it is given one
       toPass(): any;
       /**
-       * The history of a run, or operations as the checker takes them, could be that of a
-       * single-threaded object. Undecided within the budget of steps (default: 5,000,000) counts
-       * as a failure.
+       * Asserts that a run's history, or a list of checker operations, is linearizable for the
+       * model. Fails if the search exceeds `maxSteps` (default: 5,000,000).
        */
       toBeLinearizable<S, I, O>(
         model: Model<S, I, O>,

@@ -8,7 +8,7 @@ import type { Run } from '../harness/run/run-plan.ts';
 import { keepPlan } from './node-kept-plan.ts';
 import type { ScenarioRun } from './run-scenario.ts';
 
-/** A run, or what came of it. */
+/** A run or its result, as the matchers accept it. */
 export type Judged = RunResult | Run | ScenarioRun;
 
 export function resultOf(judged: Judged): RunResult {
@@ -16,36 +16,37 @@ export function resultOf(judged: Judged): RunResult {
 }
 
 /**
- * What went wrong, and how to run it again. Where no line for the shell would do, the plan is kept
- * in a file. Without colours: a report or a log may be where it ends up.
+ * Describes a failure and how to reproduce it. If no command can reproduce it from a seed, the plan
+ * is saved to a file. The text has no colours, because it may end up in a log or report.
  */
 export function failureText(judged: Judged): string {
   const result = resultOf(judged);
   return plain(failureBlock({ ...result, repro: againLine(judged) }, undefined));
 }
 
-/** The few lines of a run that passed. */
+/** Summarizes a run that passed. */
 export function passText(judged: Judged): string {
   return plain(runLine(resultOf(judged)));
 }
 
-/** A sweep in which too little happened. */
+/** Describes a sweep that is vacuous because too little happened in it. */
 export function sweepText(summary: SweepSummary): string {
   return plain(sweepBlock(summary));
 }
 
 function againLine(judged: Judged): string {
   const { repro } = resultOf(judged);
-  if (repro !== '' || !('plan' in judged)) return repro || 'nobody kept the plan';
+  if (repro !== '' || !('plan' in judged))
+    return repro || '(not available: the result does not include its plan)';
   try {
     const file = keepPlan(judged.plan, judged.result);
     const isKnown = !('isKnownToCommand' in judged) || judged.isKnownToCommand;
-    // The plan says itself which code it was run with.
+    // No code options are needed, because the plan records the code that it was run with.
     if (isKnown) return replayLine(file, {}, judged.plan.code?.hash);
     return `runScenario(scenario, readPlan('${file.replaceAll('\\', '/')}'))`;
   } catch (error) {
-    // A test must fail for its own reason, and not for a disk that is full.
-    if (error instanceof FileError) return `the plan is not kept: ${error.message}`;
+    // Do not throw, because a full disk must not hide the test's real failure.
+    if (error instanceof FileError) return `(could not save the plan: ${error.message})`;
     throw error;
   }
 }

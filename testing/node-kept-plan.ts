@@ -8,9 +8,9 @@ import type { RunResult } from '../harness/judge/result.ts';
 import { prepareFolder, runFolder } from '../report/store/node-output-folder.ts';
 
 /**
- * Keep the plan of a run that failed in a test, with its result, so that it can be run again. While
- * a property shrinks its plans, the smaller one takes the place of the larger one.
- * @returns the path of the plan
+ * Saves the plan and result of a failed test run, so that it can be replayed. While a property
+ * shrinks, each smaller plan overwrites the previous one.
+ * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
 export function keepPlan(plan: Plan, result: RunResult): string {
@@ -27,8 +27,8 @@ export function keepPlan(plan: Plan, result: RunResult): string {
 }
 
 /**
- * Read a plan: one that a failing test kept, or that stands beside the tests as a regression.
- * @throws FileError naming file and field
+ * Reads a plan file, such as one that a failing test saved.
+ * @throws FileError that names the file and the invalid field
  */
 export function readPlan(file: string): Plan {
   return parsePlan(readText(file), file);

@@ -8,22 +8,22 @@ import { counted } from '../report/text/run.ts';
 import { failureText, sweepText } from './node-failure-text.ts';
 import { runScenario, type RunScenarioOptions } from './run-scenario.ts';
 
-/** Which seeds a test runs, and what must have happened. */
+/** Options of {@link overSeeds}. */
 export interface OverSeedsOptions extends Omit<RunScenarioOptions, 'trace'> {
-  /** `50` means 1 to 50; `'7..20'` and `'prefix/1..20'` as on the command line; or a list. */
+  /** A count (`50` means 1 to 50), a range such as `'7..20'` or `'prefix/1..20'`, or a list. */
   readonly seeds: number | string | readonly (string | number)[];
   /**
-   * Least medians of activity, of however many seeds. Default: what the scenario demands of 20
-   * seeds or more, if nothing but the code under test was chosen.
+   * Minimum medians of activity counters. By default the scenario's own minimums apply, but only
+   * with at least 20 seeds and the default settings.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
 }
 
 /**
- * Run a scenario over many seeds as one test. It fails at the first seed, in the order given, that
- * does not end as the scenario expects; and it fails if all do, but too little happened for that to
- * mean anything: a probe was never hit, a median is below its bound.
- * @returns what the seeds came to, for further expectations
+ * Runs a scenario over many seeds as one test. It throws at the first seed that does not end as the
+ * scenario expects. It also throws if the sweep is vacuous, because a probe was never reached or a
+ * median is below its minimum.
+ * @returns the summary of the sweep, for further assertions
  * @throws SeedsFailed
  */
 export async function overSeeds(
@@ -38,7 +38,7 @@ export async function overSeeds(
       const before = counted(results.length - 1, 'seed');
       throw new SeedsFailed(`${failureText(run)}\n   ${before} before it passed`);
     }
-    // What such a scenario measures does not depend on the seed.
+    // The result of such a scenario does not depend on the seed.
     if (scenario.once === true) break;
   }
   const isDrawn = worldChoices.every((choice) => options[choice] === undefined);
@@ -50,7 +50,7 @@ export async function overSeeds(
   throw new SeedsFailed(sweepText({ ...summary, verdict: 'vacuous', tooLow }));
 }
 
-/** A seed failed, or all together proved nothing. */
+/** Thrown if a seed fails or a sweep is vacuous. */
 export class SeedsFailed extends Error {
   constructor(message: string) {
     super(message);

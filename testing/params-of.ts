@@ -5,12 +5,12 @@ import type { Json, JsonObject } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 
 /**
- * Params of a scenario, by its schema: whole numbers from the least that it allows to twice the
- * default, booleans, enums. They shrink towards the defaults. A param of another type has its
- * default.
- * @param names the params to vary; default: all. Leave out those that are budgets: a run that has a
- *   millisecond to converge fails, and rightly so
- * @throws ParamsError if the scenario has no such param
+ * Generates parameters for a scenario from its schema. It varies booleans, enums, and integers from
+ * their minimum to twice their default. Values shrink towards the defaults, and parameters of other
+ * types keep their default.
+ * @param names the parameters to vary. Default: all. Omit time limits, because even correct code
+ *   fails if it gets only a millisecond to converge
+ * @throws ParamsError if the scenario has no such parameter
  */
 export function paramsOf(
   scenario: Scenario,
@@ -20,30 +20,39 @@ export function paramsOf(
   const { shape } = scenario.params;
   const fields = names.map((name): [string, fc.Arbitrary<Json>] => {
     if (!Object.hasOwn(shape, name)) {
-      const there = Object.keys(shape).join(', ') || 'none';
-      throw new ParamsError(`${scenario.name} has no param "${name}"; there are ${there}`);
+      const known = Object.keys(shape).join(', ') || 'none';
+      throw new ParamsError(
+        `${scenario.name} has no parameter "${name}"; its parameters are: ${known}`,
+      );
     }
     return [name, valuesOf(shape[name] as z.ZodType, defaults[name]!)];
   });
   return fc.record(Object.fromEntries(fields));
 }
 
-function valuesOf(type: z.ZodType, usual: Json): fc.Arbitrary<Json> {
-  if (type instanceof z.ZodDefault) return valuesOf(type.unwrap() as z.ZodType, usual);
-  if (type instanceof z.ZodNumber && typeof usual === 'number' && Number.isInteger(usual)) {
+function valuesOf(type: z.ZodType, defaultValue: Json): fc.Arbitrary<Json> {
+  if (type instanceof z.ZodDefault) return valuesOf(type.unwrap() as z.ZodType, defaultValue);
+  if (
+    type instanceof z.ZodNumber &&
+    typeof defaultValue === 'number' &&
+    Number.isInteger(defaultValue)
+  ) {
     const { minValue, maxValue } = type;
-    const least = Math.max(minValue ?? -Infinity, Math.min(0, 2 * usual));
-    const most = Math.min(maxValue ?? Infinity, Math.max(1, 2 * usual));
-    // Drawn as the distance from the default: that is what it shrinks to.
-    const distance = fc.integer({ min: Math.ceil(least) - usual, max: Math.floor(most) - usual });
-    return distance.map((by) => usual + by);
+    const least = Math.max(minValue ?? -Infinity, Math.min(0, 2 * defaultValue));
+    const most = Math.min(maxValue ?? Infinity, Math.max(1, 2 * defaultValue));
+    // Generate an offset from the default, so that the value shrinks towards the default.
+    const distance = fc.integer({
+      min: Math.ceil(least) - defaultValue,
+      max: Math.floor(most) - defaultValue,
+    });
+    return distance.map((by) => defaultValue + by);
   }
-  if (type instanceof z.ZodBoolean) return firstOf(usual, [!(usual as boolean)]);
-  if (type instanceof z.ZodEnum) return firstOf(usual, type.options);
-  return fc.constant(usual);
+  if (type instanceof z.ZodBoolean) return firstOf(defaultValue, [!(defaultValue as boolean)]);
+  if (type instanceof z.ZodEnum) return firstOf(defaultValue, type.options);
+  return fc.constant(defaultValue);
 }
 
-/** One of the values; shrinks to the usual one. */
-function firstOf(usual: Json, others: readonly Json[]): fc.Arbitrary<Json> {
-  return fc.constantFrom(usual, ...others.filter((other) => other !== usual));
+/** Generates one of the values, and shrinks towards the default. */
+function firstOf(defaultValue: Json, others: readonly Json[]): fc.Arbitrary<Json> {
+  return fc.constantFrom(defaultValue, ...others.filter((other) => other !== defaultValue));
 }

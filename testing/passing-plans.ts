@@ -4,7 +4,7 @@ import type { RunResult } from '../harness/judge/result.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { runScenario, type CodeUnderTest } from './run-scenario.ts';
 
-/** What the runs of a property have seen, in total: without it their passing means little. */
+/** Totals the activity of a property's runs, so that a test can assert that enough happened. */
 export class Seen {
   private readonly totals = new Map<string, number>();
 
@@ -17,8 +17,9 @@ export class Seen {
   }
 
   /**
-   * Of which of these less was seen, and how much. Besides activity there are `operations`, and of
-   * how many runs each `fault <kind>` and `profile <name>` was a part.
+   * Returns the counters that are below their minimum, with their totals. Besides the activity
+   * counters, there are `operations` and the number of runs with each `fault <kind>` and `profile
+   * <name>`.
    */
   below(least: Readonly<Record<string, number>>): [what: string, seen: number][] {
     return Object.entries(least).flatMap(([what, count]) => {
@@ -28,21 +29,21 @@ export class Seen {
   }
 }
 
-/** Each of these kinds of faults, at least once; for {@link Seen.below}. */
+/** Returns minimums for {@link Seen.below} that require each kind of fault at least once. */
 export function eachKind(kinds: readonly string[]): Readonly<Record<string, number>> {
   return Object.fromEntries(kinds.map((kind) => [`fault ${kind}`, 1]));
 }
 
-/** How many plans to draw: so many in the deep tests, which draw new ones, and half in the fast. */
+/** Returns fast-check's `numRuns`: the given number in the deep tests, and half of it otherwise. */
 export function drawing(plansInDeepTests: number): { readonly numRuns: number } {
   const isDeep = process.env['FAULTLAB_DEEP'] === '1';
   return { numRuns: isDeep ? plansInDeepTests : plansInDeepTests / 2 };
 }
 
 /**
- * The property: every plan is passed.
- * @param code what is under test. Default: ours
- * @param seen what happened is added to it
+ * Returns the property that every generated plan passes.
+ * @param code the code under test. Default: the reference implementation
+ * @param seen accumulates the activity of the runs
  */
 export function passing(
   scenario: Scenario,

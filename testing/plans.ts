@@ -6,30 +6,29 @@ import { makePlan } from '../harness/run/make-plan.ts';
 import { drawn } from './drawn.ts';
 import { thinned } from './thinned.ts';
 
-/** The decisions of a plan that arbitraries make; all others are the scenario's own. */
+/** Arbitraries for parts of a plan. The scenario draws the parts that are not given. */
 export interface PlansOptions {
-  /** See {@link paramsOf}. Default: the scenario's defaults. */
+  /** Generates parameters; see {@link paramsOf}. Default: the scenario's defaults. */
   readonly params?: fc.Arbitrary<JsonObject> | undefined;
-  /** See {@link faultActions}. */
+  /** Generates faults; see {@link faultActions}. */
   readonly faults?: fc.Arbitrary<readonly FaultAction[]> | undefined;
-  /** See {@link clientIntents}. */
+  /** Generates clients; see {@link clientIntents}. */
   readonly clients?: fc.Arbitrary<readonly ClientPlan[]> | undefined;
   readonly profile?: fc.Arbitrary<string> | undefined;
   readonly ties?: fc.Arbitrary<Ties> | undefined;
   readonly streamSeed?: fc.Arbitrary<string> | undefined;
 }
 
-/** Stream seeds that a plan shrinks to, if it fails with one of them as well. */
+/** The stream seeds that shrinking tries in place of the generated one. */
 const STREAM_SEEDS: readonly string[] = Array.from({ length: 10 }, (_, i) => String(i + 1));
 
 /**
- * Plans of a scenario. What no option generates is drawn by the scenario, from a seed that is
- * generated as well.
+ * Generates plans for a scenario. The scenario draws the parts that `options` does not generate,
+ * from a generated seed.
  *
- * They shrink to fewer faults, clients and intents, whoever made them; what the options generate
- * shrinks in its own way; what the scenario drew loses its random ties, and its network the noise.
- * Other stream seeds are tried as well: a plan that cannot lose anything more, because each loss
- * shifts the luck of the messages that follow, may do so with another luck.
+ * Plans shrink to fewer faults, clients and operations, to FIFO event order and to a steady
+ * network. Shrinking also tries other stream seeds. Removing an item changes the random fate of
+ * later messages, so a plan that is stuck with one seed may shrink further with another.
  */
 export function plans(scenario: Scenario, options: PlansOptions = {}): fc.Arbitrary<Plan> {
   const number = fc.noShrink(fc.noBias(fc.nat(999_999_999)));
@@ -52,7 +51,7 @@ function fewerIntents(client: ClientPlan): fc.Arbitrary<ClientPlan> {
   return thinned(client.intents).map((intents) => ({ ...client, intents }));
 }
 
-/** The clients that do something, or to whom something is done: a plan may name no others. */
+/** Removes the clients that have no operations and that no fault names. */
 function withoutIdle(
   clients: readonly ClientPlan[],
   faults: readonly FaultAction[],

@@ -3,32 +3,33 @@ import type { Specimen } from '../harness/define/specimen.ts';
 import { SeedsFailed } from './over-seeds.ts';
 import { runScenario } from './run-scenario.ts';
 
-/** How a known bug was caught in a scenario. */
+/** Describes how a scenario caught a known bug. */
 export interface CaughtBug {
   readonly scenario: string;
-  /** Seeds up to the first failure, that one included. */
+  /** Number of seeds that were run, including the one that failed. */
   readonly seeds: number;
   readonly check: string;
 }
 
 /**
- * Show that a known bug of a pack is one: each of its scenarios catches it, and the right code
- * passes the very plan in which it was caught.
- * @param most seeds of each scenario that may be needed
- * @param first the first of them: where many are known to pass, a test can begin after those
+ * Verifies a known bug: each of its scenarios must catch it, and the reference implementation must
+ * pass the same plan.
+ * @param maxSeeds maximum number of seeds to try per scenario
+ * @param first the first seed to try, which lets a test skip seeds that are known to pass
  * @throws SeedsFailed
  */
 export async function proveBug(
   pack: Pack,
   bug: Specimen,
-  most: number,
+  maxSeeds: number,
   first: number = 1,
 ): Promise<CaughtBug[]> {
   const caught: CaughtBug[] = [];
   for (const name of bug.scenarios) {
     const scenario = pack.scenarios.find((one) => one.name === name)!;
     for (let seed = first; ; seed++) {
-      if (seed >= first + most) throw new SeedsFailed(`${bug.id}: ${most} seeds of ${name} pass`);
+      if (seed >= first + maxSeeds)
+        throw new SeedsFailed(`${bug.id} was not caught in ${maxSeeds} seeds of ${name}`);
       const { layers } = bug;
       const { plan, result } = await runScenario(scenario, seed, { layers });
       if (result.verdict === 'pass') continue;
@@ -36,9 +37,11 @@ export async function proveBug(
       if (result.class !== bug.class) {
         throw new SeedsFailed(`${what}: expected a ${bug.class} violation, got ${result.reason}`);
       }
-      const right = await runScenario(scenario, plan);
-      if (right.result.verdict !== 'pass') {
-        throw new SeedsFailed(`${what}: the right code fails, too: ${right.result.reason}`);
+      const reference = await runScenario(scenario, plan);
+      if (reference.result.verdict !== 'pass') {
+        throw new SeedsFailed(
+          `${what}: the reference implementation fails too: ${reference.result.reason}`,
+        );
       }
       caught.push({ scenario: name, seeds: seed - first + 1, check: result.check ?? '' });
       break;

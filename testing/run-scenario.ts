@@ -8,34 +8,36 @@ import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { runPlan, type Run } from '../harness/run/run-plan.ts';
 
-/** Whose code runs. Default: the scenario's own layers. */
+/** Selects the code to test. Default: the scenario's own layers. */
 export interface CodeUnderTest {
-  /** Layers of yours instead of the scenario's: `{ makeKvServer }`. */
+  /** Your replacements for some of the scenario's layers, such as `{ makeKvServer }`. */
   readonly layers?: Layers | undefined;
-  /** The same, evaluated afresh for each incarnation of each node. Wins over `layers`. */
+  /** Like `layers`, but evaluated afresh for each incarnation of each node. Overrides `layers`. */
   readonly implementation?: Implementation | undefined;
   /**
-   * Where the command finds the same scenario and code. With it, what fails here is run again by a
-   * line for the shell.
+   * The files in which the command line can find this scenario and code. If set, a failure prints a
+   * shell command that reproduces it.
    */
   readonly code?: PlanCode | undefined;
 }
 
-/** How to run one seed or plan. Params, profile and faults go with a seed; a plan has its own. */
+/**
+ * Options of {@link runScenario}. Parameters, profiles and faults apply only to a seed, not a plan.
+ */
 export interface RunScenarioOptions extends CodeUnderTest, PlanOverrides {
   readonly trace?: TraceSink | undefined;
 }
 
-/** A run in a test. */
+/** The run that {@link runScenario} returns. */
 export interface ScenarioRun extends Run {
-  /** Can the command run it, too? Only if it knows the scenario and the code under test. */
+  /** True if the command line can find the scenario and the code, and so can reproduce the run. */
   readonly isKnownToCommand: boolean;
 }
 
 /**
- * Run one seed or plan, here and now, and judge it. One world runs at a time: a second call waits
- * for the first.
- * @throws ParamsError, PlanError if params or plan do not fit the scenario
+ * Runs one seed or plan in the current thread and checks it. Only one world runs at a time, so a
+ * concurrent call waits for the first.
+ * @throws ParamsError, PlanError if the parameters or the plan are invalid for the scenario
  */
 export async function runScenario(
   scenario: Scenario,
@@ -71,7 +73,7 @@ function implementationOf(layers: Layers | undefined): Implementation {
 
 function lineFor(scenario: Scenario, seed: string, options: RunScenarioOptions): string {
   const { code = {}, params = {}, faults } = options;
-  // Faults of one's own stand in a file, for the command; the kept plan holds them.
+  // The command line takes custom faults only from a file, so the saved plan must be used instead.
   if (faults !== undefined && faults.length > 0) return '';
   const choices = {
     scenario: code.scenarioFile ?? scenario.name,

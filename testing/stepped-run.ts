@@ -6,7 +6,7 @@ import type { SteppedRun } from '../report/step/stepper.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { runPlan } from '../harness/run/run-plan.ts';
 
-/** A run with all that one needs to step through it, or to compare it with another one. */
+/** Runs a plan and records everything needed to step through it or to diff it. */
 export async function steppedRun(
   scenario: Scenario,
   plan: Plan,

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
-/** Chunks of this many items are taken out next; of more, it has been tried in vain. */
+/** The size of the chunks to remove next. Removing larger chunks has already failed. */
 type ChunkSize = number;
 
-/** See {@link thinned}. */
+/** The arbitrary that {@link thinned} returns. */
 class Thinned<T> extends fc.Arbitrary<readonly T[]> {
   private readonly items: readonly T[];
 
@@ -16,7 +16,7 @@ class Thinned<T> extends fc.Arbitrary<readonly T[]> {
     return new fc.Value(this.items, this.items.length);
   }
 
-  /** A list that somebody else made up may hold items that are not ours. */
+  /** Accepts only the original list, because another list may contain unknown items. */
   canShrinkWithoutContext(value: unknown): value is readonly T[] {
     return value === this.items;
   }
@@ -27,14 +27,14 @@ class Thinned<T> extends fc.Arbitrary<readonly T[]> {
 }
 
 /**
- * The list as it is, which shrinks to fewer of its items, in their order: all go, then halves,
- * quarters, and so on down to single ones. The items themselves stay as they are.
+ * Returns an arbitrary that always generates `items`, and shrinks by removing items. It tries to
+ * remove all of them, then halves, quarters and so on. The items and their order never change.
  */
 export function thinned<T>(items: readonly T[]): fc.Arbitrary<readonly T[]> {
   return new Thinned(items);
 }
 
-/** What is left when a chunk goes, for all chunks of a size, then of half the size, ... */
+/** Yields the list with one chunk removed, for every chunk of each size from `from` down to 1. */
 function* smaller<T>(list: readonly T[], from: ChunkSize): Generator<fc.Value<readonly T[]>> {
   for (let size = Math.min(from, list.length); size >= 1; size = Math.floor(size / 2)) {
     for (let at = 0; at < list.length; at += size) {

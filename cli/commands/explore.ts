@@ -19,14 +19,16 @@ export interface ExploreOptions extends SubjectOptions, JobsOption {
   readonly messages: string;
   readonly after?: string;
   readonly late: string;
-  /** For how long; true = for the usual time. */
+  /** How long the crashed node stays down, or true for the default. */
   readonly crash?: string | true;
   readonly json?: boolean;
 }
 
 const DOWN = '100ms';
 
-/** `explore <scenario>`: all runs that differ by a few messages in a row, and by one crash. */
+/**
+ * `explore <scenario>`: runs every variant that delays or drops a few messages, or crashes a node.
+ */
 export async function exploreCommand(what: string, options: ExploreOptions): Promise<number> {
   return await forEachSeed(options, (ofSeed, interrupted) =>
     exploreSeed(what, ofSeed, interrupted),
@@ -45,7 +47,8 @@ async function exploreSeed(
   while (all.length < jobsFor(options, 3 ** scope.messages));
   try {
     const [first] = all as [Runs];
-    if (first.info.once) throw new UsageError(`${first.info.name} can be run in one way only`);
+    if (first.info.once)
+      throw new UsageError(`${first.info.name} measures heap usage, so it cannot be explored`);
     const drawn = await first.run({ ...found.job, isTraced: false }).catch(blaming(found.file));
     if (drawn?.plan === undefined) return ExitCode.interrupted;
     return await explore(all, drawn.plan, scope, options);
@@ -82,23 +85,23 @@ async function explore(
   for await (const report of everyWay(plan, scope, runAll)) {
     if (report === undefined) return ExitCode.interrupted;
     unchanged ??= report;
-    status.show(`${first.info.name}  ${++ways} ways`);
+    status.show(`${first.info.name}  ${++ways} variants`);
     if (isAsExpected(report.result)) continue;
     failed = report;
     break;
   }
   status.clear();
-  // Only now the workers are free again.
+  // Rerun the failure only after the loop, when the workers are idle again.
   if (failed !== undefined) {
-    return await tellFailure(first, { plan, changed: failed.plan ?? plan, ways, json });
+    return await printFailure(first, { plan, changed: failed.plan ?? plan, ways, json });
   }
-  // Where every way is tried, more mistakes show than by chance: only a pass needs the remark.
+  // Exploring catches bugs in more scenarios than sweeps do, so warn only after a pass.
   await first.warnOfIdleSpecimen();
-  return tellPass(unchanged!, scope, ways, json);
+  return printPass(unchanged!, scope, ways, json);
 }
 
-/** No way fails. That proves nothing if there is only one. */
-function tellPass(unchanged: JobReport, scope: Scope, ways: number, json: boolean): number {
+/** Reports that no variant failed. The verdict is vacuous if there was only the unchanged run. */
+function printPass(unchanged: JobReport, scope: Scope, ways: number, json: boolean): number {
   const { result, fates, calls = [] } = unchanged;
   const { scenario, seed } = result;
   const verdict = ways > 1 ? 'pass' : 'vacuous';
@@ -106,9 +109,10 @@ function tellPass(unchanged: JobReport, scope: Scope, ways: number, json: boolea
   const untilMs = calls.findLast(({ sent }) => sent < last)?.atMs ?? 0;
   const what =
     ways > 1
-      ? `in each of ${ways} ways\n  messages ${scope.after + 1} to ${last} of ${fates.length}, ` +
-        `sent until ${seconds(untilMs)}; --after takes later ones`
-      : `nothing to change after ${scope.after} of its ${counted(fates.length, 'message')}`;
+      ? `in all ${ways} variants\n  varied messages ${scope.after + 1} to ${last} of ` +
+        `${fates.length}, sent by ${seconds(untilMs)}; use --after for later ones`
+      : `nothing to vary: the run has ${counted(fates.length, 'message')}, and --after skips ` +
+        `${scope.after}`;
   if (json) printJson({ format: 1, scenario, seed, verdict, ways, messages: fates.length });
   else print(`${verdictText(verdict)}  ${scenario}  seed ${seed}  ${what}`);
   return ways > 1 ? ExitCode.asExpected : ExitCode.undecided;
@@ -117,13 +121,13 @@ function tellPass(unchanged: JobReport, scope: Scope, ways: number, json: boolea
 interface Failure {
   readonly plan: Plan;
   readonly changed: Plan;
-  /** How many were tried. */
+  /** Number of variants that were tried. */
   readonly ways: number;
   readonly json: boolean;
 }
 
-/** Run it once more, with history and trace, and say how it differs from the plan. */
-async function tellFailure(runs: Runs, { plan, changed, ways, json }: Failure): Promise<number> {
+/** Reruns the failing variant with a trace, saves it, and prints how it differs from the plan. */
+async function printFailure(runs: Runs, { plan, changed, ways, json }: Failure): Promise<number> {
   const folder = runFolder(runs.info.name, `${plan.seed}-explored`);
   prepareFolder(folder);
   const from = { plan: changed, file: join(folder, 'plan.json') };
@@ -136,8 +140,8 @@ async function tellFailure(runs: Runs, { plan, changed, ways, json }: Failure): 
     const faults = changed.faults.slice(plan.faults.length).map(faultLine);
     const messages = changed.overrides.slice(plan.overrides.length).map(overrideLine);
     const changes = [...faults, ...messages].map((line) => `     ${line}`);
-    if (changes.length === 0) print('   it fails as it is: no message was changed');
-    else print([`   the first of ${ways} ways that fails:`, ...changes].join('\n'));
+    if (changes.length === 0) print('   The run fails without any change.');
+    else print([`   Variant ${ways} is the first that fails. Its changes:`, ...changes].join('\n'));
   }
   return exitCodeOf(report.result);
 }

@@ -75,7 +75,7 @@ function row({ name, lab, test, description }: Scenario): object {
   return { format: 1, scenario: name, lab, test, description };
 }
 
-/** Where descriptions begin; what has a longer name is described below it. */
+/** The column at which descriptions start. After a longer name, they start on the next line. */
 const INDENT = 28;
 
 function listText(scenarios: readonly Scenario[], withParams: boolean): void {

@@ -20,20 +20,22 @@ export interface VerifyOptions extends TargetOptions, EachSeedOptions {
   readonly json?: boolean;
 }
 
-/** One way of running the seed. */
+/** The report of running the seed in one particular way. */
 interface Trial {
   readonly way: string;
   readonly report: JobReport;
 }
 
-/** `verify <scenario>`: does each of these seeds give the same run however it is run? */
+/** `verify <scenario>`: checks that each seed produces the same run however it is executed. */
 export async function verifyCommand(scenario: string, options: VerifyOptions): Promise<number> {
   return await forEachSeed(options, ({ seed = '1' }, interrupted) =>
     verifySeed(scenario, seed, options, interrupted),
   );
 }
 
-/** In a fresh worker, after another seed, without a trace, and in the main thread of a process. */
+/**
+ * Runs a seed in a fresh worker, again, after another seed, without a trace, and in a main thread.
+ */
 async function verifySeed(
   scenario: string,
   seed: string,
@@ -43,7 +45,7 @@ async function verifySeed(
   const traced = { from: { seed }, isTraced: true };
   const untraced = { from: { seed }, isTraced: false };
   const before = { from: { seed: `${seed}'` }, isTraced: false };
-  // The workers of the seed before have kept what the code under test has left there.
+  // End the previous seed's workers, which may hold state left by the code under test.
   await endIdleThreads();
   const first = await Runs.open(scenario, options, interrupted);
   const second = await Runs.open(scenario, options, interrupted);
@@ -61,16 +63,16 @@ async function verifySeed(
       const report = await run();
       if (report === undefined) return ExitCode.interrupted;
       trials.push({ way, report });
-      // Code that takes a thread down would take a process down, too.
+      // Stop if the run killed its worker, because it would also kill a child process.
       if (report.result.digest === '') break;
     }
   } finally {
     await Promise.all([first.close(), second.close()]);
   }
-  return tell(first.info.name, seed, trials, options);
+  return printTrials(first.info.name, seed, trials, options);
 }
 
-/** Run a job in the main thread of a process of its own; undefined if it was interrupted. */
+/** Runs a job on the main thread of a child process. Returns undefined if interrupted. */
 function runAlone(
   spec: TargetSpec,
   job: Job,
@@ -89,13 +91,13 @@ function runAlone(
     child.on('exit', () => {
       interrupted.removeEventListener('abort', kill);
       if (interrupted.aborted) resolve(undefined);
-      else reject(new Error('the process that ran the seed alone ended without an answer'));
+      else reject(new Error('the child process that ran the seed exited without a result'));
     });
     child.send(order);
   });
 }
 
-function tell(
+function printTrials(
   scenario: string,
   seed: string,
   trials: readonly Trial[],
@@ -104,12 +106,12 @@ function tell(
   const [first] = trials;
   if (first === undefined) return ExitCode.interrupted;
   const wanted = identityOf(first.report.result);
-  const odd = trials.find(({ report }) => identityOf(report.result) !== wanted);
+  const mismatch = trials.find(({ report }) => identityOf(report.result) !== wanted);
   const { result } = first.report;
-  // A run that took its worker down was tried once only, and has nothing to compare.
+  // A run that killed its worker was tried only once, so keep its own verdict.
   const verdict: Verdict =
-    odd !== undefined ? 'nondeterministic' : result.digest === '' ? result.verdict : 'pass';
-  const differs = odd === undefined ? [] : firstDifference(first, odd);
+    mismatch !== undefined ? 'nondeterministic' : result.digest === '' ? result.verdict : 'pass';
+  const differs = mismatch === undefined ? [] : firstDifference(first, mismatch);
   const digests = trials.map(({ way, report }) => {
     return { way, digest: report.result.digest, verdict: report.result.verdict };
   });
@@ -122,7 +124,7 @@ function tell(
       print(`  ${report.result.digest || '-'.padEnd(16)}  ${report.result.verdict}  ${way}${mark}`);
     }
     if (differs.length > 0) {
-      print(`the first event that differs, ${first.way} and ${odd?.way ?? ''}:`);
+      print(`the first event that differs, ${first.way} and ${mismatch?.way ?? ''}:`);
       for (const record of differs) print(traceLine(record, textWidth()));
     }
     if (!isAsExpected(result)) print(failureBlock(result, undefined, textWidth()));
@@ -131,15 +133,15 @@ function tell(
 }
 
 /**
- * The first record in which two traces differ, once from each: where it can be seen, since a line
- * has what a message says only where it arrives.
+ * Returns the first differing record of each trace. It prefers a difference that is visible when
+ * printed, because a message's payload is printed only on arrival.
  */
-function firstDifference(first: Trial, odd: Trial): TraceRecord[] {
+function firstDifference(first: Trial, mismatch: Trial): TraceRecord[] {
   const wanted = Trace.from(first.report.trace).records;
-  const got = Trace.from(odd.report.trace).records;
-  const odds = wanted.flatMap((record, i) => (isDeepStrictEqual(record, got[i]) ? [] : [i]));
+  const got = Trace.from(mismatch.report.trace).records;
+  const differing = wanted.flatMap((record, i) => (isDeepStrictEqual(record, got[i]) ? [] : [i]));
   const lineOf = (record: TraceRecord | undefined): string =>
     record === undefined ? '' : traceLine(record, Infinity);
-  const at = odds.find((i) => lineOf(wanted[i]) !== lineOf(got[i])) ?? odds[0] ?? 0;
+  const at = differing.find((i) => lineOf(wanted[i]) !== lineOf(got[i])) ?? differing[0] ?? 0;
   return [wanted[at], got[at]].filter((record) => record !== undefined);
 }

@@ -10,13 +10,13 @@ import {
   topics,
 } from '../../sim/index.ts';
 
-/** A candidate that stands for the names of files, which a shell knows best. */
+/** A special candidate that tells the shell script to complete file names. */
 export const FILES = ':files';
 
 const scenarios = (): string[] => packs.flatMap((pack) => pack.scenarios.map(({ name }) => name));
 const specimens = (): string[] => packs.flatMap((pack) => pack.specimens.map(({ id }) => id));
 
-/** What may stand behind an option that is not a choice of a few words; by default anything. */
+/** The completions for the values of options that have no fixed list of choices. */
 const VALUES: Readonly<Record<string, () => readonly string[]>> = {
   '--bug': specimens,
   '--specimen': specimens,
@@ -39,7 +39,7 @@ const VALUES: Readonly<Record<string, () => readonly string[]>> = {
   '--shiviz': () => [FILES],
 };
 
-/** What the argument of a command may be, by how its help names it. */
+/** The completions for positional arguments, by the argument's name in the help. */
 const ARGUMENTS: Readonly<Record<string, () => readonly string[]>> = {
   scenario: () => [...scenarios(), FILES],
   run: () => [...scenarios(), FILES],
@@ -50,8 +50,8 @@ const ARGUMENTS: Readonly<Record<string, () => readonly string[]>> = {
 };
 
 /**
- * How the last of some words may go on.
- * @param words what stands behind the name of the command, up to the cursor
+ * Returns the completions of the last word.
+ * @param words the arguments after `faultlab`, up to the cursor
  */
 export function candidates(root: Command, words: readonly string[]): string[] {
   const last = words.at(-1) ?? '';
@@ -61,7 +61,7 @@ export function candidates(root: Command, words: readonly string[]): string[] {
   return all.filter((word) => word === FILES || word.startsWith(last));
 }
 
-/** The command that is meant, and the word before the one that is to be completed. */
+/** Returns the subcommand that the words select, and the word before the one being completed. */
 function commandOf(root: Command, words: readonly string[]): { command: Command; before: string } {
   let command = root;
   for (const word of words) {
@@ -80,7 +80,7 @@ function valuesOf(option: Option): readonly string[] {
   return option.argChoices ?? VALUES[option.long ?? '']?.() ?? [];
 }
 
-/** Options where a hyphen stands, otherwise subcommands or arguments. */
+/** Returns the options if the word starts with a hyphen, and otherwise subcommands or arguments. */
 function wordsOf(command: Command, last: string): readonly string[] {
   if (last.startsWith('-')) {
     return [...command.options.filter(({ hidden }) => !hidden).flatMap(names), '--help'];

@@ -1,10 +1,10 @@
-/** Shells that there is a completion for. */
+/** The shells that have a completion script. */
 export const shells = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof shells)[number];
 
 /**
- * What teaches a shell to complete `faultlab`. The scripts hold no names: they ask the command, so
- * that they need no renewal.
+ * The completion script of each shell. The scripts ask `faultlab complete` for the candidates, so
+ * they never go out of date.
  */
 export const completionScripts: Readonly<Record<Shell, string>> = {
   bash: String.raw`# faultlab completion for bash: eval "$(faultlab completion bash)"
@@ -48,7 +48,7 @@ end
 complete -c faultlab -f -a '(__faultlab_complete)'`,
 };
 
-/** Below the options of `completion --help`. */
+/** The installation instructions at the end of `completion --help`. */
 export const completionHelp: string = `
   bash: eval "$(faultlab completion bash)"       in ~/.bashrc
   zsh:  source <(faultlab completion zsh)        in ~/.zshrc, after compinit

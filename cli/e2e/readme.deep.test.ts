@@ -15,7 +15,10 @@ test('the first screen ends well, and is the one that the README promises', asyn
   // Real time is another on every machine; all else is the same.
   const timeless = (text: string): string =>
     text.replaceAll(/ +[\d.]+ (s|min)(?= +pass$)/gm, ' ...');
-  const promised = /^Labs: each official test once [^]*?^ digest [0-9a-f]{16} /m.exec(readme)?.[0] ?? '-';
+  const promised =
+    /^Labs: each official test once [^]*?^ digest [0-9a-f]{16} /m.exec(readme)?.[0] ?? '-';
   expect(timeless(out)).toContain(timeless(promised));
-  expect(out).toMatch(/^ Paxos .* pass$[^]*^VIOLATION [^]*^Next steps:\n {2}1\..*\n {2}2\..*\n {2}3\./m);
+  expect(out).toMatch(
+    /^ Paxos .* pass$[^]*^VIOLATION [^]*^Next steps:\n {2}1\..*\n {2}2\..*\n {2}3\./m,
+  );
 });

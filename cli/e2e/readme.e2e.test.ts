@@ -25,7 +25,8 @@ test('the first screen begins as the README promises, and ends with Ctrl-C', asy
   const { child, done } = start('demo', { cwd: folder });
   child.stdout?.on('data', (text: string) => text.includes('MapReduce') && child.kill('SIGINT'));
   const { code, out } = await done;
-  const promised = /^Labs: each official test once [^]*?^ 1 MapReduce.*\n/m.exec(readme)?.[0] ?? '-';
+  const promised =
+    /^Labs: each official test once [^]*?^ 1 MapReduce.*\n/m.exec(readme)?.[0] ?? '-';
   expect(timeless(out)).toContain(timeless(promised));
   expect(code).toBe(130);
 });

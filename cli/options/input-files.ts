@@ -5,34 +5,33 @@ import { FileError } from '../../harness/files/file-error.ts';
 import { isUtf16, unreadable } from '../../harness/files/node-read-text.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-/** A file that a job is to read. */
+/** An input file of a MapReduce job. */
 export interface InputFile {
   readonly file: string;
   readonly bytes: number;
 }
 
-/** What makes a name a pattern. */
+/** The characters that make a name a glob pattern. */
 const SPECIAL = /[*?[{]/;
 
-/** How much of a file is looked at, to see whether it is text. */
+/** Number of bytes to inspect when checking that a file is text. */
 const LOOK_BYTES = 8192;
 
 /**
- * The files that patterns mean, each once, in order: `*`, `?`, `[ab]` and `{a,b}` within a name,
- * `**` any folders.
- * A link to a file is one, a link to a folder leads nowhere.
- * @throws UsageError if a pattern means none
- * @throws FileError if a file or a folder on the way cannot be read, or a file is no text
+ * Expands `--input` patterns to a sorted list of text files. Patterns may use `*`, `?`, `[ab]`,
+ * `{a,b}` and `**`. Links to files are followed, but links to folders are not.
+ * @throws UsageError if a pattern matches nothing
+ * @throws FileError if a file or folder cannot be read, or a file is not text
  */
 export function inputFiles(patterns: readonly string[]): InputFile[] {
   return filesLike(patterns, '--input').map((file) => ({ file, bytes: textBytes(file) }));
 }
 
 /**
- * The names that patterns mean, each once, in order; what is a file, or no pattern, means itself.
- * @param option what the user calls the patterns
- * @throws UsageError if a pattern means none
- * @throws FileError if a folder on the way cannot be read
+ * Expands patterns to a sorted list of distinct paths. An existing path or a plain name is kept.
+ * @param option the option's name, for error messages
+ * @throws UsageError if a pattern matches nothing
+ * @throws FileError if a folder cannot be read
  */
 export function filesLike(
   patterns: readonly string[],
@@ -42,11 +41,11 @@ export function filesLike(
   return [...new Set(patterns.flatMap((pattern) => matches(pattern, option, isWhole)))].toSorted();
 }
 
-/** Does a folder count as one file? The last ones are those that a pattern names by itself. */
+/** Returns true to treat a folder as one match. `isLast` is true at the pattern's last segment. */
 type IsWhole = (folder: string, isLast: boolean) => boolean;
 
 function matches(pattern: string, option: string, isWhole: IsWhole): string[] {
-  if (pattern === '') throw new UsageError(`${option}: name a file`);
+  if (pattern === '') throw new UsageError(`${option}: the file name is empty`);
   if (!SPECIAL.test(pattern) || existsSync(pattern)) return [pattern];
   const parts = pattern.split('/');
   const special = parts.findIndex((part) => SPECIAL.test(part));
@@ -72,16 +71,19 @@ function filesBelow(folder: string, depth: number, isWhole: IsWhole): string[] {
   });
 }
 
-/** @throws FileError */
+/**
+ * Returns the size of a text file in bytes.
+ * @throws FileError if it is not UTF-8 text
+ */
 function textBytes(file: string): number {
   const stat = orFileError(file, () => statSync(file));
-  if (!stat.isFile()) throw new FileError(file, 'is no file');
+  if (!stat.isFile()) throw new FileError(file, 'is not a regular file');
   const start = orFileError(file, () => startOf(file));
-  // Pieces of a file are read, which tell no encoding.
-  if (isUtf16(start)) throw new FileError(file, 'is text in UTF-16: save it as UTF-8');
+  // Reject UTF-16, because the file is later read in pieces that cannot reveal its encoding.
+  if (isUtf16(start)) throw new FileError(file, 'is encoded as UTF-16; save it as UTF-8');
   const zero = start.indexOf(0);
   if (zero === -1) return stat.size;
-  throw new FileError(file, `is no text: there is a zero byte at ${zero}`);
+  throw new FileError(file, `is not a text file: it has a zero byte at offset ${zero}`);
 }
 
 function startOf(file: string): Buffer {

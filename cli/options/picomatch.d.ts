@@ -1,4 +1,4 @@
-/** The package brings no types. */
+/** Types for picomatch, which ships none. */
 declare module 'picomatch' {
   export default function picomatch(
     pattern: string | readonly string[],

@@ -10,13 +10,13 @@ import { parseTrace } from '../../harness/files/trace-file.ts';
 import type { ComparedRun } from '../../report/diff/compare-runs.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 
-/** Is this a folder in which a run was kept, with its trace? */
+/** Returns true if the folder holds a saved run with its trace. */
 export function isRecorded(folder: string): boolean {
   return existsSync(folder) && statSync(folder).isDirectory() && existsSync(traceOf(folder));
 }
 
 /**
- * A run as it was kept, whatever the code does today.
+ * Reads a saved run from its files, without running anything.
  * @throws FileError
  */
 export function recordedRun(folder: string): ComparedRun {
@@ -28,18 +28,21 @@ export function recordedRun(folder: string): ComparedRun {
   const plan = parsePlan(readText(planFile), planFile);
   const { header, records } = parseTrace(readText(traceOf(folder)), traceOf(folder));
   if (result.digest === undefined || header.seed !== plan.seed) {
-    throw new FileError(folder, 'its result, plan and trace are not of one run');
+    throw new FileError(
+      folder,
+      'the result, plan and trace in this folder belong to different runs',
+    );
   }
   const trace = new Trace(header.level);
   for (const record of records) trace.record(record);
-  return { name: 'as recorded', plan, result, trace, history: historyOf(folder) };
+  return { name: 'saved run', plan, result, trace, history: historyOf(folder) };
 }
 
 function traceOf(folder: string): string {
   return join(folder, 'trace.ndjson');
 }
 
-/** The lines below the header. */
+/** Reads a saved history, without its header line. */
 function historyOf(folder: string): HistoryLine[] {
   const file = join(folder, 'history.jsonl');
   const [, ...lines] = readText(file).split('\n');

@@ -10,7 +10,7 @@ import { ExitCode, worstExitCode } from '../../report/exit-code.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-/** Which seeds a sweep runs: a list, or as many as fit into a time. */
+/** The options that select the seeds of a sweep, as a range or as a time limit. */
 export interface SeedOptions {
   readonly seeds?: string | undefined;
   readonly count?: string | undefined;
@@ -18,11 +18,12 @@ export interface SeedOptions {
   readonly fresh?: boolean | undefined;
 }
 
-/** The seeds of a sweep. Without any option: 1..100. */
+/** Returns the seed range of a sweep. Default: 1..100. */
 export function seedRange(options: SeedOptions): SeedRange {
   const prefix = options.fresh === true ? `${randomSeed()}/` : '';
   if (options.seeds !== undefined) {
-    if (options.count !== undefined) throw new UsageError('--seeds and --count exclude each other');
+    if (options.count !== undefined)
+      throw new UsageError('--seeds cannot be combined with --count');
     const range = parseRange(options.seeds);
     return { ...range, prefix: prefix + range.prefix };
   }
@@ -83,28 +84,32 @@ function parseRange(text: string): SeedRange {
   }
 }
 
-/** @throws UsageError if it is no whole number from 1, or larger than anybody means */
+/**
+ * Parses a positive integer option.
+ * @throws UsageError if it is invalid or implausibly large
+ */
 export function parseCount(option: string, text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
-    throw new UsageError(`${option}: expected a whole number from 1, not "${text}"`);
+    throw new UsageError(`${option}: expected a positive integer, not "${text}"`);
   }
   if (value <= MOST_SEEDS) return value;
-  throw new UsageError(`${option}: ${text} is more than ${MOST_SEEDS}`);
+  throw new UsageError(`${option}: ${text} is too large; the maximum is ${MOST_SEEDS}`);
 }
 
-/** `60s`, `5m`, `500ms` to ms. */
+/** Parses a duration such as `60s`, `5m` or `500ms` to ms. */
 export function parseDuration(text: string, option: string = '--duration'): number {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text);
   if (match === null) {
     throw new UsageError(`${option}: expected 500ms, 60s, 5m or 1h, not "${text}"`);
   }
-  if (Number(match[1]) === 0) throw new UsageError(`${option}: nothing fits into ${text}`);
+  if (Number(match[1]) === 0)
+    throw new UsageError(`${option}: expected a duration above zero, not "${text}"`);
   const unit = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }[match[2] as 'ms' | 's' | 'm' | 'h'];
   return Number(match[1]) * unit;
 }
 
-/** A seed nobody has used: for `--seed random` and `--fresh`, which print it. */
+/** Returns a new random seed, for `--seed random` and `--fresh`. */
 export function randomSeed(): string {
   return randomBytes(4).toString('hex');
 }

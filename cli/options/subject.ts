@@ -16,26 +16,26 @@ import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
 
-/** Where the plan of a run comes from, as the user said it. */
+/** The options of a command that takes one run as its argument. */
 export interface SubjectOptions extends TargetOptions, EachSeedOptions {}
 
-/** What is to be run, and what is known of it. */
+/** The run that a command's argument refers to, with anything that was saved about it. */
 export interface Subject {
   readonly scenario: string;
-  /** The choices to open it with: the code that the plan was run with, unless told otherwise. */
+  /** The options to open the scenario with. They include the plan's code, unless overridden. */
   readonly choices: TargetOptions;
   readonly isOtherCode: boolean;
   readonly job: Job;
-  /** The file of the plan. */
+  /** Path of the plan file, if the run comes from one. */
   readonly file?: string | undefined;
   readonly recorded?: Recording | undefined;
-  /** If it is a regression. */
+  /** The expected failure, if the file is a regression. */
   readonly expected?: ExpectedFailure | undefined;
 }
 
 type StoredResult = RunResult & { readonly planHash: string };
 
-/** What was stored beside a plan: the digest it had, under which version and code. */
+/** The digest of a saved run, and the version and code that produced it. */
 export interface Recording {
   readonly digest: string;
   readonly faultlab: string;
@@ -44,7 +44,7 @@ export interface Recording {
 }
 
 /**
- * A plan file, a regression, a folder of results, or a scenario with a seed.
+ * Resolves a command's argument: a plan file, a regression, a saved run's folder, or a scenario.
  * @throws UsageError, FileError
  */
 export function subject(what: string, options: SubjectOptions): Subject {
@@ -54,19 +54,22 @@ export function subject(what: string, options: SubjectOptions): Subject {
   // A bare word such as `raft` is a scenario name, even if a folder happens to have that name.
   const file = isFolder && (existsSync(planFile) || !/^\w[\w-]*$/.test(what)) ? planFile : what;
   if (!/\.json$/i.test(file)) {
-    // What begins like a path and is none was meant as one.
+    // An argument that starts like a path is a mistyped path, not a scenario name.
     if (/^(\.|\/|~)/.test(what) && !existsSync(what)) {
       throw new UsageError(`${what}: no such file or folder`);
     }
     const { seed = '1' } = options;
-    if (seed === '') throw new UsageError('--seed: expected some text or a number');
+    if (seed === '') throw new UsageError('--seed is empty; give a number or a string');
     const job: Job = { from: { seed }, isTraced: true };
     return { scenario: what, choices: options, isOtherCode, job };
   }
   const unfit = [...worldChoices, 'set', 'input', 'faults', 'seeds', 'count', 'seed'] as const;
   const given = unfit.find((name) => options[name] !== undefined);
   if (given !== undefined) {
-    throw new UsageError(`--${given} does not go with a plan: a plan holds all of that itself`);
+    throw new UsageError(
+      `--${given} cannot be used with a plan, because the plan already fixes the seed and ` +
+        'all settings',
+    );
   }
   const text = readText(file);
   const { plan, expected } = parsePlanOrRegression(text, file);
@@ -79,7 +82,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
     isOtherCode,
     job: { from: { plan, file }, isTraced: true },
     file,
-    // A regression says itself what it comes to.
+    // A regression holds its own expected failure, so ignore any result.json next to it.
     recorded:
       expected === undefined && existsSync(resultFile)
         ? recordingOf(resultFile, plan, planHash(JSON.parse(text)))
@@ -89,8 +92,8 @@ export function subject(what: string, options: SubjectOptions): Subject {
 }
 
 /**
- * A file that a plan names by its whole path. On another machine, the project lies elsewhere: of
- * the ends of the path, the longest that is a file from here on.
+ * Locates a file that a plan names by absolute path. If the project has moved, this returns the
+ * longest suffix of the path that exists relative to the working directory.
  */
 function foundHere(path: string): string {
   if (existsSync(path)) return path;
@@ -99,7 +102,10 @@ function foundHere(path: string): string {
   return ends.find((end) => existsSync(end)) ?? path;
 }
 
-/** What does not fit the scenario is known only in the run; the file is what the user can mend. */
+/**
+ * Returns an error handler that adds the plan file's name to usage errors that arise during the
+ * run.
+ */
 export function blaming(file: string | undefined): (error: unknown) => never {
   return (error) => {
     if (file !== undefined && error instanceof Error && isUsage(error)) {
@@ -109,7 +115,7 @@ export function blaming(file: string | undefined): (error: unknown) => never {
   };
 }
 
-/** Nothing if the result beside a plan is not that of this plan, as it stands now. */
+/** Reads the result next to a plan. Returns undefined if the plan has been edited since. */
 function recordingOf(resultFile: string, plan: Plan, hash: string): Recording | undefined {
   const result = (parseJson(readText(resultFile), resultFile) ?? {}) as Partial<StoredResult>;
   const { digest, planHash: hashThen = hash } = result;

@@ -1,37 +1,37 @@
 import { Command, Option } from 'commander';
 import { schedules, type WorldChoices } from '../../harness/define/world-choices.ts';
 
-/** The options that say whose code runs. */
+/** The options that select the code under test. */
 export interface CodeOptions {
   readonly impl?: string | undefined;
   readonly specimen?: string | undefined;
 }
 
 /**
- * The options that say what runs, besides the seed. What they mean is in `target-spec.ts`: that
- * loads the readers of plans, which a command that runs nothing should not wait for.
+ * The options that define a run, other than the seed. `target-spec.ts` interprets them. It is a
+ * separate file because it imports the plan parsers, which would slow down other commands.
  */
 export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions {
   readonly set?: readonly string[] | undefined;
   readonly faults?: string | undefined;
   readonly strict?: boolean | undefined;
-  /** Files for a job to read, as patterns; see `input-files.ts`. */
+  /** Glob patterns of a job's input files; see `input-files.ts`. */
   readonly input?: readonly string[] | undefined;
 }
 
-/** Systems of the user's, whose names the command is to know. */
+/** The option that loads the user's own packs. */
 export interface PackOptions {
-  /** Files, or packages. */
+  /** Paths of files, or names of packages. */
   readonly pack?: readonly string[] | undefined;
 }
 
-/** Add {@link PackOptions} to a command. */
+/** Adds {@link PackOptions} to a command. */
 export function withPacks(command: Command): Command {
   const what = 'load your own scenarios and bugs from a file or package (repeatable)';
   return command.option('--pack <file>', what, collect);
 }
 
-/** For options that may be given several times. */
+/** Collects the values of a repeatable option into an array. */
 export function collect(value: string, before: string[] = []): string[] {
   return [...before, value];
 }
@@ -70,7 +70,7 @@ export function withTargetOptions(command: Command): Command {
     .option('--faults <file|none>', 'replace the random faults with those in a JSON file, or none');
 }
 
-/** The options that words of the command mean, as a sweep keeps them. */
+/** Parses the command-line arguments that a sweep header stores. */
 export function optionsOfWords(words: readonly string[]): TargetOptions {
   const command = withTargetOptions(new Command()).option('--input <files>', '', collect);
   return command.exitOverride().parse(words, { from: 'user' }).opts<TargetOptions>();

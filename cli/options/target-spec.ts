@@ -11,11 +11,13 @@ import { UsageError } from '../terminal/errors.ts';
 import { inputFiles } from './input-files.ts';
 import type { TargetOptions } from './target-options.ts';
 
-/** What the options ask for. */
+/** Converts command-line options to a {@link TargetSpec}. */
 export function targetSpec(scenario: string, options: TargetOptions): TargetSpec {
   const { set = [], faults, impl, specimen, strict, input } = options;
   if (impl !== undefined && specimen !== undefined) {
-    throw new UsageError('--impl and --bug exclude each other');
+    throw new UsageError(
+      '--impl cannot be combined with --bug, which modifies the reference implementation',
+    );
   }
   const files = input === undefined ? [] : [['input', inputFiles(input)] as const];
   const params = Object.fromEntries([...set.map(parsePair), ...files]) as JsonObject;
@@ -33,7 +35,7 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
   };
 }
 
-/** What a plan keeps of the code it was run with. */
+/** Returns the description of the code that is saved in a plan. */
 export function planCode({ scenario, packs, impl, specimen }: TargetSpec, hash?: string): PlanCode {
   const scenarioFile = /\.[cm]?[jt]s$/i.test(scenario) ? userFile(scenario) : undefined;
   const own = packs === undefined ? {} : { packs: packs.map((name) => fileOr(name)) };
@@ -46,7 +48,7 @@ export function planCode({ scenario, packs, impl, specimen }: TargetSpec, hash?:
   };
 }
 
-/** From anywhere: a file by its whole path, a package by its name. */
+/** Returns a file's absolute path, or a package's name unchanged. */
 function fileOr(name: string): string {
   return existsSync(name) ? resolve(name) : name;
 }
@@ -57,7 +59,7 @@ function parsePair(pair: string): [string, Json] {
   return [pair.slice(0, at), parseValue(pair.slice(at + 1))];
 }
 
-/** Numbers, booleans and JSON as such; anything else is text. */
+/** Parses a value as JSON, or returns it as a string if it is not JSON. */
 function parseValue(text: string): Json {
   try {
     return JSON.parse(text) as Json;

@@ -7,7 +7,7 @@ import { jsonReporter } from './json.ts';
 import { junitReporter } from './junit.ts';
 import { together, type Reporter } from './reporter.ts';
 
-/** Those that print, of which there can be one. */
+/** The reporters that print to stdout. Only one can be active. */
 const PRINTING: Readonly<Record<string, () => Reporter>> = {
   default: defaultReporter,
   dot: dotReporter,
@@ -15,7 +15,7 @@ const PRINTING: Readonly<Record<string, () => Reporter>> = {
   github: githubReporter,
 };
 
-/** Those that write a file. */
+/** The reporters that write a file. */
 const WRITING: Readonly<Record<string, (file: string) => Reporter>> = {
   junit: junitReporter,
   html: htmlReporter,
@@ -27,8 +27,7 @@ export interface ReporterOptions {
 }
 
 /**
- * The reporters that were asked for: `dot`, `junit=FILE`. Those that write files come beside one
- * that prints.
+ * Combines the requested reporters: one that prints, and any number that write files.
  * @throws UsageError
  */
 export function reporterOf({ reporter: words = [], json = false }: ReporterOptions): Reporter {
@@ -36,7 +35,10 @@ export function reporterOf({ reporter: words = [], json = false }: ReporterOptio
   const printing = all.filter((word) => !word.includes('=')).map(printer);
   const writing = all.filter((word) => word.includes('=')).map(writer);
   if (printing.length > 1) {
-    throw new UsageError('--reporter: one that prints; others write files, as in junit=FILE');
+    throw new UsageError(
+      '--reporter: only one reporter can print, but got ' +
+        `${all.filter((word) => !word.includes('=')).join(' and ')}`,
+    );
   }
   return together([...(printing.length === 0 ? [defaultReporter()] : printing), ...writing]);
 }
@@ -45,7 +47,7 @@ function printer(name: string): Reporter {
   const make = Object.hasOwn(PRINTING, name) ? PRINTING[name] : undefined;
   if (make !== undefined) return make();
   if (Object.hasOwn(WRITING, name)) {
-    throw new UsageError(`--reporter ${name}: name its file: ${name}=FILE`);
+    throw new UsageError(`--reporter ${name} needs a file: ${name}=FILE`);
   }
   throw unknown(name);
 }
@@ -55,14 +57,16 @@ function writer(word: string): Reporter {
   const [name, file] = [word.slice(0, at), word.slice(at + 1)];
   const make = Object.hasOwn(WRITING, name) ? WRITING[name] : undefined;
   if (make === undefined && Object.hasOwn(PRINTING, name)) {
-    throw new UsageError(`--reporter ${name}: it prints, and takes no file`);
+    throw new UsageError(`--reporter ${name} prints to standard output and takes no file`);
   }
   if (make === undefined) throw unknown(name);
-  if (file === '') throw new UsageError(`--reporter ${name}: name its file: ${name}=FILE`);
+  if (file === '') throw new UsageError(`--reporter ${name} needs a file: ${name}=FILE`);
   return make(file);
 }
 
 function unknown(name: string): UsageError {
   const known = [...Object.keys(PRINTING), ...Object.keys(WRITING).map((one) => `${one}=FILE`)];
-  return new UsageError(`--reporter: there is no ${name}; there are ${known.join(', ')}`);
+  return new UsageError(
+    `--reporter: unknown reporter "${name}"; choose one of ${known.join(', ')}`,
+  );
 }

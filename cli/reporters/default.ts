@@ -3,10 +3,10 @@ import { sweepBlock } from '../../report/text/run.ts';
 import { print, StatusLine, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
-/** A range longer than this is one without an end: `--duration` says when it is over. */
+/** A range with this many seeds comes from `--duration`, so no remaining time is estimated. */
 const ENDLESS = 10_000_000;
 
-/** While it goes on a line that is written over, on a terminal; then a block of text. */
+/** Shows a progress line on a terminal, and prints a summary when each sweep ends. */
 export function defaultReporter(): Reporter {
   const status = new StatusLine();
   let name = '';
@@ -40,7 +40,7 @@ export function defaultReporter(): Reporter {
   };
 }
 
-/** An estimate, with no more digits than it deserves. */
+/** Formats an estimated time in whole seconds or minutes. */
 function roughly(ms: number): string {
   const seconds = Math.ceil(ms / 1000);
   return seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;

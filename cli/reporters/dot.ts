@@ -6,7 +6,7 @@ import { print, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
 const LETTERS: Readonly<Record<Verdict, string>> = {
-  // Where something else was expected.
+  // A pass is marked only if the scenario expected a failure.
   pass: 'P',
   violation: 'V',
   crash: 'C',
@@ -15,7 +15,7 @@ const LETTERS: Readonly<Record<Verdict, string>> = {
   nondeterministic: 'N',
 };
 
-/** A dot a seed, a letter where it did not end as expected; then a block of text. */
+/** Prints a dot per seed, or a letter if it did not end as expected, and then a summary. */
 export function dotReporter(): Reporter {
   const width = textWidth();
   let column = 0;

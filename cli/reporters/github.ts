@@ -7,14 +7,16 @@ import { sweepBlock } from '../../report/text/run.ts';
 import { print, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
-/** Annotations of a workflow of GitHub, and the summary of its job, if it has a file for one. */
+/**
+ * Prints GitHub Actions annotations, and writes the job summary if the workflow provides a file.
+ */
 export function githubReporter(): Reporter {
   const summaries: SweepSummary[] = [];
   const shown = new ShownAnnotations();
   return {
     end({ summary, folders }) {
       summaries.push(summary);
-      // What a run says must not be taken for a command of the workflow.
+      // Disable workflow commands meanwhile, so that output from a run cannot inject one.
       const token = randomBytes(8).toString('hex');
       print(`::stop-commands::${token}`);
       print(sweepBlock(summary, folders, textWidth()));

@@ -2,10 +2,10 @@ import { sweepsPage, type SlowRun, type SweepOnPage } from '../../report/page/sw
 import { prepareReport, writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
 
-/** So many of the slowest runs are shown. */
+/** Number of slowest runs to show. */
 const SLOWEST = 10;
 
-/** A page for all sweeps, written when they are over. */
+/** Writes one HTML page for all sweeps after the last one ends. */
 export function htmlReporter(file: string): Reporter {
   prepareReport(file);
   const sweeps: SweepOnPage[] = [];

@@ -1,7 +1,7 @@
 import { printJson } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
-/** A line of JSON a seed, and one for the summary. */
+/** Prints one line of JSON per seed, and one for the summary. */
 export function jsonReporter(): Reporter {
   return {
     result: (result) => printJson(result),

@@ -2,7 +2,7 @@ import { junitCase, junitFile, junitSuite, type JunitCase } from '../../report/e
 import { prepareReport, writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
 
-/** A file in JUnit's format, written when all sweeps are over. */
+/** Writes a JUnit XML file after the last sweep ends. */
 export function junitReporter(file: string): Reporter {
   prepareReport(file);
   const suites: string[] = [];

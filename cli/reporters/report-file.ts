@@ -6,13 +6,13 @@ import { orFileError } from '../../report/store/node-file-errors.ts';
 import { prepareFolder } from '../../report/store/node-output-folder.ts';
 
 /**
- * Make sure that a report can be written, before a sweep that may take long.
- * @throws FileError if it cannot
+ * Checks that a report can be written. Call it before a sweep that may take long.
+ * @throws FileError if it cannot be written
  */
 export function prepareReport(file: string): void {
   switch (whatIs(file)) {
     case 'folder':
-      throw new FileError(file, 'is a folder: name a file in it');
+      throw new FileError(file, 'is a folder; give a file name');
     case 'file':
       return prepareFolder(dirname(file));
     case 'device':
@@ -20,12 +20,12 @@ export function prepareReport(file: string): void {
 }
 
 /**
- * Write a report, whole or not at all: one of an earlier sweep is better than half a new one.
+ * Writes a report atomically, so that a failed write leaves the previous report intact.
  * @throws FileError
  */
 export function writeReport(file: string, text: string): void {
   orFileError(file, () => {
-    // Nothing can take the place of /dev/stdout.
+    // A device such as /dev/stdout cannot be replaced by a rename, so write to it directly.
     if (whatIs(file) === 'device') return writeFileSync(file, text);
     makeFolder(dirname(file));
     const next = `${file}-${process.pid}`;
@@ -38,7 +38,7 @@ export function writeReport(file: string, text: string): void {
   });
 }
 
-/** What is there, or would be. */
+/** Returns the type of a path. A path that does not exist counts as a file. */
 function whatIs(file: string): 'file' | 'folder' | 'device' {
   const there = orFileError(file, () => statSync(file, { throwIfNoEntry: false }));
   if (there === undefined || there.isFile()) return 'file';

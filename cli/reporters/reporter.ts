@@ -2,26 +2,26 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import type { EndedSweep } from '../../report/sweep/ended-sweep.ts';
 
-/** How far a sweep is. */
+/** The progress of a sweep. */
 export interface Progress {
   readonly done: number;
   readonly failures: number;
 }
 
-/** Tells of sweeps, one after the other, while they go on or when they are over. */
+/** Receives the results of one or more sweeps, in order. */
 export interface Reporter {
-  /** @param count how many seeds there are to be */
+  /** Called when a sweep starts. `count` is the number of seeds that it will run. */
   begin?(header: SweepHeader, count: number): void;
-  /** So many results were those of an earlier sweep; what follows is run now. */
+  /** Called before new runs start. `done` results so far came from a resumed sweep. */
   goOn?(done: number): void;
-  /** The next result, in the order of the seeds. */
+  /** Called with each result, in seed order. */
   result?(result: RunResult, progress: Progress): void;
   end?(sweep: EndedSweep): void;
-  /** All sweeps are over. */
+  /** Called after the last sweep. */
   close?(): void;
 }
 
-/** Several reporters as one. */
+/** Combines several reporters into one. */
 export function together(reporters: readonly Reporter[]): Reporter {
   return {
     begin: (header, count) => reporters.forEach((one) => one.begin?.(header, count)),

@@ -6,7 +6,7 @@ import { SweepTally } from '../../report/sweep/tally.ts';
 import type { EndedSweep } from '../../report/sweep/ended-sweep.ts';
 import type { Reporter } from './reporter.ts';
 
-/** Sums a sweep up and tells of it, whether it goes on now or was kept. */
+/** Summarizes a running or saved sweep, and forwards its results to a reporter. */
 export class Telling {
   done = 0;
   failures = 0;
@@ -14,7 +14,7 @@ export class Telling {
   private readonly reporter: Reporter;
   private readonly tally: SweepTally;
 
-  /** @param count how many seeds there are to be */
+  /** @param count the number of seeds that the sweep will have */
   constructor(
     header: SweepHeader,
     reporter: Reporter,
@@ -26,7 +26,7 @@ export class Telling {
     reporter.begin?.(header, count);
   }
 
-  /** The next result, in the order of the seeds. */
+  /** Adds a result. Results must be added in seed order. */
   add(result: RunResult): void {
     this.tally.add(result);
     this.done++;
@@ -34,12 +34,12 @@ export class Telling {
     this.reporter.result?.(result, { done: this.done, failures: this.failures });
   }
 
-  /** What was added so far was done by an earlier sweep. */
+  /** Notifies the reporter that the results so far came from a resumed sweep. */
   goOn(): void {
     this.reporter.goOn?.(this.done);
   }
 
-  /** What it has come to so far. */
+  /** Returns the summary of the results so far. */
   summary(isInterrupted: boolean): SweepSummary {
     const { options } = this.header;
     const at = options.findIndex((word) => word === '--bug' || word === '--specimen');

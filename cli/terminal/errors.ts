@@ -1,6 +1,6 @@
 import { ExitCode } from '../../report/exit-code.ts';
 
-/** The user asked for something that cannot be. Exit code 64. */
+/** Thrown for invalid command-line input. The exit code is 64. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);
@@ -9,8 +9,8 @@ export class UsageError extends Error {
 }
 
 /**
- * Errors that are the user's to mend, by name: they may come from another thread, where only the
- * name survives.
+ * The errors that are caused by the user's input. They are matched by name, because an error from a
+ * worker thread loses its class.
  */
 const USAGE: ReadonlySet<string> = new Set([
   'UsageError',

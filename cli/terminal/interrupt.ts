@@ -1,6 +1,6 @@
 /**
- * Ctrl-C. The first one asks what runs to stop: what was done is written and shown, and the process
- * exits with 130. A second one ends the process at once.
+ * Returns a signal that the first Ctrl-C aborts. The command then saves and prints its results so
+ * far, and exits with 130. A second Ctrl-C exits immediately.
  */
 export function onInterrupt(): AbortSignal {
   const controller = new AbortController();

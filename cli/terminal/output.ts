@@ -1,6 +1,6 @@
 import { toJson } from '../../report/export/json.ts';
 
-/** stdout carries data, stderr progress. */
+/** Prints a line of results to stdout. Progress and warnings go to stderr instead. */
 export function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
@@ -9,26 +9,25 @@ export function printJson(value: unknown): void {
   process.stdout.write(`${toJson(value)}\n`);
 }
 
-/** Width that text is broken to: that of the terminal, but no wider than one reads with ease. */
+/** Returns the width for wrapping prose: the terminal's width, but at most 100 columns. */
 export function textWidth(): number {
   return Math.min(process.stdout.columns ?? 100, 100);
 }
 
 /**
- * Width that a trace is laid out for: that of the terminal; where there is none, what the shell
- * says (COLUMNS), or 100.
+ * Returns the width for traces and tables: the terminal's width, or else `$COLUMNS`, or else 100.
  */
 export function pageWidth(): number {
-  const said = process.stdout.columns ?? Number(process.env['COLUMNS'] ?? 100);
-  return Number.isInteger(said) && said > 0 ? Math.min(Math.max(said, 60), 240) : 100;
+  const columns = process.stdout.columns ?? Number(process.env['COLUMNS'] ?? 100);
+  return Number.isInteger(columns) && columns > 0 ? Math.min(Math.max(columns, 60), 240) : 100;
 }
 
-/** A line on a terminal that is written over and over. Nothing where stderr is no terminal. */
+/** A progress line on stderr that is overwritten in place. Silent if stderr is not a terminal. */
 export class StatusLine {
   private readonly isOn = process.stderr.isTTY;
   private lastMs = 0;
 
-  /** At most ten times a second: a terminal is slower than a run. */
+  /** Updates the line at most ten times per second, because a terminal is slower than a run. */
   show(text: string): void {
     if (!this.isOn || performance.now() - this.lastMs < 100) return;
     this.lastMs = performance.now();

@@ -1,15 +1,15 @@
 import { deflateRawSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
 
-/** Something to pack: a file, unless it says otherwise. */
+/** An entry of a test archive. It is a file unless `kind` says otherwise. */
 export interface Packed {
   readonly name: string;
   readonly kind?: 'file' | 'folder' | 'link';
-  /** What is in a file, or where a link leads. */
+  /** The content of a file, or the target of a link. */
   readonly text?: string;
 }
 
-/** As zip on a Mac or on Linux writes it: with the modes of Unix. */
+/** Builds a zip archive with Unix file modes, as `zip` does on macOS and Linux. */
 export function zipOf(files: readonly Packed[]): Buffer {
   const parts: Buffer[] = [];
   const directory: Buffer[] = [];
@@ -40,7 +40,7 @@ export function zipOf(files: readonly Packed[]): Buffer {
   return Buffer.concat([...parts, ...directory, end]);
 }
 
-/** As tar writes it. */
+/** Builds a tar archive. */
 export async function tarOf(files: readonly Packed[]): Promise<Uint8Array> {
   const types = { file: 'file', folder: 'directory', link: 'symlink' } as const;
   const entries = files.map(({ name, kind = 'file', text = '' }) => {

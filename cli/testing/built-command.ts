@@ -1,4 +1,4 @@
-/** The command as it is built, for end-to-end tests: run, and heard to its end. */
+/** Runs the built command for end-to-end tests and captures its output. */
 import { fork, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -7,10 +7,12 @@ export const MAIN: string = fileURLToPath(new URL('../../dist/cli/main.js', impo
 
 export const EXAMPLES: string = fileURLToPath(new URL('../../examples/', import.meta.url));
 
-/** Environment for code that hangs: its runs end sooner. The limit counts processor time. */
+/**
+ * An environment with a short hang limit, for tests of code that hangs. The limit counts CPU time.
+ */
 export const SHORT_HANG: NodeJS.ProcessEnv = { FAULTLAB_HANG_MS: '300' };
 
-/** What became of a command. */
+/** The exit code and output of a command. */
 export interface Outcome {
   readonly code: number | null;
   readonly out: string;
@@ -20,14 +22,14 @@ export interface Outcome {
 export interface StartOptions {
   readonly cwd: string;
   readonly env?: NodeJS.ProcessEnv;
-  /** What it finds on its standard input. Default: nothing. */
+  /** The content of standard input. Default: empty. */
   readonly input?: string;
 }
 
 const wordsOf = (line: string | readonly string[]): readonly string[] =>
   typeof line === 'string' ? line.split(' ') : line;
 
-/** No colours, no particular width. */
+/** Returns an environment without colours or a terminal width. */
 const plainEnv = (): NodeJS.ProcessEnv => ({
   ...process.env,
   FORCE_COLOR: '',
@@ -36,8 +38,8 @@ const plainEnv = (): NodeJS.ProcessEnv => ({
 });
 
 /**
- * Start the command in a process of its own: for signals, colours, and whatever else belongs to a
- * process. All others {@link run} it, which takes a fraction of the time.
+ * Starts the command in its own process. Use it to test signals, colours and other per-process
+ * behaviour. Otherwise use {@link run}, which is much faster.
  */
 export function start(
   line: string | readonly string[],
@@ -50,7 +52,7 @@ export function start(
   let [out, err] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
   child.stderr.setEncoding('utf8').on('data', (text: string) => (err += text));
-  // A command that does not read its input may be gone before it is written.
+  // Ignore write errors, because a command that does not read its input may already have exited.
   child.stdin.on('error', () => {});
   child.stdin.end(input);
   const done = new Promise<Outcome>((resolve, reject) => {
@@ -63,7 +65,7 @@ export function start(
 let host: ChildProcess | undefined;
 let last: Promise<unknown> = Promise.resolve();
 
-/** Run the command in the process that the tests of this thread share, one call at a time. */
+/** Runs the command in a process that this thread's tests share, one call at a time. */
 export function run(
   line: string | readonly string[],
   { cwd, env = {}, input = '' }: StartOptions,
@@ -79,7 +81,7 @@ async function callHost(call: object): Promise<Outcome> {
       env: plainEnv(),
       execArgv: [],
     });
-    // It ends with this thread, and does not keep it.
+    // Do not let the host process keep this thread alive.
     host.unref();
     host.channel?.unref();
   }

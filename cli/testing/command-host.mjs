@@ -1,5 +1,5 @@
-// Runs the built command for tests, one call after the other in one process: the start of a process
-// costs more than most commands. A message is a call; the answer is what became of it.
+// Runs the built command for tests, many times in one process, because starting a process takes
+// longer than most commands. Each message is a call, and the reply has its exit code and output.
 
 import { createRequire } from 'node:module';
 import { Readable } from 'node:stream';
@@ -28,7 +28,7 @@ async function answer({ words, cwd, env, input }) {
   process.send({ code: process.exitCode ?? 0, out, err });
 }
 
-/** Keeps what is written to a stream from here on. */
+/** Captures everything that is written to a stream from now on. */
 function capture(stream) {
   const texts = [];
   stream.write = (text, encoding, done = encoding) => {

@@ -10,18 +10,18 @@ import type { Phases } from './phases.ts';
 import type { ClientPlan, Decisions } from './plan.ts';
 import type { DrawStream } from './scenario.ts';
 
-/** Profiles of a world, by name; each run is in one of each. */
+/** Names of the profiles that a run may use. Each run draws one from each list. */
 export interface Worlds {
   readonly profiles: readonly string[];
-  /** Default: perfect ones. */
+  /** Disk profiles. Default: `perfect`. */
   readonly disks?: readonly string[] | undefined;
-  /** Default: perfect ones. */
+  /** Clock profiles. Default: `perfect`. */
   readonly clocks?: readonly string[] | undefined;
-  /** Default: work takes no time. */
+  /** Hardware profiles. Default: `ideal`, in which work takes no time. */
   readonly hardware?: readonly string[] | undefined;
 }
 
-/** Draw a world, each part of it from a stream of its own. */
+/** Draws the profiles and the event order of a run, each from its own random stream. */
 export function drawWorld(
   stream: DrawStream,
   { profiles, disks = ['perfect'], clocks = ['perfect'], hardware = ['ideal'] }: Worlds,
@@ -36,17 +36,17 @@ export function drawWorld(
 }
 
 /**
- * What may go wrong with a cluster: data from which {@link drawChaos} draws a run. Each kind takes
- * part in half of the runs.
+ * Describes the faults that {@link drawChaos} may inject into a cluster. Each kind of fault is
+ * enabled in half of the runs.
  */
 export interface Chaos extends Omit<SwarmOptions, keyof Window | 'clients' | 'kinds'> {
-  /** Clients and others that meet faults of the network, pauses and wrong clocks. Default: none. */
+  /** Non-server nodes that suffer network faults, pauses and clock faults. Default: none. */
   readonly clients?: readonly string[] | undefined;
-  /** Default: {@link replicatedKinds}. */
+  /** The kinds of fault to inject. Default: {@link replicatedKinds}. */
   readonly kinds?: Kinds | undefined;
 }
 
-/** What servers should bear that go on running, and how often in a run at most. */
+/** Fault kinds for servers that never crash, with the maximum number of each kind per run. */
 export const lastingKinds: Kinds = {
   pause: 3,
   slow: 1,
@@ -69,7 +69,7 @@ export const lastingKinds: Kinds = {
   clock: 3,
 };
 
-/** The same for servers that keep copies of their data, and may crash. */
+/** Fault kinds for replicated servers: {@link lastingKinds} plus crashes and restarts. */
 export const replicatedKinds: Kinds = {
   crash: 6,
   'crash-all': 1,
@@ -78,27 +78,30 @@ export const replicatedKinds: Kinds = {
   ...lastingKinds,
 };
 
-/** The time in which faults begin. */
+/** Returns the time window in which faults may start. */
 export function chaosWindow({ warmUpMs, chaosMs }: Pick<Phases, 'warmUpMs' | 'chaosMs'>): Window {
   return { fromMs: warmUpMs, untilMs: warmUpMs + chaosMs };
 }
 
-/** Nodes that play one of these parts, another one each time: see {@link Scenario.selectors}. */
+/**
+ * Returns a fault target that picks one of the named roles per fault. Roles are defined in {@link
+ * Scenario.selectors}.
+ */
 export function roles(...names: readonly string[]): AimedFaults['node'] {
   return { oneOf: names.map((select) => ({ select })) };
 }
 
-/** Everything that {@link planChaos} draws. */
+/** Options of {@link planChaos}. */
 export interface ChaosPlan extends Worlds, Omit<Chaos, 'clients'> {
   readonly clients: readonly ClientPlan[];
-  /** Others that meet what clients meet. Default: none. */
+  /** Additional nodes that suffer the same faults as the clients. Default: none. */
   readonly others?: readonly string[] | undefined;
-  /** Faults that were drawn already, and come on top. Default: none. */
+  /** Faults to inject in addition to the random ones. Default: none. */
   readonly faults?: readonly FaultAction[] | undefined;
 }
 
 /**
- * Draw the plan of a run in which everything may go wrong: its world, and its faults.
+ * Draws the plan of a chaos run: its profiles, its event order and its faults.
  *
  * @example
  * plan: (stream, params) =>
@@ -130,8 +133,8 @@ export function planChaos(
 }
 
 /**
- * Draw the faults of a run: some kinds out of many, and what is aimed at whoever plays a part. They
- * keep to the budget, unless safety alone is judged.
+ * Draws the faults of a run: a random subset of the fault kinds, plus the faults aimed at roles.
+ * The faults stay within the budget, unless `safetyOnly` is set.
  */
 export function drawChaos(
   stream: DrawStream,

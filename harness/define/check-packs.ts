@@ -56,45 +56,44 @@ const VIEW_BY_KIND: Readonly<Record<string, Needed>> = {
 };
 
 /**
- * Refuse packs with an entry that lacks a field, or with two entries of one name: nobody could say
- * later why a run fails, or which of the two was run.
+ * Validates packs. Every entry must have its required fields and a unique name.
  * @throws PackError that names the file, the entry and the field
  */
 export function checkPacks(packs: readonly Pack[]): void {
-  const names = new Names();
+  const names = new UniqueNames();
   for (const [i, pack] of packs.entries()) {
     const file = pack.file ?? `pack ${pack.name ?? i + 1}`;
-    need(file, 'the pack', pack, PACK);
+    requireFields(file, 'the pack', pack, PACK);
     if (pack.scenarios.length === 0) throw new PackError(file, 'the pack: "scenarios" is empty');
     for (const [n, scenario] of pack.scenarios.entries()) {
       const what = `scenario ${scenario.name ?? n + 1}`;
-      need(file, what, scenario, SCENARIO);
-      refuse(file, what, partProblem(scenario));
+      requireFields(file, what, scenario, SCENARIO);
+      throwIfProblem(file, what, partProblem(scenario));
       names.add(file, 'scenarios', scenario.name);
       if (scenario.test !== undefined) names.add(file, 'scenarios', scenario.test);
     }
     for (const [n, specimen] of pack.specimens.entries()) {
-      need(file, `specimen ${specimen.id ?? n + 1}`, specimen, SPECIMEN);
+      requireFields(file, `bug ${specimen.id ?? n + 1}`, specimen, SPECIMEN);
       names.add(file, 'specimens', specimen.id);
-      checkPlace(file, specimen, pack);
+      checkBug(file, specimen, pack);
     }
     for (const [n, view] of (pack.views ?? []).entries()) {
       const what = `view ${'title' in view ? view.title : n + 1}`;
-      need(file, what, view, VIEW);
+      requireFields(file, what, view, VIEW);
       const ofKind = VIEW_BY_KIND[view.kind];
-      if (ofKind === undefined) throw new PackError(file, `${what}: no kind "${view.kind}"`);
-      need(file, what, view, ofKind);
+      if (ofKind === undefined) throw new PackError(file, `${what}: unknown kind "${view.kind}"`);
+      requireFields(file, what, view, ofKind);
       if ('name' in view) names.add(file, `views of ${pack.name}`, view.name);
     }
     for (const [n, lesson] of (pack.lessons ?? []).entries()) {
       const what = `lesson ${lesson.name ?? n + 1}`;
-      need(file, what, lesson, LESSON);
+      requireFields(file, what, lesson, LESSON);
       for (const [i, step] of lesson.steps.entries())
-        need(file, `${what}, step ${i + 1}`, step, STEP);
+        requireFields(file, `${what}, step ${i + 1}`, step, STEP);
       names.add(file, 'lessons', lesson.name);
     }
     for (const [n, figure] of (pack.figures ?? []).entries()) {
-      need(file, `figure ${figure.name ?? n + 1}`, figure, FIGURE);
+      requireFields(file, `figure ${figure.name ?? n + 1}`, figure, FIGURE);
       names.add(file, `figures of ${pack.name}`, figure.name);
       checkFigure(file, figure, pack);
     }
@@ -102,49 +101,52 @@ export function checkPacks(packs: readonly Pack[]): void {
   }
 }
 
-/** A figure has runs, and something beside which they are put. */
+/** Checks that a figure refers to an existing scenario and parameters, and has reference values. */
 function checkFigure(file: string, { name, scenario, vary, curves }: Figure, pack: Pack): void {
   const { params } = scenarioOf(file, `figure ${name}: "scenario"`, scenario, pack);
   const known = Object.keys(params.shape);
-  refuse(file, `figure ${name}: "vary"`, strangerIn(vary ? [vary] : [], known, scenario));
+  throwIfProblem(file, `figure ${name}: "vary"`, strangerIn(vary ? [vary] : [], known, scenario));
   if (curves.length === 0) throw new PackError(file, `figure ${name}: "curves" is empty`);
   for (const [n, curve] of curves.entries()) {
     const what = `figure ${name}: curve ${curve.name ?? n + 1}`;
-    need(file, what, curve, CURVE);
+    requireFields(file, what, curve, CURVE);
     const { set, points, judged = [] } = curve;
-    if (points.length === 0) refuse(file, what, '"points" is empty: give the values of the paper');
-    refuse(file, `${what}: "set"`, strangerIn(Object.keys(set), known, scenario));
+    if (points.length === 0)
+      throwIfProblem(file, what, '"points" is empty: add the values from the paper');
+    throwIfProblem(file, `${what}: "set"`, strangerIn(Object.keys(set), known, scenario));
     const xs = points.map(([x]) => String(x));
-    refuse(file, `${what}: "judged"`, strangerIn(judged.map(String), xs, '"points"'));
+    throwIfProblem(file, `${what}: "judged"`, strangerIn(judged.map(String), xs, '"points"'));
   }
 }
 
 function scenarioOf(file: string, what: string, name: string, { scenarios }: Pack): Scenario {
   const found = scenarios.find((one) => one.name === name);
   if (found !== undefined) return found;
-  const there = scenarios.map((one) => one.name).join(', ');
-  throw new PackError(file, `${what}: no "${name}"; there are ${there}`);
+  const known = scenarios.map((one) => one.name).join(', ');
+  throw new PackError(file, `${what}: unknown scenario "${name}"; choose one of ${known}`);
 }
 
-/** A known bug shows in scenarios of its pack, and replaces layers that they have. */
-function checkPlace(file: string, { id, scenarios, layers = {} }: Specimen, pack: Pack): void {
+/**
+ * Checks that a known bug names scenarios of its own pack and replaces only layers that they have.
+ */
+function checkBug(file: string, { id, scenarios, layers = {} }: Specimen, pack: Pack): void {
   for (const name of scenarios) {
-    const scenario = scenarioOf(file, `specimen ${id}: "scenarios"`, name, pack);
-    const odd = strangerIn(Object.keys(layers), Object.keys(scenario.layers), name);
-    refuse(file, `specimen ${id}: "layers"`, odd);
+    const scenario = scenarioOf(file, `bug ${id}: "scenarios"`, name, pack);
+    const problem = strangerIn(Object.keys(layers), Object.keys(scenario.layers), name);
+    throwIfProblem(file, `bug ${id}: "layers"`, problem);
   }
 }
 
-function need(file: string, what: string, entry: object, needed: Needed): void {
-  refuse(file, what, fieldProblem(entry, needed));
+function requireFields(file: string, what: string, entry: object, needed: Needed): void {
+  throwIfProblem(file, what, fieldProblem(entry, needed));
 }
 
-function refuse(file: string, what: string, problem: string | undefined): void {
+function throwIfProblem(file: string, what: string, problem: string | undefined): void {
   if (problem !== undefined) throw new PackError(file, `${what}: ${problem}`);
 }
 
-/** Names that are taken, with the files that took them. */
-class Names {
+/** Detects duplicate names, and remembers which file defined each name first. */
+class UniqueNames {
   private readonly taken = new Map<string, string>();
 
   add(file: string, of: string, name: string): void {

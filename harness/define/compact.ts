@@ -1,31 +1,31 @@
-/** Text that needs no quotes to be told from what surrounds it, ... */
+/** Matches strings that can be printed without quotes, unless they also match {@link LITERAL}. */
 const PLAIN = /^[\w./:@#+-]+$/;
-/** ... nor from a number and the like. */
+/** Matches strings that would be mistaken for a number, boolean or null without quotes. */
 const LITERAL = /^(-?\d+(\.\d+)?n?|true|false|null|undefined)$/;
 
 /**
- * A value as people read it: `key=k0 version=3`, `[1, 2]`, `<12 bytes>`. Stops soon after `room`
- * characters, however large the value is.
+ * Formats a value for people, for example `key=k0 version=3`, `[1, 2]` or `<12 bytes>`. The output
+ * is cut off soon after `room` characters, however large the value is.
  */
 export function compact(value: unknown, room: number = Infinity): string {
   const isObject = typeof value === 'object' && value !== null;
-  if (!isObject || Array.isArray(value) || isBytes(value)) return valueText(value, room);
-  return pairs(value, room);
+  if (!isObject || Array.isArray(value) || isBytes(value)) return formatValue(value, room);
+  return formatFields(value, room);
 }
 
-function valueText(value: unknown, room: number): string {
-  if (typeof value === 'string') return textText(value, room);
+function formatValue(value: unknown, room: number): string {
+  if (typeof value === 'string') return formatString(value, room);
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return String(value);
   if (isBytes(value)) return `<${value.length} bytes>`;
-  if (!Array.isArray(value)) return `{${pairs(value, room)}}`;
-  return `[${joined(value, ', ', room, (item, left) => valueText(item, left))}]`;
+  if (!Array.isArray(value)) return `{${formatFields(value, room)}}`;
+  return `[${joined(value, ', ', room, (item, left) => formatValue(item, left))}]`;
 }
 
-function pairs(value: object, room: number): string {
+function formatFields(value: object, room: number): string {
   return joined(Object.entries(value), ' ', room, ([name, item], left) =>
-    // What an operation is called needs no name.
-    name === 'op' && typeof item === 'string' ? item : `${name}=${valueText(item, left)}`,
+    // Print the operation's name without the `op=` prefix.
+    name === 'op' && typeof item === 'string' ? item : `${name}=${formatValue(item, left)}`,
   );
 }
 
@@ -43,8 +43,8 @@ function joined<T>(
   return text;
 }
 
-function textText(text: string, room: number): string {
-  // Bytes as a string, of programs in other languages: nobody can read them.
+function formatString(text: string, room: number): string {
+  // Programs in other languages send binary data as strings. Print only the length.
   if (text.includes('\0')) return `<${text.length} bytes>`;
   if (text.length > room + 8) return `${text.slice(0, Math.max(0, room))}...`;
   return PLAIN.test(text) && !LITERAL.test(text) ? text : JSON.stringify(text);

@@ -5,25 +5,25 @@ import { PackError } from './pack-error.ts';
 import type { Layers, Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
-/** Some layers; of those that are objects (rules, say) only what is to be replaced. */
+/** Replacements for some layers. A layer that is an object, such as the rules, may be partial. */
 type Replaced<L extends Layers> = {
   readonly [Name in keyof L]?: L[Name] extends (...args: never[]) => unknown
     ? L[Name]
     : Partial<L[Name]>;
 };
 
-/** A known mistake: by default a rule is replaced, and something bad happens. */
+/** Defines a known bug. By default it replaces a rule and causes a safety violation. */
 export interface Bug<L extends Layers = Layers>
   extends Omit<Specimen, 'seam' | 'class' | 'layers'>, Partial<Pick<Specimen, 'seam' | 'class'>> {
-  /** The rest is what the first scenario of {@link Specimen.scenarios} has. */
+  /** The buggy layers. Omitted parts are taken from the first of {@link Specimen.scenarios}. */
   readonly layers?: Replaced<L>;
 }
 
-/** What {@link definePack} takes: a {@link Pack} whose usual parts may be left out. */
+/** The argument of {@link definePack}: a {@link Pack} in which most fields are optional. */
 export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
-  /** Default: its name. */
+  /** Human-readable title. Default: the pack's name. */
   readonly title?: string;
-  /** Known mistakes. Default: none. */
+  /** Known bugs that `--bug` can enable. Default: none. */
   readonly bugs?: readonly Bug[];
 }
 
@@ -33,44 +33,47 @@ const FIELDS: readonly (keyof PackDefinition)[] = [
 ];
 
 /**
- * Define a system for the command: scenarios, known mistakes, views and figures.
- * @throws PackError that names the entry and the field if something does not fit
+ * Defines a system for the command line, with its scenarios, known bugs, views and figures.
+ * @throws PackError that names the entry and the field if the definition is invalid
  */
 export function definePack({ bugs = [], ...definition }: PackDefinition): Pack {
-  const refuse = (problem: string | undefined): void => {
+  const throwIfProblem = (problem: string | undefined): void => {
     if (problem === undefined) return;
     throw new PackError(definition.file ?? `pack ${definition.name}`, problem);
   };
-  refuse(strangerIn(Object.keys(definition), FIELDS, 'a pack'));
+  throwIfProblem(strangerIn(Object.keys(definition), FIELDS, 'a pack'));
   const ofLab = definition.lab === undefined ? {} : { lab: definition.lab };
   const scenarios = definition.scenarios?.map((scenario) => ({ ...scenario, ...ofLab }));
   const specimens = bugs.map((bug): Specimen => {
     const scenario = scenarios?.find(({ name }) => name === bug.scenarios?.[0]);
-    const idle = scenario && idleLayer(bug, scenario);
-    refuse(idle && `specimen ${bug.id}: "layers": ${idle}`);
-    return { ...ofLab, seam: 'rule', class: 'safety', ...bug, ...completed(bug, scenario) };
+    const idle = scenario && layerProblem(bug, scenario);
+    throwIfProblem(idle && `bug ${bug.id}: "layers": ${idle}`);
+    return { ...ofLab, seam: 'rule', class: 'safety', ...bug, ...completeLayers(bug, scenario) };
   });
   const pack: Pack = { title: definition.name, specimens, ...definition, scenarios };
   checkPacks([pack]);
   return Object.freeze(pack);
 }
 
-/** A mistake that replaces nothing, or a rule by a wrong name, would pass for right code. */
-function idleLayer({ layers }: Bug, scenario: Scenario): string | undefined {
+/**
+ * Returns an error message if a bug replaces nothing or misspells a rule's name. Such a bug would
+ * silently run the correct code.
+ */
+function layerProblem({ layers }: Bug, scenario: Scenario): string | undefined {
   if (layers === undefined) return undefined;
   const replaced = Object.entries(layers) as [string, unknown][];
-  if (replaced.length === 0) return 'it replaces nothing';
+  if (replaced.length === 0) return 'is empty; name at least one layer to replace';
   const own = new Map<string, unknown>(Object.entries(scenario.layers ?? {}));
   for (const [name, layer] of replaced) {
     const whole = own.get(name);
     if (typeof layer !== 'object' || typeof whole !== 'object') continue;
-    const odd = strangerIn(Object.keys(layer ?? {}), Object.keys(whole ?? {}), name);
-    if (odd !== undefined) return odd;
+    const problem = strangerIn(Object.keys(layer ?? {}), Object.keys(whole ?? {}), name);
+    if (problem !== undefined) return problem;
   }
   return undefined;
 }
 
-function completed({ layers }: Bug, scenario: Scenario | undefined): Pick<Specimen, 'layers'> {
+function completeLayers({ layers }: Bug, scenario: Scenario | undefined): Pick<Specimen, 'layers'> {
   if (layers === undefined) return {};
   const own = new Map<string, unknown>(Object.entries(scenario?.layers ?? {}));
   const whole = Object.entries(layers).map(([name, layer]: [string, unknown]) => {

@@ -6,15 +6,15 @@ import {
   type TypedScenario,
 } from './scenario.ts';
 
-/** One of several scenarios with the same set-up. */
+/** The definition of a scenario that shares its `setup` with other scenarios. */
 type Experiment<S extends ParamsSchema, L extends Layers, C> = Omit<
   ScenarioDefinition<S, L, C>,
   'setup'
 >;
 
 /**
- * Say once what several scenarios of a system have in common: params, layers, set-up, checks.
- * @returns defines one of them; what it says itself goes before what is shared
+ * Declares the parameters, layers, setup and checks that several scenarios of a system share.
+ * @returns a function that defines one scenario, whose fields override the shared ones
  * @example
  * const store = experiments({ params, layers, setup: addStore, checks: [textsAreLinearizable] });
  * const quiet = store({ name: 'store/quiet', description: 'nothing fails' });
@@ -24,6 +24,6 @@ export function experiments<S extends ParamsSchema, L extends Layers, C>(
   shared: Omit<ScenarioDefinition<S, L, C>, 'name' | 'description'>,
 ): (own: Experiment<S, L, C>) => TypedScenario<S, L, C> {
   const { setup } = shared;
-  // Last, since `own` may begin with a scenario that has another one.
+  // `setup` comes last because `own` may be a copy of a scenario with a different `setup`.
   return (own) => defineScenario<S, L, C>({ ...shared, ...own, setup });
 }

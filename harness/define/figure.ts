@@ -1,43 +1,44 @@
 import type { JsonObject } from './plan.ts';
 
-/** Some value that a paper gives for a place on the x axis. */
+/** A point of a curve in the paper: the x value and the paper's y value. */
 export type FigurePoint = readonly [x: number, expected: number];
 
 export interface FigureCurve {
   readonly name: string;
-  /** Params of the scenario by which it differs from the others. */
+  /** The scenario parameters that distinguish this curve from the others. */
   readonly set: JsonObject;
-  /** How far a point may lie from the paper's, as a fraction of that: 0.04; or below and above. */
+  /** Allowed deviation from the paper's value, as a fraction (0.04) or as separate bounds. */
   readonly tolerance: number | readonly [below: number, above: number];
-  /** The x of the points that must be within it. Default: all. */
+  /** The x values of the points that must be within the tolerance. Default: all points. */
   readonly judged?: readonly number[] | undefined;
   readonly runs?: number | undefined;
-  /** What the paper gives. */
+  /** The values that the paper reports. */
   readonly points: readonly FigurePoint[];
 }
 
 /**
- * A figure of a paper, to be measured again: its runs are those of a scenario, so that each of them
- * can be looked at like any other.
+ * A figure from a paper that Faultlab can reproduce. Each measurement is an ordinary run of a
+ * scenario, so it can be replayed and viewed like any other run.
  */
 export interface Figure {
-  /** As the paper numbers it. */
+  /** The figure's number or name in the paper. */
   readonly name: string;
   readonly title: string;
-  /** Where the values are from. */
+  /** Citation for the reference values. */
   readonly source: string;
-  /** A scenario of the same pack. */
+  /** Name of the scenario to run. It must belong to the same pack. */
   readonly scenario: string;
-  /** What its runs count that is shown; see {@link Tester.count}. */
+  /** Name of the counter to plot; see {@link Tester.count}. */
   readonly measure: string;
-  /** What the axes say. */
+  /** Labels of the axes. */
   readonly axes: { readonly x: string; readonly y: string };
   /**
-   * The param that x is, so that each point has runs of its own, and is their mean. Absent: a curve
-   * has one set of runs, and x is the share of them, in %, that measure less than y.
+   * The parameter on the x axis. Each point is the mean of its own runs. If unset, the figure is a
+   * distribution: each curve has one set of runs, and x is the percentage of them that measure less
+   * than y.
    */
   readonly vary?: string | undefined;
-  /** Runs of each point, or of each curve that names no other number. */
+  /** Number of runs per point (per curve for a distribution), unless the curve overrides it. */
   readonly runs: number;
   readonly curves: readonly FigureCurve[];
 }

@@ -1,15 +1,15 @@
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from './tester.ts';
 
-/** Names of several nodes of one sort: `s0`, `s1`, ... */
+/** Returns numbered node names: `s0`, `s1`, ... */
 export function fleet(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 }
 
 /**
- * Add nodes that do without promises.
- * @param servers told what runs on each of them, by node
- * @param make called at the beginning of each life of a node
+ * Adds synchronous nodes, which must not use promises.
+ * @param servers receives the current server object of each node, by node ID
+ * @param make creates the server; called when a node starts and after each restart
  */
 export function addFleet<Server>(
   t: Pick<Tester<unknown, unknown>, 'addNodes'>,

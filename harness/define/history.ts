@@ -1,8 +1,9 @@
 import { hashString, pack, type Digest, type Kernel } from '../../sim/index.ts';
 
 /**
- * One client call. `invoked` and `completed` are strict sequence numbers over the whole history, so
- * that equal times raise no question. `input` and `output` belong to the model.
+ * One client operation. `invoked` and `completed` are unique sequence numbers across the whole
+ * history, so the order of simultaneous events is unambiguous. The model defines `input` and
+ * `output`.
  */
 export interface HistoryLine {
   readonly id: number;
@@ -10,28 +11,28 @@ export interface HistoryLine {
   readonly session?: string;
   readonly invoked: number;
   completed?: number;
-  /** `pending`: it never returned. `failed`: it is known to have had no effect. */
+  /** `pending` if the operation never returned; `failed` if it is known to have had no effect. */
   status: 'ok' | 'pending' | 'failed';
   readonly input: unknown;
   output?: unknown;
-  /** Virtual times, in µs, and the number of the event in which it completed. */
+  /** Virtual times of the call and the return, in µs, and the event in which it returned. */
   readonly invokedUs: number;
   completedUs?: number;
   event?: number;
-  /** Whatever a system attaches: a log index, a commit timestamp. */
+  /** System-specific metadata, such as a log index or a commit timestamp. */
   tags?: Readonly<Record<string, string | number>>;
 }
 
-/** What {@link History.record} is told of an operation that is known to have had no effect. */
+/** Output for {@link History.record} that marks an operation as having had no effect. */
 export const NO_EFFECT: unique symbol = Symbol('no effect');
 
-/** What it is told of one whose client gave up: it stays pending. */
+/** Output for {@link History.record} if the client gave up. The operation stays pending. */
 export const NO_ANSWER: unique symbol = Symbol('no answer');
 
-/** Told of operations as they happen. */
+/** Observes operations as they are called and completed. */
 export interface HistoryWatcher {
   called(line: HistoryLine): void;
-  /** It returned, or its client gave up: then the line is still pending. */
+  /** Called when an operation returns, or when its client gives up and leaves it pending. */
   settled(line: HistoryLine): void;
 }
 
@@ -52,10 +53,10 @@ export class History {
   }
 
   /**
-   * Run one operation of a client and record it. If the client crashes meanwhile, or the run ends,
-   * the operation stays pending.
-   * @param toOutput what the model is to see of the result, or {@link NO_EFFECT} or
-   *   {@link NO_ANSWER}; default: the result itself
+   * Runs one client operation and records it. If the client crashes or the run ends before the
+   * operation returns, it stays pending.
+   * @param toOutput converts the result to the model's output, {@link NO_EFFECT} or {@link
+   *   NO_ANSWER}. By default the result is recorded unchanged
    */
   async record<T>(
     client: string,
@@ -95,7 +96,7 @@ export class History {
     this.kernel.tell({ kind: 'completion', node, label: 'return', payload: line.output });
   }
 
-  /** Close a digest with the history. */
+  /** Mixes the whole history into a digest. */
   foldInto(digest: Digest): void {
     for (const line of this.lines) {
       digest.mix(hashString(line.client));

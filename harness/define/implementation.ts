@@ -1,40 +1,41 @@
 import type { Layers } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
-/** Code under test: any subset of the layers of a scenario. */
+/** The code under test, which may replace any subset of a scenario's layers. */
 export interface Implementation {
-  /** What the user called it: a path, or a specimen's id. */
+  /** The path of the user's file, or the ID of a known bug. */
   readonly name: string;
-  /** Do its events take long? Then a run that does not come to an end is given up sooner. */
+  /** True if its events take a lot of real time. Such code gets a lower event limit. */
   readonly isSlow?: boolean | undefined;
-  /** Evaluate it afresh: called once for each incarnation of each node. */
+  /** Evaluates the code with fresh module state. Called once per incarnation of each node. */
   evaluate(): Layers;
 }
 
-/** Ours, without any change. */
+/** The reference implementation, which replaces no layer. */
 export const ours: Implementation = { name: 'ours', evaluate: () => ({}) };
 
-/** Ours with a known mistake, if one is given. */
+/** Returns the reference implementation, with the known bug enabled if one is given. */
 export function withSpecimen(specimen: Specimen | undefined): Implementation {
   if (specimen === undefined) return ours;
   const { id, layers = {} } = specimen;
   return { name: id, evaluate: () => layers };
 }
 
-/** A run that has not ended by then will not end. */
+/** A run with more events than this is assumed never to end. */
 const MAX_EVENTS = 20_000_000;
 /**
- * The same for slow code, so that it is given up after minutes and not after an hour: many times
- * what right code of any lab needs, and for long runs so many for each ms that they may take.
+ * The event limit for slow code, so that an endless run is stopped after minutes instead of an
+ * hour. It is many times what a correct solution of any lab needs. Long runs get
+ * `MAX_SLOW_EVENTS_PER_MS` events per ms of their time limit instead.
  */
 const MAX_SLOW_EVENTS = 2_000_000;
-const MAX_SLOW_EVENTS_A_MS = 2;
+const MAX_SLOW_EVENTS_PER_MS = 2;
 
 /**
- * After so many events a run is given up.
- * @param maxSimMs after so much virtual time it is given up in any case
+ * Returns the number of events after which a run is stopped.
+ * @param maxSimMs the run's limit of virtual time
  */
 export function mostEvents({ isSlow = false }: Implementation, maxSimMs: number): number {
   if (!isSlow) return MAX_EVENTS;
-  return Math.min(MAX_EVENTS, Math.max(MAX_SLOW_EVENTS, MAX_SLOW_EVENTS_A_MS * maxSimMs));
+  return Math.min(MAX_EVENTS, Math.max(MAX_SLOW_EVENTS, MAX_SLOW_EVENTS_PER_MS * maxSimMs));
 }

@@ -1,9 +1,9 @@
 import type { Scenario } from './scenario.ts';
 
-/** Fields that an entry of a definition cannot do without, with their types. */
+/** The required fields of a definition, with their types. */
 export type Needed = Readonly<Record<string, 'string' | 'function' | 'object'>>;
 
-/** What is wrong with the fields of an entry: `"judge" is missing`; undefined = nothing. */
+/** Describes the first missing or mistyped field, or returns undefined if all are valid. */
 export function fieldProblem(entry: object, needed: Needed): string | undefined {
   for (const [field, type] of Object.entries(needed)) {
     const value = (entry as Readonly<Record<string, unknown>>)[field];
@@ -13,7 +13,7 @@ export function fieldProblem(entry: object, needed: Needed): string | undefined 
   return undefined;
 }
 
-/** Says which of some names is not among those that their owner has; undefined = all are. */
+/** Describes the first of `names` that is not in `known`, or returns undefined if all are known. */
 export function strangerIn(
   names: readonly string[],
   known: readonly string[],
@@ -31,14 +31,14 @@ const PARTS = {
 } as const;
 
 /**
- * What is wrong with the parts of a scenario that no type checker has seen, if anything:
- * `invariants[0]: "check" is missing`.
+ * Validates the parts of a scenario, because a user's file is not type-checked. Returns a message
+ * such as `invariants[0]: "check" is missing`, or undefined if all parts are valid.
  */
 export function partProblem(scenario: Scenario): string | undefined {
   if (typeof scenario.params.strict !== 'function') return '"params" must be z.object({...})';
   for (const [part, needed] of Object.entries(PARTS)) {
     const entries: unknown = scenario[part as keyof typeof PARTS] ?? [];
-    if (!Array.isArray(entries)) return `"${part}" must be a list`;
+    if (!Array.isArray(entries)) return `"${part}" must be an array`;
     for (const [i, entry] of entries.entries()) {
       if (typeof entry !== 'object' || entry === null) {
         return `${part}[${i}] must be an object with ${Object.keys(needed).join(' and ')}`;

@@ -1,7 +1,7 @@
-/** A pack that does not fit: whoever wrote it has to mend it. */
+/** Thrown if a pack's definition is invalid. */
 export class PackError extends Error {
   override readonly name = 'PackError';
-  /** The entry, the field, and what is wrong with it. */
+  /** The message without the file name: the entry, the field and what is wrong with it. */
   readonly problem: string;
 
   constructor(file: string, problem: string) {

@@ -5,103 +5,109 @@ import type { Specimen } from './specimen.ts';
 import type { View } from './view.ts';
 import type { WorldChoices } from './world-choices.ts';
 
-/** What the course's own run of an official test came to, in Go and in real time. */
+/** The course's published measurements of an official test, run in Go and in real time. */
 export interface CourseFigure {
   readonly seconds: number;
-  /** RPCs sent. */
+  /** Number of RPCs sent. */
   readonly calls: number;
 }
 
-/** What passes of the course's own suite, in Go, came to on a bug. */
+/** How often the course's own Go test suite caught a known bug. */
 export interface CourseCatch {
   readonly passes: number;
-  /** In how many of them a test failed. */
+  /** Number of passes in which a test failed. */
   readonly caught: number;
-  /** Real time to the first failure. */
+  /** Wall-clock time until the first failure. */
   readonly seconds?: number;
 }
 
-/** A scenario beyond the official tests that anybody's implementation has to pass. */
+/** A scenario that `grade` runs in addition to the official tests. */
 export interface Beyond {
   /** Name of a scenario of the same pack. */
   readonly scenario: string;
-  /** The part of the lab that has to be done for it: `3C`. */
+  /** The part of the lab that the scenario requires, such as `3C`. */
   readonly part: string;
-  /** Settings of it, as `key=value`. Default: its own. */
+  /** Parameter overrides, each as `key=value`. Default: none. */
   readonly set?: readonly string[];
-  /** The order of its events, as `--schedule` has it. Default: its own. */
+  /** The event order, as for `--schedule`. Default: the scenario's own. */
   readonly schedule?: WorldChoices['schedule'];
   /**
-   * Seeds for each seed of an official test: where every seed is another world, more of them show
-   * more. Default: 1.
+   * Number of seeds to run per seed of an official test. Use more for scenarios whose seeds differ
+   * widely. Default: 1.
    */
   readonly weight?: number;
 }
 
-/** What a hint may depend on. */
+/** The facts about a failed run that can be used to choose a hint. */
 export interface HintedRun {
   readonly scenario: string;
-  /** What has happened, by name. */
+  /** The run's activity counters, by name. */
   readonly activity: Readonly<Record<string, number>>;
-  /** Of an error that the code under test has thrown. */
+  /** The stack trace, if the code under test threw an error. */
   readonly stack?: string | undefined;
 }
 
 /**
- * What a failed check says, to somebody who is to find the bug alone: which promise was broken, and
- * where it was made. Never what to do about it.
+ * A hint for a student whose solution failed a check. It names the violated guarantee and its
+ * source, but never gives away the fix.
  */
 export interface Hint {
-  /** The checks that it is about, by name. */
+  /** Names of the checks that the hint applies to. */
   readonly checks: readonly string[];
-  /** Functions of a contract: it is also about errors that they throw. Default: none. */
+  /** The hint also applies to errors thrown in these contract functions. Default: none. */
   readonly thrownIn?: readonly string[];
-  /** Of which runs it is; the first hint that fits is told. Default: all. */
+  /** Restricts the hint to some runs. The first matching hint is shown. Default: all runs. */
   when?(run: HintedRun): boolean;
-  /** What must always hold, in a sentence. */
+  /** The violated guarantee, in one sentence. */
   readonly guarantee: string;
-  /** Where that is said: `Raft §5.2, Figure 3`. */
+  /** Where the guarantee is specified, such as `Raft §5.2, Figure 3`. */
   readonly source: string;
-  /** Official tests that are about it; none = no official test is. */
+  /** Official tests that cover the guarantee. Empty if none does. */
   readonly tests: readonly string[];
-  /** What to ask oneself. */
+  /** Questions that lead the student towards the bug. */
   readonly questions: readonly string[];
 }
 
-/** A system with all that belongs to it, handed to the runner and the command by a registry. */
+/**
+ * A lab or system with its scenarios, known bugs, views and figures. A {@link Registry} makes packs
+ * available to the runner and the command line.
+ */
 export interface Pack {
   readonly name: string;
   readonly title: string;
-  /** The file that exports it, from the root of the package: named if an entry is refused. */
+  /** The file that exports the pack, relative to the package root. Used in error messages. */
   readonly file?: string;
-  /** The lab of the course that it is; absent = none. */
+  /** The number of the course lab. Unset if the pack is not a lab. */
   readonly lab?: number;
   readonly scenarios: readonly Scenario[];
   readonly specimens: readonly Specimen[];
-  /** What the viewer shows of its nodes. Default: the fields that they show. */
+  /** How the viewer presents the nodes. Default: a list of the fields that they show. */
   readonly views?: readonly View[];
-  /** Figures of its paper that can be measured again. */
+  /** Figures from the system's paper that `faultlab figure` can reproduce. */
   readonly figures?: readonly Figure[];
-  /** What can be found out by trying it, in the page. */
+  /** Interactive lessons for the playground. */
   readonly lessons?: readonly Lesson[];
-  /** By name of the official test; those of which the course says nothing are left out. */
+  /**
+   * The course's measurements, by official test name. Tests without published numbers are omitted.
+   */
   readonly courseFigures?: Readonly<Record<string, CourseFigure>>;
   /**
-   * What an implementation that is graded has to pass beside the official tests. First is what
-   * finds most known bugs for its time: `npm run bench:finds` gives the order.
+   * Scenarios that `grade` runs in addition to the official tests. They are ordered by known bugs
+   * found per unit of time, as measured by the `finds` benchmark.
    */
   readonly beyond?: readonly Beyond[];
   /**
-   * What each layer must give that is made by a user's file, as paths: `submit`, `handlers.get`.
+   * For each layer, the members that a user's implementation must return, as paths such as `submit`
+   * or `handlers.get`.
    */
   readonly contracts?: Readonly<Record<string, readonly string[]>>;
-  /** What failed checks say to those who are graded. */
+  /** Hints that `grade` prints for failed checks. */
   readonly hints?: readonly Hint[];
-  /** By id of the specimen: those bugs that the course's suite was tried on. */
+  /** Results of the course's suite, by bug ID, for the bugs on which it was tried. */
   readonly courseCatches?: Readonly<Record<string, CourseCatch>>;
 }
 
-/** What the course's suite came to on a specimen; undefined = it was not tried. */
+/** Returns the result of the course's suite on a known bug, or undefined if it was not tried. */
 export function courseCatchOf(
   packs: readonly Pack[],
   { id }: Pick<Specimen, 'id'>,

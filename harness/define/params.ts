@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import type { JsonObject } from './plan.ts';
 
-/** The schema of a scenario's settings: every field has a default and a description. */
+/** The schema of a scenario's parameters. Every field has a default and a description. */
 export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
 
-/** A scenario, as far as its settings go. */
-interface Settable {
+/** The part of a scenario that is needed to validate its parameters. */
+interface Parameterized {
   readonly name: string;
   readonly params: ParamsSchema;
 }
 
-/** Params that do not fit a scenario's schema. Names the param, and those there are. */
+/** Thrown if parameters do not match a scenario's schema. The message lists the valid names. */
 export class ParamsError extends Error {
   constructor(message: string) {
     super(message);
@@ -18,10 +18,10 @@ export class ParamsError extends Error {
   }
 }
 
-/** Making a schema strict, and compiling it, takes longer than checking params by it. */
+/** Caches strict schemas, because building one takes longer than validating with it. */
 const strictSchemas = new WeakMap<ParamsSchema, z.ZodObject>();
 
-function strictSchemaOf({ params }: Settable): z.ZodObject {
+function strictSchemaOf({ params }: Parameterized): z.ZodObject {
   const known = strictSchemas.get(params);
   if (known !== undefined) return known;
   const strict = params.strict();
@@ -30,10 +30,10 @@ function strictSchemaOf({ params }: Settable): z.ZodObject {
 }
 
 /**
- * The params of a scenario, with defaults filled in.
- * @throws ParamsError
+ * Validates a scenario's parameters and fills in the defaults.
+ * @throws ParamsError if a parameter is unknown or has an invalid value
  */
-export function parseParams(scenario: Settable, params: JsonObject): JsonObject {
+export function parseParams(scenario: Parameterized, params: JsonObject): JsonObject {
   const parsed = strictSchemaOf(scenario).safeParse(params);
   if (parsed.success) return parsed.data as JsonObject;
   const problems = parsed.error.issues.map((issue) => {
@@ -41,13 +41,16 @@ export function parseParams(scenario: Settable, params: JsonObject): JsonObject 
     return name === '' ? issue.message : `${name}: ${issue.message}`;
   });
   const known = Object.keys(scenario.params.shape);
-  const there = known.length === 0 ? 'it has none' : `it has ${known.join(', ')}`;
-  throw new ParamsError(`params of ${scenario.name}: ${problems.join('; ')} (${there})`);
+  const hint =
+    known.length === 0 ? 'it has no parameters' : `its parameters are ${known.join(', ')}`;
+  throw new ParamsError(
+    `invalid parameters for ${scenario.name}: ${problems.join('; ')} (${hint})`,
+  );
 }
 
 /**
- * The same params, some of them with another default.
- * @throws TypeError if there is no such param
+ * Returns a copy of the schema with different defaults for some parameters.
+ * @throws TypeError if a parameter does not exist or has no default
  */
 export function withDefaults<S extends ParamsSchema>(params: S, defaults: Partial<z.output<S>>): S {
   const given = Object.entries(defaults);
@@ -56,25 +59,27 @@ export function withDefaults<S extends ParamsSchema>(params: S, defaults: Partia
     const field = params.shape[name];
     if (!(field instanceof z.ZodDefault)) {
       const known = Object.keys(params.shape).join(', ');
-      throw new TypeError(`defaults: there is no param ${name}, or it has none (${known})`);
+      throw new TypeError(
+        `defaults: "${name}" is not a parameter with a default; choose one of ${known}`,
+      );
     }
-    return [name, (field.unwrap() as z.ZodType).default(value).describe(wordsOf(field))];
+    return [name, (field.unwrap() as z.ZodType).default(value).describe(descriptionOf(field))];
   });
   return params.extend(Object.fromEntries(fields)) as typeof params;
 }
 
-/** What `list` shows of a scenario's params: name, default and description. */
-export function describeParams(scenario: Settable): { name: string; text: string }[] {
+/** Returns the name, default and description of each parameter, for `faultlab list`. */
+export function describeParams(scenario: Parameterized): { name: string; text: string }[] {
   const defaults = parseParams(scenario, {});
   return Object.entries(scenario.params.shape).map(([name, field]) => ({
     name,
-    text: `${JSON.stringify(defaults[name])}  ${wordsOf(field)}`,
+    text: `${JSON.stringify(defaults[name])}  ${descriptionOf(field)}`,
   }));
 }
 
-/** A field that was given another default keeps its description. */
-function wordsOf(field: z.core.$ZodType): string {
+/** Returns a field's description, looking through any defaults that wrap the field. */
+function descriptionOf(field: z.core.$ZodType): string {
   const { description } = field as z.ZodType;
   if (description !== undefined) return description;
-  return field instanceof z.ZodDefault ? wordsOf(field.def.innerType) : '';
+  return field instanceof z.ZodDefault ? descriptionOf(field.def.innerType) : '';
 }

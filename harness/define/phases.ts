@@ -1,27 +1,29 @@
 import { z } from 'zod';
 import type { Tester } from './tester.ts';
 
-/** The phases of a chaos run: warm-up, chaos, healing, converging. */
+/** The timing of a chaos run: warm-up, then faults, then healing and convergence. */
 export interface Phases {
-  /** Before the first fault, in ms. */
+  /** Time before the first fault, in ms. */
   readonly warmUpMs: number;
-  /** Length of the phase in which faults happen, in ms: only safety counts. */
+  /** Length of the phase with faults, in ms. Only safety is checked during this phase. */
   readonly chaosMs: number;
-  /** Virtual time after healing within which the good must happen, in ms. */
+  /** Virtual time that the system gets to finish its work after healing, in ms. */
   readonly convergeMs: number;
-  /** Nothing heals, and nothing has to come to an end. */
+  /** If true, the faults never heal and liveness is not checked. */
   readonly safetyOnly: boolean;
 }
 
 const upToAnHour = z.int().max(3_600_000);
 
-/** A time that a user may set, in ms: an hour of virtual time at most. */
-export function settableMs(least: number, usual: number, what: string): z.ZodDefault<z.ZodInt> {
-  const time = upToAnHour.min(least).describe(`${what}, in ms`);
-  return time.default(usual);
+/** Returns the schema of a duration parameter in ms, limited to one hour of virtual time. */
+export function settableMs(minMs: number, defaultMs: number, what: string): z.ZodDefault<z.ZodInt> {
+  const time = upToAnHour.min(minMs).describe(`${what}, in ms`);
+  return time.default(defaultMs);
 }
 
-/** The params of a scenario with phases, with what is usual. */
+/**
+ * Schemas and defaults of the {@link Phases} parameters, to spread into a scenario's parameters.
+ */
 export const phaseFields: {
   warmUpMs: z.ZodDefault<z.ZodInt>;
   chaosMs: z.ZodDefault<z.ZodInt>;
@@ -29,30 +31,34 @@ export const phaseFields: {
   safetyOnly: z.ZodDefault<z.ZodBoolean>;
 } = {
   warmUpMs: settableMs(0, 50, 'time before the first fault'),
-  chaosMs: settableMs(1, 1500, 'length of the faulty phase'),
+  chaosMs: settableMs(1, 1500, 'length of the phase with faults'),
   convergeMs: settableMs(1, 30_000, 'time to finish after healing'),
   safetyOnly: z
     .boolean()
     .default(false)
-    .describe('nothing heals, any fault is allowed, and nobody has to finish'),
+    .describe(
+      'check only safety: faults never heal, any fault is allowed, and clients need not finish',
+    ),
 };
 
-/** Nobody goes on before this time is over: it must end while clients still have time to finish. */
+/**
+ * Rejects a duration parameter that is more than half of `convergeMs`. Use it for timeouts that
+ * block all progress, because clients still need time to finish after the timeout.
+ */
 export function refuseLong<Name extends string>(
   t: Pick<Tester<Phases & Readonly<Record<Name, number>>, unknown>, 'params' | 'refuse'>,
   name: Name,
 ): void {
   const { convergeMs, [name]: ms } = t.params;
   if (2 * ms <= convergeMs) return;
-  const time = `convergeMs (${convergeMs}), in which all recover`;
+  const time = `convergeMs (${convergeMs}), the time allowed for recovery. Lower it, or raise convergeMs`;
   t.refuse(`${name}: ${ms} is more than half of ${time}`);
 }
 
 /**
- * Let the faults of the plan do their worst, then heal the world and wait for `work` to be done.
- * @param core the nodes to which the world is good after healing; the others stand still for ever.
- *   Default: all
- * @returns false if the work was not done in time
+ * Waits through the warm-up and fault phases, then heals the world and waits for `work`.
+ * @param core the nodes to heal; all others are paused permanently. Default: all nodes
+ * @returns false if the work did not finish within `convergeMs`
  */
 export async function throughPhases<P extends Phases, L>(
   t: Tester<P, L>,
@@ -66,12 +72,12 @@ export async function throughPhases<P extends Phases, L>(
   return await t.inTime(convergeMs, work());
 }
 
-/** Let the world heal after the faults; then all clients must come to their end in time. */
+/** Heals the world after the fault phase, and asserts that all clients then finish in time. */
 export async function finishAfterHealing(t: Tester<Phases, unknown>): Promise<void> {
   expectClientsDone(t, await throughPhases(t, () => t.clientsDone()));
 }
 
-/** What is said of clients that have not come to their end in the time to converge. */
+/** Reports a liveness violation if `areDone` is false, with the number of pending operations. */
 export function expectClientsDone(t: Tester<Phases, unknown>, areDone: boolean): void {
   t.expectInTime('clients finish once the world has healed', areDone, () => {
     const waiting = t.history.lines.filter((line) => line.status === 'pending').length;
@@ -79,14 +85,14 @@ export function expectClientsDone(t: Tester<Phases, unknown>, areDone: boolean):
   });
 }
 
-/** No operation of a client took longer than `mostMs`, those that are still pending among them. */
-export function expectPrompt(t: Tester<unknown, unknown>, check: string, mostMs: number): void {
+/** Asserts that no client operation, including a pending one, took longer than `maxMs`. */
+export function expectPrompt(t: Tester<unknown, unknown>, check: string, maxMs: number): void {
   for (const { client, invokedUs, completedUs = t.world.kernel.now } of t.history.lines) {
     const tookMs = (completedUs - invokedUs) / 1000;
-    t.expectInTime(check, tookMs <= mostMs, () => {
+    t.expectInTime(check, tookMs <= maxMs, () => {
       return {
-        message: `an operation of ${client} took ${tookMs} ms; the limit is ${mostMs} ms`,
-        kind: `an operation of ${client} took ${tookMs} ms, of ${mostMs} at most`,
+        message: `an operation of ${client} took ${tookMs} ms; the limit is ${maxMs} ms`,
+        kind: `an operation of ${client} took ${tookMs} ms, of ${maxMs} at most`,
       };
     });
   }

@@ -1,57 +1,57 @@
 import type { WorldPlan } from '../../sim/index.ts';
 import type { CodeRuntime } from './code-runtime.ts';
 
-/** JSON: all that a plan may hold. */
+/** A JSON value. A plan may contain nothing else. */
 export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
 export interface JsonObject {
   readonly [key: string]: Json;
 }
 
-/** One thing that a client means to do; its fields belong to the scenario. */
+/** An operation that a client plans to perform. The scenario defines its other fields. */
 export interface Intent extends JsonObject {
   readonly op: string;
 }
 
-/** A client of a plan. Ids are never renumbered: they name nodes and streams. */
+/** A client in a plan. IDs are never renumbered, because they name nodes and random streams. */
 export interface ClientPlan {
   readonly id: string;
-  /** What the scenario wants this client to be like: its patience, say. */
+  /** Scenario-specific settings of this client, such as how long it keeps retrying. */
   readonly settings: JsonObject;
   readonly intents: readonly Intent[];
 }
 
-/** The decisions of a plan, as a scenario draws them. */
+/** The part of a plan that a scenario draws at random: profiles, faults and clients. */
 export interface Decisions extends Omit<WorldPlan, 'streamSeed'> {
   readonly clients: readonly ClientPlan[];
 }
 
 /**
- * All that a run executes. Complete: running it needs neither the scenario's generators nor the
- * seed it came from.
+ * The complete input of a run. Running a plan needs neither the scenario's random generators nor
+ * the seed that the plan was drawn from.
  */
 export interface Plan extends Decisions {
   readonly format: 1;
   readonly kind: 'plan';
-  /** Version of Faultlab that wrote it. */
+  /** Version of Faultlab that wrote the plan. */
   readonly faultlab: string;
   readonly scenario: string;
-  /** The seed it was drawn from; names the run, decides nothing. */
+  /** The seed that the plan was drawn from. It only labels the run; `streamSeed` drives it. */
   readonly seed: string;
   readonly streamSeed: string;
   readonly params: JsonObject;
-  /** With which code it was run. A replay uses the same unless told otherwise. */
+  /** The code that the plan was run with. A replay uses it unless other code is given. */
   readonly code?: PlanCode | undefined;
 }
 
-/** Where the code of a run came from; nothing for ours. */
+/** Identifies the code of a run. All fields are unset for the reference implementation. */
 export interface PlanCode {
-  /** Path of the module that defines the scenario, if it is the user's own. */
+  /** Path of the file that defines the scenario, if it is a user's scenario. */
   readonly scenarioFile?: string | undefined;
-  /** See {@link TargetSpec.packs}. */
+  /** Packs that were loaded with `--pack`; see {@link TargetSpec.packs}. */
   readonly packs?: readonly string[] | undefined;
   readonly impl?: string | undefined;
   readonly specimen?: string | undefined;
-  /** Identity of the code under test. */
+  /** Hash of the code under test. */
   readonly hash?: string | undefined;
   /** Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;

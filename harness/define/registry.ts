@@ -5,7 +5,7 @@ import type { Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 import type { View } from './view.ts';
 
-/** A name that nothing answers to. Carries the nearest ones there are. */
+/** Thrown for an unknown scenario or bug. `nearest` holds the most similar known names. */
 export class UnknownNameError extends Error {
   readonly nearest: readonly string[];
   constructor(what: string, name: string, nearest: readonly string[], advice: string = '') {
@@ -15,14 +15,14 @@ export class UnknownNameError extends Error {
   }
 }
 
-/** Everything that can be run, by name. */
+/** Looks up scenarios and known bugs by name across a list of packs. */
 export class Registry {
   readonly packs: readonly Pack[];
   readonly scenarios: readonly Scenario[];
   readonly specimens: readonly Specimen[];
   private readonly byName = new Map<string, Scenario>();
 
-  /** @throws Error if an entry lacks a field, or two have one name; see {@link checkPacks} */
+  /** @throws PackError if a required field is missing or a name is used twice */
   constructor(packs: readonly Pack[]) {
     checkPacks(packs);
     this.packs = packs;
@@ -35,7 +35,7 @@ export class Registry {
   }
 
   /**
-   * A scenario by its name or by that of its official test.
+   * Finds a scenario by its own name or by the name of its official test.
    * @throws UnknownNameError
    */
   scenario(name: string): Scenario {
@@ -54,23 +54,26 @@ export class Registry {
     throw new UnknownNameError('scenario', name, similar, advice);
   }
 
-  /** What a layer of this name must give; undefined = anything. */
+  /** Returns the members that a layer must provide, or undefined if it has no contract. */
   contract(layer: string): readonly string[] | undefined {
     return this.packs.find(({ contracts = {} }) => layer in contracts)?.contracts?.[layer];
   }
 
-  /** The views of the pack that has a scenario of this name; none if no pack has. */
+  /** Returns the views of the pack that contains the scenario, or an empty list. */
   viewsOf(scenario: string): readonly View[] {
     const own = this.packs.find((pack) => pack.scenarios.some(({ name }) => name === scenario));
     return own?.views ?? [];
   }
 
-  /** The pack that a specimen of this registry belongs to. */
+  /** Returns the pack that contains a known bug of this registry. */
   packOf(specimen: Specimen): Pack {
     return this.packs.find(({ specimens }) => specimens.includes(specimen))!;
   }
 
-  /** @throws UnknownNameError */
+  /**
+   * Finds a known bug by its ID, ignoring case.
+   * @throws UnknownNameError
+   */
   specimen(id: string): Specimen {
     const found = this.specimens.find((specimen) => specimen.id === id.toUpperCase());
     if (found === undefined) {

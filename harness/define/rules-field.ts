@@ -1,12 +1,12 @@
 import { z } from 'zod';
 
-/** The param of official tests that can also judge by the course's rules alone. */
+/** The `rules` parameter of official tests, which can turn off Faultlab's stricter checks. */
 export const rulesField: z.ZodDefault<z.ZodEnum<{ all: 'all'; course: 'course' }>> = z
   .enum(['all', 'course'])
   .default('all')
-  .describe("course = only what the course's own test checks");
+  .describe('"course" runs only the checks of the course\'s own test');
 
-/** Do only the rules of the course count in a run with these params? */
+/** Returns true if the parameters turn off the checks that are stricter than the course's. */
 export function hasCourseRules(params: unknown): boolean {
   return (params as { readonly rules?: unknown } | undefined)?.rules === 'course';
 }

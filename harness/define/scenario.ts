@@ -14,82 +14,89 @@ import type { RunState, Tester } from './tester.ts';
 import { USUAL_LIMIT_MS } from './time-limit.ts';
 import type { Verdict } from '../judge/verdict.ts';
 
-/** Layers of an implementation, by the names under which a user's file exports them. */
+/** The replaceable components of an implementation, by the names that a user's file exports. */
 export type Layers = object;
 
-/** Streams for drawing a plan: a name for every use, so that draws do not shift each other. */
+/**
+ * Returns a named random stream for drawing a plan. Use one name per purpose, so that adding a draw
+ * does not shift the others.
+ */
 export type DrawStream = (name: string) => Random;
 
-/** The nodes that are something just now (the leader, say); none = nobody is. */
+/** Returns the nodes that currently have a role, such as the leader, or undefined if none does. */
 export type Selector<C = unknown> = Selecting<C>['select'];
 
-/** A method, since TypeScript lets methods ask for a cluster that they know. */
+/**
+ * Declares the selector as a method, because TypeScript checks method parameters bivariantly. That
+ * lets a selector accept a specific cluster type.
+ */
 interface Selecting<C> {
   select(t: RunState, cluster: C): string | readonly string[] | undefined;
 }
 
-/** An {@link Invariant} of the simulator that may also look at the cluster. */
+/** A simulator {@link Invariant} that also receives the scenario's cluster. */
 export interface ClusterInvariant<C = unknown> extends Omit<Invariant, 'check'> {
   check(state: ShownState, change: StateChange, cluster: C): Problem | undefined;
 }
 
 /**
- * A named experiment: cluster, workload, faults, checks, probes, expected verdict. `C` is what its
- * set-up returns, usually the cluster; everything that happens later receives it.
+ * A named test: a cluster, a workload, faults, checks, probes and the expected verdict. `C` is the
+ * type that `setup` returns, usually the cluster. The other callbacks receive that value.
  */
 export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
-  /** `kv/chaos`. */
+  /** Unique name, such as `kv/chaos`. */
   readonly name: string;
-  /** The lab of the course that it belongs to; absent = none. */
+  /** The number of the course lab. Unset if the scenario belongs to no lab. */
   readonly lab?: number | undefined;
-  /** Name of the official test that it carries out. */
+  /** Name of the official test that this scenario implements. */
   readonly test?: string | undefined;
-  /** Random faults of many kinds at once: each seed shows something else. */
+  /** True if the scenario injects many kinds of random faults, so that its seeds differ widely. */
   readonly isChaos?: boolean | undefined;
   readonly description: string;
   readonly params: ParamsSchema;
-  /** Our implementation of every layer; a user's file replaces some of them. */
+  /** The reference implementation of every layer. A user's file may replace some of them. */
   readonly layers: L;
-  /** Why a user's file can replace none of them after all; absent = it can. */
+  /** If set, `--impl` is rejected for this scenario, and this string gives the reason. */
   readonly onlyOurs?: string | undefined;
-  /** Virtual time after which the run counts as not ending, in ms; see {@link timeLimit}. */
+  /** Virtual time after which the run fails for not finishing, in ms; see {@link timeLimit}. */
   readonly maxSimMs: number;
-  /** Needs to run for one seed of a sweep only (it measures memory, say). */
+  /** True if a sweep needs only one seed, for example because the scenario measures memory. */
   readonly once?: boolean | undefined;
   readonly expect: Verdict;
   readonly checks: readonly Check<C>[];
   readonly probes: readonly Probe<C>[];
-  /** Checks, by name, that do not count with the param `rules=course`. Default: none. */
+  /** Names of the checks that the parameter `rules=course` turns off. Default: none. */
   readonly stricter?: readonly string[] | undefined;
   /**
-   * Least medians of activity that a sweep with the scenario's own settings must show: below them a
-   * clean sweep proves nothing.
+   * Minimum medians of activity counters. A sweep with the default settings that stays below them
+   * is `vacuous`, because too little happened for a pass to mean anything.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
-  /** Properties of what nodes show of their state; checked whenever that changes. */
+  /** Properties of the state that nodes show. They are checked whenever that state changes. */
   readonly invariants?: readonly ClusterInvariant<C>[] | undefined;
-  /** What a fault of a plan may aim at by `{select: name}`; asked when the fault starts. */
+  /** Roles that a fault can target with `{select: name}`. Resolved when the fault starts. */
   readonly selectors?: Readonly<Record<string, Selector<C>>> | undefined;
   /**
-   * What a run with these params can bear and still come to its end; undefined = anything. A plan
-   * beyond it is refused.
+   * Returns the faults that the system can tolerate and still finish, or undefined for no limit. A
+   * plan that exceeds this budget is rejected.
    */
   budget?(params: P): FaultBudget | undefined;
   /**
-   * Names of whole-number params that say how many nodes there are; a shrinker tries smaller ones.
+   * Names of the integer parameters that set the number of nodes. Shrinking tries smaller values.
    */
   readonly sizes?: readonly string[] | undefined;
-  /** Draw the decisions of a plan. */
+  /** Draws the profiles, faults and clients of a plan. */
   plan(stream: DrawStream, params: P): Decisions;
-  /** Build the cluster and its clients, before time begins. */
+  /** Builds the cluster and its clients before virtual time starts. */
   setup(t: Tester<P, L>): C;
-  /** The course of the experiment; the run ends when it returns. Default: wait for all clients. */
+  /** Drives the test. The run ends when this returns. Default: wait for all clients. */
   run(t: Tester<P, L>, cluster: C): Promise<void>;
 }
 
 /**
- * What {@link defineScenario} takes: a scenario whose usual parts may be left out. Write `setup`
- * before the functions that receive its cluster: TypeScript takes their types in this order.
+ * The argument of {@link defineScenario}: a scenario in which most fields are optional. Write
+ * `setup` before the functions that receive its cluster, because TypeScript infers their types in
+ * that order.
  */
 export interface ScenarioDefinition<
   S extends ParamsSchema,
@@ -101,18 +108,18 @@ export interface ScenarioDefinition<
   readonly name: string;
   readonly description: string;
   readonly params?: S;
-  /** Other defaults for some of the params. */
+  /** Overrides the defaults of some parameters. */
   readonly defaults?: Partial<z.output<S>>;
   readonly layers?: L;
-  /** What the plans decide that say nothing else. Default: a reliable lab network, no faults. */
+  /** Defaults for whatever `plan` does not return. Default: a reliable network and no faults. */
   readonly world?: Partial<Omit<Decisions, 'clients'>>;
-  /** Draws the clients of a plan that names none. Default: there are none. */
+  /** Draws the clients if `plan` returns none. Default: no clients. */
   clients?(stream: DrawStream, params: z.output<S>): readonly ClientPlan[];
   plan?(stream: DrawStream, params: z.output<S>): Partial<Decisions>;
   setup(t: Tester<z.output<S>, L>): C;
 }
 
-/** A scenario that has kept its types, so that another one can begin with what it says. */
+/** A scenario that keeps its parameter schema's type, so that another definition can extend it. */
 export type TypedScenario<S extends ParamsSchema, L extends Layers, C> = Scenario<
   z.output<S>,
   L,
@@ -120,9 +127,9 @@ export type TypedScenario<S extends ParamsSchema, L extends Layers, C> = Scenari
 > & { readonly params: S };
 
 /**
- * Define a scenario. Defaults: no params, no layers to replace, a reliable lab network, no faults,
- * no clients, no checks, expected to pass, over when all clients are done, at most ten minutes
- * (official tests: two) of virtual time.
+ * Defines a scenario. By default it has no parameters, layers, faults, clients or checks, and uses
+ * a reliable lab network. It is expected to pass, and ends when all clients are done. Its time
+ * limit is ten minutes of virtual time, or two for an official test.
  */
 export function defineScenario<S extends ParamsSchema, L extends Layers, C = unknown>({
   params = z.object({}) as unknown as S,
@@ -132,10 +139,11 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
   plan = () => ({}),
   ...definition
 }: ScenarioDefinition<S, L, C>): TypedScenario<S, L, C> {
-  // The registry and the runner treat all scenarios alike: params have passed the schema, layers
-  // are merged over this scenario's own, and the cluster is the one that its setup has returned.
+  // The registry and the runner erase these types. That is safe because the parameters are
+  // validated by the schema, layers are merged over the scenario's own, and the cluster comes from
+  // this scenario's `setup`.
   return Object.freeze({
-    // One official test must finish in 120 s.
+    // The course gives each official test 120 s.
     maxSimMs: definition.test === undefined ? USUAL_LIMIT_MS : 120_000,
     expect: 'pass',
     checks: [],
@@ -143,12 +151,12 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
     run: (t: Tester<z.output<S>, L>) => t.clientsDone(),
     ...definition,
     params: withDefaults(params, defaults),
-    // Whoever leaves them out has named no type for them either.
+    // If the definition has no layers, `L` is inferred as an empty type, so the cast is safe.
     layers: definition.layers ?? ({} as L),
     plan(stream: DrawStream, drawn: z.output<S>): Decisions {
       const decisions: Partial<Decisions> = plan(stream, drawn);
       if (typeof decisions !== 'object' || decisions === null || 'then' in decisions) {
-        throw new TypeError('plan() must return decisions, at once');
+        throw new TypeError('plan() must return an object synchronously; it cannot be async');
       }
       const drawnClients = decisions.clients ?? clients(stream, drawn);
       return { ...NO_DECISIONS, ...world, ...decisions, clients: drawnClients };

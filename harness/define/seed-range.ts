@@ -1,14 +1,14 @@
-/** Seeds in a row: `4f2c/1..200`. */
+/** Consecutive seeds with an optional prefix, such as `4f2c/1..200`. */
 export interface SeedRange {
   readonly prefix: string;
   readonly first: number;
   readonly last: number;
 }
 
-/** More seeds than this are a slip of the finger. */
+/** Maximum number of seeds in a range. A larger number is almost certainly a typo. */
 export const MOST_SEEDS = 100_000_000;
 
-/** A text that names no seeds. Says what is expected. */
+/** Thrown if a string is not a valid seed range. */
 export class SeedRangeError extends Error {
   constructor(message: string) {
     super(message);
@@ -17,7 +17,7 @@ export class SeedRangeError extends Error {
 }
 
 /**
- * Read `1..1000`, `7`, or either behind a prefix: `4f2c/1..200`.
+ * Parses `1..1000` or `7`, optionally with a prefix as in `4f2c/1..200`.
  * @throws SeedRangeError
  */
 export function parseSeedRange(text: string): SeedRange {
@@ -28,10 +28,15 @@ export function parseSeedRange(text: string): SeedRange {
   const [, prefix = '', from = '', to = from] = match;
   const first = Number(from);
   const last = Number(to);
-  if (last < first) throw new SeedRangeError(`${last} is before ${first}`);
-  if (last - first >= MOST_SEEDS) throw new SeedRangeError(`more than ${MOST_SEEDS} seeds`);
-  // Beyond it some numbers are no longer told from the next ones.
-  if (!Number.isSafeInteger(last)) throw new SeedRangeError(`${to} is too large a number`);
+  if (last < first)
+    throw new SeedRangeError(
+      `the range ends at ${last}, before its start ${first}; swap the numbers`,
+    );
+  if (last - first >= MOST_SEEDS)
+    throw new SeedRangeError(`"${text}" has more than ${MOST_SEEDS} seeds; use a smaller range`);
+  // Above the safe integers, adding 1 may not change the number.
+  if (!Number.isSafeInteger(last))
+    throw new SeedRangeError(`${to} is too large; the maximum is ${Number.MAX_SAFE_INTEGER}`);
   return { prefix, first, last };
 }
 
@@ -44,30 +49,30 @@ export function isSeedRange(text: string): boolean {
   }
 }
 
-/** The seeds of a range, in order. */
+/** Yields the seeds of a range in order. */
 export function* seedsIn({ prefix, first, last }: SeedRange): Generator<string> {
   for (let n = first; n <= last; n++) yield `${prefix}${n}`;
 }
 
-/** How many seeds a range has. */
+/** Returns the number of seeds in a range. */
 export function seedCount({ first, last }: SeedRange): number {
   return last - first + 1;
 }
 
-/** A range as it is read: `4f2c/1..200`. */
+/** Formats a range in the form that {@link parseSeedRange} accepts. */
 export function rangeText({ prefix, first, last }: SeedRange): string {
   return `${prefix}${first}..${last}`;
 }
 
-/** One of several machines that share the seeds of a sweep: `1/4` to `4/4`. */
+/** One machine's part of a sweep, numbered from 1: `1/4` to `4/4`. */
 export interface Shard {
   readonly index: number;
   readonly count: number;
 }
 
 /**
- * The seeds of a shard: a piece of the range, so that the shards one after the other are the whole.
- * No two pieces differ by more than one seed. There must be as many seeds as shards.
+ * Returns a shard's contiguous part of a range. The shards together cover the range, and their
+ * sizes differ by at most one. The range must have at least as many seeds as there are shards.
  */
 export function shardRange(range: SeedRange, { index, count }: Shard): SeedRange {
   const end = (shard: number): number => Math.floor((seedCount(range) * shard) / count);

@@ -1,17 +1,17 @@
-/** A stretch of time that somebody spent on something: what a timeline is made of. */
+/** An interval during which a node worked on something. A timeline consists of spans. */
 export interface Span {
-  /** Whose line it stands in. */
+  /** The timeline row that the span belongs to, usually a node's name. */
   readonly row: string;
-  /** What it was, in a word or two: `map`, `map again`. */
+  /** A short description for the legend, such as `map` or `map again`. */
   readonly what: string;
-  /** One character that stands for it. */
+  /** The character that draws the span in a text timeline. */
   readonly mark: string;
   /**
-   * What is written behind the mark, if there is room; the mark then stands at the beginning only.
-   * Default: nothing.
+   * Text to print inside the span if there is room. If set, the mark is drawn only at the span's
+   * start.
    */
   readonly label?: string;
-  /** Virtual times, in ms. */
+  /** Start and end in ms of virtual time. */
   readonly fromMs: number;
   readonly toMs: number;
 }

@@ -1,35 +1,35 @@
 import type { Layers } from './scenario.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
 
-/** A textual change of a module that somebody else wrote. */
+/** A find-and-replace edit of a source file. */
 export interface Edit {
-  /** Path from the root of the package. */
+  /** Path of the file, relative to the package root. */
   readonly file: string;
-  /** Occurs exactly once. */
+  /** The text to replace. It must occur exactly once. */
   readonly find: string;
   readonly replace: string;
 }
 
 /**
- * A deliberately wrong variant of one rule, one port or one contract. It changes exactly one seam;
- * the scenarios must catch it.
+ * A known bug: a deliberately wrong version of exactly one rule, port or contract. The scenarios
+ * must catch it, which shows that their checks work.
  */
 export interface Specimen {
-  /** `KV3`. */
+  /** The ID that `--bug` takes, such as `KV3`. */
   readonly id: string;
-  /** The lab of the course that it belongs to; absent = none. */
+  /** The number of the course lab. Unset if the bug belongs to no lab. */
   readonly lab?: number;
   readonly title: string;
   readonly seam: 'rule' | 'port' | 'contract';
-  /** What it breaks, in a sentence. */
+  /** The guarantee that the bug violates, in one sentence. */
   readonly guarantee: string;
   readonly class: ViolationClass;
-  /** What one learns from it. */
+  /** An explanation of why the bug is wrong. */
   readonly lesson: string;
-  /** The scenarios in which it shows, the best one first. */
+  /** The scenarios that catch the bug, the most effective first. */
   readonly scenarios: readonly string[];
-  /** Wrong layers of ours; or {@link edit}. */
+  /** Buggy layers that replace the reference ones. Set either this or {@link edit}. */
   readonly layers?: Layers;
-  /** One edit of an independent implementation. */
+  /** An edit that introduces the bug into an independent implementation. */
   readonly edit?: Edit;
 }

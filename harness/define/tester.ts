@@ -5,59 +5,62 @@ import type { History } from './history.ts';
 import type { ClientPlan, Plan } from './plan.ts';
 import type { Span } from './span.ts';
 
-/** What can be seen of a run at any time. */
+/** The parts of a run that selectors and probes may inspect. */
 export type RunState = Pick<Tester<unknown, unknown>, 'plan' | 'clients' | 'world' | 'history'>;
 
-/** What a scenario works with: the cluster under test, its clients, and the means to judge them. */
+/** The API that a scenario uses to build a cluster, drive its clients and make assertions. */
 export interface Tester<P, L> {
   readonly params: P;
   readonly plan: Plan;
   readonly world: World;
   readonly history: History;
-  /** The clients of the plan, with what each means to do. */
+  /** The plan's clients, with their planned operations. */
   readonly clients: readonly ClientPlan[];
 
   /**
-   * The implementation under test, evaluated afresh for each incarnation of each node, so that
-   * module state dies with the process.
+   * Returns the implementation under test. It is evaluated afresh for each incarnation of each
+   * node, so that a crash also loses module-level state.
    */
   layers(env: Env): L;
   /**
-   * The same, evaluated once beside all nodes, so that set-up can read what an implementation
-   * declares of itself. Nothing of it may be called.
+   * Returns a copy of the implementation that belongs to no node. Use it in `setup` to read
+   * declared properties. Do not call its functions.
    */
   declaredLayers(): L;
-  /** Add a node of the system under test. */
+  /** Adds a node of the system under test. */
   addNode(id: string, program: Program, options?: NodeOptions): void;
-  /** Add several nodes that run the same program; see {@link fleet}. */
+  /** Adds several nodes that run the same program; see {@link fleet}. */
   addNodes(ids: readonly string[], program: Program, options?: NodeOptions): void;
-  /** Add a client: a node whose program comes to an end. */
+  /** Adds a client, which is a node whose program is expected to return. */
   addClient(id: string, program: Program, options?: NodeOptions): void;
 
   /**
-   * What a client means to do, read by the scenario's schema.
-   * @throws PlanError naming client, intent and field, if it does not fit
+   * Returns a client's planned operations, validated by `schema`.
+   * @throws PlanError that names the client, the operation and the invalid field
    */
   intentsOf<S extends z.ZodType>(client: ClientPlan, schema: S): z.output<S>[];
-  /** What a client is like, in the same way. */
+  /** Returns a client's settings, validated by `schema`. */
   settingsOf<S extends z.ZodType>(client: ClientPlan, schema: S): z.output<S>;
 
-  /** Wait, in virtual time. */
+  /** Waits for `ms` of virtual time. */
   sleep(ms: number): Promise<void>;
   /** Resolves when the programs of all clients have returned. */
   clientsDone(): Promise<void>;
   /** Resolves with true when `work` is done, or with false after `ms`. */
   inTime(ms: number, work: Promise<unknown>): Promise<boolean>;
-  /** Ask a node, over the network, as the tester's own node; see {@link Env.call}. */
+  /** Sends an RPC over the network from the tester's own node; see {@link Env.call}. */
   call(to: string, method: string, args: unknown): Promise<unknown>;
   /**
-   * Call into a node, in an event of its own, and come back in one of the tester's. Undefined if
-   * the node is down, or crashes before the end of `work`.
+   * Runs `work` in an event of node `id`, and resolves with its result in an event of the tester.
+   * Resolves with undefined if the node is down or crashes before `work` returns.
    */
   enter<T>(id: string, work: () => T): Promise<T | undefined>;
-  /** The same for work that takes its time: it calls `done`, once, in an event of the node. */
+  /**
+   * Like {@link enter}, for asynchronous work. `work` must call `done` once, in an event of the
+   * node.
+   */
   ask<T>(id: string, work: (done: (answer: T) => void) => void): Promise<T | undefined>;
-  /** Run one operation of a client and record it in the history; see {@link History.record}. */
+  /** Runs one client operation and records it in the history; see {@link History.record}. */
   record<T>(
     client: { readonly id: string },
     input: unknown,
@@ -65,47 +68,52 @@ export interface Tester<P, L> {
     toOutput?: (result: T) => unknown,
   ): Promise<T>;
 
-  /** An assertion of the scenario: if it does not hold, the run ends as a violation. */
+  /** Asserts a safety property. If `holds` is false, the run ends with a violation. */
   expect(check: string, holds: boolean, problem: () => Problem): void;
-  /** The same for something good that has not happened in time. */
+  /** Asserts a liveness property. If `holds` is false, the run ends with a violation. */
   expectInTime(check: string, holds: boolean, problem: () => Problem): void;
-  /** The same for work that must be done within `ms`; resolves when it is. */
+  /** Waits for `work`, and ends the run with a liveness violation if it takes more than `ms`. */
   expectDone(
     check: string,
     ms: number,
     work: Promise<unknown>,
     problem: () => Problem,
   ): Promise<void>;
-  /** The same for a bound on what a run may use. */
+  /** Asserts a performance bound. If `holds` is false, the run ends with a violation. */
   expectWithin(check: string, holds: boolean, problem: () => Problem): void;
   /**
-   * End the run: what the user has given cannot be worked on (exit code 64). There is no verdict.
-   * @param error where it was thrown, if it was
+   * Ends the run without a verdict because the user's input is unusable (exit code 64).
+   * @param error the underlying error, whose first stack frame is added to the message
    */
   refuse(message: string, error?: Error): void;
-  /** Count something worth showing: the activity of a run. */
+  /** Increments a named activity counter, which is reported with the result. */
   count(name: string, by?: number): void;
-  /** Add a row to the table that is shown with the result. All rows have the same columns. */
+  /** Adds a row to the table that is printed with the result. All rows need the same columns. */
   row(cells: TableRow): void;
-  /** Something noteworthy happened; see {@link Probe}. */
+  /** Records that the run reached a coverage point; see {@link Probe}. */
   probe(name: string): void;
   /**
-   * The lines of a file of the user's that begin between two places, in bytes.
-   * @throws Error if it cannot be read, or the host has no files
+   * Returns the lines of an input file that start between the byte offsets `from` and `to`.
+   * @throws Error if the file cannot be read, or the host has no file system
    */
   readInput(file: string, from: number, to: number): string;
-  /** Say what somebody spent time on, for the timeline of the run. */
+  /** Adds a span to the run's timeline. */
   span(span: Span): void;
-  /** The same for what begins now. @returns ends it; it ends with the run at the latest */
+  /**
+   * Adds a span that starts now.
+   * @returns a function that ends the span; otherwise it ends with the run
+   */
   beginSpan(span: Omit<Span, 'fromMs' | 'toMs'>): () => void;
   /**
-   * Tell what a node knows, for a view of that name; see {@link View}. Kept only where somebody
-   * wants to see it, so `change` makes it then.
-   * @param node '' if it is nobody's in particular
+   * Reports a change of a node's state to the named {@link View}. `change` is called only if the
+   * run is recorded for the viewer.
+   * @param node the node's ID, or '' for state that belongs to no node
    */
   reveal(view: string, node: string, change: () => unknown): void;
-  /** Hand a file to the user, if one is wanted: what a run has made. */
+  /** Adds an output file, which `run --out` writes to disk. */
   output(file: string, content: string): void;
-  /** Bytes of heap in use after a collection; undefined where the host cannot tell. */
+  /**
+   * Returns the heap size in bytes after garbage collection, or undefined if the host cannot tell.
+   */
   heapBytes(): number | undefined;
 }

@@ -1,9 +1,9 @@
-/** Virtual time after which a run is given up if its scenario names none, in ms. */
+/** Default limit of virtual time per run, in ms. */
 export const USUAL_LIMIT_MS = 600_000;
 
 /**
- * The time limit of a run, in ms. The usual one does not end before the phases that somebody has
- * asked for; one that a scenario has chosen stands.
+ * Returns a run's limit of virtual time, in ms. The default limit is extended if the requested
+ * phases would not fit into it. A limit that the scenario chose is never changed.
  */
 export function timeLimit(maxSimMs: number, params: Readonly<Record<string, unknown>>): number {
   const phases = [params['warmUpMs'], params['chaosMs'], params['convergeMs']];

@@ -1,2 +1,2 @@
-/** Version of Faultlab; a test holds it to package.json. Written into plans and repro lines. */
+/** Faultlab's version, which is written into plans and rerun commands. Must match package.json. */
 export const VERSION = '0.2.0';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
-/** The param of scenarios that can also do without what servers show of their state. */
+/** The `view` parameter of scenarios that can also run without inspecting the servers' state. */
 export const viewField: z.ZodDefault<z.ZodBoolean> = z
   .boolean()
   .default(true)
-  .describe('look into the servers; false = judge from outside');
+  .describe("check the servers' internal state; false runs only black-box checks");

@@ -1,158 +1,158 @@
 /**
- * What a system shows of its nodes. A view is data: it says which kind of picture to draw from
- * what nodes show (`env.show`), from what scenarios tell ({@link Tester.reveal}) and from the
- * spans of the run. Who draws knows these kinds, and no protocol.
+ * Describes, as data, how the viewer draws a system. The input of a view is the fields that nodes
+ * show (`env.show`), the state that the scenario reports ({@link Tester.reveal}) and the run's
+ * spans. The viewer knows these kinds of view, but no protocol.
  */
 export type View = DrawnView | MessagesView;
 
-/** Those that are pictures. */
+/** The views that the viewer draws as panels. */
 export type DrawnView = FieldsView | LogView | TableView | OwnershipView | TimelineView;
 
-/** How much a value stands out. */
+/** The emphasis with which a value is drawn. */
 export type Tone = 'strong' | 'warn' | 'quiet' | 'good' | 'bad';
 
-/** Fields of each node, with a strip over time for one of them. */
+/** Shows the fields of each node, and optionally one field as a coloured strip over time. */
 export interface FieldsView {
   readonly kind: 'fields';
   readonly title: string;
-  /** In this order; those that a node shows and nobody names come after them. */
+  /** The fields in display order. Other fields that a node shows are listed after them. */
   readonly fields: readonly ShownField[];
-  /** The field that colours the strip of a node; default: there is none. */
+  /** The field that colours each node's strip. Default: no strip. */
   readonly strip?: StripView;
-  /** Which changes are worth telling in the story of a run. */
+  /** The field changes that appear in the story, which is the viewer's summary of a run. */
   readonly story?: readonly StoryRule[];
 }
 
 export interface ShownField {
   readonly name: string;
-  /** Default: its name. */
+  /** The label to display. Default: the field's name. */
   readonly title?: string;
 }
 
 export interface StripView {
   readonly field: string;
-  /** By value; default: each value has a colour of its own. */
+  /** The tone for each value of the field. By default each value gets its own colour. */
   readonly tones?: Readonly<Record<string, Tone>>;
-  /** Another field, which is written behind the value with a short name: `term 3`. */
+  /** A second field to print after the value, as in `term 3`. */
   readonly beside?: ShownField;
 }
 
-/** A change of a field that is an event of the story. */
+/** Selects a change of a field for the story of a run. */
 export interface StoryRule {
   readonly field: string;
-  /** The value that it takes. Default: a number that nobody has reached before. */
+  /** The new value to report. By default, any number higher than all earlier ones is reported. */
   readonly becomes?: string;
-  /** What it is called: `is leader`, `commits`. */
+  /** The phrase that describes the change, such as `is leader` or `commits`. */
   readonly words: string;
-  /** Another field that is told with it. */
+  /** A second field to report with the change. */
   readonly beside?: ShownField;
 }
 
-/** A log of each node: a strip of entries. Told by {@link LogChange}. */
+/** Shows each node's log as a row of entries. The scenario reports it with {@link LogChange}. */
 export interface LogView {
   readonly kind: 'log';
-  /** Under which it is told. */
+  /** The view name to pass to {@link Tester.reveal}. */
   readonly name: string;
   readonly title: string;
-  /** Fields that are indexes into it, with what they mark: `commitIndex`, `committed`. */
+  /** Fields that hold log indexes, with their labels: for example `commitIndex`, `committed`. */
   readonly marks: readonly Required<ShownField>[];
-  /** What the number is called that colours an entry: `term`. */
+  /** The label of the number that colours an entry, such as `term`. */
   readonly group: string;
 }
 
-/** From an index on, a log holds other entries than before. */
+/** Replaces the entries of a log from an index to its end. */
 export interface LogChange {
-  /** The index before the first entry that is there; what lies before is gone. */
+  /** The index before the first stored entry. Entries up to it have been compacted. */
   readonly base: number;
-  /** The first index that has changed. */
+  /** The first index that changed. */
   readonly from: number;
-  /** From there to the end: the number that colours it, and what it says. */
+  /** The entries from `from` to the end, each with its colour group and its text. */
   readonly entries: readonly (readonly [group: number, text: string])[];
 }
 
 /**
- * Rows by key, of each node or of the whole. Told by lists of {@link RowChange}; an empty one says
- * that there are no rows any more.
+ * Shows rows by key, per node or for the whole system. The scenario reports changes as lists of
+ * {@link RowChange}. An empty list clears the table.
  */
 export interface TableView {
   readonly kind: 'table';
   readonly name: string;
   readonly title: string;
-  /** What the key of a row is called. */
+  /** The heading of the key column. */
   readonly key: string;
   readonly columns: readonly ShownField[];
 }
 
-/** A row is now so; without cells it is gone. */
+/** Sets the cells of a row, or deletes the row if `cells` is unset. */
 export interface RowChange {
   readonly row: string;
   readonly cells?: Readonly<Record<string, string | number>>;
 }
 
-/** Who has what, over time: rows of spans, coloured by what they say. */
+/** Shows ownership over time, such as shards and their groups, as rows of coloured spans. */
 export interface OwnershipView {
   readonly kind: 'ownership';
   readonly title: string;
-  /** The row that numbers the configurations; default: there is none. */
+  /** The row that shows the configuration numbers. Default: no such row. */
   readonly numbers?: string;
 }
 
-/** Who was at what, over time: rows of spans. */
+/** Shows what each node worked on over time, as rows of spans. */
 export interface TimelineView {
   readonly kind: 'timeline';
   readonly title: string;
 }
 
-/** What messages say, in the words of the system. A page holds the words, not these functions. */
+/** Labels messages in the system's own terms. A page stores the labels, not these functions. */
 export interface MessagesView {
   readonly kind: 'messages';
-  /** By type: `RequestVote`; `RequestVote.reply` is what answers it. */
+  /** Label functions by message type, such as `RequestVote` or `RequestVote.reply`. */
   readonly words: Readonly<Record<string, MessageWords>>;
 }
 
 /**
- * The words for a message, by its content and by what else is known of it ({@link Sent}): a few for
- * its arrow, or {@link Said}. Default: its type.
+ * Labels a message, given its content and its context ({@link Sent}). Returns a short label for the
+ * message's arrow, or a {@link MessageLabel}. If it returns undefined, the message type is shown.
  */
 export type MessageWords = (content: never, sent: never) => string | Said | undefined;
 
 export interface Said {
-  /** On the arrow: `entry 5`. */
+  /** The label on the arrow, such as `entry 5`. */
   readonly short: string;
   /**
-   * In the story of the run, behind the name of the sender, with the reason: `votes for s1 in term
-   * 3: its log is as new`. Default: the story does not tell of it.
+   * The text that follows the sender's name in the story, such as `votes for s1 in term 3`. If
+   * unset, the story omits the message.
    */
   readonly told?: string | undefined;
 }
 
-/** What is known of a message beside its content. */
+/** The context of a message, for labelling it. */
 export interface Sent<Request = unknown, Sender = unknown> {
   readonly from: string;
   readonly to: string;
-  /** What a reply answers. */
+  /** For a reply, the content of the request. */
   readonly request: Request;
   /**
-   * What its sender shows after the event in which it sent it: fields by name, of a log its
-   * {@link LastEntry}, of a table its rows by key.
+   * The sender's visible state after the sending event: its fields by name, the {@link LastEntry}
+   * of each log, and the rows of each table.
    */
   readonly sender: Sender;
 }
 
 export interface LastEntry {
   readonly index: number;
-  /** The number that colours it. */
+  /** The number that colours the entry, such as its term. */
   readonly group: number;
 }
 
-/** What a scenario told of a node, at a moment. */
+/** One state change that a scenario reported with {@link Tester.reveal}. */
 export interface Revealed {
-  /** Number of the event. */
+  /** Number of the event in which the change happened. */
   readonly event: number;
   readonly timeUs: number;
   /** Name of the view. */
   readonly view: string;
-  /** Whose; '' if it is nobody's in particular. */
+  /** The node's ID, or '' for state that belongs to no node. */
   readonly node: string;
   readonly change: unknown;
 }

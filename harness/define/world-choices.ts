@@ -1,18 +1,18 @@
 /**
- * What a user may choose of the world instead of leaving it to the seed. Everywhere under the same
- * name: as an option of the command, in its repro line, and as an override of a plan.
+ * The settings that a user can fix instead of leaving them to the seed. Each has the same name as a
+ * command-line option and as a plan override.
  */
 export const worldChoices = ['profile', 'disk', 'clocks', 'hardware', 'schedule'] as const;
 
-/** Orders of events that one can choose. */
+/** The event orders that `--schedule` accepts. */
 export const schedules = ['fifo', 'random', 'priorities', 'switches', 'late-wakes'] as const;
 
 type WorldChoice = (typeof worldChoices)[number];
 
-/** Names of profiles, and of a schedule; what is absent is drawn. */
+/** Names of profiles and of a schedule. A setting that is unset is drawn from the seed. */
 export type WorldChoices = { readonly [choice in WorldChoice]?: string | undefined };
 
-/** The choices among other options. */
+/** Picks the {@link WorldChoices} out of a larger options object. */
 export function worldChoicesOf(options: WorldChoices): WorldChoices {
   const chosen = worldChoices.filter((choice) => options[choice] !== undefined);
   return Object.fromEntries(chosen.map((choice) => [choice, options[choice]]));

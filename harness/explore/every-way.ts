@@ -2,58 +2,62 @@ import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { JobReport } from '../run/job.ts';
 
-/** What is tried in every way, on top of a plan. */
+/** The changes to a plan that an exploration combines. */
 export interface Scope {
   /**
-   * Each of so many messages in a row comes on time, or late, or is lost; between servers, with all
-   * that follow it on its link for a while.
+   * Number of consecutive messages to vary. Each is delivered on time, delayed or dropped. Between
+   * servers, a drop also cuts the link for `lateMs`.
    */
   readonly messages: number;
-  /** So many are sent before them. */
+  /** Number of messages at the start of the run that are left unchanged. */
   readonly after: number;
-  /** How much longer than usual a late one takes, and how long a link is silent, in ms. */
+  /** Extra delay of a late message, and duration of a link cut, in ms. */
   readonly lateMs: number;
-  /** A node that crashes while they are sent is down for so long, in ms; undefined = none does. */
+  /**
+   * Downtime of a node that crashes while the messages are sent, in ms. Undefined for no crashes.
+   */
   readonly downMs?: number | undefined;
 }
 
-/** Changes to the plan, in the order in which they show. */
-interface Way {
+/** One variant of the plan, as a list of changes in the order in which they take effect. */
+interface Variant {
   readonly overrides: readonly MessageOverride[];
   readonly faults: readonly FaultAction[];
   readonly hasCrash: boolean;
-  /** The first message that a further change may concern. */
+  /** Index of the first message that a further change may affect. */
   readonly next: number;
 }
 
-/** Runs plans, and gives their reports in the same order; undefined = it was interrupted. */
+/** Runs plans and yields their reports in the same order. Yields undefined if interrupted. */
 export type RunAll = (plans: Iterable<Plan>) => AsyncIterable<JobReport | undefined>;
 
 /**
- * Every run that differs from a plan within a scope, those with the fewest changes first: the first
- * that fails has no change too many. Messages that come late are overtaken, so that the order of
- * messages is one of the things that change.
- * @param runAll keeps the fates of messages and the env calls
+ * Runs every variant of a plan within a scope. Variants with fewer changes run first, so the first
+ * failure has no unnecessary change. Other messages overtake a late one, so message order varies
+ * too.
+ * @param runAll must record the fates of messages and the env calls
  */
 export async function* everyWay(
   plan: Plan,
   scope: Scope,
   runAll: RunAll,
 ): AsyncGenerator<JobReport | undefined, void, void> {
-  let ways: readonly Way[] = [{ overrides: [], faults: [], hasCrash: false, next: scope.after }];
-  while (ways.length > 0) {
-    const more: Way[] = [];
+  let variants: readonly Variant[] = [
+    { overrides: [], faults: [], hasCrash: false, next: scope.after },
+  ];
+  while (variants.length > 0) {
+    const more: Variant[] = [];
     let at = 0;
-    for await (const report of runAll(ways.map((way) => changed(plan, way)))) {
+    for await (const report of runAll(variants.map((variant) => applyVariant(plan, variant)))) {
       yield report;
       if (report === undefined) return;
-      more.push(...furtherWays(ways[at++]!, report, scope));
+      more.push(...extendVariant(variants[at++]!, report, scope));
     }
-    ways = more;
+    variants = more;
   }
 }
 
-function changed(plan: Plan, { overrides, faults }: Way): Plan {
+function applyVariant(plan: Plan, { overrides, faults }: Variant): Plan {
   return {
     ...plan,
     overrides: [...plan.overrides, ...overrides],
@@ -61,40 +65,42 @@ function changed(plan: Plan, { overrides, faults }: Way): Plan {
   };
 }
 
-/** One change more, later than the others: so each way is found once. */
-function furtherWays(way: Way, report: JobReport, scope: Scope): Way[] {
+/**
+ * Returns the variants with one more change. Adding changes only after the last avoids duplicates.
+ */
+function extendVariant(variant: Variant, report: JobReport, scope: Scope): Variant[] {
   const { fates, calls = [] } = report;
   const { after, messages, lateMs, downMs } = scope;
   const end = Math.min(after + messages, fates.length);
-  // Some scenarios add them later, as "c0.1": no fault can name those.
+  // Some scenarios add clients during the run, named like "c0.1". A fault cannot target those.
   const clients = (report.plan?.clients ?? []).map(({ id }) => id);
   const isClient = (node: string): boolean => clients.includes(node.split('.')[0]!);
-  const ways: Way[] = [];
-  for (let i = way.next; i < end; i++) {
+  const variants: Variant[] = [];
+  for (let i = variant.next; i < end; i++) {
     const message = fates[i]!;
-    // The last call before it was sent is the one that sends it.
+    // The last env call before the sent count increased is the call that sent this message.
     const atMs = calls.findLast(({ sent }) => sent === i)?.atMs;
     const id = `cut ${message.link}`;
-    // A link that is silent already has nothing to lose.
-    if (atMs === undefined || way.faults.some((fault) => fault.id === id)) continue;
+    // Skip the message if its link has already been cut.
+    if (atMs === undefined || variant.faults.some((fault) => fault.id === id)) continue;
     const usualUs = typeof message.fate === 'string' ? 0 : message.fate.delayUs;
     const late = { ...message, fate: { delayUs: usualUs + lateMs * 1000 } };
-    ways.push({ ...way, overrides: [...way.overrides, late], next: i + 1 });
+    variants.push({ ...variant, overrides: [...variant.overrides, late], next: i + 1 });
     const [from, to] = message.link.split('>') as [string, string];
     if (isClient(from) || isClient(to)) {
       const lost: MessageOverride = { ...message, fate: 'drop' };
-      ways.push({ ...way, overrides: [...way.overrides, lost], next: i + 1 });
+      variants.push({ ...variant, overrides: [...variant.overrides, lost], next: i + 1 });
     } else {
       const cut: FaultAction = { id, kind: 'cut', atMs, untilMs: atMs + lateMs, from, to };
-      ways.push({ ...way, faults: [...way.faults, cut], next: i + 1 });
+      variants.push({ ...variant, faults: [...variant.faults, cut], next: i + 1 });
     }
   }
-  if (way.hasCrash || downMs === undefined) return ways;
+  if (variant.hasCrash || downMs === undefined) return variants;
   for (const { node, life, call, sent } of calls) {
-    if (sent < way.next || sent >= end || isClient(node)) continue;
+    if (sent < variant.next || sent >= end || isClient(node)) continue;
     const id = `crash ${node}`;
     const crash: FaultAction = { id, kind: 'crash-point', atMs: 0, node, life, call, downMs };
-    ways.push({ ...way, faults: [...way.faults, crash], hasCrash: true, next: sent });
+    variants.push({ ...variant, faults: [...variant.faults, crash], hasCrash: true, next: sent });
   }
-  return ways;
+  return variants;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultAction } from '../../sim/index.ts';
 
-/** How fault actions stand in a file. What the numbers mean is checked by the world itself. */
+/** Schemas of faults in files. The simulator checks the meaning of the values later. */
 
 export const nodeId: z.ZodString = z.string().min(1);
 
@@ -29,7 +29,7 @@ const messages = {
 
 const base = { id: z.string().min(1), atMs: ms, untilMs: ms.optional() };
 
-/** The fields of each kind, beyond those that all have. */
+/** The fields that are specific to each kind of fault. */
 const fields = {
   loss: { ...messages, ppm, burstPpm: ppm.optional() },
   duplicate: { ...messages, ppm, laterMs: range.optional() },
@@ -82,7 +82,7 @@ const kinds = Object.entries(fields).map(([kind, shape]) =>
   z.strictObject({ ...base, kind: z.literal(kind), ...shape }),
 );
 
-/** One fault action. */
+/** The schema of one fault. */
 export const faultAction: z.ZodType<FaultAction> = z.discriminatedUnion(
   'kind',
   kinds as [(typeof kinds)[number], ...typeof kinds],

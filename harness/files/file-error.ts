@@ -1,4 +1,4 @@
-/** A file that cannot be used. The message names the file, the field and the expected form. */
+/** Thrown if a file cannot be read, written or parsed. The message starts with the file's name. */
 export class FileError extends Error {
   constructor(file: string, problem: string) {
     super(`${file}: ${problem}`);

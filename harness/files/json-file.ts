@@ -1,20 +1,20 @@
 import type { z } from 'zod';
 import { FileError } from './file-error.ts';
 
-/** One of our file formats. */
+/** Describes one of Faultlab's JSON file formats. */
 export interface JsonFormat<T> {
-  /** The `kind` that it names itself by. */
+  /** The value of the file's `kind` field. */
   readonly kind: string;
-  /** The version that this Faultlab reads and writes. */
+  /** The format version that this version of Faultlab reads and writes. */
   readonly format: number;
-  /** What one looks like, for somebody who has another file at hand. */
+  /** A short example of the format, for the error message about a file of another kind. */
   readonly shape: string;
   readonly schema: z.ZodType<T>;
 }
 
 /**
- * Take a value that came from a file for what its format says.
- * @throws FileError naming the file, the field and the expected form
+ * Validates a parsed JSON value against a file format.
+ * @throws FileError that names the file, the field and the expected form
  */
 export function readAs<T>(
   { kind, format, shape, schema }: JsonFormat<T>,
@@ -25,19 +25,20 @@ export function readAs<T>(
   if (typeof given.format === 'number' && given.format > format) {
     throw new FileError(
       file,
-      `format ${given.format} is newer than this Faultlab reads (${format}): update it`,
+      `has format ${given.format}, but this Faultlab reads only up to format ${format}. ` +
+        'Update Faultlab.',
     );
   }
   if (given.kind !== kind) throw new FileError(file, `not a ${kind}: expected ${shape}`);
   return validate(schema, value, file);
 }
 
-/** The `kind` of a value that came from a file. */
+/** Returns the `kind` field of a parsed JSON value. */
 export function kindOf(value: unknown): unknown {
   return ((value ?? {}) as { kind?: unknown }).kind;
 }
 
-/** @throws FileError */
+/** @throws FileError if the text is not valid JSON */
 export function parseJson(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
@@ -46,7 +47,7 @@ export function parseJson(text: string, file: string): unknown {
   }
 }
 
-/** @throws FileError naming the first fields that do not fit */
+/** @throws FileError that names the first five invalid fields */
 export function validate<T>(schema: z.ZodType<T>, value: unknown, file: string): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;

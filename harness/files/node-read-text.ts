@@ -3,32 +3,31 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { FileError } from './file-error.ts';
 
-/** The longest text that Node can hold, in bytes of ASCII. */
+/** The maximum length of a string in Node, in bytes of ASCII. */
 const BYTES_MAX = 0x1fffffe8;
-/** A longer line is refused before it takes several times its size in memory. */
+/** Longer lines are rejected, because parsing one takes several times its size in memory. */
 const LINE_BYTES_MAX = 32 << 20;
-/** So much is read at a time. */
+/** Number of bytes to read at a time. */
 const PIECE_BYTES = 1 << 20;
 const LINE_FEED = 10;
 
 /**
- * The text of a file as people save them: UTF-8 or UTF-16, with or without a byte order mark, with
- * line ends of Unix or Windows, perhaps packed with gzip. What comes back has neither a mark nor
- * carriage returns before line ends.
- * @throws FileError if it cannot be read, is too large, or is no text, with the line
+ * Reads a text file in UTF-8 or UTF-16, optionally gzipped. Removes any byte order mark and
+ * converts Windows line endings.
+ * @throws FileError if the file cannot be read, is too large, or is not text
  */
 export function readText(file: string): string {
   return piecesOf(file).text();
 }
 
 /**
- * As {@link readText}, in pieces of whole lines, so that a large file is never in memory at once.
- * What cannot be cut, or not be read twice, comes in one piece.
+ * Like {@link readText}, but yields chunks of whole lines so that a large file is never in memory
+ * at once. Compressed files, UTF-16 files and pipes are yielded as one chunk.
  * @throws FileError
  */
 export function* textPieces(file: string): Generator<string, void> {
   const { size = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
-  // A small file is wrong as a whole, before anybody has looked at its first lines.
+  // Read a small file whole, so that encoding errors are reported before any line is parsed.
   if (size <= PIECE_BYTES || size > BYTES_MAX) return yield readText(file);
   let isCut = false;
   let opened: number | undefined;
@@ -36,13 +35,13 @@ export function* textPieces(file: string): Generator<string, void> {
     opened = openSync(file, 'r');
     for (const lines of wholeLines(opened)) {
       if (lines === undefined || !isPlain(lines)) {
-        // Packed, or in UTF-16; else this says what is wrong, and in which line.
+        // The file is gzipped, in UTF-16 or invalid. `readText` decodes it or reports the bad line.
         const text = readText(file);
-        if (isCut) throw new FileError(file, 'was changed while it was read');
+        if (isCut) throw new FileError(file, 'changed while it was being read; try again');
         return yield text;
       }
       isCut = true;
-      // The same for ASCII, in a quarter of the time.
+      // For ASCII, latin1 gives the same string in a quarter of the time.
       yield plainText(lines.toString(isAscii(lines) ? 'latin1' : 'utf8'));
     }
   } catch (error) {
@@ -52,7 +51,9 @@ export function* textPieces(file: string): Generator<string, void> {
   }
 }
 
-/** The bytes of a file, cut at line ends; undefined instead of a line that is too long. */
+/**
+ * Yields a file's bytes in chunks that end at line ends. Yields undefined if a line is too long.
+ */
 function* wholeLines(opened: number): Generator<Buffer | undefined, void> {
   let bytes = Buffer.allocUnsafe(PIECE_BYTES);
   for (let kept = 0; ;) {
@@ -61,7 +62,7 @@ function* wholeLines(opened: number): Generator<Buffer | undefined, void> {
     const end = count === 0 ? filled.length : filled.lastIndexOf(LINE_FEED) + 1;
     if (end > 0) yield filled.subarray(0, end);
     if (count === 0) return;
-    // The line that the next piece goes on with.
+    // Move the incomplete last line to the front of the buffer.
     kept = filled.copy(bytes, 0, end);
     if (kept > LINE_BYTES_MAX) return yield undefined;
     if (kept === bytes.length) bytes = Buffer.concat([bytes], 2 * kept);
@@ -72,26 +73,26 @@ function isPlain(bytes: Buffer): boolean {
   return isUtf8(bytes) && !bytes.includes(0);
 }
 
-/** Without a byte order mark and carriage returns. */
+/** Removes a byte order mark and converts Windows line endings. */
 function plainText(text: string): string {
   const start = text.startsWith('\uFEFF') ? text.slice(1) : text;
   return start.includes('\r') ? start.replaceAll('\r\n', '\n') : start;
 }
 
-/** Puts together what is read, and refuses what is too large as soon as that is seen. */
+/** Collects chunks of input, and rejects it as soon as it becomes too large. */
 export class TextPieces {
   private readonly name: string;
   private readonly pieces: Buffer[] = [];
   private bytes = 0;
-  /** Of the line that the next piece goes on with. */
+  /** Length of the incomplete last line so far. */
   private lineBytes = 0;
 
-  /** @param name what the text is called in messages */
+  /** @param name the input's name for error messages */
   constructor(name: string) {
     this.name = name;
   }
 
-  /** @throws FileError if it is too large by now */
+  /** @throws FileError if the input or its current line is now too large */
   add(piece: Buffer): void {
     this.pieces.push(piece);
     this.bytes += piece.length;
@@ -101,16 +102,19 @@ export class TextPieces {
     this.lineBytes += piece.length - lineEnd - 1;
     if (this.lineBytes <= LINE_BYTES_MAX) return;
     const line = this.pieces.reduce((count, each) => count + lineEndsIn(each), 1);
-    throw new FileError(this.name, `line ${line} has more than ${LINE_BYTES_MAX >> 20} MB`);
+    throw new FileError(
+      this.name,
+      `line ${line} is longer than the limit of ${LINE_BYTES_MAX >> 20} MB`,
+    );
   }
 
   /**
-   * As {@link readText}, of what was added.
+   * Decodes the collected chunks as {@link readText} does.
    * @throws FileError
    */
   text(): string {
     const bytes = Buffer.concat(this.pieces);
-    // Or a large text would be in memory three times.
+    // Free the chunks, so that a large input is not in memory three times.
     this.pieces.length = 0;
     return textOf(bytes, this.name);
   }
@@ -128,7 +132,7 @@ function textOf(bytes: Buffer, name: string): string {
   const zero = text.indexOf('\0');
   if (zero !== -1) {
     const line = text.slice(0, zero).split('\n').length;
-    throw new FileError(name, `line ${line}: has a zero byte; is this a binary file?`);
+    throw new FileError(name, `line ${line}: contains a zero byte; is this a binary file?`);
   }
   return plainText(text);
 }
@@ -152,7 +156,7 @@ function piecesOf(file: string): TextPieces {
   }
 }
 
-/** What is said of a file if the host cannot read it. */
+/** Converts a file system error into a FileError that says that the file cannot be read. */
 export function unreadable(file: string, error: unknown): FileError {
   if (error instanceof FileError) return error;
   const { code, message } = error as NodeJS.ErrnoException;
@@ -186,19 +190,21 @@ function decoded(bytes: Buffer): string | { readonly problem: string } {
     try {
       return new TextDecoder(encoding, { fatal: true }).decode(bytes);
     } catch {
-      return { problem: 'damaged UTF-16 text: is the file cut off?' };
+      return { problem: 'invalid UTF-16 text; is the file truncated?' };
     }
   }
   if (isUtf8(bytes)) return bytes.toString('utf8');
   return { problem: `line ${firstBadLine(bytes)}: not UTF-8 text; save the file as UTF-8` };
 }
 
-/** Is it the beginning of a text in UTF-16, as some editors of Windows save it? */
+/**
+ * Returns true if the bytes look like the start of UTF-16 text, which some Windows editors write.
+ */
 export function isUtf16(bytes: Buffer): boolean {
   return utf16Of(bytes) !== undefined;
 }
 
-/** By the mark, or by the zero beside the first character: files of ours begin with ASCII. */
+/** Detects UTF-16 by its byte order mark, or by the zero bytes in leading ASCII characters. */
 function utf16Of([first, second, third, fourth]: Buffer): string | undefined {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
@@ -207,7 +213,7 @@ function utf16Of([first, second, third, fourth]: Buffer): string | undefined {
   return undefined;
 }
 
-/** Number, from 1, of the first line that is not UTF-8, in which line ends are single bytes. */
+/** Returns the 1-based number of the first line that is not valid UTF-8. */
 function firstBadLine(bytes: Buffer): number {
   let [number, start] = [1, 0];
   for (;;) {

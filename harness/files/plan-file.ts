@@ -16,7 +16,7 @@ export const messageOverride: z.ZodType<MessageOverride> = z.strictObject({
   fate: z.union([
     z.enum(['drop', 'duplicate']),
     z.strictObject({
-      // As far as virtual time goes.
+      // The upper limit of virtual time.
       delayUs: z.int().min(1).max(1e15),
       and: z.enum(['drop', 'duplicate']).optional(),
     }),
@@ -25,7 +25,7 @@ export const messageOverride: z.ZodType<MessageOverride> = z.strictObject({
 
 const json: z.ZodType<Json> = z.json();
 
-/** Without `op`, too: only the compiler asks a scenario for it, and not every scenario sees one. */
+/** `op` is not required here, because a scenario that was not type-checked may omit it. */
 const intent = z.record(z.string(), json) as unknown as z.ZodType<Intent>;
 
 const plan = z.strictObject({
@@ -38,7 +38,7 @@ const plan = z.strictObject({
   params: z.record(z.string(), json),
   profile: z.string(),
   network: z.record(z.string(), z.json()).optional(),
-  // Plans of before there were profiles of disks, clocks and hardware.
+  // Older plans have no disk, clock or hardware profile.
   disk: z.string().default('perfect'),
   clocks: z.string().default('perfect'),
   hardware: z.string().default('ideal'),
@@ -74,22 +74,22 @@ export const planFormat: JsonFormat<Plan> = {
 };
 
 /**
- * Read a plan.
- * @throws FileError naming the file, the field and the expected form
+ * Parses a plan file.
+ * @throws FileError that names the file, the field and the expected form
  */
 export function parsePlan(text: string, file: string): Plan {
   return readAs(planFormat, parseJson(text, file), file);
 }
 
 /**
- * Read fault actions: an array of them, or a plan whose faults to take.
+ * Parses a `--faults` file, which holds either an array of faults or a whole plan.
  * @throws FileError
  */
 export function parseFaults(text: string, file: string): readonly FaultAction[] {
   const value = parseJson(text, file);
   if (kindOf(value) === 'plan') return readAs(planFormat, value, file).faults;
   if (!Array.isArray(value)) {
-    throw new FileError(file, `expected an array of fault actions, or a plan: ${planFormat.shape}`);
+    throw new FileError(file, `expected an array of faults, or a plan: ${planFormat.shape}`);
   }
   return validate(z.array(faultAction), value, file);
 }

@@ -4,16 +4,16 @@ import { parsePlan, planFormat } from './plan-file.ts';
 import type { Plan } from '../define/plan.ts';
 import { verdicts, type Verdict } from '../judge/verdict.ts';
 
-/** A stored plan that once failed, and how. */
+/** A saved plan that once failed, together with the failure that it caused. */
 export interface Regression {
   readonly format: 1;
   readonly kind: 'regression';
-  /** With the code that failed. */
+  /** The plan, including a reference to the code that failed. */
   readonly plan: Plan;
   readonly expected: ExpectedFailure;
 }
 
-/** What a regression comes to with the code that it was found with. */
+/** The failure that a regression causes when it runs with the original code. */
 export interface ExpectedFailure {
   readonly verdict: Verdict;
   readonly signature: string;
@@ -35,15 +35,15 @@ const regressionFormat: JsonFormat<Regression> = {
 };
 
 /**
- * Read a regression.
- * @throws FileError naming the file, the field and the expected form
+ * Parses a regression file.
+ * @throws FileError that names the file, the field and the expected form
  */
 export function parseRegression(text: string, file: string): Regression {
   return readAs(regressionFormat, parseJson(text, file), file);
 }
 
 /**
- * Read a plan, or a regression for its plan and the failure that is expected of it.
+ * Parses a plan file or a regression file. For a regression, also returns the expected failure.
  * @throws FileError
  */
 export function parsePlanOrRegression(

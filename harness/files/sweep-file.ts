@@ -8,31 +8,31 @@ import { runtimeSchema } from './runtime-schema.ts';
 /** The version of sweep files that this Faultlab reads and writes. */
 export const SWEEP_FORMAT = 1;
 
-/** First line of the file of a sweep; a result a line follows, and the summary is the last. */
+/** The first line of a sweep file. One result per line follows, and the summary comes last. */
 export interface SweepHeader {
   readonly format: typeof SWEEP_FORMAT;
   readonly kind: 'sweep';
-  /** Version of Faultlab, and which build of it. */
+  /** The version of Faultlab, and a fingerprint of its build. */
   readonly faultlab: string;
   readonly build?: string | undefined;
   readonly scenario: string;
-  /** The scenario as the user named it: its name, an official test, or a path. */
+  /** The scenario as the user named it: a scenario name, an official test or a path. */
   readonly target: string;
-  /** Identity of the code under test; undefined = ours. */
+  /** Hash of the code under test. Undefined for the reference implementation. */
   readonly code?: string | undefined;
   /** Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
-  /** What the user chose besides the seeds, as words of the command. */
+  /** The command-line arguments of the sweep, other than the scenario and the seeds. */
   readonly options: readonly string[];
-  /** Hash of what these words mean: two files of one name may hold other faults. */
+  /** Hash of the resolved options. It differs if, for example, the `--faults` file has changed. */
   readonly settings: string;
-  /** The seeds of this part, `4f2c/1..50`, and of the sweep that it is a part of. */
+  /** The seeds of this shard, such as `4f2c/1..50`. `whole` has the seeds of all shards. */
   readonly seeds: string;
   readonly whole: string;
-  /** Which of several parts, `2/8`. */
+  /** The shard that this file holds, such as `2/8`. */
   readonly shard?: string | undefined;
   readonly probes: readonly ProbeBound[];
-  /** Least medians of activity. */
+  /** Minimum medians of activity counters; see {@link Scenario.atLeast}. */
   readonly atLeast: Readonly<Record<string, number>>;
 }
 
@@ -66,7 +66,7 @@ const sweepFormat: JsonFormat<SweepHeader> = {
   schema: header,
 };
 
-/** @throws FileError naming the file, the field and the expected form */
+/** @throws FileError that names the file, the field and the expected form */
 export function parseSweepHeader(line: string, file: string): SweepHeader {
   return readAs(sweepFormat, parseJson(line, file), file);
 }

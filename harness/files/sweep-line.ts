@@ -6,22 +6,22 @@ import type { RunResult } from '../judge/result.ts';
 import type { SweepHeader } from './sweep-file.ts';
 import { verdicts } from '../judge/verdict.ts';
 
-/** What a line leaves out of a result: the header says it, or it goes without saying. */
-type Said = 'format' | 'scenario' | 'expected' | 'repro' | 'awaited';
-type ResultLine = Omit<RunResult, Said> & Partial<Pick<RunResult, 'expected' | 'awaited'>>;
+/** The result fields that a line omits, because they follow from the header or have a default. */
+type OmittedField = 'format' | 'scenario' | 'expected' | 'repro' | 'awaited';
+type ResultLine = Omit<RunResult, OmittedField> & Partial<Pick<RunResult, 'expected' | 'awaited'>>;
 
-/** A result as a line of the file. */
+/** Converts a result to the object that is stored as one line of a sweep file. */
 export function sweepLine(result: RunResult, { probes }: SweepHeader): ResultLine {
-  const { format: _f, scenario: _s, repro: _r, expected, awaited, ...rest } = result;
+  const { format: _f, scenario: _s, repro: _r, expected, awaited, ...otherFields } = result;
   const isAll = awaited === undefined || awaited.length === probes.length;
   return {
-    ...rest,
+    ...otherFields,
     ...(expected === 'pass' ? {} : { expected }),
     ...(isAll ? {} : { awaited }),
   };
 }
 
-/** What must be there in every line. */
+/** The fields that every line must have, with their types. */
 const REQUIRED: readonly (readonly [keyof ResultLine, string])[] = [
   ['seed', 'string'],
   ['verdict', 'string'],
@@ -36,8 +36,8 @@ const REQUIRED: readonly (readonly [keyof ResultLine, string])[] = [
   ['probes', 'object'],
 ];
 
-/** What only some lines have: most runs pass, and say nothing else. */
-const rest = z.object({
+/** The schema of the fields that only failing runs have. */
+const otherFields = z.object({
   verdict: z.enum(verdicts),
   expected: z.enum(verdicts).optional(),
   class: z.enum(['safety', 'liveness', 'performance']).optional(),
@@ -60,9 +60,10 @@ const rest = z.object({
 });
 
 /**
- * Reads the lines of a file: each holds a result, but for the command that runs it again. What all
- * of them have is looked at by hand rather than by a schema, and in place: there may be a million.
- * @throws FileError naming the line and the field
+ * Returns a parser for the result lines of a sweep file. The parser leaves `repro` empty. A file
+ * may have a million lines, so the common fields are checked by hand, which is faster than a
+ * schema.
+ * @throws FileError that names the line and the field
  */
 export function sweepLineParser(
   { scenario, probes }: SweepHeader,
@@ -77,7 +78,7 @@ export function sweepLineParser(
     const result = value as ResultLine;
     const { verdict, expected = 'pass', awaited = everyProbe } = result;
     if (verdict !== 'pass' || expected !== 'pass') {
-      validate(rest, result, `${file}: line ${line}`);
+      validate(otherFields, result, `${file}: line ${line}`);
     }
     return Object.assign(result, said, { expected, awaited });
   };
@@ -91,7 +92,7 @@ function parseLine(text: string, file: string, line: number): Partial<ResultLine
   }
 }
 
-/** What is wrong with what every line has; undefined = nothing. */
+/** Describes the first invalid common field of a line, or returns undefined if all are valid. */
 function problemOf(value: Partial<ResultLine> | null): string | undefined {
   for (const [field, type] of REQUIRED) {
     const given = value?.[field];

@@ -5,7 +5,7 @@ import { FileError } from './file-error.ts';
 /** The version of trace files that this Faultlab reads and writes. */
 export const TRACE_FORMAT = 1;
 
-/** First line of a trace file; each further line is a record. */
+/** The first line of a trace file. Each further line is a trace record. */
 export interface TraceHeader {
   readonly format: typeof TRACE_FORMAT;
   readonly kind: 'trace';
@@ -44,8 +44,8 @@ const record = z.strictObject({
 });
 
 /**
- * Read a trace file: NDJSON, a header and a record a line.
- * @throws FileError naming the file, the line, the field and the expected form
+ * Parses a trace file, which is NDJSON with a header and then one record per line.
+ * @throws FileError that names the file, the line, the field and the expected form
  */
 export function parseTrace(text: string, file: string): TraceFile {
   const [first = '', ...rest] = text.split('\n');
@@ -56,8 +56,8 @@ export function parseTrace(text: string, file: string): TraceFile {
     throw new FileError(file, `not a trace: expected a first line ${shape}`);
   }
   if (typeof format === 'number' && format > TRACE_FORMAT) {
-    const newer = `format: ${format} is newer than this Faultlab reads (${TRACE_FORMAT})`;
-    throw new FileError(file, `${newer}: update it`);
+    const newer = `has format ${format}, but this Faultlab reads only up to format ${TRACE_FORMAT}`;
+    throw new FileError(file, `${newer}. Update Faultlab.`);
   }
   return {
     header: validate(header, head, file, 1),

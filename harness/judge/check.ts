@@ -5,52 +5,61 @@ import type { Plan } from '../define/plan.ts';
 import type { RunState } from '../define/tester.ts';
 import type { Finding } from './verdict.ts';
 
-/** A run that is over, as its judges see it. */
+/** The data of a finished run that checks can inspect. */
 export interface FinishedRun {
   readonly plan: Plan;
   readonly history: readonly HistoryLine[];
   readonly counters: Counters;
-  /** What the scenario counted; see {@link Tester.count}. */
+  /** The scenario's activity counters; see {@link Tester.count}. */
   readonly activity: ReadonlyMap<string, number>;
 }
 
-/** A judge of the finished run, and of what has become of its cluster. */
+/** A check that examines the history and the cluster after a run has ended. */
 export interface Check<C = unknown> {
   readonly name: string;
-  /** One sentence for `list` and the documentation. */
+  /** One sentence that states the checked property, for `list` and the documentation. */
   readonly description: string;
-  /** Name of the model that it holds the history against, if it does. */
+  /** Name of the linearizability model, if the check uses one. */
   readonly model?: string;
-  /** Undefined = nothing wrong. The runner adds the name of the check. */
+  /**
+   * Returns the problem found, or undefined if the run passes. The runner adds the check's name.
+   */
   judge(run: FinishedRun, cluster: C): Omit<Finding, 'check'> | undefined;
   /**
-   * Judge the history while the run goes on: `violated` is called once it is certain that the check
-   * will find a violation. Absent = it can judge finished runs only.
+   * Optionally checks the history while the run is in progress. The watcher calls `violated` as
+   * soon as it is certain that `judge` will find a violation.
    */
   watch?(run: FinishedRun, violated: () => void): HistoryWatcher;
-  /** What it made of the operations, for a picture; absent = there is nothing to see. */
+  /** Optionally returns the linearization that the viewer draws. */
   picture?(run: FinishedRun, cluster: C): Omit<CheckedHistory, 'check'>;
 }
 
-/** A history as a check has seen it. */
+/** A history together with the linearization that a check found for it. */
 export interface CheckedHistory {
   /** Name of the check. */
   readonly check: string;
   readonly info: LinearizationInfo;
-  /** For each of its operations the id of the line in the history. */
+  /** The history line ID of each operation in `info`. */
   readonly ids: readonly number[];
 }
 
-/** Something that must happen within so many seeds of a sweep, or the sweep proves nothing. */
+/**
+ * A coverage point that a sweep must reach within `within` seeds. Otherwise the sweep is `vacuous`.
+ */
 export interface ProbeBound {
   readonly name: string;
   readonly within: number;
 }
 
-/** A {@link ProbeBound} with the plans for which it holds. */
+/** A {@link ProbeBound} with optional rules for when it applies and when it counts as reached. */
 export interface Probe<C = unknown> extends ProbeBound {
-  /** The plans that can hit it; default: all. (No crash is expected of a plan without crashes.) */
+  /**
+   * Returns true if the plan can reach the probe, such as a plan with crashes. Default: all plans.
+   */
   when?(plan: Plan): boolean;
-  /** Has it been hit? Asked at the end of the run. Default: {@link Tester.probe} says so. */
+  /**
+   * Called when the run ends; returns true if the probe was reached. Default: use {@link
+   * Tester.probe}.
+   */
   seen?(run: RunState, cluster: C): boolean;
 }

@@ -12,24 +12,27 @@ import { explainViolation } from './explain-violation.ts';
 import type { StoryLine } from './verdict.ts';
 
 /**
- * Default budget of a check in search steps: some seconds at worst. Counted, not timed, so that the
- * verdict is the same on every machine; a run that exceeds it is `unknown`, never a pass.
+ * Default limit of search steps per check, which takes a few seconds at worst. It counts steps
+ * instead of time, so that the verdict is the same on every machine. A run that exceeds it is
+ * `unknown`, never a pass.
  */
 export const MAX_STEPS = 5_000_000;
 
-/** Settings of {@link linearizable}. */
+/** Options of {@link linearizable}. */
 export interface LinearizableOptions<I, O> {
-  /** Default: `linearizable`. */
+  /** Name of the check. Default: `linearizable`. */
   readonly name?: string;
-  /** Default: names the model. */
+  /** Description of the check. The default names the model. */
   readonly description?: string;
-  /** Budget in search steps; beyond it the verdict is `unknown`. Default: 5,000,000. */
+  /** Maximum number of search steps, after which the verdict is `unknown`. Default: 5,000,000. */
   readonly maxSteps?: number;
-  /** How to read an operation, by what the run was like. Default: as it was recorded. */
+  /**
+   * Returns a function that adjusts each operation before it is checked. Default: no adjustment.
+   */
   readonly reading?: (run: FinishedRun) => (operation: Operation<I, O>) => Operation<I, O>;
 }
 
-/** The history of a run is linearizable with respect to a model. */
+/** Returns a check that the run's history is linearizable with respect to a model. */
 export function linearizable<S, I, O>(
   model: Model<S, I, O>,
   options: LinearizableOptions<I, O> = {},
@@ -42,7 +45,7 @@ export function linearizable<S, I, O>(
   };
   return {
     name: options.name ?? 'linearizable',
-    description: options.description ?? `the history fits the model "${model.name}"`,
+    description: options.description ?? `the history is linearizable for the model "${model.name}"`,
     model: model.name,
     judge(run) {
       const [lines, operations] = readLines(run);
@@ -62,13 +65,13 @@ export function linearizable<S, I, O>(
         story: story(model, violation, lines),
       };
     },
-    // The general algorithm takes as long as the rest of the run would.
+    // Watch only if the model has a fast online checker. The general one would save no time.
     ...(model.online !== undefined && {
       watch: (run, violated) => watcher(model, () => reading?.(run) ?? unchanged, violated),
     }),
     picture(run) {
       const [lines, timed] = readLines(run);
-      // The picture has the times of its lines.
+      // Omit the times, because the viewer takes them from the history lines.
       const operations = timed.map((operation) => ({ ...operation, metadata: undefined }));
       const result = checkOperations(model, operations, { maxSteps, verbose: true });
       const info = linearizationInfo(model, operations, result);
@@ -77,7 +80,7 @@ export function linearizable<S, I, O>(
   };
 }
 
-/** Tells an online checker what happens. */
+/** Returns a watcher that feeds operations to an online checker as they happen. */
 function watcher<S, I, O>(
   model: Model<S, I, O>,
   read: () => (operation: Operation<I, O>) => Operation<I, O>,
@@ -92,7 +95,7 @@ function watcher<S, I, O>(
   };
   return {
     called({ id, client, input }) {
-      // It has crashed in the middle of the one before.
+      // If the client still has an open operation, it crashed during that operation.
       abandon(client);
       open.set(client, id);
       checker.call(id, client, input as I);
@@ -115,14 +118,14 @@ function unchanged<T>(operation: T): T {
   return operation;
 }
 
-/** How many operations before the violation its story begins. */
+/** Number of operations before the violation that a failure report shows. */
 const STORY_BEFORE = 4;
-/** How many of the operations that the reason is about. */
+/** Maximum number of conflicting operations that a failure report shows. */
 const STORY_OF_REASON = 4;
 
 /**
- * The operations that the reason is about, by completion; where only the search knows, after those
- * that it had placed before.
+ * Returns the operations to show with a violation, ordered by completion. If the general search
+ * found the violation, they include the last operations that it could linearize.
  */
 function story<S, I, O>(
   model: Model<S, I, O>,
@@ -144,12 +147,12 @@ function story<S, I, O>(
     });
 }
 
-/** A line of a history as the checker takes it. */
+/** Converts a history line to the checker's operation type. */
 export function toOperation<I, O>(line: HistoryLine): Operation<I, O> {
   const { client: clientId, invoked: call, completed } = line;
-  // The model's types are a promise of the scenario that recorded the history.
+  // The cast relies on the scenario having recorded inputs of the model's type.
   const input = line.input as I;
-  // So that a reason says when, in the time of the run.
+  // The checker uses these to quote virtual times in its messages.
   const metadata = { invokedUs: line.invokedUs, completedUs: line.completedUs };
   if (completed === undefined) return { clientId, input, call, metadata };
   return { clientId, input, call, output: line.output as O, return: completed, metadata };

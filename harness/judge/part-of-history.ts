@@ -2,8 +2,8 @@ import type { HistoryLine } from '../define/history.ts';
 import type { Check } from './check.ts';
 
 /**
- * The same check, of a part of the history.
- * @param part what is left of a line: nothing, the line itself, or lines with parts of it
+ * Returns a check that runs `check` on a filtered or transformed history.
+ * @param part maps each history line to zero or more lines
  */
 export function judgedOn<C>(
   check: Check<C>,

@@ -2,12 +2,12 @@ import type { FaultAction } from '../../sim/index.ts';
 import type { RunState } from '../define/tester.ts';
 import type { Probe } from './check.ts';
 
-/** {@link Probe.when} of what only plans with one of these faults can bring about. */
+/** Returns a {@link Probe.when} that accepts plans with at least one fault of these kinds. */
 export function withFault(...kinds: readonly FaultAction['kind'][]): NonNullable<Probe['when']> {
   return ({ faults }) => faults.some(({ kind }) => kinds.includes(kind));
 }
 
-/** {@link Probe.seen} of what the simulator knows of every run. */
+/** Ready-made {@link Probe.seen} functions for events that the simulator counts in every run. */
 export const seen = {
   crash: ({ world }: RunState): boolean => world.crashes > 0,
   late: ({ world }: RunState): boolean => world.network.counters.late > 0,
@@ -19,7 +19,7 @@ export const seen = {
     ),
 };
 
-/** What a sweep of chaos must have met with, if servers crash in it. */
+/** The standard probes for a chaos scenario in which servers crash. */
 export const chaosProbes: readonly Probe[] = [
   { name: 'a server crashed', within: 20, when: withFault('crash'), seen: seen.crash },
   { name: 'a message was lost', within: 5, seen: seen.lost },

@@ -2,15 +2,15 @@ import type { Latencies } from '../define/latency.ts';
 import { signatureOf, type StoryLine, type Verdict, type ViolationClass } from './verdict.ts';
 
 /**
- * Activity of runs in which many calls were answered only after the time-out of the profile: their
- * callers may not know that there is one.
+ * The activity counter that is set if many replies arrived after the network profile's default
+ * timeout. The caller may be unaware of that timeout, so reports print a warning.
  */
 export const ANSWERED_LATE = 'answered after the time-out';
 
-/** A row of a table, by column. */
+/** One row of a result table, by column name. */
 export type TableRow = Readonly<Record<string, string>>;
 
-/** What a run came to, as plain data: one line of `--json`. */
+/** The result of a run as plain data. `--json` prints it as one line. */
 export interface RunResult {
   readonly format: 1;
   readonly scenario: string;
@@ -20,11 +20,11 @@ export interface RunResult {
   /** ID of the known bug that was enabled with `--bug`. Sweeps report it in their summary. */
   readonly bug?: string | undefined;
   readonly class?: ViolationClass | undefined;
-  /** The check that found it. */
+  /** Name of the check that failed. */
   readonly check?: string | undefined;
   readonly signature?: string | undefined;
   readonly reason?: string | undefined;
-  /** Number of the event at which it was seen. */
+  /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
@@ -33,39 +33,39 @@ export interface RunResult {
   readonly events: number;
   /** Virtual time at the end, in ms. */
   readonly simMs: number;
-  /** Real time, in ms; the only figure that differs from run to run. */
+  /** Wall-clock duration in ms. This is the only field that differs between runs of one seed. */
   readonly wallMs: number;
   readonly operations: number;
-  /** Calls and one-way messages sent, lost ones included. */
+  /** Number of RPCs and one-way messages sent, including lost ones. */
   readonly messages: number;
-  /** Of them, the calls: one RPC is one call, its reply is none. */
+  /** Number of RPCs among `messages`. Replies are not counted. */
   readonly calls: number;
-  /** Arguments of every call, one-way messages, and the replies that were delivered. */
+  /** Total size of RPC arguments, one-way messages and delivered replies. */
   readonly bytes: number;
-  /** How long client operations took that returned, by operation. */
+  /** Latency of the client operations that returned, by operation name. */
   readonly latency: Latencies;
-  /** What happened: crashes, losses, and what the scenario counts. */
+  /** Counters of crashes, lost messages and whatever the scenario counts. */
   readonly activity: Readonly<Record<string, number>>;
-  /** What the scenario has put in rows; see {@link Tester.row}. */
+  /** The rows that the scenario added with {@link Tester.row}. */
   readonly table?: readonly TableRow[] | undefined;
   /** How often each probe was hit. */
   readonly probes: Readonly<Record<string, number>>;
-  /** The probes that this run, by its plan, could hit. Default: all. */
+  /** The probes that this run's plan could reach. Undefined means all probes. */
   readonly awaited?: readonly string[] | undefined;
-  /** Ids of the faults that somebody wrote for many seeds, and that hit nothing. Default: none. */
+  /** IDs of the faults from `--faults` that had no effect in this run. */
   readonly idleFaults?: readonly string[] | undefined;
-  /** The command that runs it again. */
+  /** The command that reproduces the run. */
   readonly repro: string;
 }
 
-/** Did the run end as its scenario says? */
+/** Returns true if the run's verdict is the one that its scenario expects. */
 export function isAsExpected(result: RunResult): boolean {
   return result.verdict === result.expected;
 }
 
 /**
- * Did a run fail as another one did, which was stored? Before a check told kinds of failures apart,
- * its messages did.
+ * Returns true if a result has the same failure as a stored one. It also accepts a signature built
+ * from the message, which is what was stored before a check reported a `kind`.
  */
 export function isSameFailure(
   stored: Pick<RunResult, 'verdict' | 'signature'>,
@@ -75,7 +75,7 @@ export function isSameFailure(
   return stored.verdict === verdict && [signature, byMessage].includes(stored.signature);
 }
 
-/** All of a result that must be the same however often a plan is run. */
+/** Returns a string of the fields that must be identical every time a plan is run. */
 export function identityOf({ digest, verdict, check, reason, event }: RunResult): string {
   return JSON.stringify([digest, verdict, check, reason, event]);
 }

@@ -1,13 +1,13 @@
-/** What a run, a sweep or a check may come to. */
+/** The possible verdicts of a run, a sweep or a check. */
 export const verdicts = [
   'pass',
-  /** A guarantee was broken: see {@link ViolationClass}. */
+  /** A guarantee was violated; see {@link ViolationClass}. */
   'violation',
-  /** Node code threw, rejected, leaked out of the simulation, or hung. */
+  /** Node code threw an error, rejected a promise, escaped from the simulation or hung. */
   'crash',
-  /** The checker used up its budget. Never a pass. */
+  /** The checker reached its step limit. This never counts as a pass. */
   'unknown',
-  /** Something that should have happened never did: the sweep proves nothing. */
+  /** A required event never happened, so the sweep proves nothing. */
   'vacuous',
   'nondeterministic',
 ] as const;
@@ -15,42 +15,43 @@ export const verdicts = [
 export type Verdict = (typeof verdicts)[number];
 
 /**
- * Safety: something bad happened. Liveness: something good did not, in time. Performance: a bound.
+ * The class of a violation. Safety means that something bad happened. Liveness means that something
+ * good did not happen in time. Performance means that a resource bound was exceeded.
  */
 export type ViolationClass = 'safety' | 'liveness' | 'performance';
 
-/** What a check found wrong. */
+/** A failure that a check or the simulator found. */
 export interface Finding {
   readonly verdict: 'violation' | 'crash' | 'unknown';
   readonly class?: ViolationClass | undefined;
-  /** The check, or the rule of the world, that found it. */
+  /** Name of the check or simulator rule that failed. */
   readonly check: string;
-  /** One sentence with the values that matter. */
+  /** One sentence that describes the failure, with the relevant values. */
   readonly message: string;
-  /** What tells this failure from others of the same check; default: the message. */
+  /** Distinguishes failures of the same check in {@link signatureOf}. Default: the message. */
   readonly kind?: string | undefined;
-  /** Number of the event at which it was seen. */
+  /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
-  /** Node, incarnation, virtual time and stack, for a crash. */
+  /** The node, incarnation and virtual time at which the failure happened. */
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
-  /** The few things that one has to see to understand it, in order. */
+  /** The few operations that explain the failure, in chronological order. */
   readonly story?: readonly StoryLine[] | undefined;
 }
 
-/** One line of the story of a failure. */
+/** One line of the timeline that is printed with a failure. */
 export interface StoryLine {
   /** Virtual time, in µs. */
   readonly timeUs: number;
   readonly who: string;
   readonly text: string;
-  /** This is where it goes wrong. */
+  /** True for the operation at which the violation becomes visible. */
   readonly isCulprit?: boolean | undefined;
 }
 
 /**
- * Groups failures of one kind: the check and its message (or kind) without names, numbers and
- * quoted values, which differ from seed to seed.
+ * Returns a signature that is equal for failures of the same kind. It consists of the check and the
+ * finding's kind or message, without the node names, numbers and quoted values that vary by seed.
  */
 export function signatureOf(finding: Pick<Finding, 'check' | 'message' | 'kind'>): string {
   const message = (finding.kind ?? finding.message)

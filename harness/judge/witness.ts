@@ -3,19 +3,20 @@ import type { HistoryLine } from '../define/history.ts';
 import type { Check } from './check.ts';
 import type { Finding } from './verdict.ts';
 
-/** What the servers say of an operation: which one it is, and where it stands in their order. */
+/** The position that the servers gave to one client operation. */
 export interface Witnessed {
   readonly client: string;
-  /** The how-manieth of its client it is, from 0. */
+  /** The 0-based index of the operation among its client's operations. */
   readonly number: number;
-  /** A log position, a time stamp: lower ones come first, equal ones as they are given. */
+  /** A log position or timestamp. Lower values come first, and ties keep the given order. */
   readonly at: number;
 }
 
 /**
- * The order that the servers themselves name explains every answer, and keeps to real time. Takes
- * time in proportion to the history, where a search for an order may take for ever.
- * @param orderOf what the servers have said by the end of the run
+ * Returns a check that the order reported by the servers is a valid linearization: it explains
+ * every result and respects real time. This takes linear time, whereas a search for an order can
+ * take exponential time.
+ * @param orderOf returns the order that the servers reported by the end of the run
  */
 export function witnessed<S, I, O, C>(
   model: Model<S, I, O>,
@@ -25,7 +26,7 @@ export function witnessed<S, I, O, C>(
     `${client}: ${model.describeOperation?.(input as I, output as O) ?? JSON.stringify(input)}`;
   return {
     name: 'the order of the servers',
-    description: 'carried out in the order that the servers name, all operations answer the same',
+    description: "applying the operations in the servers' order gives the results that clients saw",
     judge({ history }, cluster) {
       const byClient = new Map<string, HistoryLine[]>();
       for (const line of history) {
@@ -33,7 +34,7 @@ export function witnessed<S, I, O, C>(
       }
       const seen = new Set<HistoryLine>();
       let state = model.init();
-      /** Of those so far, the one that was called last. */
+      /** Among the operations so far, the one that was called last. */
       let latest: HistoryLine | undefined;
       for (const { client, number } of orderOf(cluster).toSorted((a, b) => a.at - b.at)) {
         const line = byClient.get(client)?.[number];

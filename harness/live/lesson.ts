@@ -1,41 +1,40 @@
 import type { Wish } from './wish.ts';
 
 /**
- * Something to find out by trying it, for a reader who has the paper at hand: one change of a run
- * after the other, and what comes of each.
+ * An interactive lesson for a reader of the paper. Each step changes a run and explains the result.
  */
 export interface Lesson {
-  /** Names it in an address: `votes-are-kept`. */
+  /** The lesson's name in URLs, such as `votes-are-kept`. */
   readonly name: string;
   readonly title: string;
-  /** What it is about: `Raft §5.2`. */
+  /** The section of the paper that the lesson covers, such as `Raft §5.2`. */
   readonly source: string;
-  /** The question, in a few sentences. */
+  /** An introduction of a few sentences that poses the lesson's question. */
   readonly text: string;
-  /** Where it takes place. */
+  /** The run that the lesson starts from. */
   readonly run: Wish;
   readonly steps: readonly LessonStep[];
 }
 
-/** What to do, what comes of it, and what there is to see. A test holds it to all of that. */
+/** One step of a lesson: an action and its outcome. A test verifies the stated outcome. */
 export interface LessonStep {
-  /** What to do, on a button: `Crash s1 after its vote`. */
+  /** The label of the step's button, such as `Crash s1 after its vote`. */
   readonly act: string;
-  /** What is different in the run that this leads to. Default: nothing. */
+  /** The change that the step makes to the run. Default: none. */
   readonly change?: Partial<Wish>;
-  /** What there is to see in it, and to think about. */
+  /** The explanation that is shown after the step. */
   readonly say: string;
-  /** The stretch of time in which it is seen, in ms. Default: as a run is first shown. */
+  /** The time range to display, in ms. Default: the viewer's initial range. */
   readonly windowMs?: readonly [from: number, until: number];
-  /** Nodes of which logs and tables are opened. Default: none. */
+  /** The nodes whose logs and tables are expanded. Default: none. */
   readonly nodes?: readonly string[];
-  /** What must be told by the trace: nodes, what they show, and when at the latest, in ms. */
+  /** Node states that the trace must contain. The lesson's test checks them. */
   readonly shows?: readonly Shown[];
-  /** A part of what is said of the violation in which it ends. Default: it passes. */
+  /** A substring of the reason of the expected violation. If unset, the run must pass. */
   readonly reason?: string;
 }
 
-/** A node shows some state. */
+/** Asserts that a node shows these field values no later than `byMs`. */
 export interface Shown {
   readonly node: string;
   readonly fields: Readonly<Record<string, unknown>>;

@@ -22,7 +22,10 @@ const wish: z.ZodType<Wish> = z.strictObject({
     .optional(),
 });
 
-/** A wish that came from outside. @throws WishError that names the field */
+/**
+ * Validates a run spec from an untrusted source, such as a URL.
+ * @throws RunSpecError that names the invalid field
+ */
 export function readWish(value: unknown): Wish {
   const read = wish.safeParse(value);
   if (read.success) return read.data;

@@ -9,21 +9,21 @@ import { makePlan } from '../run/make-plan.ts';
 import { runJob, type Platform } from '../run/run-job.ts';
 import { edited, WishError, type Edits, type Wish } from './wish.ts';
 
-/** What came of a wish. */
+/** The outcome of running a {@link RunSpec}. */
 export interface Fulfilled {
   readonly report: JobReport & { readonly plan: Plan };
-  /** The plan before it ran: its faults may still aim at whoever is the leader then. */
+  /** The plan before the run, in which faults may still target roles such as the leader. */
   readonly drawn: Plan;
-  /** What could not be done as it was wished, and what the reader should know, a sentence each. */
+  /** Warnings for the user, one sentence each, such as changes that could not be applied. */
   readonly remarks: readonly string[];
 }
 
-/** What a run is wanted for: all that a picture shows, or its verdict alone. */
+/** Whether to record everything that the viewer needs, or only the verdict. */
 export type Wanted = 'picture' | 'verdict';
 
 /**
- * Compute a wish on any platform. What no longer fits is left out, and told.
- * @throws WishError if there is nothing to run
+ * Runs a spec on any platform. Edits that no longer apply are skipped with a warning.
+ * @throws RunSpecError if the spec describes no valid run
  */
 export async function runWish(
   registry: Registry,
@@ -48,7 +48,10 @@ export async function runWish(
     remarks.push(...(over === undefined ? [] : [over]), ...idleRemarks(drawn, wish, report));
     const isBlamed = report.result.verdict !== 'pass' && wish.specimen === undefined;
     if (scenario.test !== undefined && drawn !== asDrawn && isBlamed) {
-      remarks.push('This is a test of the course: it demands what only its own faults allow.');
+      remarks.push(
+        'This is an official test. Its assertions assume its own faults, so it may fail with ' +
+          'others.',
+      );
     }
     return { report, drawn, remarks };
   };
@@ -58,7 +61,9 @@ export async function runWish(
     return await run(edited(asDrawn, wish.edits));
   } catch (error) {
     if (!(error instanceof PlanError)) throw error;
-    remarks.push(`The changes do not fit this run, which is shown without them: ${error.message}`);
+    remarks.push(
+      `Your changes do not apply to this run, so it is shown without them: ${error.message}`,
+    );
     return await run(asDrawn);
   }
 }
@@ -70,15 +75,17 @@ function scenarioOf(registry: Registry, name: string): Scenario {
   } catch (error) {
     if (!(error instanceof UnknownNameError)) throw error;
     const near = error.nearest.join(', ');
-    throw new WishError(`There is no experiment "${name}" here; the nearest are ${near}.`);
+    throw new WishError(`There is no scenario "${name}". Similar names: ${near}.`);
   }
   if (scenario.once === true) {
-    throw new WishError(`${name} measures the heap, which a page cannot do.`);
+    throw new WishError(`${name} measures heap usage, which is not possible in a browser.`);
   }
   return scenario;
 }
 
-/** Known mistakes that are an edit of a source file need a compiler, which a page has not. */
+/**
+ * Returns true if a bug can be enabled in a browser. Bugs that edit a source file need a compiler.
+ */
 export function isSwitch({ layers }: Specimen): boolean {
   return layers !== undefined;
 }
@@ -91,8 +98,8 @@ function specimenOf(
   if (id === undefined) return undefined;
   const found = registry.specimens.find((specimen) => specimen.id === id.toUpperCase());
   if (found !== undefined && isSwitch(found)) return found;
-  const why = found === undefined ? 'is not known here' : 'cannot be switched on in a page';
-  remarks.push(`The mistake ${id} ${why}: this is the run of the right code.`);
+  const why = found === undefined ? 'is unknown' : 'cannot be enabled in a browser';
+  remarks.push(`Bug ${id} ${why}, so this run uses the correct code.`);
   return undefined;
 }
 
@@ -105,13 +112,13 @@ function planOf(scenario: Scenario, { plan, seed, params = {}, world = {} }: Wis
   }
 }
 
-/** Changes of what the plan does not hold. */
+/** Returns a warning for each removed fault that the plan does not contain. */
 function missing({ faults }: Plan, { gone = [] }: Edits): string[] {
   const lost = gone.filter((id) => !faults.some((action) => action.id === id));
-  return lost.map((id) => `The fault ${id} that was taken out is not in this run any more.`);
+  return lost.map((id) => `The fault ${id} that you removed is no longer part of this run.`);
 }
 
-/** A plan beyond its budget runs all the same here, but may have no way to finish. */
+/** Returns a warning if the plan exceeds the scenario's fault budget. The plan still runs. */
 function overBudget({ budget }: Scenario, { faults, params }: Plan): string | undefined {
   const most = budget?.(params);
   if (most === undefined) return undefined;
@@ -120,13 +127,13 @@ function overBudget({ budget }: Scenario, { faults, params }: Plan): string | un
     return undefined;
   } catch {
     return (
-      'More servers are down or damaged than this system is built to bear: ' +
-      'it may stop, or lose data, with the right code, too.'
+      'More servers are down or damaged than this system can tolerate. Even a correct ' +
+      'implementation may stop or lose data.'
     );
   }
 }
 
-/** Faults of the reader's that hit nothing. */
+/** Returns warnings for the user's faults and message changes that had no effect. */
 function idleRemarks(
   { faults }: Plan,
   { edits }: Wish,
@@ -135,10 +142,11 @@ function idleRemarks(
   const own = new Set(edits?.faults?.map(({ id }) => id));
   const idle = faults.filter(({ id }) => own.has(id) && idleFaults.includes(id));
   const remarks = idle.map(({ kind, atMs }) => {
-    const when = atMs > result.simMs ? 'the run is over by then' : 'faults are over by then';
+    const when =
+      atMs > result.simMs ? 'the run has already ended' : 'the fault phase has already ended';
     const at = (atMs / 1000).toFixed(3);
-    return `The ${kind} at ${at} s hits nothing: ${when}, or nobody is there.`;
+    return `The ${kind} at ${at} s had no effect: either ${when}, or no node matches its target.`;
   });
   if (unmatchedOverrides === 0 || edits?.messages === undefined) return remarks;
-  return [...remarks, 'A message that was changed is not sent in this run any more.'];
+  return [...remarks, 'A message that you changed is no longer sent in this run.'];
 }

@@ -11,19 +11,19 @@ import type { Wish } from './wish.ts';
 
 const CHOSEN = ['profile', 'disk', 'clocks', 'hardware'] as const;
 
-/** Fields in which an action may select nodes. */
+/** The fields of a fault that can hold a node selector. */
 const TARGETS: ReadonlySet<string> = new Set(['node', 'from', 'to', 'between']);
 
-/** A run that can be computed again, and changed. */
+/** A run that a page can repeat and modify. */
 export interface Repeatable {
   readonly wish: Wish;
-  /** As they were drawn: they may aim at whoever is the leader then. */
+  /** The faults as originally drawn, which may target roles such as the leader. */
   readonly faults: readonly FaultAction[];
 }
 
 /**
- * The wish for a run that has been: its seed where that gives the same plan again, else the plan.
- * Undefined if its code is not ours, or needs a compiler.
+ * Returns the spec of a finished run. The spec holds only the seed if that reproduces the plan, and
+ * otherwise the whole plan. Returns undefined if the run needs a user's code or a compiler.
  */
 export function wishOfPlan(registry: Registry, plan: Plan): Repeatable | undefined {
   const { code = {}, ...rest } = plan;
@@ -43,14 +43,16 @@ export function wishOfPlan(registry: Registry, plan: Plan): Repeatable | undefin
   return { wish, faults: again.faults };
 }
 
-/** Params that are not the defaults; undefined if all are. */
+/** Returns the parameters that differ from the defaults, or undefined if none does. */
 function ownParams(scenario: Scenario, params: JsonObject): JsonObject | undefined {
   const defaults = parseParams(scenario, {});
   const own = Object.entries(params).filter(([name, value]) => !isEqual(value, defaults[name]));
   return own.length === 0 ? undefined : Object.fromEntries(own);
 }
 
-/** A plan that has run names the nodes that its faults have hit; one that was drawn may select. */
+/**
+ * Compares two plans, ignoring that a run replaces role selectors with the nodes that they matched.
+ */
 function isSame(ran: Plan, drawn: Plan): boolean {
   const faults = ran.faults.map((action, i) => asDrawn(action, drawn.faults[i]));
   return isEqual({ ...ran, faults }, drawn);
@@ -63,7 +65,7 @@ function asDrawn(ran: FaultAction, drawn: FaultAction | undefined): FaultAction 
   return { ...ran, ...Object.fromEntries(targets) };
 }
 
-/** Of plain data; a field that is undefined is one that is absent. */
+/** Compares plain data deeply. An undefined field equals a missing field. */
 function isEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;

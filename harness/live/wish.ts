@@ -2,33 +2,30 @@ import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 
-/**
- * A run by value: all that it takes to compute it, and nothing of what came of it. The same wish
- * gives the same run on every machine.
- */
+/** The inputs needed to reproduce a run. The same spec gives the same run on every machine. */
 export interface Wish {
   readonly scenario: string;
   readonly seed: string;
-  /** The plan, where the seed alone does not give it: a shrunk one, say. */
+  /** The plan, if the seed alone does not produce it, as after shrinking. */
   readonly plan?: Plan | undefined;
-  /** The id of a known mistake in the code. */
+  /** The ID of a known bug to enable. */
   readonly specimen?: string | undefined;
   readonly params?: JsonObject | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
 }
 
-/** What somebody has changed in the plan that a seed gives. */
+/** A user's changes to the plan that a seed produces. */
 export interface Edits {
-  /** Ids of faults that are left out. */
+  /** IDs of the faults to remove. */
   readonly gone?: readonly string[] | undefined;
-  /** New faults, and those that take the place of one with the same id. */
+  /** Faults to add. Each replaces any existing fault with the same ID. */
   readonly faults?: readonly FaultAction[] | undefined;
-  /** What becomes of single messages. */
+  /** Overrides that drop, delay or duplicate individual messages. */
   readonly messages?: readonly MessageOverride[] | undefined;
 }
 
-/** Why a wish cannot be fulfilled, in words for its reader. */
+/** Thrown if a run spec cannot be run. The message is shown to the user. */
 export class WishError extends Error {
   constructor(message: string) {
     super(message);
@@ -36,7 +33,7 @@ export class WishError extends Error {
   }
 }
 
-/** A plan with the changes that somebody made. */
+/** Returns a copy of the plan with the edits applied. */
 export function edited(plan: Plan, { gone = [], faults = [], messages = [] }: Edits): Plan {
   const changed = new Map(faults.map((action) => [action.id, action]));
   const kept = plan.faults.filter(({ id }) => !gone.includes(id));
@@ -52,7 +49,7 @@ export function edited(plan: Plan, { gone = [], faults = [], messages = [] }: Ed
   };
 }
 
-/** Which message an override is about. */
+/** Returns a key that identifies the message of an override. */
 export function keyOf({ link, type, n }: Omit<MessageOverride, 'fate'>): string {
   return `${link} ${type} ${n}`;
 }

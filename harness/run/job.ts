@@ -17,21 +17,21 @@ import type { LayerOrigin } from '../user-code/node-user-code.ts';
 import type { Picture } from './run-plan.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
 
-/** What to run, as the user said it: plain data, so that it can be handed to a worker. */
+/** Describes what to run. It is plain data, so that it can be sent to a worker. */
 export interface TargetSpec {
-  /** Name of a scenario or of an official test, or a path to a module. */
+  /** The name of a scenario or an official test, or the path of a scenario file. */
   readonly scenario: string;
   readonly overrides: PlanOverrides;
-  /** Systems of the user's, whose names are known then: files, or packages. */
+  /** Files or packages that define the user's own packs. */
   readonly packs?: readonly string[] | undefined;
   /** Path of the implementation under test. */
   readonly impl?: string | undefined;
   readonly specimen?: string | undefined;
-  /** See {@link WorldOptions.isStrict}. Default: no. */
+  /** Enables the extra checks of {@link WorldOptions.isStrict}. Default: false. */
   readonly isStrict?: boolean | undefined;
 }
 
-/** What others need to know of an opened target. */
+/** Facts about a loaded target that the worker reports to the main thread. */
 export interface TargetInfo {
   readonly name: string;
   readonly test?: string | undefined;
@@ -40,98 +40,103 @@ export interface TargetInfo {
   readonly probes: readonly ProbeBound[];
   readonly atLeast: Readonly<Record<string, number>>;
   readonly expect: Verdict;
-  /** Names of the params that say how many nodes there are. */
+  /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
-  /** Identity of the user's code, that of the scenario and that under test; undefined for ours. */
+  /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
   /** Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
-  /** What users should know of all runs: which checks are off, or a param that their code needs. */
+  /** Notes to print for the user, such as disabled checks or a parameter that the code needs. */
   readonly remarks?: readonly string[];
 }
 
-/** What others need to know of code under test before they choose what to run it in. */
+/** Facts about the code under test that are needed to choose scenarios for it. */
 export interface CodeInfo {
   readonly hash: string;
-  /** See {@link UserCode.about}. */
+  /** A short description of the code; see {@link UserCode.about}. */
   readonly about?: string | undefined;
-  /** What it exports, by name. */
+  /** The names of its exports. */
   readonly exported: readonly string[];
   /** For a solution in Go: whose code runs as each layer in the scenarios of each lab. */
   readonly origins?: readonly LayerOrigin[] | undefined;
-  /** Variables of its modules that it seems to change. */
+  /** Module-level variables that the code appears to modify. */
   readonly variables: readonly ModuleVariable[];
 }
 
-/** One run to do. */
+/** A request for one run. */
 export interface Job {
   /** A seed to draw a plan from, or a plan. */
   readonly from: { readonly seed: string } | { readonly plan: Plan; readonly file?: string };
-  /** Keep the history and the trace. */
+  /** Whether to record the history and the trace. */
   readonly isTraced: boolean;
-  /** How much of the trace, if it is kept. Default: full. */
+  /** The trace's level of detail, if it is recorded. Default: `full`. */
   readonly traceLevel?: TraceLevel;
-  /** Keep figures of the run. Default: no. */
+  /** Whether to collect metrics. Default: false. */
   readonly isMetered?: boolean;
-  /** Keep the fate of every message. Default: no. */
+  /** Whether to record the delay or loss of every message. Default: false. */
   readonly recordFates?: boolean | undefined;
-  /** Keep the env calls of all nodes, with the fates of messages. Default: no. */
+  /** Whether to record every env call of every node. Requires `recordFates`. Default: false. */
   readonly recordCalls?: boolean | undefined;
   /**
-   * Evaluate the code under test once for all nodes and lives, as no cluster would: whoever keeps
-   * state in variables of a module comes to something else then. Default: no.
+   * If true, all nodes and incarnations share one evaluation of the code under test. The run then
+   * differs if the code keeps state in module-level variables, which is how such state is detected.
+   * Default: false.
    */
   readonly sharesModules?: boolean;
-  /** See {@link RunOptions.stopsAt}. */
+  /** A failure signature at which the run may end early; see {@link RunOptions.stopsAt}. */
   readonly stopsAt?: string | undefined;
-  /** Keep what a picture of the run needs. Default: no. */
+  /** Whether to record the data that the viewer needs. Default: false. */
   readonly isPictured?: boolean;
-  /** Look for what code under test has left on globalThis. Default: no. */
+  /** Whether to report properties that the code under test added to globalThis. Default: false. */
   readonly seeksGlobals?: boolean;
 }
 
-/** A place in the code of a node where it could crash. */
+/** A call from a node to its env, which is a point where the node could crash. */
 export interface EnvCall extends CallTime {
   readonly node: string;
   readonly life: number;
-  /** The n-th env call of that life, counted from 1. */
+  /** The 1-based number of the call within this incarnation. */
   readonly call: number;
 }
 
-/** What came of a job. */
+/** The result of a job, with the recordings that the job asked for. */
 export interface JobReport {
-  /** Undefined if the run took its worker down before it was drawn. */
+  /** Undefined if the worker died before the plan was drawn. */
   readonly plan: Plan | undefined;
   readonly result: RunResult;
   readonly unmatchedOverrides: number;
-  /** Ids of the fault actions whose targets were not found. */
+  /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
-  /** Only if traced. */
+  /** Empty unless the job set `isTraced`. */
   readonly history: readonly HistoryLine[];
-  /** Name of the model that the history was judged by; absent if there was none. */
+  /** Name of the model that the history was checked against, if any. */
   readonly model?: string | undefined;
   readonly trace: TraceColumns;
-  /** Only if asked for. */
+  /** Set only if the job set `isMetered`. */
   readonly metrics?: MetricsData | undefined;
-  /** Overrides that would repeat the fate of every message; only if asked for. */
+  /** Overrides that reproduce the fate of every message. Empty unless the job set `recordFates`. */
   readonly fates: readonly MessageOverride[];
-  /** Only if asked for. */
+  /** Filled only if the job set `recordCalls`. */
   readonly calls?: readonly EnvCall[] | undefined;
-  /** Files that the scenario has made for the user, by name. */
+  /** The scenario's output files, as pairs of name and content. */
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
   readonly spans: readonly Span[];
-  /** Only if asked for. */
+  /** Set only if the job set `isPictured`. */
   readonly picture?: Picture | undefined;
-  /** Names on globalThis that are new since code under test was loaded; only if asked for. */
+  /**
+   * Names added to globalThis since the code was loaded. Set only if the job set `seeksGlobals`.
+   */
   readonly newGlobals?: readonly string[] | undefined;
 }
 
-/** The code under test took its worker down: what with, and the plan it was running. */
+/**
+ * Reports that the code under test killed its worker, with the cause and the plan that was running.
+ */
 export interface Killed {
   readonly kind: 'killed';
   readonly finding: Finding;
   readonly plan: Plan | undefined;
-  /** How long it took, in ms of real time. */
+  /** Wall-clock time until the worker died, in ms. */
   readonly wallMs: number;
 }

@@ -6,8 +6,8 @@ import { signatureOf, type Finding } from '../judge/verdict.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 
 /**
- * What went wrong first. A run that was too slow is judged none the less: wrong answers matter more
- * than late ones, and the late ones are often their doing.
+ * Returns the failure of a run, or undefined if it passed. The checks run even after a liveness
+ * failure. A safety violation takes precedence, because it matters more and is often the cause.
  */
 export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding | undefined {
   const finding = findingOf(tester);
@@ -16,7 +16,7 @@ export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding |
   return finding === undefined || judged?.class === 'safety' ? judged : finding;
 }
 
-/** What went wrong while the run went on. */
+/** Returns the failure that ended the run, or that it never finished, before any check has run. */
 function findingOf(tester: ScenarioTester): Finding | undefined {
   const { world } = tester;
   const { failure } = world;
@@ -55,24 +55,24 @@ function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
     kind: failure.problemKind,
     event: failure.event,
     where: placeOf(failure),
-    // An assertion of the scenario is told by its message; a crash by its stack.
+    // A failed assertion is explained by its message, so only a crash needs a stack.
     stack: isViolation ? undefined : failure.stack,
   };
 }
 
-/** The first violation that a check finds; without one, the first check that could not tell. */
+/** Runs the checks. Returns the first violation, or otherwise the first inconclusive result. */
 function judge(scenario: Scenario, tester: ScenarioTester): Finding | undefined {
   const run = finished(tester);
-  let undecided: Finding | undefined;
+  let inconclusive: Finding | undefined;
   for (const check of scenario.checks) {
     if (tester.uncounted.has(check.name)) continue;
     const found = judgeOne(check, run, tester.cluster);
     if (found === undefined) continue;
     const finding = { check: check.name, ...found };
     if (finding.verdict !== 'unknown') return finding;
-    undecided ??= finding;
+    inconclusive ??= finding;
   }
-  return undecided;
+  return inconclusive;
 }
 
 export function finished({ plan, history, world, activity }: ScenarioTester): FinishedRun {
@@ -85,7 +85,7 @@ function isFinding(found: unknown): found is Omit<Finding, 'check'> {
   return typeof verdict === 'string' && typeof message === 'string';
 }
 
-/** A check that throws has not judged. */
+/** Runs one check. If the check throws, the verdict is `crash`. */
 function judgeOne(
   check: Check,
   run: FinishedRun,
@@ -94,19 +94,19 @@ function judgeOne(
   try {
     const found: unknown = guarded(`the check "${check.name}"`, () => check.judge(run, cluster));
     if (found === undefined || isFinding(found)) return found;
-    throw new Error('it must answer undefined or {verdict, message}, at once');
+    throw new Error('judge() must synchronously return undefined or {verdict, message}');
   } catch (error) {
     const { message, stack } = describeThrown(error);
     return {
       verdict: 'crash',
       kind: 'the check throws',
-      message: `the check throws: ${message}`,
+      message: `the check threw an error: ${message}`,
       stack,
     };
   }
 }
 
-/** Let checks judge the history while the run goes on; end it if they find what is looked for. */
+/** Checks the history during the run, and ends the run as soon as it has this failure signature. */
 export function stopAt(signature: string, scenario: Scenario, tester: ScenarioTester): void {
   const { history } = tester;
   const violated = (): void => {
@@ -117,16 +117,16 @@ export function stopAt(signature: string, scenario: Scenario, tester: ScenarioTe
   const run = finished(tester);
   const watchers = scenario.checks.flatMap(({ watch }) => watch?.(run, violated) ?? []);
   if (watchers.length === 0) return;
-  const tell = (event: (watcher: HistoryWatcher) => void): void => {
+  const notify = (event: (watcher: HistoryWatcher) => void): void => {
     try {
       watchers.forEach(event);
     } catch {
-      // What a model cannot read is for the check at the end to tell.
+      // Stop watching. The final check will report the operation that the model cannot read.
       history.watcher = undefined;
     }
   };
   history.watcher = {
-    called: (line) => tell((watcher) => watcher.called(line)),
-    settled: (line) => tell((watcher) => watcher.settled(line)),
+    called: (line) => notify((watcher) => watcher.called(line)),
+    settled: (line) => notify((watcher) => watcher.settled(line)),
   };
 }

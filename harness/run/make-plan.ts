@@ -16,21 +16,21 @@ import type { DrawStream, Scenario } from '../define/scenario.ts';
 import { schedules, type WorldChoices } from '../define/world-choices.ts';
 import { VERSION } from '../define/version.ts';
 
-/** What the user fixes instead of leaving it to the seed. */
+/** Settings that the user fixes instead of leaving them to the seed. */
 export interface PlanOverrides extends WorldChoices {
   readonly params?: JsonObject;
   readonly faults?: readonly FaultAction[] | undefined;
 }
 
 /**
- * Draw the plan of a seed. Every draw comes from a stream named by its use, apart from the streams
- * of the run itself.
- * @throws ParamsError if a param does not fit the scenario's schema
- * @throws PlanError if there is no such profile
+ * Draws the plan for a seed. Every draw uses a named stream that is separate from the streams of
+ * the run itself.
+ * @throws ParamsError if a parameter does not match the scenario's schema
+ * @throws PlanError if a profile does not exist
  */
 export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverrides = {}): Plan {
   const params = parseParams(scenario, overrides.params ?? {});
-  // Refused here rather than in the middle of a sweep.
+  // Look up the profiles now, so that an unknown name fails before a sweep starts.
   const { profile, disk, clocks, hardware } = overrides;
   if (profile !== undefined) profileByName(profile);
   if (disk !== undefined) diskProfileByName(disk);
@@ -50,7 +50,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     streamSeed: seed,
     params,
     profile: profile ?? drawn.profile,
-    // Settings belong to the profile that they change.
+    // Network settings modify the drawn profile, so drop them if the user chose another one.
     ...(profile === undefined && drawn.network !== undefined && { network: drawn.network }),
     disk: disk ?? drawn.disk,
     clocks: clocks ?? drawn.clocks,
@@ -64,17 +64,17 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
 }
 
 /**
- * Threads of a node switch where they let go of a lock. Each of these takes part in one run of
- * four.
+ * Faults that make goroutines yield when they release a lock. Each is active in a quarter of the
+ * runs.
  */
 const SWITCHES = Array.from({ length: 4 }, (_, i): FaultAction => {
   return { id: `switches ${i}`, kind: 'buggify', atMs: 0, points: ['goroutine switches'] };
 });
 
-/** Tasks of all nodes go on late, and overtake each other. */
+/** A fault that wakes the tasks of all nodes late, so that they overtake each other. */
 const LATE_WAKES: FaultAction = { id: 'late wakes', kind: 'late-wakes', atMs: 0, lateMs: [0, 5] };
 
-/** How a user wants events to be ordered: nothing of it is left to chance in the run itself. */
+/** Translates a `--schedule` name into a tie-breaking rule and faults for the plan. */
 function scheduleOf(
   name: string | undefined,
   stream: DrawStream,
@@ -84,7 +84,7 @@ function scheduleOf(
   if (name === 'switches') return { faults: SWITCHES };
   if (name === 'late-wakes') return { faults: [LATE_WAKES] };
   if (name !== 'priorities') {
-    throw new PlanError(`no schedule "${name}"; there are ${schedules.join(', ')}`);
+    throw new PlanError(`unknown schedule "${name}"; choose one of ${schedules.join(', ')}`);
   }
   return { ties: 'random', faults: prioritySchedule(stream('schedule'), 'schedule') };
 }

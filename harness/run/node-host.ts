@@ -1,28 +1,28 @@
 import { promiseHooks } from 'node:v8';
 import type { Host } from '../../sim/index.ts';
 
-// Taken when this file is loaded, so that neither guards nor a test's fake timers get in between.
+// Captured at load time, so that neither the guards nor a test's fake timers intercept them.
 const tick = process.nextTick.bind(process);
 const macrotask = setImmediate;
 const settled = Promise.resolve();
-// Bound, so that neither does who changes Promise.prototype.then.
+// Bound now, in case user code replaces Promise.prototype.then.
 const afterMicrotasks = settled.then.bind(settled);
 
 type RejectionListener = (reason: unknown, promise: Promise<unknown>) => void;
 
-/** Runs that wait for the thread: one world at a time. */
+/** The tail of the queue of runs on this thread. Only one world may run at a time. */
 let lastRun: Promise<void> = Promise.resolve();
 
-/** A host on Node.js, in the main thread or in a worker. */
+/** Returns the simulator host for Node.js, which works in the main thread and in workers. */
 export function nodeHost(): Host {
   let release: () => void = () => {};
   let others: RejectionListener[] = [];
   let own: RejectionListener = () => {};
 
   return {
-    // A tick queued from a microtask runs once the microtask queue is empty. (A tick queued from a
-    // tick would run before the microtasks.) A sixth of the cost of a macrotask, and half of what
-    // it is with queueMicrotask, which makes an object for asynchronous hooks each time.
+    // A tick that is queued from a microtask runs once the microtask queue is empty. (A tick queued
+    // from a tick would run before the microtasks.) This costs a sixth of a macrotask, and half of
+    // queueMicrotask, which allocates an async-hooks resource on every call.
     drain: (next) => void afterMicrotasks(() => tick(next)),
     yield: (next) => void macrotask(next),
 
@@ -30,8 +30,8 @@ export function nodeHost(): Host {
       const before = lastRun;
       lastRun = new Promise((resolve) => (release = resolve));
       await before;
-      // While a run lasts its stray rejections are a verdict: they must not reach listeners that
-      // end the process or fail a test.
+      // During a run, an unhandled rejection becomes the run's verdict. Detach the other listeners,
+      // which would end the process or fail a test.
       others = process.rawListeners('unhandledRejection') as RejectionListener[];
       process.removeAllListeners('unhandledRejection');
       own = (reason) => onStrayRejection(reason);
@@ -46,7 +46,7 @@ export function nodeHost(): Host {
 
     countPromises() {
       let made = 0;
-      // The types know void functions only; what is returned stops the hook.
+      // `onInit` returns a function that removes the hook, but its type is only `Function`.
       const stop = promiseHooks.onInit(() => void made++) as unknown as () => void;
       return {
         get made() {

@@ -2,19 +2,20 @@ import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 const NEWLINE = 10;
-/** How much is read at a time beyond a split, to find the end of its last line. */
+/** Number of bytes to read at a time when searching for the end of a line. */
 const STEP_BYTES = 64 * 1024;
 
 /**
- * The lines of a file that begin between two places, in bytes. Pieces that meet have every line
- * once, and no character is cut. Only what was asked for is read, and the last line to its end.
- * @throws Error if it cannot be read, or is no text
+ * Returns the lines of a file that start between the byte offsets `from` and `to`. Adjacent ranges
+ * return each line exactly once, and no character is split. Only the range and the rest of its last
+ * line are read.
+ * @throws Error if the file cannot be read or is not text
  */
 export function readInput(file: string, from: number, to: number): string {
   const fd = openSync(file, 'r');
   try {
     const { size } = fstatSync(fd);
-    // A line that begins at `from` follows a newline just before.
+    // Search from `from - 1`, because a line that starts at `from` has its newline there.
     const start = from === 0 ? 0 : lineAfter(fd, from - 1, Math.min(to, size));
     if (start >= Math.min(to, size)) return '';
     const end = to >= size ? size : lineAfter(fd, to - 1, size);
@@ -24,7 +25,7 @@ export function readInput(file: string, from: number, to: number): string {
   }
 }
 
-/** Where the first line begins that follows a newline at or after a place; at the end if none. */
+/** Returns the offset after the first newline at or after `at`, or `end` if there is none. */
 function lineAfter(fd: number, at: number, end: number): number {
   for (let from = at; from < end; from += STEP_BYTES) {
     const found = bytesOf(fd, from, Math.min(end, from + STEP_BYTES)).indexOf(NEWLINE);
@@ -33,15 +34,15 @@ function lineAfter(fd: number, at: number, end: number): number {
   return end;
 }
 
-/** @param from where they begin in their file */
+/** Decodes UTF-8. `from` is the offset of the bytes in their file, for error messages. */
 function textOf(bytes: Buffer, from: number): string {
   const zero = bytes.indexOf(0);
-  if (zero !== -1) throw new Error(`there is a zero byte at ${from + zero}: it is no text`);
+  if (zero !== -1) throw new Error(`not a text file: it has a zero byte at offset ${from + zero}`);
   if (isUtf8(bytes)) return bytes.toString('utf8');
   for (let line = 0; ;) {
     const end = bytes.indexOf(NEWLINE, line) + 1;
     const isBad = end === 0 || !isUtf8(bytes.subarray(line, end));
-    if (isBad) throw new Error(`the line at byte ${from + line} is no UTF-8`);
+    if (isBad) throw new Error(`the line at byte ${from + line} is not valid UTF-8`);
     line = end;
   }
 }

@@ -29,7 +29,10 @@ import { loadUserPack, type UserPack } from '../user-code/node-user-packs.ts';
 import { runJob, type JobRun, type Platform } from './run-job.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 
-/** @throws UserCodeError if it cannot be loaded */
+/**
+ * Loads the code under test and describes it.
+ * @throws UserCodeError if it cannot be loaded
+ */
 export async function inspectCode(
   impl: string,
   modules: UserModules,
@@ -40,15 +43,15 @@ export async function inspectCode(
   return { hash, about, origins, exported: Object.keys(code.load()), variables: code.variables() };
 }
 
-/** Watches a job from outside; see node-watchdog.ts. */
+/** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
 export interface JobWatch {
-  /** Told the plan that was drawn, before it runs. */
+  /** Called with the drawn plan before it runs. */
   planned(plan: Plan): void;
   readonly monitor: Monitor;
   readonly judging: () => void;
 }
 
-/** A scenario together with the code under test: loaded, and ready to run seeds. */
+/** A loaded scenario together with the code under test, ready to run seeds. */
 export class Target {
   readonly scenario: Scenario;
   readonly info: TargetInfo;
@@ -81,8 +84,9 @@ export class Target {
   }
 
   /**
-   * @param modules what user code may import
-   * @param loaders of code under test in other languages
+   * Loads the scenario, the packs and the code under test that a spec names.
+   * @param modules the `faultlab/*` modules that user code may import
+   * @param loaders loaders for code in other languages
    * @throws UnknownNameError, UserCodeError, ParamsError
    */
   static async open(
@@ -115,15 +119,15 @@ export class Target {
       [...packs.map((pack) => pack.code), own, code].filter((item) => item !== undefined),
       [
         ...(code?.remarks ?? []),
-        isChosen ? `${needs.param}=${needs.value}, since ${needs.why}` : undefined,
+        isChosen ? `using ${needs.param}=${needs.value}, because ${needs.why}` : undefined,
       ].filter((remark) => remark !== undefined),
     );
-    // Refuse wrong params before the first run.
+    // Draw one plan now, so that invalid parameters fail before the first run.
     target.draw('1');
     return target;
   }
 
-  /** Run a seed or a plan. */
+  /** Runs a seed or a plan. */
   async run(job: Job, watch?: JobWatch): Promise<JobReport & { readonly plan: Plan }> {
     const { from, sharesModules = false, seeksGlobals = false } = job;
     watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
@@ -134,7 +138,7 @@ export class Target {
     const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
     const report = await this.runJob(run, plan, job);
     for (const code of this.code) code.rejectUnsupported?.(report.result);
-    // A seed may draw what finds nobody; what somebody wrote was meant to hit.
+    // Report faults without effect only if the user wrote them. Random faults often miss.
     const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
     const { idleFaults } = report;
     const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
@@ -163,12 +167,12 @@ export class Target {
       if (error instanceof ParamsError || error instanceof PlanError) throw error;
       const { stack, message } = describeThrown(error);
       const own = this.mapStack(stack ?? message);
-      const text = `${this.spec.scenario}: plan() throws for seed ${seed}\n${own}`;
+      const text = `${this.spec.scenario}: plan() threw an error for seed ${seed}\n${own}`;
       throw new UserCodeError(text, { cause: error });
     }
   }
 
-  /** Whatever else has come of it. */
+  /** Throws if user code modified a JavaScript builtin, regardless of the run's result. */
   private refuseChanges(): void {
     for (const code of this.code) code.refuseChanges();
   }
@@ -194,12 +198,12 @@ const PLATFORM: Omit<Platform, 'host'> = {
   readInput,
 };
 
-/** A path, not a name: it names a file that is there, or ends like one. */
+/** Returns true if a scenario argument is a file path rather than a scenario name. */
 export function isPath(name: string): boolean {
   return /\.[cm]?[jt]s$/i.test(name) || (name.startsWith('.') && existsSync(name));
 }
 
-/** Load code under test, whatever it is written in. */
+/** Loads the code under test with the loader for its language. */
 export async function loadImplementation(
   path: string,
   modules: UserModules,
@@ -229,7 +233,10 @@ function scenarioOf(code: UserCode, path: string): Scenario {
   const { default: scenario } = code.load() as { default?: Partial<Scenario & Pack> };
   if (Array.isArray(scenario?.specimens)) {
     const [{ name } = { name: 'NAME' }] = scenario.scenarios ?? [];
-    throw new UserCodeError(`${path}: it is a whole system: name ${name}, and add --pack ${path}`);
+    throw new UserCodeError(
+      `${path} exports a pack, not a single scenario. Name a scenario and load the pack: ` +
+        `${name} --pack ${path}`,
+    );
   }
   const isScenario =
     typeof scenario?.name === 'string' &&
@@ -243,11 +250,11 @@ function scenarioOf(code: UserCode, path: string): Scenario {
   return scenario as Scenario;
 }
 
-/** Of what a user's file exports, the layers that the scenario knows. */
+/** Builds an implementation from the exports of a user's file that match the scenario's layers. */
 function asImplementation(code: UserCode, scenario: Scenario, registry: Registry): Implementation {
   if (scenario.onlyOurs !== undefined) {
     throw new UserCodeError(
-      `${code.name}: ${scenario.name} takes no such file: ${scenario.onlyOurs}`,
+      `${code.name}: ${scenario.name} does not support --impl: ${scenario.onlyOurs}`,
     );
   }
   const ownLayers = scenario.layers as Readonly<Record<string, unknown>>;
@@ -290,7 +297,7 @@ function evaluatedOnce(implementation: Implementation): Implementation {
 
 let collect: (() => void) | undefined;
 
-/** Bytes of heap in use after a full collection. */
+/** Returns the number of heap bytes in use after a full garbage collection. */
 export function collectedHeapBytes(): number {
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');

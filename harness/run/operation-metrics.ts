@@ -3,8 +3,8 @@ import type { HistoryLine } from '../define/history.ts';
 import { operationName } from '../define/latency.ts';
 
 /**
- * Measure the client operations that returned: all of them as `operation`, those under faults once
- * more as `operation under faults`.
+ * Records the latency of each completed operation in the metric `operation`. Operations that
+ * overlapped a fault are also recorded in `operation under faults`.
  */
 export function measureOperations(
   { metrics }: RunMetrics,

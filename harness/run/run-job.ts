@@ -6,30 +6,30 @@ import type { EnvCall, Job, JobReport } from './job.ts';
 import { runPlan } from './run-plan.ts';
 import type { ReadInput } from './scenario-tester.ts';
 
-/** What a machine gives to the runs on it. */
+/** The services that the environment (Node.js or a browser) provides to runs. */
 export interface Platform {
   readonly host: Host;
-  /** Real time, in ms: for reports, never for a run. */
+  /** Returns wall-clock time in ms. Used only for reports, never inside a run. */
   readonly clockMs: () => number;
-  /** Heap in use after a collection. Default: it cannot be told. */
+  /** Returns the heap size after garbage collection. Unset if the platform cannot measure it. */
   readonly heapBytes?: (() => number | undefined) | undefined;
-  /** Files of the user's. Default: there are none. */
+  /** Reads the user's input files. Unset if the platform has no files. */
   readonly readInput?: ReadInput | undefined;
 }
 
-/** What is run, and who watches. */
+/** The scenario and code to run, and the callbacks that monitor the run. */
 export interface JobRun {
   readonly scenario: Scenario;
   readonly implementation: Implementation;
   readonly isStrict?: boolean | undefined;
-  /** See {@link RunOptions.hasBudget}. */
+  /** Whether to enforce the fault budget; see {@link RunOptions.hasBudget}. */
   readonly hasBudget?: boolean | undefined;
   readonly monitor?: Monitor | undefined;
-  /** Called when the run is over and its judges begin. */
+  /** Called when the simulation has ended and the checks start. */
   readonly judging?: (() => void) | undefined;
 }
 
-/** Run a plan and report what was asked for, on any platform. */
+/** Runs a plan on any platform, and returns the recordings that the job asks for. */
 export async function runJob(
   { scenario, implementation, isStrict, hasBudget, monitor, judging }: JobRun,
   plan: Plan,
@@ -58,7 +58,7 @@ export async function runJob(
     hasBudget,
     monitor,
     judging,
-    // A trace fills the heap itself.
+    // Do not measure the heap while tracing, because the trace itself fills it.
     heapBytes: isTraced ? () => undefined : heapBytes,
   });
   const { unmatchedOverrides, idleFaults, fates, outputs, picture } = run;

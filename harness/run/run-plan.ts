@@ -28,74 +28,74 @@ import { measureOperations } from './operation-metrics.ts';
 import { ScenarioTester, type ReadInput } from './scenario-tester.ts';
 import { underFaults } from './under-faults.ts';
 
-/** What a run needs beyond its plan. */
+/** Options of {@link runPlan}. */
 export interface RunOptions {
   readonly host: Host;
-  /** Code under test; default: ours. */
+  /** The code under test. Default: the reference implementation. */
   readonly implementation?: Implementation | undefined;
   readonly trace?: TraceSink | undefined;
-  /** Keeps figures of the run, those of client operations among them. Default: none are kept. */
+  /** Collects the run's metrics, including operation latencies. Default: none are collected. */
   readonly metrics?: RunMetrics | undefined;
   readonly monitor?: Monitor | undefined;
-  /** Heap in use after a collection, where the host can tell. */
+  /** Returns the heap size after garbage collection, if the host can measure it. */
   readonly heapBytes?: (() => number | undefined) | undefined;
-  /** Files of the user's; default: there are none. */
+  /** Reads the user's input files. By default, reading one throws. */
   readonly readInput?: ReadInput | undefined;
-  /** Prove what is otherwise believed of nodes; see {@link WorldOptions.isStrict}. */
+  /** Enables the extra checks of {@link WorldOptions.isStrict}. */
   readonly isStrict?: boolean | undefined;
-  /** Refuse a plan with more faults than the scenario can bear. Default: yes. */
+  /** Whether to reject a plan that exceeds the scenario's fault budget. Default: true. */
   readonly hasBudget?: boolean | undefined;
-  /** Keep the fate of every message, for a shrinker. Default: no. */
+  /** Whether to record the delay or loss of every message, as shrinking needs. Default: false. */
   readonly recordFates?: boolean | undefined;
-  /** Keep what a picture of the run needs: see {@link Picture}. Default: no. */
+  /** Whether to record the {@link Picture} for the viewer. Default: false. */
   readonly isPictured?: boolean | undefined;
   /**
-   * Signature of a violation at which the run may end at once: enough for a shrinker's trials,
-   * which ask nothing else. Default: it goes on to its end.
+   * A failure signature at which the run may end early. Shrinking uses this, because it only needs
+   * to know whether the failure recurs. By default the run continues to its end.
    */
   readonly stopsAt?: string | undefined;
-  /** Told of every env call: see {@link crashPointsOf}. */
+  /** Called for every env call; see {@link crashPointsOf}. */
   readonly recordCalls?: CallRecorder | undefined;
-  /** Called when the run is over and its judges begin. */
+  /** Called when the simulation has ended and the checks start. */
   readonly judging?: (() => void) | undefined;
 }
 
-/** What is seen of a run besides its trace and history. */
+/** The data that the viewer needs in addition to the trace and the history. */
 export interface Picture {
-  /** What nodes knew, as the scenario has told it. */
+  /** The node state that the scenario reported with {@link Tester.reveal}. */
   readonly revealed: readonly Revealed[];
-  /** What the checks made of the operations. */
+  /** The linearizations that the checks found. */
   readonly checked: readonly CheckedHistory[];
 }
 
-/** A run that is over, and what it came to. */
+/** A finished run with its result and recordings. */
 export interface Run {
   readonly plan: Plan;
-  /** Without wall time and repro line, which the caller knows. */
+  /** The caller must fill in `wallMs` and `repro`. */
   readonly result: RunResult;
   readonly history: readonly HistoryLine[];
-  /** Overrides of the plan that found no message. */
+  /** Number of the plan's overrides that matched no message. */
   readonly unmatchedOverrides: number;
-  /** Ids of fault actions that hit nothing, or did not begin. */
+  /** IDs of the faults that never started or had no effect. */
   readonly idleFaults: readonly string[];
-  /** Of those, the ones that have begun, but selected no node or reached no crash point. */
+  /** IDs of the idle faults that started, but selected no node or reached no crash point. */
   readonly unmatchedTargets: readonly string[];
-  /** Overrides that would repeat the fate of every message; only if asked for. */
+  /** Overrides that reproduce the fate of every message. Empty unless `recordFates` was set. */
   readonly fates: readonly MessageOverride[];
-  /** Files that the scenario has made for the user, by name. */
+  /** The scenario's output files, as pairs of name and content. */
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
   readonly spans: readonly Span[];
-  /** Only if asked for. */
+  /** Set only if `isPictured` was set. */
   readonly picture: Picture | undefined;
 }
 
 /**
- * Run a plan and judge it: plan, world, history and digest, checks, verdict.
- * @throws PlanError if the plan does not fit the scenario: unknown nodes, impossible times, more
- *   faults than its budget allows
- * @throws ParamsError if its params do not
- * @throws UserCodeError if the scenario refuses what the user has given
+ * Simulates a plan, runs the scenario's checks and returns the result.
+ * @throws PlanError if the plan has unknown nodes, impossible times, or more faults than the
+ *   scenario's budget allows
+ * @throws ParamsError if the plan's parameters are invalid
+ * @throws UserCodeError if the scenario rejects the user's input
  */
 export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptions): Promise<Run> {
   const plan: Plan = { ...drawn, params: parseParams(scenario, drawn.params) };
@@ -103,9 +103,9 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (budget !== undefined) checkBudget(plan.faults, budget);
   let tester = await execute(scenario, plan, options, YIELD_EVERY);
   if (tester.world.hasStrayRejection) {
-    // The host reports it late, perhaps after what it has led to, and names nobody. The same run
-    // again, one event at a time, tells who left it behind, and what came first: nothing else
-    // depends on how often the host has its turn.
+    // The host reports an unhandled rejection late and does not say which node caused it. Repeat
+    // the run, yielding after every event, to find that node and the first failure. How often the
+    // run yields changes nothing else.
     (options.metrics ?? options.trace)?.restart?.();
     tester = await execute(scenario, plan, options, 1);
   }
@@ -130,7 +130,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   };
 }
 
-/** The plan with the targets that its actions had when they started, so that it repeats the run. */
+/** Returns the plan with each fault's selector replaced by the nodes that it actually targeted. */
 function asStarted(plan: Plan, started: readonly FaultAction[]): Plan {
   const byId = new Map(started.map((action) => [action.id, action]));
   return { ...plan, faults: plan.faults.map((action) => byId.get(action.id) ?? action) };
@@ -144,7 +144,8 @@ async function execute(
 ): Promise<ScenarioTester> {
   const { host, trace, metrics, monitor, recordFates, recordCalls, isStrict } = options;
   const { implementation = ours, heapBytes = unknownHeap, readInput = noInput } = options;
-  // What a selector asks of the tester is known by the time that a fault starts.
+  // Selectors can refer to `tester`, which is defined below, because they run only when a fault
+  // starts.
   const selectors = Object.entries(scenario.selectors ?? {}).map(
     ([name, select]) => [name, (): ReturnType<Selector> => select(tester, tester.cluster)] as const,
   );
@@ -224,7 +225,10 @@ function resultOf(
   };
 }
 
-/** A check whose picture cannot be drawn has none: its verdict says what is wrong with it. */
+/**
+ * Collects the viewer's data. A check that throws is omitted, because its verdict reports the
+ * error.
+ */
 function pictureOf(scenario: Scenario, tester: ScenarioTester): Picture {
   const run = finished(tester);
   const checked = scenario.checks.flatMap((check): CheckedHistory[] => {
@@ -238,7 +242,9 @@ function pictureOf(scenario: Scenario, tester: ScenarioTester): Picture {
   return { revealed: tester.revealed, checked };
 }
 
-/** How often each probe was hit; one that throws was not: there may be no cluster to look at. */
+/**
+ * Counts the hits of each probe. A probe that throws, as after a failed setup, counts as not hit.
+ */
 function hitProbes({ probes }: Scenario, tester: ScenarioTester): Record<string, number> {
   const seen = probes.filter((probe) => {
     try {
@@ -253,7 +259,7 @@ function hitProbes({ probes }: Scenario, tester: ScenarioTester): Record<string,
   ]);
 }
 
-/** A condition that throws demands all the more. */
+/** Returns true if the plan is expected to reach the probe. A `when` that throws counts as true. */
 function appliesTo(probe: Probe, plan: Plan): boolean {
   try {
     return probe.when?.(plan) !== false;
@@ -280,5 +286,5 @@ function unknownHeap(): undefined {
 }
 
 function noInput(file: string): never {
-  throw new Error(`${file} cannot be read: there are no files here`);
+  throw new Error(`cannot read ${file}: this environment has no file system`);
 }

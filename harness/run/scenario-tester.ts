@@ -23,21 +23,21 @@ import type { ViolationClass } from '../judge/verdict.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
 
-/** Name of the node that the scenario itself runs on. It is never harmed. */
+/** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
 
-/** See {@link Tester.readInput}. */
+/** Reads part of an input file; see {@link Tester.readInput}. */
 export type ReadInput = (file: string, from: number, to: number) => string;
 
-/** What the machine underneath offers to a scenario. */
+/** The host services that a scenario can use. */
 export interface HostPorts {
   readonly heapBytes: () => number | undefined;
   readonly readInput: ReadInput;
-  /** Keep what is revealed. */
+  /** Whether to store the state that the scenario reveals for the viewer. */
   readonly isPictured: boolean;
 }
 
-/** {@link Tester} of one run. */
+/** Implements {@link Tester} for one run. */
 export class ScenarioTester implements Tester<unknown, Layers> {
   readonly params: unknown;
   readonly plan: Plan;
@@ -45,32 +45,32 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly history: History;
   readonly activity: Map<string, number> = new Map();
   readonly table: TableRow[] = [];
-  /** What the set-up has returned. */
+  /** The value that the scenario's `setup` returned. */
   cluster: unknown = undefined;
-  /** Has the scenario come to its end? */
+  /** True once the scenario has finished. */
   hasFinished = false;
-  /** Checks that do not count in this run, by name. */
+  /** Names of the checks that are turned off in this run. */
   readonly uncounted: ReadonlySet<string>;
-  /** Class of the assertion that failed, if one did. */
+  /** Class of the assertion that failed, if any. */
   failedClass: ViolationClass | undefined = undefined;
   readonly heapBytes: () => number | undefined;
   readonly readInput: ReadInput;
-  /** The timeline of the run; what has not ended has no end yet. */
+  /** The run's timeline. A span that is still open has no `toMs`. */
   private readonly spans: (Omit<Span, 'toMs'> & { toMs: number | undefined })[] = [];
-  /** What nodes know, as it was told; nothing unless the run is pictured. */
+  /** The node state that the scenario revealed. Empty unless the run is recorded for the viewer. */
   readonly revealed: Revealed[] = [];
   private readonly isPictured: boolean;
-  /** Files for the user, by name. */
+  /** The content of each output file, by name. */
   readonly outputs: Map<string, string> = new Map();
-  /** Why the run cannot be carried out, if the user has to mend something first. */
+  /** Set if the scenario rejected the user's input with {@link refuse}. */
   refusal: UserCodeError | undefined = undefined;
-  /** After so much virtual time the run is given up, in ms. */
+  /** The run's limit of virtual time, in ms. */
   readonly maxSimMs: number;
-  /** After so many events the run is given up. */
+  /** The maximum number of events in the run. */
   readonly maxEvents: number;
   private readonly scenario: Scenario;
   private readonly implementation: Implementation;
-  /** Layers of the incarnations; the env stands for the incarnation. */
+  /** The evaluated layers of each incarnation, keyed by the incarnation's env. */
   private readonly evaluated = new WeakMap<Env, Layers>();
   private declared: Layers | undefined = undefined;
   private readonly programs: Machine[] = [];
@@ -97,10 +97,10 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.isPictured = isPictured;
   }
 
-  /** Build the cluster, and let the scenario run as a node of its own. */
+  /** Builds the cluster and starts the scenario on its own node. */
   begin(): void {
     this.cluster = this.scenario.setup(this);
-    // The cluster stands before time begins: a promise would be settled too late, or never seen.
+    // The cluster must exist before virtual time starts, so `setup` cannot be asynchronous.
     if (this.cluster instanceof Promise) throw new Error('setup() must not return a promise');
     const program: Program = async (env) => {
       this.env = env;
@@ -110,7 +110,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.world.addNode(TESTER, program, { isImmune: true });
   }
 
-  /** The run is over, and its judges have the word. */
+  /** Stops the simulation, so that the checks can run. */
   finish(): void {
     this.hasFinished = true;
     this.world.stop();
@@ -118,7 +118,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
 
   refuse(message: string, error?: Error): void {
     const { stack = '' } = error ?? {};
-    // The frames of the simulator are of no use to anybody.
+    // Keep only the first stack frame. The others belong to the simulator.
     const frames = stack.split('\n').filter((line) => line.startsWith('    at '));
     const text = [message, ...frames.slice(0, 1)].join('\n');
     this.refusal ??= new UserCodeError(text, { cause: error });
@@ -191,7 +191,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
       let running = this.programs.length;
       if (running === 0) return resolve();
       for (const machine of this.programs) {
-        // The last client ends in an event of its own node; the tester goes on in one of its own.
+        // The last client finishes in its own event, so wake the tester in a separate event.
         machine.whenDone(() => --running === 0 && self?.wake(resolve));
       }
     });
@@ -260,7 +260,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     return () => (open.toMs ??= this.world.now());
   }
 
-  /** The timeline, once the run is over. */
+  /** Returns the timeline of a finished run. Open spans end at the current time. */
   timeline(): Span[] {
     const now = this.world.now();
     return this.spans.map((span) => ({ ...span, toMs: span.toMs ?? now }));
@@ -286,7 +286,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.failedClass ??= kind;
     const { kernel } = this.world;
     const violation = new InvariantViolation(check, problem());
-    // It counts, whatever code of a node makes of what is thrown.
+    // Record the violation before throwing, in case node code catches the exception.
     kernel.thrown(kernel.current, violation);
     throw violation;
   }

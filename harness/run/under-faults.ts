@@ -3,12 +3,9 @@ import type { HistoryLine } from '../define/history.ts';
 
 type FaultTimes = World['faultTimes'];
 
-/**
- * The operations that returned, and during which a fault was in force that has hit something: those
- * that a sweep is for.
- */
+/** Returns the completed operations that overlapped a fault that had an effect. */
 export function underFaults(history: readonly HistoryLine[], faults: FaultTimes): HistoryLine[] {
-  const times = united(faults);
+  const times = mergeIntervals(faults);
   return history.filter(({ status, invokedUs, completedUs }) => {
     if (status !== 'ok' || completedUs === undefined) return false;
     const last = times.findLast(({ fromUs }) => fromUs <= completedUs);
@@ -16,8 +13,8 @@ export function underFaults(history: readonly HistoryLine[], faults: FaultTimes)
   });
 }
 
-/** The same times without overlaps, in their order. */
-function united(times: FaultTimes): FaultTimes {
+/** Merges overlapping intervals and sorts them by start time. */
+function mergeIntervals(times: FaultTimes): FaultTimes {
   const all: { readonly fromUs: number; untilUs: number }[] = [];
   for (const time of times.toSorted((a, b) => a.fromUs - b.fromUs)) {
     const last = all.at(-1);

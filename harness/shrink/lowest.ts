@@ -1,6 +1,6 @@
 /**
- * The lowest integer from `least` to `value` that still fails, if all above it do; in any case one
- * that does, or `value` itself. By halving: a few runs, however far it goes down.
+ * Binary-searches for the lowest integer from `least` to `value` that still fails. If failures are
+ * not monotonic, the result is still either `value` or a number that fails.
  */
 export async function lowest(
   value: number,

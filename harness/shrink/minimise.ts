@@ -1,13 +1,13 @@
-/** Does it still fail if only these are left? */
+/** Returns true if the run still fails with only these items. */
 export type StillFails<T> = (left: readonly T[]) => Promise<boolean>;
 
 /**
- * Delta debugging: take out chunks, large ones first, as long as what is left still fails. The
- * result keeps the order of the list and is 1-minimal: take out any one more, and it does not fail.
+ * Delta debugging: removes chunks, largest first, as long as the rest still fails. The result keeps
+ * the list's order and is 1-minimal, which means that it passes if any one item is removed.
  *
- * Chunks go from the end of the list to its beginning. What stands late in a plan happens late in
- * the run: without it the run is the same up to there, so that the failure is most likely to stay.
- * @param items known to fail
+ * Chunks are tried from the end of the list. Removing a late item leaves the run unchanged up to
+ * that point, so the failure is most likely to remain.
+ * @param items a list that is known to fail
  */
 export async function minimise<T>(
   items: readonly T[],
@@ -21,7 +21,7 @@ export async function minimise<T>(
     size = Math.ceil(size / 2);
     left = await withoutChunks(left, size, stillFails);
   } while (size > 1);
-  // One that had to stay may have become needless by what was taken out after it.
+  // Repeat, because removing one item can make an item that was already tried unnecessary.
   for (let before = items; left.length < before.length;) {
     before = left;
     left = await withoutChunks(left, 1, stillFails);
@@ -29,7 +29,7 @@ export async function minimise<T>(
   return left;
 }
 
-/** Try to leave out each chunk once. */
+/** Tries to remove each chunk once, and returns the items that remain. */
 async function withoutChunks<T>(
   items: readonly T[],
   size: number,

@@ -1,6 +1,6 @@
 import { minimise } from './minimise.ts';
 
-/** The names in a list, or in lists of lists, that cannot be left out. */
+/** Removes as many names as possible from a list of names, or from nested lists. */
 export async function fewerNames(
   value: unknown,
   stillFails: (value: unknown) => Promise<boolean>,

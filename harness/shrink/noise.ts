@@ -5,20 +5,21 @@ import type { Pass } from './passes.ts';
 import type { Trials } from './trials.ts';
 
 /**
- * Noise as data: a network in which every message takes the same time, and an override for each
- * message that has to fare otherwise. Where the failure does not survive that, the streams stay.
+ * Replaces the random network with a steady one plus explicit overrides for individual messages,
+ * and then minimises the overrides. Keeps the random network if the failure does not survive the
+ * switch.
  */
 export const lessNoise: Pass = async (plan, trials) => {
   const quiet = await withoutStreams(plan, trials);
   const overrides = await minimise(quiet.overrides, (some) =>
     trials.fails({ ...quiet, overrides: some }),
   );
-  // A list of overrides that nobody could reduce tells less than the name of the profile does.
+  // If the runs were used up, keep the profile, which is easier to read than a long override list.
   if (trials.hasGivenUp && quiet !== plan) return plan;
   return { ...quiet, overrides };
 };
 
-/** The same failure under the steady profile, with as many overrides as that takes. */
+/** Returns a failing plan with the steady profile and the overrides it needs, or else `plan`. */
 async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
   const { steady } = profileByName(plan.profile);
   if (plan.profile === steady) return plan;
@@ -26,7 +27,7 @@ async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
   if (await trials.fails(calm)) return calm;
   const fates = await trials.fatesOf(plan);
   if (fates === undefined) return plan;
-  // Often only what was lost or came twice matters, and that is little.
+  // Try first with only the lost and duplicated messages, which are few and often enough.
   const isOdd = ({ fate }: MessageOverride): boolean => typeof fate === 'string' || 'and' in fate;
   for (const overrides of [fates.filter(isOdd), fates]) {
     const repeated: Plan = { ...calm, overrides };
@@ -36,8 +37,8 @@ async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
 }
 
 /**
- * No noise and no faults at all: what fails in the clients' own races. Tried first, while there are
- * many of them.
+ * Removes all faults and network randomness at once, which works if the failure is a race between
+ * clients. This runs first, while the plan still has many clients.
  */
 export const onlyClients: Pass = async (plan, { fails }) => {
   const { steady } = profileByName(plan.profile);

@@ -4,7 +4,7 @@ import { fewerNames } from './names.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withFault, withIntent } from './with.ts';
 
-/** Fault actions as early as possible, so that what came before can go; in whole ms. */
+/** Moves each fault as early as possible, in whole ms, so that earlier steps can be removed. */
 export const earlierFaults: Pass = async (plan, { fails }) => {
   let earliest = plan;
   for (const [i, { atMs, untilMs }] of plan.faults.entries()) {
@@ -19,12 +19,12 @@ export const earlierFaults: Pass = async (plan, { fails }) => {
   return earliest;
 };
 
-/** So many calls of a life are tried as the place of a crash point. */
+/** Number of env calls at the start of an incarnation that are tried as crash points. */
 const EARLY_CALLS = 30;
 
 /**
- * Crash points in the first request that a node serves: what a crash in a later one breaks, it
- * mostly breaks there, too, and the requests before it, by which its calls are counted, can go.
+ * Moves crash points into the first request that a node serves. A crash there usually causes the
+ * same failure, and the requests before the original crash point can then be removed.
  */
 export const earlierCrashPoints: Pass = async (plan, { fails }) => {
   let earliest = plan;
@@ -40,7 +40,7 @@ export const earlierCrashPoints: Pass = async (plan, { fails }) => {
   return earliest;
 };
 
-/** Fault actions that last no longer than they must; in whole ms. */
+/** Shortens each fault as much as possible, in whole ms. */
 export const shorterFaults: Pass = async (plan, { fails }) => {
   let shortest = plan;
   for (const [i, { atMs, untilMs }] of plan.faults.entries()) {
@@ -52,7 +52,7 @@ export const shorterFaults: Pass = async (plan, { fails }) => {
   return shortest;
 };
 
-/** Clients without settings of their own. */
+/** Removes the client settings that the failure does not need. */
 export const plainSettings: Pass = async (plan, { fails }) => {
   let plainest = plan;
   for (const [i, { settings }] of plan.clients.entries()) {
@@ -65,7 +65,7 @@ export const plainSettings: Pass = async (plan, { fails }) => {
   return plainest;
 };
 
-/** Intents with numbers (times, amounts) as small and lists of names as short as possible. */
+/** Minimises the numbers (times, amounts) and the lists of names in each client operation. */
 export const smallerIntents: Pass = async (plan, { fails }) => {
   let smallest = plan;
   for (const [i, { intents }] of plan.clients.entries()) {

@@ -4,7 +4,7 @@ import { lowest } from './lowest.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withOverride } from './with.ts';
 
-/** Fates with as little to them as possible: lost rather than late, late by whole ms. */
+/** Simplifies each override: prefers a plain drop, and otherwise the shortest delay in whole ms. */
 export const simplerOverrides: Pass = async (plan, { fails }) => {
   let simplest = plan;
   for (const [i, { fate }] of plan.overrides.entries()) {
@@ -24,33 +24,36 @@ export const simplerOverrides: Pass = async (plan, { fails }) => {
   return simplest;
 };
 
-/** Overrides of messages as early on their link as possible, so that what came before can go. */
+/**
+ * Moves each override to the earliest message on its link, so that earlier steps can be removed.
+ */
 export const earlierOverrides: Pass = async (plan, { fails }) => {
   let earliest = plan;
   for (const [i, { n }] of plan.overrides.entries()) {
     const at = (m: number): Plan => withOverride(earliest, i, { n: m });
     const earlier = await lowest(n, 0, async (m) => {
       const candidate = at(m);
-      return !hasTwins(candidate.overrides) && (await fails(candidate));
+      return !hasDuplicates(candidate.overrides) && (await fails(candidate));
     });
     if (earlier < n) earliest = at(earlier);
   }
   return earliest;
 };
 
-/** Fates to try instead of one, the plainest first. */
+/** Returns the simpler fates to try instead of this one, simplest first. */
 function plainFates(fate: OverrideFate): OverrideFate[] {
   if (fate === 'drop') return [];
   if (fate === 'duplicate' || fate.and === undefined) return ['drop'];
   return [...new Set<OverrideFate>(['drop', fate.and]), { delayUs: fate.delayUs }];
 }
 
-/** Most messages of a type that one intent is taken to send on a link. */
-const MESSAGES_OF_AN_INTENT = 4;
+/** The assumed maximum number of messages of one type that one operation sends on a link. */
+const MAX_MESSAGES_PER_INTENT = 4;
 
 /**
- * Without an intent, later messages of its client have lower numbers: overrides that miss them
- * follow. How many messages the intent sent nobody knows, so a few numbers are tried.
+ * Removes operations of clients that have overrides. Removing one lowers the numbers of the
+ * client's later messages, so the overrides are shifted too. The number of removed messages is
+ * unknown, so several shifts are tried.
  */
 export const earlierIntents: Pass = async (plan, { fails }) => {
   let fewer = plan;
@@ -59,12 +62,12 @@ export const earlierIntents: Pass = async (plan, { fails }) => {
     if (!plan.overrides.some(isOwn)) continue;
     for (let at = intents.length - 1; at >= 0; at--) {
       const rest = (fewer.clients[i] as ClientPlan).intents.toSpliced(at, 1);
-      for (let by = 1; by <= MESSAGES_OF_AN_INTENT; by++) {
+      for (let by = 1; by <= MAX_MESSAGES_PER_INTENT; by++) {
         const overrides = fewer.overrides.map((override) =>
           isOwn(override) ? { ...override, n: Math.max(0, override.n - by) } : override,
         );
         const candidate = { ...withClient(fewer, i, { intents: rest }), overrides };
-        if (hasTwins(overrides) || !(await fails(candidate))) continue;
+        if (hasDuplicates(overrides) || !(await fails(candidate))) continue;
         fewer = candidate;
         break;
       }
@@ -73,8 +76,8 @@ export const earlierIntents: Pass = async (plan, { fails }) => {
   return fewer;
 };
 
-/** Do two overrides decide the same message? */
-function hasTwins(overrides: readonly MessageOverride[]): boolean {
+/** Returns true if two overrides refer to the same message. */
+function hasDuplicates(overrides: readonly MessageOverride[]): boolean {
   const names = overrides.map(({ link, type, n }) => `${link} ${type} ${n}`);
   return new Set(names).size < names.length;
 }

@@ -2,7 +2,7 @@ import type { ClientPlan, Plan } from '../define/plan.ts';
 import { minimise } from './minimise.ts';
 import type { Trials } from './trials.ts';
 
-/** One way of making a failing plan smaller. The result fails in the same way. */
+/** One way to make a failing plan smaller. The returned plan must fail in the same way. */
 export type Pass = (plan: Plan, trials: Trials) => Promise<Plan>;
 
 export const fewerFaults: Pass = async (plan, { fails }) => ({
@@ -15,7 +15,7 @@ export const fewerClients: Pass = async (plan, { fails }) => ({
   clients: await minimise(plan.clients, (clients) => fails({ ...plan, clients })),
 });
 
-/** Intents of all clients at once, those that come late in any client last. */
+/** Removes operations from all clients at once, starting with each client's last operations. */
 export const fewerIntents: Pass = async (plan, { fails }) => {
   const { clients } = plan;
   const places = clients
@@ -34,8 +34,8 @@ export const fewerIntents: Pass = async (plan, { fails }) => {
 };
 
 /**
- * Fewer nodes, where params say how many there are.
- * @param sizes names of those params
+ * Returns a pass that reduces the number of nodes.
+ * @param sizes names of the parameters that set the number of nodes
  */
 export function fewerNodes(sizes: readonly string[]): Pass {
   return async (plan, { fails }) => {
@@ -54,7 +54,7 @@ export function fewerNodes(sizes: readonly string[]): Pass {
   };
 }
 
-/** Events at one instant in the order in which they were scheduled. */
+/** Switches simultaneous events from random order to FIFO order. */
 export const plainTies: Pass = async (plan, { fails }) => {
   const plain: Plan = { ...plan, ties: 'fifo' };
   return (await fails(plain)) ? plain : plan;

@@ -1,12 +1,12 @@
 import type { Plan } from '../define/plan.ts';
 
-/** How much there is to understand in a plan and its run. */
+/** The counts by which shrinking measures a plan and its run. */
 export interface PlanSize {
   readonly faults: number;
   readonly clients: number;
   readonly intents: number;
   readonly overrides: number;
-  /** Events of the run. */
+  /** Number of events in the run. */
   readonly events: number;
 }
 

@@ -24,49 +24,47 @@ import { Trials, type RunPlan, type TrialRun } from './trials.ts';
 /** Default of {@link ShrinkLimits.maxRuns}. */
 export const MAX_RUNS = 1000;
 
-/** How far a shrinker goes. */
+/** Limits and progress callbacks for shrinking. */
 export interface ShrinkLimits {
-  /** Runs that may be used. Counted, not timed: the same plan in gives the same plan out. */
+  /** Maximum number of runs. A count, unlike a time limit, keeps shrinking deterministic. */
   readonly maxRuns?: number | undefined;
-  /** Asked before each run: is it to end here, with what has been reached? */
+  /** Called before each run. Return true to stop with the smallest plan so far. */
   readonly isStopped?: (() => boolean) | undefined;
-  /** Told of each run. */
+  /** Called after each run. */
   readonly seen?: ((progress: ShrinkProgress) => void) | undefined;
 }
 
 export interface ShrinkProgress {
   readonly runs: number;
   readonly maxRuns: number;
-  /** The smallest plan so far. */
+  /** The size of the smallest failing plan so far. */
   readonly size: PlanSize;
 }
 
-/** A plan that fails as the one it came from. */
+/** The result of shrinking: a smaller plan that fails in the same way as the original. */
 export interface Shrunk {
   readonly plan: Plan;
   readonly verdict: Verdict;
   readonly signature: string;
   readonly before: PlanSize;
   readonly after: PlanSize;
-  /** Runs that were used. */
+  /** Number of runs used. */
   readonly runs: number;
-  /** Does every one of the passes agree that nothing more can go? */
+  /** True if no pass can reduce the plan further. False if shrinking stopped early. */
   readonly isMinimal: boolean;
 }
 
-/** A plan that fails, and how to run others. */
+/** A failing plan, and the function that runs candidate plans. */
 export interface Failure {
   readonly plan: Plan;
-  /** What it came to. Counts as the first run. */
+  /** The plan's failure. The run that produced it counts towards `maxRuns`. */
   readonly failed: Pick<TrialRun, 'verdict' | 'events'> & { readonly signature: string };
   readonly run: RunPlan;
-  /** Names of the params that say how many nodes there are. */
+  /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
 }
 
-/**
- * The smallest plan that comes to the same verdict with the same signature. Ids are never changed.
- */
+/** Shrinks a plan while it keeps the same verdict and signature. IDs in the plan never change. */
 export async function shrinkPlan(
   { plan, failed, run, sizes }: Failure,
   limits: ShrinkLimits = {},
@@ -78,7 +76,7 @@ export async function shrinkPlan(
   const trials = new Trials({
     run,
     wanted: { signature, verdict },
-    // Without the first one, and the one that confirms the last.
+    // Reserve two runs: the original failure and the final confirmation.
     maxRuns: maxRuns - 2,
     isStopped,
     seen: (candidate, failedAfter, runs) => {
@@ -100,7 +98,7 @@ export async function shrinkPlan(
   };
 }
 
-/** Passes that take things out of a plan. */
+/** Returns the passes that remove items from a plan. */
 function fewerThings(sizes: readonly string[]): readonly Pass[] {
   return [
     onlyClients,
@@ -108,7 +106,7 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     fewerTargets,
     fewerClients,
     fewerIntents,
-    // Before amounts are made so small that only the last request matters.
+    // This must run before amounts shrink so far that only the last request matters.
     earlierCrashPoints,
     fewerNodes(sizes),
     plainTies,
@@ -116,7 +114,7 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
   ];
 }
 
-/** Passes that make what is left plainer, and let more go by that. */
+/** Passes that simplify the remaining items, which often lets more items be removed. */
 const smallerNumbers: readonly Pass[] = [
   simplerOverrides,
   earlierFaults,
@@ -127,7 +125,7 @@ const smallerNumbers: readonly Pass[] = [
   earlierIntents,
 ];
 
-/** What one pass takes out may be what kept another from going on: until none finds anything. */
+/** Repeats the passes until none makes progress, because one pass can unblock another. */
 async function repeat(plan: Plan, trials: Trials, passes: readonly Pass[]): Promise<Plan> {
   let smallest = plan;
   let before: string;

@@ -4,15 +4,15 @@ import { runPlan, type RunOptions } from '../run/run-plan.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
 import type { RunPlan, TrialRun } from './trials.ts';
 
-/** How to run plans, and how far to go. */
+/** Options of {@link shrink}: how to run plans, and when to stop. */
 export interface ShrinkOptions
   extends Pick<RunOptions, 'host' | 'implementation' | 'monitor' | 'heapBytes'>, ShrinkLimits {}
 
 /**
- * Shrink a plan that fails: the smallest plan that comes to the same verdict with the same
- * signature. Deterministic: the same plan in gives the same plan out.
+ * Shrinks a failing plan while it keeps the same verdict and signature. The same input always gives
+ * the same output.
  * @returns undefined if the plan does not fail
- * @throws PlanError, ParamsError if the plan does not fit the scenario
+ * @throws PlanError, ParamsError if the plan is invalid for the scenario
  */
 export async function shrink(
   scenario: Scenario,

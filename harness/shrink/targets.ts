@@ -4,7 +4,9 @@ import { fewerNames } from './names.ts';
 import type { Pass } from './passes.ts';
 import { withFault } from './with.ts';
 
-/** Fault actions that name no more than they must, so that clients they only name can go. */
+/**
+ * Removes unnecessary node names from faults, so that clients that are only named can be removed.
+ */
 export const fewerTargets: Pass = async (plan, { fails }) => {
   let fewer = plan;
   for (const [i, action] of plan.faults.entries()) {
@@ -19,7 +21,7 @@ export const fewerTargets: Pass = async (plan, { fails }) => {
   return fewer;
 };
 
-/** Kinds have lists that need their length: what is left must still be an action. */
+/** Returns true if the fault is still valid. Some kinds have lists with a minimum length. */
 function isAction(action: FaultAction): boolean {
   try {
     return parseFaults(JSON.stringify([action]), action.id).length === 1;

@@ -3,59 +3,61 @@ import type { Plan } from '../define/plan.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import type { RunOptions } from '../run/run-plan.ts';
 
-/** What a shrinker needs to know of a run. */
+/** The part of a run's result that shrinking needs. */
 export interface TrialRun {
-  /** Undefined if nothing failed. */
+  /** Undefined if the run passed. */
   readonly signature?: string | undefined;
   readonly verdict: Verdict;
   readonly events: number;
-  /** Overrides that would repeat the fate of every message; only if asked for. */
+  /** Overrides that reproduce the fate of every message. Empty unless `recordFates` was set. */
   readonly fates: readonly MessageOverride[];
 }
 
 /**
- * Runs a plan; resolves with undefined if it was stopped on the way. An error whose name is
- * PlanError or ParamsError says that the plan cannot be run.
+ * Runs a plan. Resolves with undefined if interrupted, and rejects with an error named PlanError or
+ * ParamsError if the plan is invalid.
  */
 export type RunPlan = (
   plan: Plan,
   how: Pick<RunOptions, 'recordFates' | 'stopsAt'>,
 ) => Promise<TrialRun | undefined>;
 
-/** Plans that a scenario refuses. By name: the error may come from another thread. */
+/** Errors that mean that a plan is invalid. Matched by name, because they may cross threads. */
 const REFUSALS: ReadonlySet<string> = new Set(['PlanError', 'ParamsError']);
 
-/** How a plan has to fail, and by which runs it is found out. */
+/** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
   readonly run: RunPlan;
   readonly wanted: Pick<TrialRun, 'signature' | 'verdict'>;
-  /** Runs that may be used, in all. */
+  /** Maximum total number of runs. */
   readonly maxRuns: number;
-  /** Asked before each run: is it to end here? */
+  /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
-  /** Told of each run, with the events of one that still fails. */
+  /** Called after each run. `events` is undefined if the plan did not reproduce the failure. */
   readonly seen: (plan: Plan, events: number | undefined, runs: number) => void;
 }
 
 /**
- * Runs of plans that may or may not fail as the first one did. No plan is run twice, and when all
- * runs are used up, no other plan counts as failing: whoever asks ends with what has been reached.
+ * Tests whether candidate plans reproduce a failure. No plan is run twice. Once the runs are used
+ * up, every new plan counts as passing, so the passes end with the smallest plan so far.
  */
 export class Trials {
   runs = 0;
-  /** Was a plan left untried, because all runs were used up or somebody asked to stop? */
+  /** True if a plan was skipped because the runs were used up or shrinking was stopped. */
   hasGivenUp = false;
   private readonly options: TrialOptions;
-  /** Runs end at the failure that is wanted, which takes a part of the time. */
+  /** If true, runs stop as soon as the wanted failure occurs, which saves time. */
   private endsEarly = true;
-  /** Plans that were run, as text: the events of those that failed. */
+  /**
+   * The plans tried so far, as JSON. The value is the event count, or undefined if the plan passed.
+   */
   private readonly known = new Map<string, number | undefined>();
 
   constructor(options: TrialOptions) {
     this.options = options;
   }
 
-  /** Does this plan fail, in the same way as the first one? */
+  /** Returns true if the plan fails in the same way as the original. */
   readonly fails = async (plan: Plan): Promise<boolean> => {
     const text = JSON.stringify(plan);
     if (!this.known.has(text)) {
@@ -67,19 +69,19 @@ export class Trials {
     return this.known.get(text) !== undefined;
   };
 
-  /** Events of a plan that fails. */
+  /** Returns the number of events of a plan that is known to fail. */
   eventsOf(plan: Plan): number | undefined {
     return this.known.get(JSON.stringify(plan));
   }
 
-  /** The fates of all messages of a plan, as overrides; undefined if no run is left for it. */
+  /** Returns the fate of every message in a plan's run, or undefined if no runs are left. */
   async fatesOf(plan: Plan): Promise<readonly MessageOverride[] | undefined> {
     return this.mayRun() ? (await this.options.run(plan, { recordFates: true }))?.fates : undefined;
   }
 
   /**
-   * Run a plan that failed to its end, where something worse may come. If it does, this is false,
-   * and all is forgotten: the trials begin again, each to its end.
+   * Runs a failing plan to its end, because a different failure may occur after the early stop. In
+   * that case it returns false and clears the cache, and all later trials run to their end.
    */
   async confirm(plan: Plan): Promise<boolean> {
     const text = JSON.stringify(plan);
@@ -110,7 +112,7 @@ export class Trials {
       const isSame = found?.signature === wanted.signature && found?.verdict === wanted.verdict;
       return isSame ? found?.events : undefined;
     } catch (error) {
-      // A plan that cannot be run does not fail.
+      // An invalid plan does not reproduce the failure.
       if (error instanceof Error && REFUSALS.has(error.name)) return undefined;
       throw error;
     }

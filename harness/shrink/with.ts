@@ -1,7 +1,7 @@
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import type { ClientPlan, Intent, Plan } from '../define/plan.ts';
 
-/** Plans with one thing changed; all else, ids above all, as it was. */
+/** Helpers that return a copy of a plan with one item changed. IDs are preserved. */
 
 export function withFault(plan: Plan, i: number, change: Partial<FaultAction>): Plan {
   const action = { ...plan.faults[i], ...change } as FaultAction;

@@ -1,49 +1,49 @@
 /**
- * What the language gives to everybody who runs in one thread: nodes, scenario and simulator alike.
- * Code under test that changes it changes all of them, and what it breaks then fails anywhere.
+ * Detects changes to JavaScript's builtins. All nodes, the scenario and the simulator share them,
+ * so such a change by the code under test could cause failures anywhere.
  */
 
-/** Found on globalThis, with their prototypes. */
+/** The globals to watch, together with their prototypes. */
 const SHARED: readonly string[] = [
   ...['Object', 'Function', 'Array', 'String', 'Number', 'Boolean', 'Symbol', 'BigInt', 'RegExp'],
   ...['Promise', 'Map', 'Set', 'WeakMap', 'WeakSet', 'ArrayBuffer', 'Uint8Array', 'DataView'],
   ...['Error', 'TypeError', 'RangeError', 'Date', 'Math', 'JSON', 'Reflect', 'Proxy'],
 ];
 
-/** Meant to be set by whoever looks at stacks. */
+/** Properties that code may legitimately set to control stack traces. */
 const FREE: readonly PropertyKey[] = ['stackTraceLimit', 'prepareStackTrace'];
 
 interface Holder {
-  /** As one would write it: `Array.prototype`. */
+  /** The object's name in source code, such as `Array.prototype`. */
   readonly path: string;
   readonly object: object;
-  /** Not so under `node --frozen-intrinsics`. */
+  /** Whether the object was extensible. False under `node --frozen-intrinsics`. */
   readonly isOpen: boolean;
   readonly keys: readonly PropertyKey[];
-  /** What each key holds: its value, or its getter. */
+  /** The original value or getter of each key. */
   readonly held: readonly unknown[];
   readonly properties: readonly PropertyDescriptor[];
 }
 
-// Taken before anybody's code runs; nothing below may use what that code could have changed.
+// Captured before user code runs. The code below must not use builtins that user code can change.
 const { ownKeys, getOwnPropertyDescriptor, defineProperty, isExtensible } = Reflect;
 const { is } = Object;
 const text = String;
 
-/** A change of what everybody shares. */
+/** A change that user code made to a builtin. */
 export interface BuiltinChange {
-  /** `Array.prototype.push`, or the object that takes no changes any more. */
+  /** The changed property, such as `Array.prototype.push`, or the object that was frozen. */
   readonly path: string;
   readonly isFrozen: boolean;
 }
 
-/** The builtins as they were when this was made. */
+/** A snapshot of the builtins, which can detect and undo later changes. */
 export class Builtins {
   private readonly holders: readonly Holder[];
   private readonly globals: readonly PropertyKey[];
   private readonly realm: object;
 
-  /** @param realm a global object */
+  /** @param realm the global object to take the snapshot of */
   constructor(realm: object = globalThis) {
     this.realm = realm;
     this.globals = ownKeys(realm);
@@ -58,7 +58,7 @@ export class Builtins {
     });
   }
 
-  /** The first change since then. Properties that are new are none. */
+  /** Returns the first change since the snapshot. Added properties do not count. */
   change(): BuiltinChange | undefined {
     for (let i = 0; i < this.holders.length; i++) {
       const { path, object, isOpen, keys, held } = this.holders[i]!;
@@ -71,14 +71,14 @@ export class Builtins {
     return undefined;
   }
 
-  /** Names on the global object that were not there. */
+  /** Returns the names that were added to the global object since the snapshot. */
   newGlobals(): readonly string[] {
     return ownKeys(this.realm)
       .filter((key) => !this.globals.includes(key))
       .map(text);
   }
 
-  /** Put back what was changed, as far as it is not frozen. */
+  /** Restores the changed properties, except on objects that have been frozen. */
   restore(): void {
     for (let i = 0; i < this.holders.length; i++) {
       const { object, keys, held, properties } = this.holders[i]!;
@@ -92,7 +92,7 @@ export class Builtins {
 
 let taken: Builtins | undefined;
 
-/** Those of this thread, as they were when this was first asked: before anybody's code was run. */
+/** Returns this thread's snapshot. The first call takes it, and must precede any user code. */
 export function builtins(): Builtins {
   taken ??= new Builtins();
   return taken;

@@ -1,11 +1,13 @@
-/** What a layer must give, as paths: `submit`, `handlers.get`. All but `handlers` are functions. */
+/**
+ * The members that a layer must return, such as `handlers.get`. All but `handlers` are functions.
+ */
 export type Contract = readonly string[];
 
 type Make = (...args: never[]) => unknown;
 
 /**
- * A layer that says what is missing in what it makes, before anybody stumbles over it.
- * @param frame where it is defined, as a line of a stack
+ * Wraps a layer's factory so that it throws a clear error if its result lacks a required member.
+ * @param frame the factory's location, formatted as a stack frame
  */
 export function completing(
   name: string,
@@ -16,24 +18,27 @@ export function completing(
   if (typeof make !== 'function') return make;
   const refuse = (message: string): never => {
     const error = new TypeError(message);
-    // Who has returned is on no stack.
+    // The factory has already returned, so add its location to the stack by hand.
     if (frame !== undefined) error.stack = `TypeError: ${message}\n${frame}`;
     throw error;
   };
   const complete = (...args: never[]): unknown => {
-    if (isClass(make)) refuse(`${name} is a class: export a function that makes one`);
+    if (isClass(make))
+      refuse(`${name} is a class; export a function that creates an instance instead`);
     const made = (make as Make)(...args);
     const lacking = contract.find((path) => !has(made, path));
     if (lacking === undefined) return made;
     const wanted = `${name} must return {${contract.join(', ')}}`;
     if (made instanceof Promise) return refuse(`${wanted}, not a promise: it cannot be async`);
-    return refuse(isRecord(made) ? `${wanted}: no ${lacking}` : `${wanted}, not ${String(made)}`);
+    return refuse(
+      isRecord(made) ? `${wanted}, but ${lacking} is missing` : `${wanted}, not ${String(made)}`,
+    );
   };
-  // What it declares of itself.
+  // Keep the properties that the factory declares.
   return Object.assign(complete, make);
 }
 
-/** Of the rules of a system somebody may give some: the others are ours. */
+/** Merges a user's partial rules over the reference rules. */
 export function withOurRules(given: unknown, ours: unknown): unknown {
   const isTable = isRecord(given) && isRecord(ours) && given.constructor === Object;
   return isTable ? { ...ours, ...given } : given;
@@ -48,7 +53,9 @@ function has(made: unknown, path: string): boolean {
   return path === 'handlers' ? isRecord(value) : typeof value === 'function';
 }
 
-/** It would throw if it were called, and say nothing of where it is. */
+/**
+ * Returns true for a class. Calling one without `new` throws an error without a useful location.
+ */
 function isClass(make: object): boolean {
   return /^class\b/.test(String(make));
 }

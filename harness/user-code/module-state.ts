@@ -1,22 +1,22 @@
-/** A variable of a module that its functions change: it outlives a call, and is shared by all. */
+/** A module-level variable that the code modifies, so that its state outlives a call. */
 export interface ModuleVariable {
   readonly name: string;
-  /** File, line and column. */
+  /** The declaration's location, as `file:line:column`. */
   readonly where: string;
 }
 
-/** What a bundler makes of `let`, `const` and `class` at the top of a module. */
+/** Matches a top-level declaration as the bundler emits it for `let`, `const` and `class`. */
 const DECLARATION = /^(?:var|let|const) (?<rest>.*)$/;
 const NAMES = /(?:^|, )(?<name>[A-Za-z_$][\w$]*)(?= = |[;,]|$)/g;
 
-/** Methods that change an array, a map or a set. */
+/** Methods that modify an array, a map or a set. */
 const MUTATORS = 'set|add|delete|clear|push|pop|shift|unshift|splice|fill|sort|reverse|copyWithin';
 
 /**
- * Variables at the top of a bundle that it changes elsewhere, judged by its text alone: a local
- * variable of the same name looks the same, and who hands the value on is not seen. So it says
- * where to look, and not that something is wrong.
- * @param at what a place in the bundle, with lines and columns from 1, is in the sources
+ * Finds the top-level variables that a bundle appears to modify. This is a textual heuristic: it is
+ * fooled by local variables of the same name and misses changes through aliases. Use the result as
+ * a hint, never as proof of a bug.
+ * @param at maps a 1-based position in the bundle to a source location
  */
 export function moduleVariables(
   bundle: string,

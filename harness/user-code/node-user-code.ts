@@ -16,41 +16,42 @@ import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { UserCodeError } from './user-code-error.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
 
-/** User code as one text, whose hash is its identity. */
+/** A user's code, loaded as one bundle that is identified by its hash. */
 export interface UserCode {
-  /** As the user called it. */
+  /** The path as the user typed it. */
   readonly name: string;
   readonly hash: string;
-  /** What it is, in a few words, if there is more to say than its name. */
+  /** An optional short description, such as the language and the lab. */
   readonly about?: string;
   /** The toolchain and environment variables, if the code is not TypeScript or JavaScript. */
   readonly runtime?: CodeRuntime;
-  /** What users should know of its runs: which checks are off, say. */
+  /** Notes to print for the user, such as which checks are turned off. */
   readonly remarks?: readonly string[] | undefined;
   /** Which layers are the user's and which are Faultlab's. Set only for solutions in Go. */
   readonly origins?: readonly LayerOrigin[] | undefined;
-  /** Scenarios that have this param run with this value, unless the user sets another. */
+  /** A parameter value that the code needs. It applies unless the user sets that parameter. */
   readonly needs?: NeededParam | undefined;
-  /** Probes that it cannot hit: no sweep waits for them. */
+  /** Probes that this code cannot reach. Sweeps do not require them. */
   readonly neverHits?: readonly string[] | undefined;
-  /** Do its events take long? */
+  /** True if the code's events take a lot of real time. */
   readonly isSlow?: boolean;
-  /** Evaluate it afresh: module state starts anew. Returns what it exports. */
+  /** Evaluates the code with fresh module state and returns its exports. */
   evaluate(): Record<string, unknown>;
   /**
-   * The same before any run.
+   * Evaluates the code outside of a run and returns its exports.
    * @throws UserCodeError if the module throws while it is loaded
    */
   load(): Record<string, unknown>;
-  /** A stack with its frames in this code mapped back to the source. */
+  /** Maps the frames of a stack trace from the bundle back to the source files. */
   mapStack(stack: string): string;
-  /** Where an export is defined, as a line of a stack; undefined if the text does not tell. */
+  /** Returns the location of an export as a stack frame, or undefined if it cannot be found. */
   frameOf(exported: string): string | undefined;
-  /** Variables of its modules that it seems to change. */
+  /** Returns the module-level variables that the code appears to modify. */
   variables(): readonly ModuleVariable[];
   /**
-   * To be asked after it has run. What it has changed is put back.
-   * @throws UserCodeError if it has changed what the language gives to everybody
+   * Checks that the code did not modify a JavaScript builtin, and undoes any such change. Call it
+   * after the code has run.
+   * @throws UserCodeError if a builtin was modified
    */
   refuseChanges(): void;
   /**
@@ -78,28 +79,28 @@ interface NeededParam {
   readonly why: string;
 }
 
-/** A place in a bundle, from 1. */
+/** A 1-based position in a bundle. */
 interface Place {
   readonly line: number;
   readonly column: number;
 }
 
-/** What `faultlab/*` means to user code: each module is loaded once some code imports it. */
+/** The `faultlab/*` modules that user code may import. Each is loaded on first use. */
 export type UserModules = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** Loads code under test in another language. */
 export interface CodeLoader {
   takes(path: string): boolean;
   /**
-   * @param wanted layers that are to be used; absent = none, only say what there is
-   * @throws UserCodeError if it cannot be loaded
+   * @param wanted the layers that will be used; if omitted, the code is only inspected
+   * @throws UserCodeError if the code cannot be loaded
    */
   load(path: string, wanted?: readonly string[]): Promise<UserCode>;
 }
 
 /**
- * The whole path of a file of a user's. The examples of the documentation are part of the package,
- * so that its commands work wherever that is installed.
+ * Returns the absolute path of a user's file. A path under `examples/` falls back to the package's
+ * own examples, so that the commands in the documentation work from any folder.
  */
 export function userFile(path: string): string {
   const isExample = path.startsWith('examples/') && !existsSync(path);
@@ -107,10 +108,10 @@ export function userFile(path: string): string {
 }
 
 /**
- * Bundle a TypeScript or JavaScript file with all that it imports into one text. It is no sandbox:
- * the code runs with the rights of the process.
- * @param edit a change to make to the file while it is read
- * @throws UserCodeError if it cannot be read or compiled, or imports a module of Node
+ * Bundles a TypeScript or JavaScript file with all of its imports. This is not a sandbox: the code
+ * runs with the permissions of the process.
+ * @param edit a change to apply to the file as it is read
+ * @throws UserCodeError if the file cannot be read or compiled, or imports a Node.js module
  */
 export async function loadUserCode(
   path: string,
@@ -120,7 +121,7 @@ export async function loadUserCode(
   const file = userFile(path);
   const stat = statSync(file, { throwIfNoEntry: false });
   if (stat?.isFile() !== true) {
-    const why = stat === undefined ? 'no such file' : 'it is no file';
+    const why = stat === undefined ? 'no such file' : 'not a regular file';
     throw new UserCodeError(`${path}: cannot be read: ${why}`);
   }
   const { code, map, imported } = await bundle(file, path, modules, edit);
@@ -144,7 +145,7 @@ export async function loadUserCode(
     if (change === undefined) return;
     shared.restore();
     const traced = new TraceMap(map);
-    // What the bundler has added is nobody's.
+    // Skip matches in the bundler's own helper code, which have no source location.
     const where = [...placesOf(change, code)]
       .map((at) => sourceOf(traced, dirname(file), at))
       .find((place) => place !== undefined);
@@ -160,11 +161,11 @@ export async function loadUserCode(
       refuseChanges();
       if (isA(error, PackError)) throw new PackError(path, error.problem);
       const { stack, message } = describeThrown(error);
-      // The frames below belong to the loader.
+      // Cut off the loader's own stack frames.
       const own = mapStack(stack ?? message).split(
         /\n.*evalmachine|\n.*node:|\n.*node-user-code|\n +at evaluate \(file:/,
       )[0];
-      throw new UserCodeError(`cannot load ${path}: it throws\n${own}`, { cause: error });
+      throw new UserCodeError(`cannot load ${path}: it threw an error\n${own}`, { cause: error });
     }
   };
   const variables = (): readonly ModuleVariable[] => {
@@ -187,12 +188,13 @@ async function bundle(
   edit: Edit | undefined,
 ): Promise<{ code: string; map: string; imported: ReadonlySet<string> }> {
   const imported = new Set<string>();
-  // Loading it takes as long as a short run, and most runs have no code of a user's.
+  // Import esbuild lazily. Loading it takes as long as a short run, and most runs do not need it.
   const { build, formatMessagesSync } = await import('esbuild');
   try {
     const { outputFiles } = await build({
       entryPoints: [file],
-      // Paths in the output are relative to the file: its hash is the same in every checkout.
+      // Keep paths in the output relative to the file, so that the hash is the same in every
+      // checkout.
       absWorkingDir: dirname(file),
       outfile: resolve(dirname(file), 'bundle.js'),
       bundle: true,
@@ -217,7 +219,7 @@ async function bundle(
     const { errors } = error as { errors?: Message[] };
     if (errors === undefined) throw error;
     if (isUtf16(readFileSync(file))) {
-      const why = `cannot load ${name}: it is text in UTF-16; save it as UTF-8`;
+      const why = `cannot load ${name}: it is encoded as UTF-16; save it as UTF-8`;
       throw new UserCodeError(why, { cause: error });
     }
     const text = formatMessagesSync(errors.map(withoutAdvice), { kind: 'error' }).join('').trim();
@@ -225,18 +227,19 @@ async function bundle(
   }
 }
 
-/** What esbuild advises is for those who call it. */
+/** Removes esbuild's advice, which is about esbuild options that the user cannot set. */
 function withoutAdvice(message: Message): Message {
   const text = message.text.startsWith('Top-level await')
-    ? 'await outside of a function: a module that is loaded exports functions; a program with a ' +
-      'world of its own is run by node'
+    ? 'top-level await is not supported here. A file that Faultlab loads must only export ' +
+      'functions. To run a program that creates its own world, use node'
     : message.text;
   return { ...message, text, notes: [] };
 }
 
 /**
- * `faultlab/*` stays outside and means the running copy; modules of Node are refused.
- * @param imported is told which of them the code names
+ * Returns an esbuild plugin that leaves `faultlab/*` imports external, so that they resolve to the
+ * running copy, and rejects Node.js modules.
+ * @param imported receives the `faultlab/*` modules that the code imports
  */
 function resolution(modules: UserModules, imported: Set<string>): Plugin {
   return {
@@ -247,12 +250,20 @@ function resolution(modules: UserModules, imported: Set<string>): Plugin {
           imported.add(path);
           return { path, external: true };
         }
-        const text = `there is no "${path}"; there are ${Object.keys(modules).join(', ')}`;
+        const text = `unknown module "${path}"; choose one of ${Object.keys(modules).join(', ')}`;
         return { errors: [{ text }] };
       });
       onResolve({ filter: /^(node:)?[a-z0-9_/]+$/ }, ({ path }) =>
         path.startsWith('node:') || builtinModules.includes(path)
-          ? { errors: [{ text: `"${path}" is refused: a node reaches the world through its env` }] }
+          ? {
+              errors: [
+                {
+                  text:
+                    `cannot import "${path}": simulated nodes must use their env instead of Node.js ` +
+                    'modules',
+                },
+              ],
+            }
           : undefined,
       );
     },
@@ -268,7 +279,8 @@ function editing(file: string, { find, replace }: Edit): Plugin {
         const parts = readFileSync(path, 'utf8').split(find);
         if (parts.length !== 2) {
           throw new UserCodeError(
-            `${file}: "${find.trim()}" occurs ${parts.length - 1} times, not once`,
+            `${file}: cannot apply the bug's edit: "${find.trim()}" occurs ` +
+              `${parts.length - 1} times instead of once`,
           );
         }
         return { contents: parts.join(replace), loader: 'ts' };
@@ -277,7 +289,7 @@ function editing(file: string, { find, replace }: Edit): Plugin {
   };
 }
 
-/** Is a frame of a stack one of code that was loaded here, before it is mapped? */
+/** Returns true if an unmapped stack frame belongs to bundled user code. */
 export function isInBundle(frame: string): boolean {
   return /\bbundle-[0-9a-f]{12}\.js:\d/.test(frame);
 }
@@ -289,7 +301,7 @@ function mapFrames(stack: string, filename: string, map: TraceMap, root: string)
   });
 }
 
-/** Line and column at which a bundle defines what it exports under a name. */
+/** Returns the `line:column` at which a bundle defines an export. */
 function definitionOf(exported: string, bundle: string): string | undefined {
   const local = new RegExp(`^ +${exported}: \\(\\) => ([\\w$]+)`, 'm').exec(bundle)?.[1];
   if (local === undefined) return undefined;
@@ -302,10 +314,13 @@ function definitionOf(exported: string, bundle: string): string | undefined {
 
 function changeText(path: string, { path: what, isFrozen }: BuiltinChange): string {
   const done = isFrozen ? 'freezes' : 'changes';
-  return `${path} ${done} ${what}, which all nodes share with each other and with the simulator`;
+  return `${path} ${done} ${what}, which all nodes and the simulator share; remove that change`;
 }
 
-/** Where a bundle names what it has changed, or else the object that it is of. */
+/**
+ * Yields the positions where a bundle mentions the changed builtin, then those of its parent
+ * object.
+ */
 function* placesOf({ path }: BuiltinChange, bundle: string): Generator<Place> {
   const holder = path.split('.').slice(0, -1).join('.');
   for (const name of [path, holder]) {
@@ -317,25 +332,26 @@ function* placesOf({ path }: BuiltinChange, bundle: string): Generator<Place> {
   }
 }
 
-/** What a place in a bundle is in its sources: `my-raft.ts:12:3`. */
+/** Maps a position in a bundle to a source location such as `my-raft.ts:12:3`. */
 function sourceOf(map: TraceMap, root: string, { line, column }: Place): string | undefined {
   const at = originalPositionFor(map, { line, column: column - 1 });
   if (at.source === null) return undefined;
-  // Sources are URLs.
+  // Source maps store their sources as URLs.
   const file = resolve(root, decodeURIComponent(at.source));
   return `${relative(process.cwd(), file)}:${at.line}:${at.column + 1}`;
 }
 
-/** A file of this package, wherever it is installed. */
+/** Returns the absolute path of a file in the Faultlab package, wherever that is installed. */
 export function packageFile(path: string): string {
-  // From the sources as from dist/: the nearest folder upwards that holds package.json.
+  // Walk up to Faultlab's package.json, which works from both the sources and dist/.
   for (let url = new URL('.', import.meta.url); ; url = new URL('..', url)) {
     const candidate = fileURLToPath(new URL('package.json', url));
     try {
       const { name } = JSON.parse(readFileSync(candidate, 'utf8')) as { name?: string };
       if (name === 'faultlab') return resolve(dirname(candidate), path);
     } catch {
-      if (url.pathname === '/') throw new Error('the package.json of faultlab is missing');
+      if (url.pathname === '/')
+        throw new Error("cannot find Faultlab's package.json; reinstall the package");
     }
   }
 }

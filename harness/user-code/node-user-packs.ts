@@ -4,18 +4,18 @@ import type { Pack } from '../define/pack.ts';
 import { loadUserCode, type UserCode, type UserModules } from './node-user-code.ts';
 import { UserCodeError } from './user-code-error.ts';
 
-/** A system of the user's, and where it came from. */
+/** A user's pack, together with the code that defines it. */
 export interface UserPack {
   readonly pack: Pack;
   readonly code: UserCode;
 }
 
-/** A process loads each once, however many scenarios it opens. */
+/** Caches packs by name, so that each is loaded once however many scenarios are opened. */
 const loaded = new Map<string, Promise<UserPack>>();
 
 /**
- * The pack that a file exports, or a package that is installed where the command runs.
- * @throws UserCodeError if there is none, or it does not fit
+ * Loads the pack that a file or an installed package exports by default.
+ * @throws UserCodeError if there is no such file or package, or it exports no valid pack
  */
 export function loadUserPack(name: string, modules: UserModules): Promise<UserPack> {
   const known = loaded.get(name) ?? load(name, modules);
@@ -32,7 +32,7 @@ async function load(name: string, modules: UserModules): Promise<UserPack> {
   return { pack: { ...(pack as Pack), file: name }, code };
 }
 
-/** What somebody gets who imports a package from here; undefined if it is not installed. */
+/** Returns the entry file of a package in node_modules, or undefined if it is not installed. */
 function packageEntry(name: string): string | undefined {
   for (let folder = resolve('.'); ; folder = dirname(folder)) {
     const own = join(folder, 'node_modules', name);

@@ -1,4 +1,4 @@
-/** A file of the user cannot be loaded, or does not export what it should. Exit code 64. */
+/** Thrown if a user's file cannot be loaded or lacks a required export. The exit code is 64. */
 export class UserCodeError extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);

@@ -1,13 +1,13 @@
-/** What a worker is given to do at a time, in ms of real time. */
+/** Target wall-clock duration of one chunk, in ms. */
 const CHUNK_MS = 100;
 
-/** So many at most: who stops a sweep throws away what is under way. */
-const MOST_SEEDS = 256;
+/** Maximum number of seeds per chunk. Chunks in progress are discarded when a sweep is stopped. */
+const MAX_CHUNK_SEEDS = 256;
 
 /**
- * Seeds in chunks, for workers. Handing one over and hearing of it costs a turn of two threads,
- * which may take longer than a short run. The first chunk is one seed, so that there soon is a
- * result; later ones are as large as is worth it, and one seed again where seeds take long.
+ * Splits seeds into chunks for workers, because a round trip to a worker can take longer than a
+ * short run. The first chunk has one seed, so that a result arrives quickly. Later chunks are sized
+ * by the measured time per seed.
  */
 export class Chunks implements Iterable<readonly string[]> {
   private readonly seeds: Iterator<string>;
@@ -17,10 +17,10 @@ export class Chunks implements Iterable<readonly string[]> {
     this.seeds = seeds[Symbol.iterator]();
   }
 
-  /** How long a chunk of so many seeds took, in ms of real time: the next are cut by that. */
+  /** Reports how long a chunk took in wall-clock ms. This sets the size of the next chunks. */
   took(ms: number, seeds: number): void {
     const fitting = Math.floor((CHUNK_MS * seeds) / Math.max(ms, 1));
-    this.size = Math.max(1, Math.min(fitting, 2 * this.size, MOST_SEEDS));
+    this.size = Math.max(1, Math.min(fitting, 2 * this.size, MAX_CHUNK_SEEDS));
   }
 
   *[Symbol.iterator](): Generator<readonly string[], void, void> {

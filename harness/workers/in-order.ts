@@ -1,9 +1,8 @@
 /**
- * Work that several workers share, its results in the order of the items: which worker did what,
- * and how fast, does not show. Nothing more is begun once the caller stops asking; what is under
- * way then is waited for, so that the workers are free, and its results are dropped.
- *
- * @throws whatever a piece of work throws, in its place among the results
+ * Distributes items over workers and yields the results in the order of the items, regardless of
+ * which worker finishes first. When the caller stops iterating, no new work starts. Work in
+ * progress is awaited, so that the workers are idle, and its results are discarded.
+ * @throws the error of a failed item, when that item's result is due
  */
 export async function* inOrder<Worker, Item, Result>(
   workers: readonly Worker[],
@@ -11,33 +10,35 @@ export async function* inOrder<Worker, Item, Result>(
   work: (worker: Worker, item: Item) => Promise<Result>,
 ): AsyncGenerator<Result, void, void> {
   const source = items[Symbol.iterator]();
-  // In the order of the items, begun and not handed over.
-  const begun: Promise<Result>[] = [];
+  // Results that have been started but not yet yielded, in the order of the items.
+  const pending: Promise<Result>[] = [];
   let isOver = false;
 
-  function begin(worker: Worker): void {
+  function startNext(worker: Worker): void {
     const next = isOver ? undefined : source.next();
     if (next === undefined || next.done === true) return;
-    const result = carryOut(worker, next.value);
-    begun.push(result);
-    // Told to whoever asks for that result, if anybody still does.
+    const result = runItem(worker, next.value);
+    pending.push(result);
+    // Avoid an unhandled rejection. The error is thrown later if the caller reaches this result.
     result.catch(() => {});
   }
 
-  async function carryOut(worker: Worker, item: Item): Promise<Result> {
+  async function runItem(worker: Worker, item: Item): Promise<Result> {
     try {
       return await work(worker, item);
     } finally {
-      // Before anybody hears of this result: there is one to wait for as long as items are left.
-      begin(worker);
+      // Start the next item before this one resolves, so that the queue is not empty while items
+      // remain.
+      startNext(worker);
     }
   }
 
-  for (const worker of workers) begin(worker);
+  for (const worker of workers) startNext(worker);
   try {
-    for (let first = begun.shift(); first !== undefined; first = begun.shift()) yield await first;
+    for (let first = pending.shift(); first !== undefined; first = pending.shift())
+      yield await first;
   } finally {
     isOver = true;
-    await Promise.allSettled(begun);
+    await Promise.allSettled(pending);
   }
 }

@@ -3,8 +3,8 @@ import { signatureOf } from '../judge/verdict.ts';
 import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
 
 /**
- * The report of a run whose code took its worker down: the finding is all there is to tell.
- * History, trace and digest went with the worker.
+ * Builds the report of a run whose code killed its worker. It contains only the finding, because
+ * the history, trace and digest were lost with the worker.
  */
 export function killedRun(info: TargetInfo, seed: string, killed: Killed): JobReport {
   const { finding, plan, wallMs } = killed;

@@ -4,8 +4,8 @@ import { Registry } from '../define/registry.ts';
 import { Target } from '../run/node-target.ts';
 
 /**
- * A process of its own that runs one job in its main thread, for those who want to know whether
- * that makes a difference. It can be killed at any time, as a main thread of ours cannot.
+ * A request to this child process, which runs one job on its main thread. `verify` uses it to check
+ * that a run is the same outside of a worker. Unlike our own main thread, the child can be killed.
  */
 export interface AloneOrder {
   readonly catalogue: string;
@@ -17,7 +17,7 @@ export type AloneAnswer =
   | { readonly report: JobReport; readonly error?: undefined }
   | { readonly report?: undefined; readonly error: string };
 
-async function obey({ catalogue, spec, job }: AloneOrder): Promise<AloneAnswer> {
+async function handleRequest({ catalogue, spec, job }: AloneOrder): Promise<AloneAnswer> {
   try {
     const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
     const { packs, userModules, loaders } = await catalogueFor(spec);
@@ -29,5 +29,5 @@ async function obey({ catalogue, spec, job }: AloneOrder): Promise<AloneAnswer> 
 }
 
 process.once('message', (order: AloneOrder) => {
-  void obey(order).then((answer) => process.send?.(answer, () => process.disconnect()));
+  void handleRequest(order).then((answer) => process.send?.(answer, () => process.disconnect()));
 });

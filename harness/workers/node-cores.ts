@@ -3,28 +3,33 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 
 /**
- * How many processors there are for this process. A container may be limited to a part of those of
- * its host, by a quota that Node 20 does not read.
+ * Returns the number of cores available to this process. It respects a container's CPU quota, which
+ * Node 20 ignores.
  */
 export function availableCores(): number {
   return Math.max(1, Math.min(availableParallelism(), Math.floor(quota())));
 }
 
 /**
- * @param root where control groups are mounted, and `self` says in which of them this process is
+ * Returns this process's cgroup CPU quota in cores, or Infinity if it has none.
+ * @param root the mount point of the cgroup file system
+ * @param self the file that lists the cgroups of this process
  */
 export function quota(root: string = '/sys/fs/cgroup', self: string = '/proc/self/cgroup'): number {
   const groups = (read(self) ?? '').split('\n').flatMap((line) => {
     const [, controllers = '', group = ''] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
     if (group === '') return [];
-    // Version 2 has one tree; version 1 has one for the processor.
+    // cgroup v2 has a single tree, while v1 has a separate tree for the CPU controller.
     if (controllers === '') return [{ folder: root, group }];
     return controllers.split(',').includes('cpu') ? [{ folder: join(root, 'cpu'), group }] : [];
   });
   return Math.min(Infinity, ...groups.flatMap(({ folder, group }) => quotasOf(folder, group)));
 }
 
-/** The limits of a group and of those that it is in. In a container, its own is often the root. */
+/**
+ * Returns the quotas of a cgroup and its ancestors. In a container, the root is often the own
+ * group.
+ */
 function quotasOf(folder: string, group: string): number[] {
   const quotas = [quotaOf(folder)];
   for (let at = group; dirname(at) !== at; at = dirname(at)) quotas.push(quotaOf(join(folder, at)));

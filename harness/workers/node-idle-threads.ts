@@ -1,6 +1,6 @@
 import type { Thread } from './node-thread.ts';
 
-/** Threads of workers that were released, and the code that they have loaded. */
+/** Released worker threads that can be reused, each with a key for the code that it has loaded. */
 let idle: { readonly thread: Thread; readonly code: string }[] = [];
 
 export function keepIdle(thread: Thread, code: string): void {
@@ -8,12 +8,12 @@ export function keepIdle(thread: Thread, code: string): void {
 }
 
 /**
- * A warm thread, if there is one.
- * @param code what it will load: what others have left behind would be seen by it
- * @param ours all that a thread may have loaded by then if it is not the same code
+ * Returns an idle thread that is safe to reuse, if there is one.
+ * @param code the key of the code to run. A thread that loaded other user code is never reused
+ * @param ours the key of a thread that has loaded only Faultlab's own code
  */
 export function takeIdle(code: string, ours: string): Thread | undefined {
-  // Code of which nobody has asked for more is done with: it may be that of one of many students.
+  // End the threads with other user code. When grading a class, that code is not needed again.
   const over = idle.filter((one) => one.code !== code && one.code !== ours);
   for (const { thread } of over) void thread.kill();
   const rest = idle.filter((one) => !over.includes(one));
@@ -22,7 +22,7 @@ export function takeIdle(code: string, ours: string): Thread | undefined {
   return taken?.thread;
 }
 
-/** Without this the process does not end. */
+/** Ends all idle threads. The process cannot exit until this is called. */
 export async function endIdleThreads(): Promise<void> {
   await Promise.all(idle.splice(0).map(({ thread }) => thread.kill()));
 }

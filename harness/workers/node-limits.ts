@@ -2,30 +2,30 @@ import { memoryMbOf } from './node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
 import type { WatchdogReader } from './node-watchdog.ts';
 
-/** What code under test may take. */
+/** Resource limits for the code under test. */
 export interface Limits {
-  /**
-   * Code that runs for so long without returning hangs, in ms of processor time. Default: 10,000.
-   */
+  /** CPU time in ms after which code that has not returned counts as hung. Default: 10,000. */
   readonly hangMs?: number | undefined;
-  /** In MB: the heap of a worker, and what hangs on it, as typed arrays do. Default: 2048. */
+  /** Limit of a worker's heap plus external memory, such as typed arrays, in MB. Default: 2048. */
   readonly memoryMb?: number | undefined;
 }
 
 /**
- * Where V8 itself ends a worker. It is out of reach of most: if it is a large array that does not
- * fit, V8 ends the whole process. Below 2 GB it would collect the old space three times as often,
- * and each time throw away compiled code: a sweep was a tenth slower.
+ * V8's own heap limit for a worker. It is set high because V8 aborts the whole process if a large
+ * array does not fit. Also, below 2 GB V8 collects the old space three times as often and discards
+ * compiled code each time, which slows a sweep by 10%.
  */
 export const HEAP_LIMIT_MB = 4096;
 
-/** Asking a worker for its memory stops it for a moment: ms between two questions. */
+/** Minimum time between two memory measurements, in ms. Each one pauses the worker briefly. */
 const MEMORY_PAUSE_MS = 1000;
 
-/** Code whose memory grows by so many MB within a tenth of the time limit is about to fill it. */
+/**
+ * Code whose memory grows by this many MB in a tenth of the time limit is running out of memory.
+ */
 const GROWTH_MB = 32;
 
-/** What a worker has exceeded, as a check that failed and in words. */
+/** A limit that a worker exceeded: the name of the failed check, and a description. */
 export interface Excess {
   readonly check: 'hang' | 'out of memory';
   readonly what: string;
@@ -34,11 +34,10 @@ export interface Excess {
 }
 
 /**
- * Watch a worker that carries out an order: code under test has a limit of memory, and of the time
- * for which it runs without returning.
- * @param threadId that of Node
- * @param exceeded called with what it has exceeded
- * @returns ends the watch
+ * Enforces the memory limit and the hang limit on a worker while it handles a request.
+ * @param threadId Node's ID of the worker thread
+ * @param exceeded called if the worker exceeds a limit
+ * @returns a function that stops watching
  */
 export function watchLimits(
   threadId: number,
@@ -67,7 +66,7 @@ export function watchLimits(
       };
     }
     if (!isLate) return undefined;
-    // What fills the memory slowly is not taken for a loop that does nothing.
+    // Report a hang only if memory has stopped growing. Otherwise wait for the memory limit.
     if (takenMb < largestMb + GROWTH_MB) {
       return {
         check: 'hang',

@@ -4,15 +4,15 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { packageFile } from '../user-code/node-user-code.ts';
 
-/** Where the script of the command says that it is, whatever the folder: cli/node-load.cjs. */
+/** The fixed URL that the bundled command reports in stack traces; see cli/node-load.cjs. */
 const SCRIPT = 'file:///faultlab/dist/';
 
-/** To read one takes longer than most runs. */
+/** Caches source maps, because reading one takes longer than most runs. */
 const maps = new Map<string, TraceMap | undefined>();
 
 /**
- * A stack with the frames of this package in its sources: `<faultlab>/sim/kernel/kernel.ts:103:9`.
- * The build has put many of its files into one, whose name and lines tell nobody anything.
+ * Maps Faultlab's own frames in a stack trace from the bundle back to the sources, such as
+ * `<faultlab>/sim/kernel/kernel.ts:103:9`.
  */
 export function inOwnSources(stack: string): string {
   const root = packageFile('.');

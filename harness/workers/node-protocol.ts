@@ -2,33 +2,35 @@ import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../run/job.ts';
 
-/** What a worker is told. */
+/** A request from the main thread to a worker. */
 export type Order =
   | { readonly kind: 'open'; readonly spec: TargetSpec }
-  /** Load code under test without a scenario. */
+  /** Loads the code under test without a scenario. */
   | { readonly kind: 'inspect'; readonly impl: string }
   | { readonly kind: 'run'; readonly job: Job }
-  /** Run seeds for their results alone: plans and reports are large, and a sweep reads neither. */
+  /**
+   * Runs seeds and returns only their results. A sweep does not need the large plans and reports.
+   */
   | { readonly kind: 'seeds'; readonly seeds: readonly string[] };
 
-/** What it answers: one answer an order, and the plan that it draws before the run begins. */
+/** A worker's message. Each request gets one reply, which may be preceded by `planned`. */
 export type Answer =
   | { readonly kind: 'opened'; readonly info: TargetInfo }
   | { readonly kind: 'inspected'; readonly code: CodeInfo }
-  /** What is about to run, in case that the worker does not live to report it. */
+  /** The plan that is about to run. It is sent early in case the worker dies during the run. */
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'done'; readonly report: PlanlessReport; readonly settled: Settled }
   | { readonly kind: 'results'; readonly results: readonly RunResult[] }
-  /** The order could not be carried out; `error` says whose fault it is. */
+  /** The request failed. The error's name tells whether the user or Faultlab is at fault. */
   | { readonly kind: 'failed'; readonly error: PortableError };
 
-/** Who asked knows the plan, but for what the run settled: it was sent there, or told before. */
+/** A report without its plan, which the main thread already has. */
 export type PlanlessReport = Omit<JobReport, 'plan'>;
 
-/** What a run makes of its plan: params with their defaults, targets as they were resolved. */
+/** The parts of a plan that a run resolves: parameter defaults and the targets of faults. */
 export type Settled = Pick<Plan, 'params' | 'faults'>;
 
-/** An error that crosses threads with its name: the class decides the exit code. */
+/** An error in a form that can cross threads. Its name determines the exit code. */
 export interface PortableError {
   readonly name: string;
   readonly message: string;

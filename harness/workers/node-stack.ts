@@ -1,31 +1,30 @@
-/** The part of Node's diagnostic report that is of use here. */
+/** The fields of Node's diagnostic report that are used here. */
 interface WorkerReport {
   readonly header?: { readonly threadId?: number };
   readonly javascriptStack?: { readonly stack?: readonly string[] };
   readonly javascriptHeap?: { readonly usedMemory: number; readonly externalMemory?: number };
 }
 
-/** How often to look, until code under test is on the stack: about each sixth time for `await`. */
-const MOST_LOOKS = 100;
+/** Maximum number of samples. Code that loops on `await` is on the stack in about one of six. */
+const MAX_SAMPLES = 100;
 
 /**
- * Where a worker is right now, even if it never comes back: Node interrupts it for its diagnostic
- * report. Undefined if that does not tell.
- * @param isTelling is it a frame that says something? A task that only ever waits for what is there
- *   already is off the stack most of the time
+ * Samples the current stack of a worker through Node's diagnostic report, which works even if the
+ * worker hangs. Returns undefined if no sample has a relevant frame.
+ * @param isRelevant returns true for a frame of the code under test
  */
 export function stackOf(
   threadId: number,
-  isTelling: (frame: string) => boolean,
+  isRelevant: (frame: string) => boolean,
 ): string | undefined {
-  for (let look = 0; look < MOST_LOOKS; look++) {
+  for (let sample = 0; sample < MAX_SAMPLES; sample++) {
     const frames = reportOf(threadId)?.javascriptStack?.stack ?? [];
-    if (frames.some(isTelling)) return frames.map((frame) => `    ${frame}`).join('\n');
+    if (frames.some(isRelevant)) return frames.map((frame) => `    ${frame}`).join('\n');
   }
   return undefined;
 }
 
-/** What a worker has on its heap right now, and what hangs on that, in MB. */
+/** Returns a worker's current heap plus external memory, in MB. */
 export function memoryMbOf(threadId: number): number {
   const { usedMemory = 0, externalMemory = 0 } = reportOf(threadId)?.javascriptHeap ?? {};
   return Math.round((usedMemory + externalMemory) / 2 ** 20);

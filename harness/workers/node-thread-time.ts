@@ -1,43 +1,46 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 
-/** How often the time of a thread is looked at, in ms. */
+/** Interval between two samples of a thread's CPU time, in ms. */
 export const LOOK_MS = 250;
 
 /**
- * Time for which a thread neither runs nor waits for a processor counts a tenth: code that blocks
- * is ended in the end, and a page fault or a paused machine is not taken for that.
+ * The weight of the time during which a thread is blocked. Counting a tenth of it means that
+ * blocked code is stopped eventually, but a page fault or a suspended machine is not mistaken for a
+ * hang.
  */
 const BLOCKED_SHARE = 0.1;
 
-/** Clocks in ms, of which only differences mean anything. */
+/** Clock readings in ms. Only differences between readings are meaningful. */
 export interface Clocks {
   readonly wallMs: number;
-  /** Processor time of all threads of this process. */
+  /** CPU time of all threads of this process. */
   readonly processMs: number;
-  /** For how long the thread had a processor; NaN if the system does not say. */
+  /** CPU time of the thread, or NaN if the operating system does not report it. */
   readonly ranMs: number;
-  /** For how long it was ready to run and had none. */
+  /** Time that the thread spent ready to run but waiting for a CPU. */
   readonly waitedMs: number;
 }
 
-/** How many threads are measured: without clocks of their own they share that of the process. */
+/**
+ * Number of threads being measured. Without per-thread clocks, they split the process's CPU time.
+ */
 let measured = 0;
 
-/** Counts the time for which a thread had a processor: how busy the machine is does not show. */
+/** Measures a thread's CPU time, so that a busy machine does not make code look hung. */
 export class ThreadTime {
   private readonly read: () => Clocks;
   private before: Clocks;
   private ranMs = 0;
   private blockedMs = 0;
 
-  /** @param read the clocks of the thread; see {@link clocksOf} */
+  /** @param read returns the thread's clocks; see {@link clocksOf} */
   constructor(read: () => Clocks) {
     this.read = read;
     this.before = read();
     measured++;
   }
 
-  /** What has counted up to this look, in ms. */
+  /** Takes a sample and returns the total time counted so far, in ms. */
   look(): number {
     const { before } = this;
     const clocks = this.read();
@@ -48,8 +51,8 @@ export class ThreadTime {
     const ranMs = Number.isNaN(ownMs) ? shareMs : ownMs;
     const waitedMs = Number.isNaN(ownMs) ? 0 : clocks.waitedMs - before.waitedMs;
     this.ranMs += ranMs;
-    // Below zero when a wait is told that began before the last look. Looks come late if the whole
-    // process was stopped.
+    // The difference is negative if the kernel reports a wait that started before the last sample.
+    // It is capped because a sample comes late if the whole process was suspended.
     this.blockedMs += Math.min(wallMs - ranMs - waitedMs, 2 * LOOK_MS);
     return this.ranMs + BLOCKED_SHARE * Math.max(0, this.blockedMs);
   }
@@ -59,7 +62,7 @@ export class ThreadTime {
   }
 }
 
-/** The number that the system gives to the thread that asks; 0 if it is not Linux. */
+/** Returns the operating system's ID of the calling thread, or 0 on systems other than Linux. */
 export function systemThreadId(): number {
   try {
     return Number(readlinkSync('/proc/thread-self').split('/').at(-1));
@@ -68,22 +71,22 @@ export function systemThreadId(): number {
   }
 }
 
-/** @param threadId see {@link systemThreadId} */
+/** Reads the clocks of a thread, given its ID from {@link systemThreadId}. */
 export function clocksOf(threadId: number): Clocks {
   const { user, system } = process.cpuUsage();
   const [ranMs, waitedMs] = scheduled(threadId);
   return { wallMs: performance.now(), processMs: (user + system) / 1000, ranMs, waitedMs };
 }
 
-/** For how long a thread has run and has waited for a processor, in ms. */
+/** Returns the time that a thread has spent running and waiting for a CPU, in ms. */
 function scheduled(threadId: number): readonly [number, number] {
   try {
     const text = readFileSync(`/proc/self/task/${threadId}/schedstat`, 'latin1');
     const [ranNs = 0, waitedNs = 0] = text.split(' ').map(Number);
-    // A kernel that keeps no such figures writes zeros.
+    // A kernel without scheduler statistics reports zeros.
     if (ranNs > 0) return [ranNs / 1e6, waitedNs / 1e6];
   } catch {
-    // Not Linux, or the thread has not begun.
+    // This is not Linux, or the thread has not started yet.
   }
   return [Number.NaN, Number.NaN];
 }

@@ -11,7 +11,7 @@ import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import { isInBundle } from '../user-code/node-user-code.ts';
 import type { WorkerData } from './node-worker.ts';
 
-/** A worker could not do what it was told; `name` is that of the error it met. */
+/** An error that was thrown in a worker. It keeps the name of the original error. */
 export class WorkerError extends Error {
   constructor({ name, message, stack }: PortableError) {
     super(message);
@@ -20,7 +20,7 @@ export class WorkerError extends Error {
   }
 }
 
-/** Thrown by what waits on workers when they are closed. */
+/** Rejects pending requests when the workers are closed. */
 export class WorkersClosed extends Error {
   constructor() {
     super('the workers were closed');
@@ -28,17 +28,17 @@ export class WorkersClosed extends Error {
   }
 }
 
-/** What comes of something that was asked. */
+/** The outcome of a request to a worker. */
 export type Reply =
   | Exclude<Answer, { kind: 'planned' | 'done' }>
   | { readonly kind: 'done'; readonly report: JobReport }
   | Killed;
 
-/** What node code prints in any worker: there may be many of them. */
+/** Collects the stdout of node code from all workers, of which there may be many. */
 const printed = new PassThrough().setMaxListeners(0);
 printed.pipe(process.stderr, { end: false });
 
-/** From now on, what node code prints is cut off after so many bytes. That it is, is told. */
+/** Limits the further output of node code to `bytes`, and prints a notice when it is cut off. */
 export function limitPrinting(bytes: number): void {
   let left = bytes;
   printed.unpipe(process.stderr);
@@ -47,16 +47,18 @@ export function limitPrinting(bytes: number): void {
     process.stderr.write(chunk.subarray(0, left));
     left -= chunk.length;
     if (left > 0) return;
-    process.stderr.write(`\n(node code has printed ${bytes} bytes; more is not shown)\n`);
+    process.stderr.write(
+      `\n(the code under test has printed ${bytes} bytes; further output is hidden)\n`,
+    );
   });
-  // What has lost its reader stands still, and with it whoever prints.
+  // Unpiping pauses the stream, which would block the code that prints.
   printed.resume();
 }
 
-/** One worker thread, asked one thing at a time, and watched while it answers. */
+/** One worker thread. It handles one request at a time, and is watched for hangs and memory use. */
 export class Thread {
   isDead = false;
-  /** It has been asked, and has not answered yet. */
+  /** True while a request is in progress. */
   isBusy = false;
   private isAskedToEnd = false;
   private readonly worker: Worker;
@@ -73,20 +75,20 @@ export class Thread {
     this.worker = new Worker(new URL('./node-worker.js', import.meta.url), {
       workerData,
       resourceLimits: { maxOldGenerationSizeMb: HEAP_LIMIT_MB },
-      // What node code prints must not mix with the data on stdout.
+      // Capture the output of node code, so that it does not mix with the results on stdout.
       stdout: true,
     });
     this.worker.stdout.pipe(printed, { end: false });
-    this.worker.on('message', (answer: Answer) => this.heard(answer));
-    this.worker.on('error', (error) => this.died(error));
-    this.worker.on('exit', (code) => this.ended(code));
+    this.worker.on('message', (answer: Answer) => this.onMessage(answer));
+    this.worker.on('error', (error) => this.onError(error));
+    this.worker.on('exit', (code) => this.onExit(code));
   }
 
-  /** Ask for something that runs code under test: if that does not come back, it is killed. */
+  /** Sends a request that runs code under test. Kills the worker if it exceeds a limit. */
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
     const endWatch = watchLimits(threadId, this.watchdog, limits, ({ check, what, kind }) => {
-      this.tookDown(check, what, stackOf(threadId, isInBundle), kind);
+      this.reportKilled(check, what, stackOf(threadId, isInBundle), kind);
       void this.kill();
     });
     this.isBusy = true;
@@ -98,7 +100,7 @@ export class Thread {
     }
   }
 
-  /** End the worker at once, whatever it does. */
+  /** Terminates the worker immediately, even if it is busy. */
   async kill(): Promise<void> {
     this.isDead = true;
     this.isAskedToEnd = true;
@@ -106,7 +108,7 @@ export class Thread {
   }
 
   private send(order: Order): Promise<Reply> {
-    // A plan that is drawn over there is told when it is.
+    // If the job has only a seed, the worker sends the plan once it has drawn it.
     this.plan = order.kind === 'run' && 'plan' in order.job.from ? order.job.from.plan : undefined;
     this.askedAtMs = performance.now();
     return new Promise<Reply>((resolve, reject) => {
@@ -118,7 +120,7 @@ export class Thread {
     });
   }
 
-  private heard(answer: Answer): void {
+  private onMessage(answer: Answer): void {
     const { plan } = this;
     if (answer.kind === 'planned') this.plan = answer.plan;
     else if (answer.kind !== 'done') this.settle?.(answer);
@@ -128,20 +130,20 @@ export class Thread {
     }
   }
 
-  private died(error: Error): void {
+  private onError(error: Error): void {
     this.isDead = true;
     const isMemory = (error as { code?: string }).code === 'ERR_WORKER_OUT_OF_MEMORY';
-    if (isMemory) this.tookDown('out of memory', `used more than ${HEAP_LIMIT_MB} MB of heap`);
-    else this.tookDown('worker crashed', `took its worker down: ${error.message}`, error.stack);
+    if (isMemory) this.reportKilled('out of memory', `used more than ${HEAP_LIMIT_MB} MB of heap`);
+    else this.reportKilled('worker crashed', `took its worker down: ${error.message}`, error.stack);
   }
 
-  private ended(code: number): void {
+  private onExit(code: number): void {
     this.isDead = true;
     if (this.isAskedToEnd) this.refuse?.(new WorkersClosed());
-    else this.tookDown('worker exited', `ended its worker with code ${code}`);
+    else this.reportKilled('worker exited', `ended its worker with code ${code}`);
   }
 
-  private tookDown(check: string, what: string, stack?: string, kind: string = what): void {
+  private reportKilled(check: string, what: string, stack?: string, kind: string = what): void {
     const { node, incarnation, timeUs, event } = this.watchdog.lastSeen();
     const who = incarnation === 0 ? node : `${node}#${incarnation}`;
     const where =

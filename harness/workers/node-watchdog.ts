@@ -2,11 +2,12 @@ import type { Monitor } from '../../sim/index.ts';
 import { systemThreadId } from './node-thread-time.ts';
 
 /**
- * Shared memory between a worker and the thread that watches it. The worker counts how often it
- * enters code under test, and writes whose: if the count stands still, that code did not return.
+ * The layout of the memory that a worker shares with the thread that watches it. The worker counts
+ * each entry into code under test and records the node. If the count stops increasing, that code
+ * has not returned.
  */
 const ENTRIES = 0;
-const PATIENCE = 1;
+const TIMEOUT_FACTOR = 1;
 const INCARNATION = 2;
 const NAME_LENGTH = 3;
 const EVENT = 4;
@@ -16,16 +17,16 @@ const NAME_BYTES = 64;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
 
-/** Names are remembered up to so many, whatever the code under test calls its nodes. */
-const MOST_NAMES = 4096;
+/** Maximum number of cached node names, because the code under test may create any number. */
+const MAX_CACHED_NAMES = 4096;
 
-/** How many times longer the simulator's own work around a run may take. */
-const OWN_PATIENCE = 12;
+/** Multiplies the hang limit for the simulator's own work before and after a run. */
+const SIMULATOR_FACTOR = 12;
 
-/** How many times longer checks may take than an event. */
-const JUDGING_PATIENCE = 6;
+/** Multiplies the hang limit for the checks. */
+const CHECKS_FACTOR = 6;
 
-/** Where the code under test was when it was last seen. */
+/** The last event that entered the code under test. */
 export interface LastSeen {
   readonly node: string;
   readonly incarnation: number;
@@ -38,12 +39,12 @@ export function watchdogMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(NAME_OFFSET + NAME_BYTES);
 }
 
-/** The worker's side. */
+/** The worker's side of the watchdog, which records its progress in the shared memory. */
 export class WatchdogWriter {
   private readonly ints: Int32Array;
   private readonly time: Float64Array;
   private readonly name: Uint8Array;
-  /** What the names that were seen look like in memory: encoding one takes longer than an event. */
+  /** Caches encoded node names, because encoding one takes longer than an event. */
   private readonly encoded = new Map<string, Uint8Array>();
   private lastNode = '';
 
@@ -54,47 +55,47 @@ export class WatchdogWriter {
     this.ints[THREAD] = systemThreadId();
   }
 
-  /** Code under test is loaded: it belongs to no node. */
+  /** Records that the code under test is being loaded, outside of any node. */
   readonly loading = (): void => this.monitor({ id: '', incarnation: 0 }, 0, 0);
 
-  /** Runs for every event that enters a node: a few plain stores. */
+  /** Records an event that enters a node. This is a hot path, so it does only a few stores. */
   readonly monitor: Monitor = (owner, timeUs, event) => {
     this.time[0] = timeUs;
     this.ints[EVENT] = event;
     this.ints[INCARNATION] = owner.incarnation;
     if (owner.id !== this.lastNode) this.rename(owner.id);
     this.ints[ENTRIES] = (this.ints[ENTRIES] as number) + 1;
-    this.ints[PATIENCE] = 1;
+    this.ints[TIMEOUT_FACTOR] = 1;
   };
 
-  /** The checks of a scenario run. They get longer, since a hard history takes its time. */
+  /** Records that the checks have started. They get more time, because some histories are hard. */
   readonly judging = (): void => {
     this.monitor({ id: 'the checks', incarnation: 0 }, this.time[0] as number, 0);
-    this.ints[PATIENCE] = JUDGING_PATIENCE;
+    this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
   };
 
-  /** No code under test runs until the next entry. */
+  /** Records that no code under test is running. */
   readonly idle = (): void => {
-    this.ints[PATIENCE] = 0;
+    this.ints[TIMEOUT_FACTOR] = 0;
   };
 
   private rename(id: string): void {
     this.lastNode = id;
     const bytes = this.encoded.get(id) ?? this.encode(id);
-    // A name has a few letters: faster than `set`, which is a call out of compiled code.
+    // For a short name, a loop is faster than `set`, which calls into the runtime.
     for (let i = 0; i < bytes.length; i++) this.name[i] = bytes[i] as number;
     this.ints[NAME_LENGTH] = bytes.length;
   }
 
   private encode(id: string): Uint8Array {
-    if (this.encoded.size === MOST_NAMES) this.encoded.clear();
+    if (this.encoded.size === MAX_CACHED_NAMES) this.encoded.clear();
     const bytes = new TextEncoder().encode(id).subarray(0, NAME_BYTES);
     this.encoded.set(id, bytes);
     return bytes;
   }
 }
 
-/** The side of the thread that watches. */
+/** The main thread's side of the watchdog, which reads the worker's progress. */
 export class WatchdogReader {
   private readonly ints: Int32Array;
   private readonly time: Float64Array;
@@ -108,30 +109,30 @@ export class WatchdogReader {
     this.name = new Uint8Array(memory, NAME_OFFSET, NAME_BYTES);
   }
 
-  /** The worker's thread, as the system numbers it: 0 if that is not known. */
+  /** The operating system's ID of the worker thread, or 0 if it is unknown. */
   get systemThreadId(): number {
     return this.ints[THREAD] as number;
   }
 
-  /** The worker is given something to do: from here on it counts how long it takes. */
+  /** Resets the timer. Call it when the worker receives a request. */
   start(): void {
     this.entries = this.ints[ENTRIES] as number;
     this.since = 0;
   }
 
   /**
-   * How long code has been running without returning, in ms, divided by how many times longer than
-   * an event it may take.
-   * @param ranMs for how long the worker has run since the start
+   * Returns how long the current code has run without returning, in ms, divided by the multiplier
+   * of the current phase.
+   * @param ranMs the worker's CPU time since {@link start}
    */
   heldMs(ranMs: number): number {
     const entries = this.ints[ENTRIES] as number;
-    const patience = (this.ints[PATIENCE] as number) || OWN_PATIENCE;
+    const factor = (this.ints[TIMEOUT_FACTOR] as number) || SIMULATOR_FACTOR;
     if (entries !== this.entries) {
       this.entries = entries;
       this.since = ranMs;
     }
-    return (ranMs - this.since) / patience;
+    return (ranMs - this.since) / factor;
   }
 
   lastSeen(): LastSeen {

@@ -12,57 +12,62 @@ import { UserCodeError } from '../user-code/user-code-error.ts';
 import { WatchdogWriter } from './node-watchdog.ts';
 import { isJson } from './is-json.ts';
 
-/** What a worker is given to begin with. */
+/** The data that a worker is started with. */
 export interface WorkerData {
   readonly memory: SharedArrayBuffer;
-  /** Module that exports `catalogueFor`: the runner itself knows no lab. */
+  /** URL of the module that exports `catalogueFor`. The harness itself imports no lab. */
   readonly catalogue: string;
 }
 
-/** All that can be run, and what user code may import. */
+/** The packs that can be run, and the modules that user code may import. */
 export interface Catalogue {
   readonly packs: readonly Pack[];
   readonly userModules: UserModules;
-  /** Of code under test in other languages. */
+  /** Loaders for code under test in other languages. */
   readonly loaders?: readonly CodeLoader[];
 }
 
 /**
- * What a target needs of all that can be run. Without one: everything.
- * @param spec may ask for less than there is, so that it is loaded sooner
+ * Returns a catalogue.
+ * @param spec if given, the catalogue may contain only what this target needs, which loads faster
  */
 export type CatalogueFor = (spec?: TargetSpec) => Promise<Catalogue>;
 
-/** What a {@link WorkerData.catalogue} exports. */
+/** The exports of the module at {@link WorkerData.catalogue}. */
 export interface CatalogueModule {
   readonly catalogueFor: CatalogueFor;
 }
 
-/** The thread in which worlds run, so that the main thread always answers. */
+/** The worker's entry point. Worlds run here, so that the main thread stays responsive. */
 const { memory, catalogue } = workerData as WorkerData;
 const watchdog = new WatchdogWriter(memory);
-// Of the code under test a frame is wanted, and ten of the simulator may lie above it.
+// The frames of the code under test may lie below ten or more frames of the simulator.
 Error.stackTraceLimit = 50;
 let target: Target | undefined;
 
-/** What is no plain data cannot be kept, nor run again. @throws UserCodeError */
-function plainly(handOn: () => void): void {
+/**
+ * Calls `send`, and reports a cloning error as the fault of the scenario's `plan()`.
+ * @throws UserCodeError if the plan is not plain data
+ */
+function requirePlainData(send: () => void): void {
   try {
-    handOn();
+    send();
   } catch (error) {
     const { message } = describeThrown(error);
     throw new UserCodeError(`plan() must return plain data: ${message}`, { cause: error });
   }
 }
 
-/** A plan that nobody is told of has to be fit for it all the same. */
+/**
+ * Checks that a plan could be sent to the main thread, so that `sweep` rejects what `run` rejects.
+ */
 const check = (plan: Plan): void =>
-  plainly(() => {
-    // Nearly all plans are JSON, and looking takes a tenth of the time that copying does.
+  requirePlainData(() => {
+    // Nearly all plans are JSON, and testing for that takes a tenth of the time of cloning.
     if (!isJson(plan)) structuredClone(plan);
   });
 
-async function obey(order: Order): Promise<Answer> {
+async function handleRequest(order: Order): Promise<Answer> {
   try {
     if (order.kind === 'open') {
       const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
@@ -77,7 +82,8 @@ async function obey(order: Order): Promise<Answer> {
       watchdog.loading();
       return { kind: 'inspected', code: await inspectCode(order.impl, userModules, loaders) };
     }
-    if (target === undefined) throw new Error('nothing was opened');
+    if (target === undefined)
+      throw new Error('the worker was asked to run before a target was opened');
     const { monitor, judging } = watchdog;
     if (order.kind === 'seeds') {
       const results: RunResult[] = [];
@@ -88,7 +94,7 @@ async function obey(order: Order): Promise<Answer> {
       return { kind: 'results', results };
     }
     const planned = (plan: Plan): void =>
-      plainly(() => parentPort?.postMessage({ kind: 'planned', plan }));
+      requirePlainData(() => parentPort?.postMessage({ kind: 'planned', plan }));
     const { plan, ...report } = await target.run(order.job, { planned, monitor, judging });
     return { kind: 'done', report, settled: { params: plan.params, faults: plan.faults } };
   } catch (error) {
@@ -99,5 +105,5 @@ async function obey(order: Order): Promise<Answer> {
 }
 
 parentPort?.on('message', (order: Order) => {
-  void obey(order).then((answer) => parentPort?.postMessage(answer));
+  void handleRequest(order).then((answer) => parentPort?.postMessage(answer));
 });

@@ -17,22 +17,22 @@ export { WorkersClosed } from './node-thread.ts';
 export interface WorkersOptions extends Limits {
   /** URL of the module that exports `catalogueFor`; see node-worker.ts. */
   readonly catalogue: URL;
-  /** Closes the workers, whatever they do. */
+  /** Closes the workers when it is aborted, even if they are busy. */
   readonly signal: AbortSignal;
-  /** How many there are. Default: 1. */
+  /** Number of workers. Default: 1. */
   readonly count?: number | undefined;
 }
 
-/** What came of some seeds, up to the first that cannot be run. */
+/** The results of a chunk of seeds, up to the first seed that could not be run. */
 interface SeedsDone {
   readonly results: readonly RunResult[];
   readonly error?: WorkerError;
 }
 
 /**
- * Runs jobs in worker threads, so that the main thread always answers Ctrl-C. Code under test that
- * loops for ever or fills the memory ends its worker: that run has its verdict, and the next one
- * finds a fresh worker.
+ * Runs jobs in worker threads, so that the main thread can always react to Ctrl-C. If the code under
+ * test hangs or runs out of memory, its worker is killed. That run is reported as a crash, and the
+ * next run gets a new worker.
  *
  *     const workers = new Workers({ catalogue, signal, count: 4 });
  *     await workers.open({ scenario: 'kv/chaos', overrides: {} });
@@ -44,7 +44,7 @@ export class Workers {
   private readonly threads: (Thread | undefined)[];
   private opened: { readonly spec: TargetSpec; readonly info: TargetInfo } | undefined;
   private isClosed: boolean;
-  /** Paths of all code that these workers have loaded, beside ours. */
+  /** Paths of all user code that these workers have loaded. */
   private readonly loaded = new Set<string>();
   private readonly abort = (): void => void this.close();
 
@@ -56,9 +56,10 @@ export class Workers {
   }
 
   /**
-   * Open a target in all workers. Another one may follow: a warm worker runs the official tests
-   * three times as fast as a new one for each, which also takes time to start.
-   * @throws WorkerError if it cannot be opened, which closes the workers; WorkersClosed
+   * Opens a target in all workers. It may be called again for another target, because a warm worker
+   * runs the official tests three times as fast as a new one.
+   * @throws WorkerError if the target cannot be opened, which also closes the workers
+   * @throws WorkersClosed
    */
   async open(spec: TargetSpec): Promise<TargetInfo> {
     for (const file of filesOf(spec)) this.loaded.add(resolve(file));
@@ -69,14 +70,15 @@ export class Workers {
       this.opened = { spec, info: first.value };
       return first.value;
     }
-    // Most are refused for a wrong name, and the threads are as good as before.
+    // The usual cause is a wrong name, so the threads can still be reused.
     await this.release();
     throw refused?.reason;
   }
 
   /**
-   * Load code under test without a scenario, and see what it is.
-   * @throws WorkerError if it cannot be loaded; WorkersClosed
+   * Loads the code under test without a scenario, and describes it.
+   * @throws WorkerError if it cannot be loaded
+   * @throws WorkersClosed
    */
   async inspect(impl: string): Promise<CodeInfo> {
     this.loaded.add(resolve(impl));
@@ -85,8 +87,8 @@ export class Workers {
   }
 
   /**
-   * Do one job, in the first worker. Undefined if the workers were closed.
-   * @throws WorkerError if it cannot be done
+   * Runs one job in the first worker. Returns undefined if the workers were closed.
+   * @throws WorkerError if the job cannot be run
    */
   async run(job: Job): Promise<JobReport | undefined> {
     const answer = await this.ask(0, { kind: 'run', job }).catch(undefinedIfClosed);
@@ -99,9 +101,9 @@ export class Workers {
   }
 
   /**
-   * Run seeds for their results alone, in all workers. Results come in the order of the seeds;
-   * undefined, as the last one, if the workers were closed.
-   * @throws WorkerError in the place of a seed that cannot be run
+   * Runs seeds in all workers and yields their results in seed order. If the workers are closed,
+   * yields undefined and ends.
+   * @throws WorkerError when it reaches a seed that could not be run
    */
   async *results(seeds: Iterable<string>): AsyncGenerator<RunResult | undefined, void, void> {
     const chunks = new Chunks(seeds);
@@ -118,7 +120,7 @@ export class Workers {
     }
   }
 
-  /** End all workers at once, whatever they do. */
+  /** Terminates all workers immediately, even if they are busy. */
   async close(): Promise<void> {
     this.isClosed = true;
     this.options.signal.removeEventListener('abort', this.abort);
@@ -126,7 +128,7 @@ export class Workers {
   }
 
   /**
-   * End, and keep idle threads for the next workers of this process: {@link endIdleThreads}.
+   * Closes the pool, but keeps its idle threads for reuse until {@link endIdleThreads} is called.
    */
   async release(): Promise<void> {
     for (const [at, thread] of this.threads.entries()) {
@@ -138,8 +140,8 @@ export class Workers {
   }
 
   /**
-   * All of the seeds in one go. If one of them takes the worker down or cannot be run, it is found
-   * by running them again, one at a time.
+   * Runs a chunk of seeds in one request. If a seed kills the worker or cannot be run, the seeds
+   * are rerun one at a time to find it.
    */
   private async runSeeds(at: number, seeds: readonly string[]): Promise<SeedsDone> {
     const [seed = ''] = seeds;
@@ -163,14 +165,15 @@ export class Workers {
   }
 
   private async openAt(at: number, spec: TargetSpec): Promise<TargetInfo> {
-    return expected(await this.load(at, { kind: 'open', spec }, usersOf(spec)), 'opened').info;
+    return expected(await this.load(at, { kind: 'open', spec }, suspectFileOf(spec)), 'opened')
+      .info;
   }
 
-  /** Code that takes its worker down while it is loaded cannot be used. */
+  /** Sends a request that loads user code. Throws if that code kills the worker. */
   private async load(at: number, order: Order, impl: string | undefined): Promise<Reply> {
     const answer = await this.ask(at, order);
     if (answer.kind !== 'killed') return answer;
-    // A loader of another language may have tried the code out. It does so once.
+    // A loader for another language may have died in its trial run, which it does only once. Retry.
     if (order.kind === 'open' && impl !== undefined && !/\.[cm]?[jt]s$/i.test(impl)) {
       const again = await this.ask(at, order);
       if (again.kind !== 'killed') return again;
@@ -194,19 +197,19 @@ export class Workers {
     return await fresh.ask(order, this.options);
   }
 
-  /** Tells the code that these workers have loaded from all other. */
+  /** Returns a key that identifies the code that these workers have loaded. */
   private code(): string {
     return [this.options.catalogue.href, ...this.loaded].join('\n');
   }
 
-  /** The report of a run that took its worker down. */
+  /** Builds the report of a run that killed its worker. */
   private async killed(seed: string, { finding, ...killed }: Killed): Promise<JobReport> {
     const { spec, info } = this.opened!;
-    const stack = finding.stack && (await this.inSources(finding.stack, usersOf(spec)));
+    const stack = finding.stack && (await this.inSources(finding.stack, suspectFileOf(spec)));
     return killedRun(info, seed, { ...killed, finding: { ...finding, stack } });
   }
 
-  /** A stack in the sources of code under test: the worker that knew them is gone. */
+  /** Maps a stack to the user's sources by loading the code again, because its worker is gone. */
   private async inSources(stack: string, impl: string | undefined): Promise<string> {
     const own = inOwnSources(stack);
     if (impl === undefined) return own;
@@ -215,7 +218,7 @@ export class Workers {
       const { userModules, loaders } = await catalogueFor();
       return (await loadImplementation(impl, userModules, loaders)).mapStack(own);
     } catch {
-      // The file is not what it was: the stack is told as it is.
+      // The file no longer loads, so return the stack without mapping the user's frames.
       return own;
     }
   }
@@ -225,13 +228,13 @@ function expected<Kind extends Reply['kind']>(
   answer: Reply,
   kind: Kind,
 ): Extract<Reply, { kind: Kind }> {
-  if (answer.kind !== kind) throw new Error(`unexpected answer "${answer.kind}"`);
+  if (answer.kind !== kind) throw new Error(`unexpected reply "${answer.kind}" from a worker`);
   return answer as Extract<Reply, { kind: Kind }>;
 }
 
 /**
- * With the frames of this package in its sources. Here, since a worker may end with each run, and
- * to read the map takes long.
+ * Maps Faultlab's frames in a result's stack to its sources. The main thread does this, because
+ * reading the source map is slow and a worker may die after every run.
  */
 function withOwnSources(result: RunResult): RunResult {
   return result.stack === undefined ? result : { ...result, stack: inOwnSources(result.stack) };
@@ -241,12 +244,12 @@ function undefinedIfClosed(error: unknown): undefined {
   if (!(error instanceof WorkersClosed)) throw error;
 }
 
-/** The file of the user's that is at fault if code does not come back, as far as can be told. */
-function usersOf({ impl, packs = [] }: TargetSpec): string | undefined {
+/** Returns the user's file that most likely caused a hang. */
+function suspectFileOf({ impl, packs = [] }: TargetSpec): string | undefined {
   return impl ?? packs[0];
 }
 
-/** All files of the user's that a target consists of. */
+/** Returns all user files that a target consists of. */
 function filesOf({ scenario, impl, packs = [] }: TargetSpec): readonly string[] {
   return [...packs, ...(isPath(scenario) ? [scenario] : []), ...(impl === undefined ? [] : [impl])];
 }

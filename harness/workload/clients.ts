@@ -3,17 +3,17 @@ import type { Random } from '../../sim/index.ts';
 import type { ClientPlan, Intent, JsonObject } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';
 
-/** What else clients are to be like. */
+/** Options of {@link drawClients}. */
 export interface ClientOptions {
-  /** Begins their ids, before a number. Default: `c`. */
+  /** The prefix of the client IDs, which a number follows. Default: `c`. */
   readonly prefix?: string | undefined;
-  /** Settings of the client with an id. Default: none. */
+  /** Returns the settings of a client. Default: no settings. */
   readonly settings?: ((id: string) => JsonObject) | undefined;
 }
 
 /**
- * Draw the clients of a plan, `c0`, `c1`, ..., each from a stream of its own.
- * @param intents draws what a client means to do
+ * Draws the clients `c0`, `c1`, ... of a plan, each from its own random stream.
+ * @param intents draws the operations of one client
  */
 export function drawClients(
   stream: DrawStream,
@@ -21,7 +21,7 @@ export function drawClients(
   intents: (random: Random, client: number) => Intent[],
   { prefix = 'c', settings = () => ({}) }: ClientOptions = {},
 ): ClientPlan[] {
-  // Of anything else there would be none, and the run would pass.
+  // With a count such as undefined there would be no clients, and the run would pass vacuously.
   if (!Number.isInteger(count)) {
     throw new TypeError(`drawClients: expected the number of clients, got ${String(count)}`);
   }
@@ -31,22 +31,28 @@ export function drawClients(
   });
 }
 
-/** From a clerk that gives up at its first failed attempt to one that tries a few times, in ms. */
+/**
+ * Retry deadlines in ms. They range from giving up after one failed attempt to several attempts.
+ */
 const PATIENCE_MS = [1, 1, 30, 300];
 
-/** Settings of a client whose clerk may give a write up: after so many ms; absent = never. */
+/**
+ * Client settings with the time after which a clerk gives up a write. If unset, it retries forever.
+ */
 export const patienceSettings: z.ZodType<{ patienceMs?: number | undefined }> = z.strictObject({
   patienceMs: z.number().min(0).max(3_600_000).optional(),
 });
 
-/** Draw how long each client's clerk keeps trying: in half of the runs for ever. */
+/**
+ * Draws the retry deadline of each client's clerk. In half of the runs, all clerks retry forever.
+ */
 export function drawPatience(stream: DrawStream): (client: string) => JsonObject {
   const isPatient = stream('patience').chance(1, 2);
   return (client) =>
     isPatient ? {} : { patienceMs: stream(`patience/${client}`).pick(PATIENCE_MS) };
 }
 
-/** Can the clerk of this client give a write up? */
+/** Returns true if this client's clerk may give up a write. */
 export function canGiveUp({ settings }: ClientPlan): boolean {
   return settings['patienceMs'] !== undefined;
 }

@@ -3,9 +3,11 @@ import { fleet } from '../define/fleet.ts';
 import type { Tester } from '../define/tester.ts';
 
 /**
- * Add clients that do not think: each asks for the next thing as soon as it has an answer.
- * @param connect makes what a client asks with; it calls `answered` once for each time it is called
- * @returns how many answers there are a second, measured over so many once others were given
+ * Adds closed-loop clients, which send their next request as soon as they get a reply.
+ * @param connect returns a client's function to send one request; that function must call
+ *   `answered` once per request
+ * @returns a function that measures the replies per second over `answers` replies, after `warmUp`
+ *   replies
  */
 export function addClosedLoop(
   t: Pick<Tester<unknown, unknown>, 'addNodes' | 'sleep' | 'world'>,

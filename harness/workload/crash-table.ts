@@ -6,17 +6,17 @@ import type { Tester } from '../define/tester.ts';
 import { recordedTransact, type Transact, type Transaction } from './transactions.ts';
 
 /**
- * Draw up to so many crashes for chaos, each of the first node that gets to one of these points.
+ * Draws up to `maxCount` crashes. Each crashes the first node that reaches a random named point.
  */
 export function drawCrashes(
   stream: DrawStream,
   phases: Pick<Phases, 'warmUpMs' | 'chaosMs'>,
   node: readonly string[],
   points: readonly string[],
-  most: number,
+  maxCount: number,
 ): FaultAction[] {
   const { fromMs, untilMs } = chaosWindow(phases);
-  return Array.from({ length: stream('crash points').below(most + 1) }, (_, i) => {
+  return Array.from({ length: stream('crash points').below(maxCount + 1) }, (_, i) => {
     const id = `point${i}`;
     const random = stream(`faults/${id}`);
     const atMs = random.between(fromMs, untilMs);
@@ -25,26 +25,26 @@ export function drawCrashes(
   });
 }
 
-/** What can be seen of transactions from outside their nodes. */
+/** The externally visible state of a transaction system. */
 export interface TransactionState {
-  /** Of all so far: each attempt has one, once it has ended. */
+  /** The outcome of each transaction attempt that has ended. */
   readonly outcomes: readonly string[];
-  /** Keys that others cannot use, on nodes that are up. */
+  /** The keys that are locked on nodes that are up. */
   readonly blocked: readonly string[];
 }
 
-/** How those have ended that came after so many others, and what is blocked, as words. */
+/** Describes the blocked keys and the outcomes after the first `before` outcomes. */
 export function transactionsText({ outcomes, blocked }: TransactionState, before: number): string {
   const texts = outcomes.slice(before).map((outcome) => outcome.toLowerCase());
   if (blocked.length > 0) texts.push(`${blocked.join(' ')} blocked`);
-  return texts.join(', ') || 'nothing has happened';
+  return texts.join(', ') || 'no outcome yet';
 }
 
-/** One crash after the other: a node is down for the first half of its time. */
+/** Time between two crashes. The node is down for the first half of it. */
 const EACH_MS = 4000;
 const DOWN_MS = EACH_MS / 2;
 
-/** A plan in which a node crashes at each of these points of its code, one after the other. */
+/** Returns faults that crash a node at each of the named crash points in turn. */
 export function crashAtEach(node: readonly string[], points: readonly string[]): FaultAction[] {
   return points.map((point, i) => {
     const time = { atMs: i * EACH_MS, untilMs: (i + 1) * EACH_MS - 1, downMs: DOWN_MS };
@@ -53,8 +53,8 @@ export function crashAtEach(node: readonly string[], points: readonly string[]):
 }
 
 /**
- * Carry out a transaction at each point of {@link crashAtEach}, and tell in a table what has become
- * of it: while the node is down, and after its restart.
+ * Runs one transaction per crash of {@link crashAtEach}. Adds a table row with the transaction's
+ * state while the node is down and after its restart.
  */
 export async function tellCrashes(
   t: Pick<Tester<unknown, unknown>, 'addClient' | 'plan' | 'record' | 'row' | 'sleep' | 'world'>,
@@ -76,7 +76,7 @@ export async function tellCrashes(
     const meanwhile = transactionsText(look(), before);
     await t.sleep(DOWN_MS - 100);
     t.row({
-      'a node crashes': `at ${point}${isDown ? '' : ', which none has reached'}`,
+      'a node crashes': `at ${point}${isDown ? '' : ' (never reached)'}`,
       'while it is down': meanwhile,
       'after its restart': transactionsText(look(), before),
     });

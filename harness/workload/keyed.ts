@@ -5,14 +5,14 @@ import { settableMs } from '../define/phases.ts';
 import type { Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 
-/** One operation on a key, as it stands in a plan, and the pause after it. */
+/** A planned operation on one key, and the pause that follows it. */
 export interface KeyedIntent<Op extends string> {
   readonly op: Op;
   readonly key: string;
   readonly thinkMs: number;
 }
 
-/** The schema of such intents, for operations of these names. */
+/** Returns the schema of a {@link KeyedIntent} with one of these operation names. */
 export function keyedIntent<Op extends string>(ops: readonly Op[]): z.ZodType<KeyedIntent<Op>> {
   return z.strictObject({
     op: z.enum(ops),
@@ -21,16 +21,16 @@ export function keyedIntent<Op extends string>(ops: readonly Op[]): z.ZodType<Ke
   });
 }
 
-/** How much a client does, and on which keys. */
+/** The size of one client's workload. */
 export interface KeyedWork {
   readonly operations: number;
-  /** How many keys there are, or a function that draws one. */
+  /** The number of keys, or a function that draws a key. */
   readonly keys: number | ((random: Random) => string);
-  /** Longest pause between two operations. */
+  /** The longest pause between two operations, in ms. */
   readonly thinkMs: number;
 }
 
-/** The params of a scenario that say the same, and how many clients there are. */
+/** Scenario parameters for a {@link KeyedWork} and for the number of clients. */
 export const workFields: {
   clients: z.ZodDefault<z.ZodInt>;
   keys: z.ZodDefault<z.ZodInt>;
@@ -39,11 +39,11 @@ export const workFields: {
 } = {
   clients: z.int().min(1).max(50).describe('number of clients').default(4),
   keys: z.int().min(1).describe('number of keys').default(2),
-  operations: z.int().min(1).describe('operations of each client').default(40),
+  operations: z.int().min(1).describe('number of operations per client').default(40),
   thinkMs: settableMs(0, 60, 'longest pause between two operations'),
 };
 
-/** Draw what one client does: each of these operations is as likely. */
+/** Draws the operations of one client, choosing uniformly among `ops`. */
 export function drawKeyed(
   random: Random,
   ops: readonly string[],
@@ -56,14 +56,14 @@ export function drawKeyed(
   });
 }
 
-/** How a client carries each operation out; those that write are given a value of their own. */
+/** A client's function for each operation. Each call gets a unique value, for use by writes. */
 export type KeyedOperations<Op extends string> = Readonly<
   Record<Op, (key: string, value: string) => Promise<unknown>>
 >;
 
 /**
- * Carry out what a client means to do, one operation after the other.
- * @param isOver ends it before its time
+ * Executes a client's planned operations in order.
+ * @param isOver returns true to stop early
  */
 export async function runKeyed<Op extends string>(
   env: Env,
@@ -79,10 +79,10 @@ export async function runKeyed<Op extends string>(
 }
 
 /**
- * Read keys once more when all clients are done, as a client of its own: what the run left behind
- * is part of the history, too. Returns the answers by key.
- * @param makeClerk its clerk
- * @param id its name
+ * Reads the keys from a new client after all others are done, so that the final state is part of
+ * the history. Returns the results by key.
+ * @param makeClerk creates the new client's clerk
+ * @param id the new client's name
  */
 export async function readBack<Answer>(
   t: Pick<Tester<unknown, unknown>, 'addClient' | 'clientsDone'>,
@@ -99,7 +99,7 @@ export async function readBack<Answer>(
   return answers;
 }
 
-/** The keys that a history names, sorted. */
+/** Returns the sorted keys that occur in a history. */
 export function keysOf(history: readonly HistoryLine[]): string[] {
   const keys = history.map((line) => (line.input as { readonly key: string }).key);
   return [...new Set(keys)].toSorted();

@@ -2,16 +2,18 @@ import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 import type { VersionedClerk } from './versioned-kv.ts';
 
-/** Whoever gives up after a hundred attempts, or a minute, does so within this time, in ms. */
-const AWAY_MS = 120_000;
-/** Time to finish afterwards, in ms. */
-const BACK_MS = 30_000;
+/**
+ * Length of the outage, in ms. It outlasts a clerk that gives up after 100 attempts or a minute.
+ */
+const OUTAGE_MS = 120_000;
+/** Time that the clients get to finish after the outage, in ms. */
+const RECOVERY_MS = 30_000;
 const CLIENTS = ['getter', 'putter'];
 
 /**
- * A get and a put begin when nobody can be reached, for longer than any chaos lasts, and have to
- * wait until somebody can.
- * @param near nodes that are cut off with them, and answer as best they can. Default: none
+ * Tests that clerks never give up. A get and a put start while no server is reachable, and must
+ * wait through a long outage.
+ * @param near nodes that stay on the clients' side of the partition. Default: none
  */
 export async function outlastOutage(
   t: Pick<
@@ -25,7 +27,7 @@ export async function outlastOutage(
   const { world } = t;
   t.addClient('first', async (env) => void (await makeClerk(env).put('k', 'before', 0)));
   await t.clientsDone();
-  const backMs = world.now() + AWAY_MS;
+  const backMs = world.now() + OUTAGE_MS;
   const waits = async (id: string, work: Promise<unknown>): Promise<void> => {
     await work;
     t.expect('clerks do not give up', world.now() >= backMs, () => {
@@ -41,9 +43,14 @@ export async function outlastOutage(
   const inside = [...CLIENTS, ...near];
   const outside = world.targets().filter((id) => !inside.includes(id));
   world.begin({ id: 'outage', kind: 'cut', between: [inside, outside] });
-  await t.sleep(AWAY_MS);
+  await t.sleep(OUTAGE_MS);
   world.lift('outage');
-  await t.expectDone('clients finish once the world has healed', BACK_MS, t.clientsDone(), () => {
-    return `a get or a put is pending ${BACK_MS} ms after its client could reach all servers again`;
-  });
+  await t.expectDone(
+    'clients finish once the world has healed',
+    RECOVERY_MS,
+    t.clientsDone(),
+    () => {
+      return `a get or a put is pending ${RECOVERY_MS} ms after its client could reach all servers again`;
+    },
+  );
 }

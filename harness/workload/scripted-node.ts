@@ -1,7 +1,7 @@
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 
-/** A node without a program of its own: a script calls what is made for it, one call at a time. */
+/** A node that only hosts an object, such as a clerk, whose methods a scripted scenario calls. */
 export class ScriptedNode<Own> {
   readonly id: string;
   private readonly t: Pick<Tester<unknown, unknown>, 'ask'>;
@@ -21,13 +21,13 @@ export class ScriptedNode<Own> {
     });
   }
 
-  /** Call it, in an event of the node, which no fault may crash. */
+  /** Runs `call` in an event of the node. No fault may crash the node. */
   protected async ask<T>(call: (own: Own) => Promise<T>): Promise<T> {
     const answer = await this.t.ask<{ readonly value: T }>(this.id, (done) => {
       call(this.own!).then(
         (value) => done({ value }),
-        // Thrown at once by a task of the node: a promise that nothing handles is found only when
-        // the host has its turn, and a check may have failed before for want of the answer.
+        // Rethrow in a task of the node. An unhandled rejection would be noticed too late, after a
+        // check might have failed because of the missing result.
         (error: unknown) => {
           this.env!.spawn('asked', () => {
             throw error;

@@ -8,28 +8,31 @@ import { linearizable } from '../judge/linearizable.ts';
 import { drawClients } from './clients.ts';
 import { drawKeyed, keyedIntent, runKeyed, type KeyedOperations, type KeyedWork } from './keyed.ts';
 
-/** A client's way to a store of texts, which are empty at first. */
+/** A client of a store that maps keys to strings. Every key starts as the empty string. */
 export interface TextClerk {
   get(key: string): Promise<string>;
-  /** Needed by workloads that put. */
+  /** Required by workloads that put. */
   put?(key: string, value: string): Promise<void>;
-  /** Needed by workloads that append. May answer the text before it; that is checked, too. */
+  /** Required by workloads that append. If it returns the previous value, that is checked too. */
   append?(key: string, value: string): Promise<string | void>;
 }
 
 type Op = keyof TextClerk;
 
-/** Registers are read and written. */
+/** The operations of a read/write register workload. */
 export const registerOps: readonly Op[] = ['get', 'put'];
-/** Texts only grow: a write that is lost, repeated or out of order shows in every later read. */
+/**
+ * The operations of an append workload. Every later read reveals a lost, repeated or reordered
+ * write.
+ */
 export const appendOps: readonly Op[] = ['get', 'append'];
 
-/** Draw what one client does: each of these operations is as likely. */
+/** Draws the operations of one client, choosing uniformly among `ops`. */
 export function drawTexts(random: Random, ops: readonly Op[], work: KeyedWork): Intent[] {
   return drawKeyed(random, ops, work);
 }
 
-/** Draw all clients of a plan in this way; `workFields` are params for it. */
+/** Draws all clients of a plan with {@link drawTexts}. `workFields` defines matching parameters. */
 export function drawTextClients(
   stream: DrawStream,
   { clients, ...work }: KeyedWork & { readonly clients: number },
@@ -38,7 +41,7 @@ export function drawTextClients(
   return drawClients(stream, clients, (random) => drawTexts(random, ops, work));
 }
 
-/** The same, and the first client only reads: the others must not change a text behind its back. */
+/** Draws one client that only reads, and others that read and append. This exposes stale reads. */
 export function drawReaderAndWriters(
   stream: DrawStream,
   { clients, ...work }: KeyedWork & { readonly clients: number },
@@ -51,12 +54,15 @@ export function drawReaderAndWriters(
   );
 }
 
-/** All answers are those of one store of texts. */
+/** Checks that the history is linearizable for a store of strings. */
 export const textsAreLinearizable: Check = linearizable(appendModel, {
-  description: 'all answers are those of one store of texts, each at one instant of its call',
+  description: 'the gets, puts and appends are linearizable',
 });
 
-/** Add a client of the plan, whose operations are recorded for {@link textsAreLinearizable}. */
+/**
+ * Adds a client that executes its planned operations and records them for {@link
+ * textsAreLinearizable}.
+ */
 export function addTextClient(
   t: Pick<Tester<unknown, unknown>, 'intentsOf' | 'addClient' | 'record'>,
   client: ClientPlan,
@@ -66,7 +72,7 @@ export function addTextClient(
   t.addClient(client.id, (env) => runKeyed(env, recorded(t, env, makeClerk(env)), intents));
 }
 
-/** The same clerk, recorded. */
+/** Wraps a clerk so that its operations are recorded in the history. */
 export function recorded(
   t: Pick<Tester<unknown, unknown>, 'record'>,
   env: Env,
@@ -75,7 +81,7 @@ export function recorded(
   const write =
     (op: 'put' | 'append') =>
     (key: string, text: string): Promise<unknown> => {
-      // So that a text can be taken apart again.
+      // The trailing space separates the appended values, so that the checker can split them again.
       const value = `${text} `;
       const work = async (): Promise<string | void> => clerk[op]!(key, value);
       return t.record(env, { op, key, value }, work, (before) =>

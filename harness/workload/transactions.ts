@@ -9,35 +9,35 @@ import type { Check } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
 import { judgedOn } from '../judge/part-of-history.ts';
 
-/** One step of a transaction: read an account, and perhaps change it. */
+/** One step of a transaction. It reads an account and may change it. */
 export interface Step {
   readonly key: string;
-  /** What it adds, which may be negative. */
+  /** The amount to add to the balance. It may be negative. */
   readonly add?: number | undefined;
-  /** What there is afterwards, whatever there was: not every system can do that. */
+  /** A new balance that overwrites the old one. Not every system supports this. */
   readonly set?: number | undefined;
 }
 
-/** A transaction of a client: its kind is for people, its steps say all. */
+/** A client's transaction. `op` is only a label; the steps define its effect. */
 export interface Transaction {
   readonly op: string;
   readonly steps: readonly Step[];
 }
 
-/** The balance before each step; null = the client was not told of that one. */
+/** The balance that each step read, or null if the client did not learn it. */
 export type Told = readonly (number | null)[];
 
 export interface TransactionAnswer {
   readonly values: Told;
 }
 
-/** What is in every account at first. */
+/** The initial balance of every account. */
 export const FIRST_BALANCE = 100;
 
-/** Accounts that were changed, with their balances. */
+/** The balances of the accounts that have been changed. */
 type Bank = Readonly<Record<string, number>>;
 
-/** The whole database as one object, and a transaction as one operation. */
+/** A model that treats the whole database as one object and each transaction as one operation. */
 export const bankModel: Model<Bank, Transaction, TransactionAnswer> = {
   name: 'bank',
   init: () => ({}),
@@ -59,7 +59,7 @@ export const bankModel: Model<Bank, Transaction, TransactionAnswer> = {
   },
 };
 
-/** Does it leave the account as it is? */
+/** Returns true if the step leaves the account unchanged. */
 export function isRead({ add, set }: Step): boolean {
   return add === undefined && set === undefined;
 }
@@ -70,22 +70,22 @@ function stepText({ key, add, set }: Step): string {
   return `${key} ${add < 0 ? '-' : '+'} ${Math.abs(add)}`;
 }
 
-/** Strict serializability, by the definition. For some 100 transactions over a few keys. */
+/** Checks strict serializability by search. Suitable for about 100 transactions over a few keys. */
 export const transactionsAreSerializable: Check = linearizable(bankModel, {
   name: 'strictly serializable',
-  description: 'all transactions are those of one database, each at one instant of its call',
+  description: 'each transaction appears to take effect atomically between its call and its return',
 });
 
 /**
- * What is left if transactions promise nothing beyond one account: each of them by itself is
- * linearizable.
+ * Checks that each account on its own is linearizable. Use it for systems that guarantee nothing
+ * across accounts.
  */
 export const accountsAreLinearizable: Check = judgedOn(
   linearizable(
     { ...bankModel, partitionKey: ({ steps }) => steps[0]!.key },
     {
       name: 'linearizable accounts',
-      description: 'all steps on one account are those of one register, each during its call',
+      description: 'the steps on each single account are linearizable',
     },
   ),
   (line) => {
@@ -94,14 +94,14 @@ export const accountsAreLinearizable: Check = judgedOn(
     return [...new Set(steps.map(({ key }) => key))].map((key) => {
       const isOf = (_: unknown, i: number): boolean => steps[i]!.key === key;
       const output = answer && { values: answer.values.filter(isOf) };
-      // Their parts overlap, and each client calls one at a time.
+      // The parts of a transaction overlap in time, so each part needs its own client name.
       const client = `${line.client} at ${key}`;
       return { ...line, client, input: { op, steps: steps.filter(isOf) }, output };
     });
   },
 );
 
-/** Most steps of a transaction. */
+/** Maximum number of steps per transaction. */
 export const MAX_STEPS = 16;
 
 const OPS = ['transfer', 'withdraw', 'exchange', 'read', 'audit', 'write'] as const;
@@ -115,17 +115,17 @@ const intent = z.strictObject({
   thinkMs: z.number().min(0).max(3_600_000),
 });
 
-/** How many transactions there are, and over which accounts. */
+/** The size of one client's transaction workload. */
 export interface TransactionWork {
   readonly operations: number;
   readonly keys: number;
-  /** Longest pause between two transactions, in ms. */
+  /** The longest pause between two transactions, in ms. */
   readonly thinkMs: number;
 }
 
 /**
- * Draw what one client does: transfers, audits of all accounts, short reads, and withdrawals that
- * look at another account first. In half of them the account `k0` takes part.
+ * Draws one client's transactions: transfers, audits of all accounts, short reads, and withdrawals
+ * that first read another account. Half of them are made to involve `k0`, to cause conflicts.
  */
 export function drawTransactions(random: Random, work: TransactionWork): Intent[] {
   const all = accounts(work.keys);
@@ -138,7 +138,7 @@ export function drawTransactions(random: Random, work: TransactionWork): Intent[
   });
 }
 
-/** Names of so many accounts. */
+/** Returns the account names `k0`, `k1`, ... */
 export function accounts(count: number): string[] {
   return fleet('k', count);
 }
@@ -149,7 +149,7 @@ function drawPair(random: Random, keys: readonly string[]): string[] {
   return random.shuffle([keys[0]!, ...shuffled.filter((key) => key !== keys[0]).slice(0, 1)]);
 }
 
-/** Steps as JSON, which has no place for what is not there. */
+/** A step without undefined fields, which a JSON plan cannot hold. */
 type PlannedStep = { readonly key: string } | { readonly key: string; readonly add: number };
 
 function stepsOf(
@@ -166,18 +166,18 @@ function stepsOf(
     { key: second, add },
   ];
   if (op === 'transfer') return [give, take];
-  // It writes what it has read, and reads what it has written.
+  // An exchange writes an account that it has read, and reads an account that it has written.
   if (op === 'exchange') return [{ key: first }, take, give, { key: second }];
   return [{ key: first }, { key: second, add: -add }];
 }
 
 /**
- * A client's way to the database: resolves when the transaction is carried out, or with undefined
- * if the client gives up, and it may happen at any time or never.
+ * Executes a transaction and resolves with the balances read. Resolves with undefined if the client
+ * gives up, in which case the transaction may still take effect at any time.
  */
 export type Transact = (steps: readonly Step[]) => Promise<Told | undefined>;
 
-/** Add a client of the plan, whose transactions are recorded. */
+/** Adds a client that executes its planned transactions and records them in the history. */
 export function addTransactionClient(
   t: Pick<Tester<unknown, unknown>, 'intentsOf' | 'addClient' | 'record'>,
   client: ClientPlan,
@@ -193,7 +193,9 @@ export function addTransactionClient(
   });
 }
 
-/** Read every account once more when all clients are done: what is left is in the history, too. */
+/**
+ * Reads every account after all clients are done, so that the final state is part of the history.
+ */
 export async function auditAtEnd(
   t: Pick<Tester<unknown, unknown>, 'addClient' | 'record' | 'clientsDone'>,
   keys: number,
@@ -207,7 +209,7 @@ export async function auditAtEnd(
   await t.clientsDone();
 }
 
-/** The same way, recorded. */
+/** Wraps a {@link Transact} so that its transactions are recorded in the history. */
 export function recordedTransact(
   t: Pick<Tester<unknown, unknown>, 'record'>,
   env: Env,

@@ -13,7 +13,7 @@ import {
   type KeyedWork,
 } from './keyed.ts';
 
-/** A client's way to a store whose puts name the version that they replace. */
+/** A client of a versioned store, in which each put names the version that it replaces. */
 export interface VersionedClerk {
   get(key: string): Promise<VersionedGetOutput>;
   put(key: string, value: string, version: number): Promise<VersionedPutOutput['err']>;
@@ -23,17 +23,17 @@ const OPS = ['get', 'put'] as const;
 type Op = (typeof OPS)[number];
 
 /**
- * A get or a put, at the version that this client read or wrote last: it stays meaningful if other
- * intents are taken out of the plan.
+ * The schema of a planned get or put. A put has no fixed version but uses the last one that its
+ * client saw, so it stays meaningful when shrinking removes other operations.
  */
 export const kvIntent: z.ZodType<KeyedIntent<Op>> = keyedIntent(OPS);
 
-/** Draw gets and puts of one client, half of each. */
+/** Draws the operations of one client, with gets and puts equally likely. */
 export function drawGetsAndPuts(random: Random, work: KeyedWork): Intent[] {
   return drawKeyed(random, OPS, work);
 }
 
-/** Puts are at a version that this client has read or written: one that the key has, or had. */
+/** Returns get and put operations in which each put uses the last version that this client saw. */
 export function getAndPut(clerk: VersionedClerk): KeyedOperations<Op> {
   const known = new Map<string, number>();
   return {
@@ -49,9 +49,9 @@ export function getAndPut(clerk: VersionedClerk): KeyedOperations<Op> {
 }
 
 /**
- * Add a client of the plan, which gets and puts.
- * @param makeClerk its clerk, which keeps trying for as long as the client's settings say
- * @param isOver ends it before its time
+ * Adds a client that executes its planned gets and puts.
+ * @param makeClerk creates the clerk, which should retry for as long as the client's settings say
+ * @param isOver returns true to stop early
  */
 export function addKvClient(
   t: Pick<Tester<unknown, unknown>, 'intentsOf' | 'settingsOf' | 'addClient'>,
@@ -66,7 +66,7 @@ export function addKvClient(
   );
 }
 
-/** A clerk whose puts are counted by what it says to them. */
+/** Wraps a clerk so that the results of its puts are counted in the run's activity. */
 export function countedClerk(
   t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>,
   clerk: VersionedClerk,
@@ -83,8 +83,8 @@ export function countedClerk(
 }
 
 /**
- * The same, recorded for the linearizability check.
- * @param acknowledged told of every version of a key that a put is said to have made
+ * Wraps a clerk so that its operations are counted and recorded for the linearizability check.
+ * @param acknowledged called with the new version after each put that returns OK
  */
 export function recordedClerk(
   t: Pick<Tester<unknown, unknown>, 'record' | 'count' | 'probe'>,
@@ -105,12 +105,12 @@ export function recordedClerk(
   });
 }
 
-/** Any text is a key, also one that every object of JavaScript has. */
+/** Unusual keys, including names that every JavaScript object inherits. */
 const KEYS = ['k0', '', 'a b', '__proto__', 'constructor'];
 
 /**
- * Puts of one client under any key, at any version: one that the key has, one that it had, and one
- * that it has not come to. A client that only repeats what it has read never asks for the last.
+ * Sends puts with unusual keys and with current, past and future versions. An ordinary client never
+ * sends a future version.
  */
 export async function putAtAnyVersion(
   clerk: VersionedClerk,

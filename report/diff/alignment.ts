@@ -3,18 +3,18 @@ import { CauseKeys } from './cause-keys.ts';
 import { contentDifference, type ContentDifference } from './content-difference.ts';
 import { EventIndex } from './event-index.ts';
 
-/** Which of two runs. */
+/** Identifies one of the two compared runs. */
 export type Side = 'a' | 'b';
 
-/** How two runs part at one place; events by their index in {@link EventIndex}. */
+/** One difference between two runs. Events are given by their index in an {@link EventIndex}. */
 export type Difference =
-  /** It happened in one of them only. */
+  /** The event happened in only one run. */
   | { readonly kind: 'only'; readonly side: Side; readonly at: number }
-  /** It happened in both, at different times. */
+  /** The event happened in both runs, at different times. */
   | { readonly kind: 'time'; readonly a: number; readonly b: number }
-  /** At one instant, other things come first in the other run. */
+  /** Simultaneous events happened in a different order. */
   | { readonly kind: 'order'; readonly a: number; readonly b: number }
-  /** It happened in both, but what it brought or what came of it differs. */
+  /** The event happened in both runs, with a different payload or different effects. */
   | {
       readonly kind: 'content';
       readonly a: number;
@@ -22,19 +22,19 @@ export type Difference =
       readonly what: ContentDifference;
     };
 
-/** How many events of two runs have which sort of counterpart. */
+/** The number of events in each category of a comparison. */
 export interface Counts {
-  /** In both, at the same time, with the same content. */
+  /** Events in both runs with the same time and content. */
   readonly same: number;
-  /** In both, with the same content, at another time. */
+  /** Events in both runs with the same content but different times. */
   readonly moved: number;
-  /** In both, with other content. */
+  /** Events in both runs with different content. */
   readonly changed: number;
   readonly onlyA: number;
   readonly onlyB: number;
 }
 
-/** Two traces side by side, matched by cause: see {@link CauseKeys}. */
+/** Matches the events of two traces by their chains of causes; see {@link CauseKeys}. */
 export class Alignment {
   readonly a: EventIndex;
   readonly b: EventIndex;
@@ -45,29 +45,29 @@ export class Alignment {
     this.b = new EventIndex(b, keys);
   }
 
-  /** Where the event of `a` is in `b`. */
+  /** Returns the index in run B of an event of run A, or undefined if B does not have it. */
   inB(a: number): number | undefined {
     return this.b.find(this.a.keys[a] ?? -1);
   }
 
-  /** Where the event of `b` is in `a`. */
+  /** Returns the index in run A of an event of run B, or undefined if A does not have it. */
   inA(b: number): number | undefined {
     return this.a.find(this.b.keys[b] ?? -1);
   }
 
-  /** Where they part first; undefined if they never do. */
+  /** Returns the first difference, or undefined if the traces are identical. */
   first(): Difference | undefined {
     const { a, b } = this;
     for (let i = 0; i < a.length || i < b.length; i++) {
       const isSame = a.keys[i] === b.keys[i];
-      if (!isSame || a.timeUs(i) !== b.timeUs(i)) return this.partingAt(i);
+      if (!isSame || a.timeUs(i) !== b.timeUs(i)) return this.differenceAt(i);
       const what = contentDifference(a.at(i), b.at(i));
       if (what !== undefined) return { kind: 'content', a: i, b: i, what };
     }
     return undefined;
   }
 
-  /** The first difference that is more than a matter of when. */
+  /** Returns the first difference that is not merely one of timing or order. */
   firstInSubstance(): Difference | undefined {
     const [inA, onlyB] = [this.firstOfA(), this.firstOnlyB()];
     if (inA === undefined || onlyB === undefined) return inA ?? onlyB;
@@ -92,7 +92,7 @@ export class Alignment {
     return { ...counts, onlyB: b.length - matched };
   }
 
-  /** When it is seen, in µs: the earlier moment of the two. */
+  /** Returns the time of a difference in µs. If the runs disagree, returns the earlier time. */
   timeUs(difference: Difference): number {
     if (difference.kind !== 'only') {
       return Math.min(this.a.timeUs(difference.a), this.b.timeUs(difference.b));
@@ -100,19 +100,19 @@ export class Alignment {
     return this[difference.side].timeUs(difference.at);
   }
 
-  /** What is the matter with the events at one index, which are not the same at the same time. */
-  private partingAt(i: number): Difference {
+  /** Classifies the difference at an index where the runs have different events or times. */
+  private differenceAt(i: number): Difference {
     const { a, b } = this;
     if (a.keys[i] === b.keys[i]) return { kind: 'time', a: i, b: i };
     const [inA, inB] = [this.inA(i), this.inB(i)];
-    const isAtOnce = a.timeUs(i) === b.timeUs(i);
-    // At one instant, what the other run does not have at all explains why the rest is late.
-    if (isAtOnce && inB !== undefined && inA === undefined)
+    const isSimultaneous = a.timeUs(i) === b.timeUs(i);
+    // Report B's extra event, because it explains why the other events at this instant are shifted.
+    if (isSimultaneous && inB !== undefined && inA === undefined)
       return { kind: 'only', side: 'b', at: i };
     if (a.timeUs(i) <= b.timeUs(i)) {
       if (inB === undefined) return { kind: 'only', side: 'a', at: i };
       if (a.timeUs(i) !== b.timeUs(inB)) return { kind: 'time', a: i, b: inB };
-      if (inA !== undefined && isAtOnce && a.timeUs(inA) !== b.timeUs(i)) {
+      if (inA !== undefined && isSimultaneous && a.timeUs(inA) !== b.timeUs(i)) {
         return { kind: 'time', a: inA, b: i };
       }
       return { kind: 'order', a: i, b: i };

@@ -1,17 +1,18 @@
 import type { TraceRecord } from '../../sim/index.ts';
 
 /**
- * Gives events of several traces the same key if they are the same event: of the same kind, on the
- * same node, about the same thing, and with the same chain of causes. Neither its number nor its
- * time nor what it carries counts, since all of that shifts with the first thing that differs.
+ * Assigns the same key to corresponding events in different traces. Events correspond if they have
+ * the same kind, node, label and chain of causes. Event numbers, times and payloads are ignored,
+ * because they all shift after the first difference.
  */
 export class CauseKeys {
   private readonly keys = new Map<string, number>();
 
   /**
-   * @param cause key of the event that scheduled it; 0 for the set-up of the world
-   * @param twins of one trace: how often each sort of event has followed from one cause so far. Two
-   *   that are otherwise equal are told apart by their order
+   * Returns the key of an event.
+   * @param cause the key of the event that scheduled it, or 0 for the setup
+   * @param twins counts the equal events seen so far in this trace, so that they can be
+   *   distinguished by their order
    */
   keyOf(record: TraceRecord, cause: number, twins: Map<string, number>): number {
     const { kind, node = '', label, from = '', to = '' } = record;

@@ -6,27 +6,27 @@ import { Alignment, type Counts, type Difference } from './alignment.ts';
 import { compareOperations, type Operations } from './operations.ts';
 import { planChanges, type PlanChange } from './plan-changes.ts';
 
-/** One of two runs that are compared. */
+/** One of the two runs of a comparison. */
 export interface ComparedRun {
-  /** What to call it: `seed 7`, `as planned`. */
+  /** The run's label in the output, such as `saved run`. */
   readonly name: string;
-  /** Undefined if the run took its worker down before it was drawn. */
+  /** Undefined if the worker died before the plan was drawn. */
   readonly plan: Plan | undefined;
   readonly result: RunResult;
   readonly trace: Trace;
   readonly history: readonly HistoryLine[];
 }
 
-/** All that there is to say about two runs. */
+/** The result of comparing two runs. */
 export interface Comparison {
   readonly a: ComparedRun;
   readonly b: ComparedRun;
-  /** Digest, verdict and what it rests on are the same. */
+  /** True if the traces, digests, verdicts and reasons are all identical. */
   readonly isSame: boolean;
   readonly plans: readonly PlanChange[];
   readonly alignment: Alignment;
   readonly first: Difference | undefined;
-  /** The first that is more than a matter of when. */
+  /** The first difference that is not merely one of timing or order. */
   readonly substance: Difference | undefined;
   readonly counts: Counts;
   readonly operations: Operations;

@@ -2,16 +2,16 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import type { EventWithNotes } from '../trace/event-groups.ts';
 
-/** What differs in an event that happened in two runs. */
+/** Describes how an event that happened in both runs differs. */
 export type ContentDifference =
-  /** What it carried, or whose life it entered. */
+  /** The event has a different payload, or reached a different incarnation of its node. */
   | { readonly kind: 'event'; readonly a: TraceRecord; readonly b: TraceRecord }
-  /** What came of it. */
+  /** The event had different effects, which the trace records as notes. */
   | { readonly kind: 'notes' };
 
 /**
- * The first thing in which two tellings of one event differ. Ordinals of messages count for
- * nothing: one message more shifts them all.
+ * Compares an event of one run with its counterpart, and returns undefined if they match. Message
+ * numbers are ignored, because one extra message shifts all later numbers.
  */
 export function contentDifference(
   a: EventWithNotes,
@@ -24,7 +24,7 @@ export function contentDifference(
   return isAlike ? undefined : { kind: 'notes' };
 }
 
-/** Do two records say the same, whenever that was? */
+/** Returns true if two records are equal apart from their times and numbers. */
 export function isSame(a: TraceRecord, b: TraceRecord): boolean {
   return (
     a.kind === b.kind &&
@@ -38,7 +38,9 @@ export function isSame(a: TraceRecord, b: TraceRecord): boolean {
   );
 }
 
-/** Where two values differ, as a path to the first place; empty if they differ as a whole. */
+/**
+ * Returns the path to the first field in which two values differ, or [] if they differ as a whole.
+ */
 export function pathOf(a: unknown, b: unknown): string[] {
   if (!isObject(a) || !isObject(b) || Array.isArray(a) !== Array.isArray(b)) return [];
   const names = new Set([...Object.keys(a), ...Object.keys(b)]);

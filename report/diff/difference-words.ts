@@ -9,39 +9,39 @@ import type { EventWithNotes } from '../trace/event-groups.ts';
 
 const VALUE_ROOM = 100;
 
-/** What two runs differ in at one place, in a sentence. */
+/** Describes one difference between two runs in a sentence. */
 export function differenceWords({ a, b }: Alignment, difference: Difference): string {
   switch (difference.kind) {
     case 'only': {
       const { side, at } = difference;
       const { event } = (side === 'a' ? a : b).at(at);
-      return `only in ${side.toUpperCase()}, at ${milliseconds(event.timeUs)} ms: ${told(event)}`;
+      return `only in ${side.toUpperCase()}, at ${milliseconds(event.timeUs)} ms: ${describeEvent(event)}`;
     }
     case 'time': {
       const [one, other] = [a.at(difference.a).event, b.at(difference.b).event];
       const byUs = other.timeUs - one.timeUs;
       const times = `at ${milliseconds(one.timeUs)} ms in A, at ${milliseconds(other.timeUs)} in B`;
       const by = `${milliseconds(Math.abs(byUs))} ms ${byUs > 0 ? 'later' : 'earlier'}`;
-      return `${by} in B: ${told(one)} (${times})`;
+      return `${by} in B: ${describeEvent(one)} (${times})`;
     }
     case 'order': {
       const [one, other] = [a.at(difference.a).event, b.at(difference.b).event];
-      const at = `another order at ${milliseconds(one.timeUs)} ms`;
-      return `${at}: A goes on with ${told(one)}; B with ${told(other)}`;
+      const at = `different order at ${milliseconds(one.timeUs)} ms`;
+      return `${at}: A continues with ${describeEvent(one)}; B with ${describeEvent(other)}`;
     }
     case 'content': {
       const [one, other] = [a.at(difference.a), b.at(difference.b)];
       const { what } = difference;
       const words = what.kind === 'notes' ? noteWords(one, other) : contentWords(what.a, what.b);
-      return `${told(one.event)}, at ${milliseconds(one.event.timeUs)} ms: ${words}`;
+      return `${describeEvent(one.event)}, at ${milliseconds(one.event.timeUs)} ms: ${words}`;
     }
   }
 }
 
-/** What an event carried, or whose life it entered. */
+/** Describes the difference in an event's incarnation or payload. */
 function contentWords(a: TraceRecord, b: TraceRecord): string {
   if (a.incarnation !== b.incarnation) {
-    return `in life ${a.incarnation} in A, ${b.incarnation} in B`;
+    return `incarnation ${a.incarnation} in A, ${b.incarnation} in B`;
   }
   const path = pathOf(a.payload, b.payload);
   const where = path.length === 0 ? '' : `${path.join('.')} is `;
@@ -49,7 +49,7 @@ function contentWords(a: TraceRecord, b: TraceRecord): string {
   return `${where}${one} in A, ${other} in B`;
 }
 
-/** What came of it: the first thing that one run has and the other has not, or has otherwise. */
+/** Describes the first effect of an event that differs between the runs. */
 function noteWords(a: EventWithNotes, b: EventWithNotes): string {
   const edits = noteEdits(a.notes, b.notes);
   const first = edits.findIndex((edit) => edit.a === undefined || edit.b === undefined);
@@ -60,7 +60,7 @@ function noteWords(a: EventWithNotes, b: EventWithNotes): string {
   if (one !== undefined && other !== undefined) {
     return `A: ${noteText(one)}; B: ${noteText(other)}`;
   }
-  return one === undefined ? `B also: ${noteText(other)}` : `A also: ${noteText(one)}`;
+  return one === undefined ? `only in B: ${noteText(other)}` : `only in A: ${noteText(one)}`;
 }
 
 function noteText(note: TraceRecord | undefined): string {
@@ -71,7 +71,7 @@ function within(value: unknown, path: readonly string[]): unknown {
   return path.reduce((inner, name) => (inner as Record<string, unknown>)[name], value);
 }
 
-function told(event: TraceRecord): string {
+function describeEvent(event: TraceRecord): string {
   const { node = 'the world' } = event;
   return `${node} ${wordsOf({ ...event, payload: undefined })}`;
 }

@@ -3,26 +3,26 @@ import type { EventWithNotes } from '../trace/event-groups.ts';
 import type { CauseKeys } from './cause-keys.ts';
 
 /**
- * The events of a trace in their order, each known by its chain of causes: what {@link Alignment}
- * compares. Events are addressed by their index here, not by their number.
+ * Indexes the events of a trace by their chains of causes, for {@link Alignment}. Events are
+ * addressed by their position in this index, not by their event number.
  *
- * A wake-up or a task that its own node brings about at the same instant is no event of its own
- * here: a program that awaits then does the same as one that does not.
+ * If a node wakes or starts its own task at the same instant, that is merged into the causing
+ * event. A program that awaits then matches one that does not.
  */
 export class EventIndex {
   readonly trace: Trace;
-  /** By event: what identifies it in any trace; see {@link CauseKeys}. */
+  /** The key of each event, which identifies it across traces; see {@link CauseKeys}. */
   readonly keys: Int32Array;
   private readonly numbers: Float64Array;
   private readonly times: Float64Array;
   private readonly byKey: Map<number, number>;
-  /** Numbers of the wake-ups that belong to an event. */
+  /** For each event, the numbers of the wake-ups that were merged into it. */
   private readonly wakes = new Map<number, number[]>();
 
   constructor(trace: Trace, names: CauseKeys) {
     this.trace = trace;
     const [numbers, times, keys]: [number[], number[], number[]] = [[], [], []];
-    /** By number of an event: where it is told. */
+    /** Maps an event number to its position in the index. */
     const places = new Map<number, number>();
     const owners: (string | undefined)[] = [];
     const twins = new Map<string, number>();
@@ -41,7 +41,7 @@ export class EventIndex {
       numbers.push(event);
       times.push(timeUs);
       owners.push(node);
-      // The set-up of the world is the same event everywhere, whatever was noted in it first.
+      // The setup always has key 0, whatever its first record is.
       keys.push(event === 0 ? 0 : names.keyOf(record, keys[by ?? -1] ?? 0, twins));
     }
     this.numbers = Float64Array.from(numbers);
@@ -54,20 +54,23 @@ export class EventIndex {
     return this.keys.length;
   }
 
-  /** When the event happened, in µs. Infinity behind the last one. */
+  /** Returns the time of an event in µs, or Infinity past the last event. */
   timeUs(i: number): number {
     return this.times[i] ?? Infinity;
   }
 
-  /** Where the event with this key is; undefined if it did not happen here. */
+  /**
+   * Returns the position of the event with this key, or undefined if this trace does not have it.
+   */
   find(key: number): number | undefined {
     return this.byKey.get(key);
   }
 
-  /** An event, with what was noted in the wake-ups that belong to it, too. */
+  /** Returns an event with its notes, including the notes of merged wake-ups. */
   at(i: number): EventWithNotes {
     const [event, ...notes] = this.trace.of(this.numbers[i] ?? -1);
-    if (event === undefined) throw new RangeError(`no event ${i} of ${this.length}`);
+    if (event === undefined)
+      throw new RangeError(`event index ${i} is out of range; the trace has ${this.length} events`);
     const later = this.wakes.get(i);
     if (later === undefined) return { event, notes };
     return { event, notes: [...notes, ...later.flatMap((wake) => this.trace.of(wake).slice(1))] };

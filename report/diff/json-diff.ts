@@ -3,31 +3,31 @@ import type { Alignment, Difference } from './alignment.ts';
 import type { ComparedRun, Comparison } from './compare-runs.ts';
 import { differenceWords } from './difference-words.ts';
 
-/** A comparison as plain data: one line of `--json`. */
+/** Converts a comparison to the object that `diff --json` prints. */
 export function comparisonData(comparison: Comparison): object {
   const { a, b, isSame, plans, alignment, first, substance, counts, operations } = comparison;
-  const told = (difference: Difference | undefined): object | undefined =>
-    difference === undefined ? undefined : toldDifference(alignment, difference);
+  const optionalDifference = (difference: Difference | undefined): object | undefined =>
+    difference === undefined ? undefined : differenceData(alignment, difference);
   return {
     format: 1,
     kind: 'diff',
     isSame,
-    a: toldRun(a),
-    b: toldRun(b),
+    a: runData(a),
+    b: runData(b),
     plans,
-    first: told(first),
-    firstInSubstance: told(substance),
+    first: optionalDifference(first),
+    firstInSubstance: optionalDifference(substance),
     events: counts,
     operations,
   };
 }
 
-function toldRun({ name, result }: ComparedRun): object {
+function runData({ name, result }: ComparedRun): object {
   const { scenario, seed, verdict, check, reason, event, digest, repro } = result;
   return { name, scenario, seed, verdict, check, reason, event, digest, repro };
 }
 
-function toldDifference(alignment: Alignment, difference: Difference): object {
+function differenceData(alignment: Alignment, difference: Difference): object {
   const { kind } = difference;
   const words = differenceWords(alignment, difference);
   const [a, b] = eventsOf(alignment, difference);

@@ -1,20 +1,20 @@
 import type { TraceRecord } from '../../sim/index.ts';
 import { isSame } from './content-difference.ts';
 
-/** A record as two tellings of an event have it: both, or one of them. */
+/** One row of a diff of two record lists. A side is unset if that list lacks the record. */
 export interface NoteEdit {
   readonly a?: TraceRecord;
   readonly b?: TraceRecord;
 }
 
-/** Longer lists are compared place by place: the table grows with the product of their lengths. */
-const MOST = 500;
+/** Longer lists are compared by position, because the full diff takes quadratic time and memory. */
+const MAX_LCS_LENGTH = 500;
 
-/** Two lists of records side by side, with as many pairs of equal ones as there can be. */
+/** Aligns two lists of records along their longest common subsequence. */
 export function noteEdits(a: readonly TraceRecord[], b: readonly TraceRecord[]): NoteEdit[] {
-  if (a.length > MOST || b.length > MOST) return placeByPlace(a, b);
+  if (a.length > MAX_LCS_LENGTH || b.length > MAX_LCS_LENGTH) return compareByPosition(a, b);
   const width = b.length + 1;
-  // Pairs that the rests of both lists can still make, from each place on.
+  // The length of the longest common subsequence of each pair of suffixes.
   const pairs = new Int32Array((a.length + 1) * width);
   const at = (i: number, j: number): number => pairs[i * width + j] ?? 0;
   for (let i = a.length - 1; i >= 0; i--) {
@@ -41,7 +41,7 @@ export function noteEdits(a: readonly TraceRecord[], b: readonly TraceRecord[]):
   return edits;
 }
 
-function placeByPlace(a: readonly TraceRecord[], b: readonly TraceRecord[]): NoteEdit[] {
+function compareByPosition(a: readonly TraceRecord[], b: readonly TraceRecord[]): NoteEdit[] {
   const edits: NoteEdit[] = [];
   for (let i = 0; i < Math.max(a.length, b.length); i++) {
     const [one, other] = [a[i], b[i]];

@@ -2,25 +2,25 @@ import type { HistoryLine } from '../../harness/define/history.ts';
 import { groupBy } from '../lists.ts';
 import { toJson } from '../export/json.ts';
 
-/** An operation of a client that is not the same in two runs. */
+/** A client operation that differs between two runs. */
 export interface OperationChange {
   readonly client: string;
-  /** Which of its operations, from 1. */
+  /** The 1-based position of the operation among the client's operations. */
   readonly number: number;
-  /** Undefined where the client had no such operation. */
+  /** Undefined if the client had no such operation in that run. */
   readonly a: HistoryLine | undefined;
   readonly b: HistoryLine | undefined;
 }
 
-/** The operations of two runs, each matched with the one that its client began in its place. */
+/** The result of comparing each client's operations by position. */
 export interface Operations {
   readonly same: number;
-  /** The one that was seen first to differ. */
+  /** The operation whose difference became visible first. */
   readonly first: OperationChange | undefined;
   readonly changed: number;
 }
 
-/** Compare what clients asked and were told; when does not count. */
+/** Compares the inputs and outputs of the client operations of two runs, ignoring their times. */
 export function compareOperations(
   a: readonly HistoryLine[],
   b: readonly HistoryLine[],
@@ -46,7 +46,9 @@ function textOf(line: HistoryLine | undefined): string {
   return line === undefined ? '' : toJson([line.input, line.status, line.output]);
 }
 
-/** When one could see it at the earliest: when another answer came, or something else was asked. */
+/**
+ * Returns when a difference became visible: at the call if the inputs differ, else at the return.
+ */
 function seenUs({ a, b }: OperationChange): number {
   const isOtherQuestion = toJson(a?.input) !== toJson(b?.input);
   const moment = (line: HistoryLine | undefined): number =>

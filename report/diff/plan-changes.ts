@@ -3,11 +3,11 @@ import type { ClientPlan, Plan } from '../../harness/define/plan.ts';
 import { compact } from '../../harness/define/compact.ts';
 import { toJson } from '../export/json.ts';
 
-/** Something in which two plans differ, in words; undefined where a plan does not have it. */
+/** One difference between two plans. `a` or `b` is undefined if that plan lacks the item. */
 export interface PlanChange {
-  /** What sort of thing it is: so many of a sort are told. */
+  /** The category of the item. The output limits the number of changes per category. */
   readonly sort: 'world' | 'param' | 'fault' | 'client' | 'override';
-  /** Which one: `fault f3`. */
+  /** The name of the item, such as a fault's ID. */
   readonly what: string;
   readonly a: string | undefined;
   readonly b: string | undefined;
@@ -15,7 +15,7 @@ export interface PlanChange {
 
 type Entry = readonly [what: string, text: string];
 
-/** What differs in two plans. The seed does not count: it names a run and decides nothing. */
+/** Lists the differences between two plans. `seed` is ignored, because it only labels a run. */
 export function planChanges(a: Plan, b: Plan): PlanChange[] {
   return [
     ...changes('world', worldOf(a), worldOf(b)),
@@ -57,7 +57,7 @@ function overrideEntry({ link, type, n, fate }: MessageOverride): Entry {
   return [`${link} ${type} #${n}`, compact(fate)];
 }
 
-/** Entries that are new, gone or different, in the order of `a`, then of `b`. */
+/** Returns the added, removed and changed entries, in the order of `a` and then of `b`. */
 function changes(sort: PlanChange['sort'], a: readonly Entry[], b: readonly Entry[]): PlanChange[] {
   const [inA, inB] = [new Map(a), new Map(b)];
   return [...new Set([...inA.keys(), ...inB.keys()])]
@@ -80,10 +80,10 @@ function clientChanges(a: readonly ClientPlan[], b: readonly ClientPlan[]): Plan
 }
 
 function wholeClient(client: ClientPlan | undefined): Entry[] {
-  return client === undefined ? [] : [[client.id, `${client.intents.length} intents`]];
+  return client === undefined ? [] : [[client.id, `${client.intents.length} operations`]];
 }
 
-/** The intents that stand between what two lists begin and end with alike. */
+/** Compares two clients' planned operations, after skipping their common prefix and suffix. */
 function intentChanges(a: ClientPlan, b: ClientPlan): PlanChange[] {
   const [ofA, ofB] = [a, b].map(({ intents }) => intents.map((intent) => compact(intent)));
   if (ofA === undefined || ofB === undefined) return [];
@@ -96,7 +96,7 @@ function intentChanges(a: ClientPlan, b: ClientPlan): PlanChange[] {
   const length = Math.max(middleA?.length ?? 0, middleB?.length ?? 0);
   return Array.from({ length }, (_, i) => ({
     sort: 'client',
-    what: `${a.id} intent ${start + i + 1}`,
+    what: `${a.id} operation ${start + i + 1}`,
     a: middleA?.[i],
     b: middleB?.[i],
   }));

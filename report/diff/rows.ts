@@ -5,25 +5,29 @@ import { noteEdits } from './note-edits.ts';
 import type { EventWithNotes } from '../trace/event-groups.ts';
 import type { EventIndex } from './event-index.ts';
 
-/** A record as two runs have it: both, or one of them. */
+/** One row of a trace diff. `-` marks a record only in run A, and `+` one only in run B. */
 export interface DiffRow {
   readonly mark: ' ' | '-' | '+';
   readonly record: TraceRecord;
 }
 
-/** Events that are told before the first difference. */
+/** Number of events to show before the first difference. */
 const BEFORE = 3;
-/** Records that are told of each run from there on. */
+/** Number of differing records to show per run after the first difference. */
 const AFTER = 8;
 
-/** A few events before the place where two runs part, this place, and what differs later. */
+/** Returns the rows around the first difference: some context, the difference, and what follows. */
 export function rowsAround(alignment: Alignment, first: Difference): DiffRow[] {
   const start = startOf(first);
-  const parting = rowsOf(alignment, first);
-  return [...before(alignment.a, start), ...parting, ...after(alignment, start, eventsOf(first))];
+  const divergence = rowsOf(alignment, first);
+  return [
+    ...before(alignment.a, start),
+    ...divergence,
+    ...after(alignment, start, eventsOf(first)),
+  ];
 }
 
-/** The event of each run in which they part. */
+/** Returns the rows of the events in which the runs differ. */
 export function rowsOf({ a, b }: Alignment, difference: Difference): DiffRow[] {
   if (difference.kind !== 'only') return pairRows(a.at(difference.a), b.at(difference.b));
   const { side, at } = difference;
@@ -31,27 +35,27 @@ export function rowsOf({ a, b }: Alignment, difference: Difference): DiffRow[] {
   return oneSided((side === 'a' ? a : b).at(at), mark, true);
 }
 
-/** Up to there, both runs are event for event the same. */
+/** Returns the index of the first difference. All earlier events are identical. */
 function startOf(first: Difference): number {
   return first.kind === 'only' ? first.at : Math.min(first.a, first.b);
 }
 
-/** The events of the first difference, which are told before all others. */
+/** Returns the IDs of the events of the first difference, so that they are not printed twice. */
 function eventsOf(first: Difference): ReadonlySet<string> {
   if (first.kind === 'only') return new Set([`${first.side}${first.at}`]);
   return new Set([`a${first.a}`, `b${first.b}`]);
 }
 
 function before(events: EventIndex, start: number): DiffRow[] {
-  const told: DiffRow[][] = [];
-  for (let i = start - 1; i >= 0 && told.length < BEFORE; i--) {
+  const printed: DiffRow[][] = [];
+  for (let i = start - 1; i >= 0 && printed.length < BEFORE; i--) {
     const rows = oneSided(events.at(i), ' ', false);
-    if (rows.length > 0) told.push(rows);
+    if (rows.length > 0) printed.push(rows);
   }
-  return told.toReversed().flat();
+  return printed.toReversed().flat();
 }
 
-function after(alignment: Alignment, start: number, told: ReadonlySet<string>): DiffRow[] {
+function after(alignment: Alignment, start: number, printed: ReadonlySet<string>): DiffRow[] {
   const { a, b } = alignment;
   const rows: DiffRow[] = [];
   const left = { '-': AFTER, '+': AFTER, ' ': Infinity };
@@ -61,15 +65,15 @@ function after(alignment: Alignment, start: number, told: ReadonlySet<string>): 
     const [name, event] = isOfA ? [`a${i}`, ofA(alignment, i)] : [`b${j}`, ofB(alignment, j)];
     if (isOfA) i++;
     else j++;
-    // One run may be silent where the other is not: what it then says is worth as much.
-    if (told.has(name) || event.some(({ mark }) => left[mark] <= 0)) continue;
+    // Each run has its own row budget, so that a busy run cannot crowd out the other.
+    if (printed.has(name) || event.some(({ mark }) => left[mark] <= 0)) continue;
     for (const { mark } of event) left[mark]--;
     rows.push(...event);
   }
   return rows;
 }
 
-/** What to tell of an event of `a`; nothing if it is the same in `b`. */
+/** Returns the rows for an event of run A, or none if it is identical in run B. */
 function ofA(alignment: Alignment, i: number): DiffRow[] {
   const { a, b } = alignment;
   const j = alignment.inB(i);
@@ -78,15 +82,15 @@ function ofA(alignment: Alignment, i: number): DiffRow[] {
   return contentDifference(one, other) === undefined ? [] : pairRows(one, other);
 }
 
-/** What to tell of an event of `b`; nothing if that of `a` at the same time tells it. */
+/** Returns the rows for an event of run B, or none if run A's rows already cover it. */
 function ofB(alignment: Alignment, j: number): DiffRow[] {
   const { a, b } = alignment;
   const i = alignment.inA(j);
-  const isTold = i !== undefined && a.timeUs(i) === b.timeUs(j);
-  return isTold ? [] : oneSided(b.at(j), '+', false);
+  const isCovered = i !== undefined && a.timeUs(i) === b.timeUs(j);
+  return isCovered ? [] : oneSided(b.at(j), '+', false);
 }
 
-/** Two tellings of one event: what they share, and what not. */
+/** Returns the rows of an event that both runs have, marking the records that differ. */
 function pairRows(one: EventWithNotes, other: EventWithNotes): DiffRow[] {
   const isAtOnce = one.event.timeUs === other.event.timeUs;
   return noteEdits([one.event, ...one.notes], [other.event, ...other.notes]).flatMap(({ a, b }) => {
@@ -96,7 +100,9 @@ function pairRows(one: EventWithNotes, other: EventWithNotes): DiffRow[] {
   });
 }
 
-/** An event as one run has it, without what says nothing but that time has passed. */
+/**
+ * Returns the rows of an event of one run. Timers and wake-ups are omitted unless `isWhole` is set.
+ */
 function oneSided(
   { event, notes }: EventWithNotes,
   mark: DiffRow['mark'],

@@ -1,27 +1,27 @@
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { wrap } from '../text/run.ts';
 
-/** A seed that came to something else. */
+/** A seed whose result differs between two sweeps. */
 export interface ChangedSeed {
   readonly seed: string;
   readonly before: RunResult;
   readonly after: RunResult;
 }
 
-/** Two sweeps of one scenario, seed by seed. */
+/** The seed-by-seed comparison of two sweeps of one scenario. */
 export interface SweepChanges {
   readonly scenario: string;
-  /** Seeds that came to the same. */
+  /** Number of seeds with identical results. */
   readonly same: number;
-  /** Seeds that ended otherwise: another verdict, check or reason. */
+  /** Seeds with a different verdict, check or failure signature. */
   readonly ends: readonly ChangedSeed[];
-  /** Seeds that ended the same, on another way. */
+  /** Seeds with the same outcome but a different execution. */
   readonly ways: readonly ChangedSeed[];
-  /** Seeds that only one of them has. */
+  /** Number of seeds that only one of the sweeps has. */
   readonly only: { readonly before: number; readonly after: number };
 }
 
-/** Compare results by their seeds. */
+/** Compares the results of two sweeps seed by seed. */
 export function sweepChanges(
   scenario: string,
   before: Iterable<RunResult>,
@@ -36,37 +36,45 @@ export function sweepChanges(
     old.delete(seed);
     if (was === undefined) onlyAfter++;
     else if (identityOf(was) === identityOf(result)) same++;
-    else (endOf(was) === endOf(result) ? ways : ends).push({ seed, before: was, after: result });
+    else
+      (outcomeOf(was) === outcomeOf(result) ? ways : ends).push({
+        seed,
+        before: was,
+        after: result,
+      });
   }
   return { scenario, same, ends, ways, only: { before: old.size, after: onlyAfter } };
 }
 
-function endOf({ verdict, check, signature }: RunResult): string {
+function outcomeOf({ verdict, check, signature }: RunResult): string {
   return JSON.stringify([verdict, check, signature]);
 }
 
-/** So many seeds that end otherwise are told one by one. */
-const TOLD = 10;
+/** Maximum number of changed outcomes to print individually. */
+const MAX_LISTED_SEEDS = 10;
 
-/** The same in words. */
+/** Formats the comparison of two sweeps. */
 export function sweepChangesText(changes: SweepChanges, width: number): string {
   const { scenario, same, ends, ways, only } = changes;
   const total = same + ends.length + ways.length;
-  const lines = [`${scenario}  ${total} seeds compared, ${same} the same`];
+  const lines = [`${scenario}  ${total} seeds compared, ${same} identical`];
   if (ends.length > 0) {
-    lines.push(...listed(`${ends.length} end otherwise`, ends, width));
-    for (const { seed, before, after } of ends.slice(0, TOLD)) {
+    lines.push(...listed(`${ends.length} with a different outcome`, ends, width));
+    for (const { seed, before, after } of ends.slice(0, MAX_LISTED_SEEDS)) {
       lines.push(...wrap(`seed ${seed}: ${ending(before)} -> ${ending(after)}`, '    ', width));
     }
-    if (ends.length > TOLD) lines.push(`    ... and ${ends.length - TOLD} more`);
+    if (ends.length > MAX_LISTED_SEEDS)
+      lines.push(`    ... and ${ends.length - MAX_LISTED_SEEDS} more`);
   }
   if (ways.length > 0) {
-    lines.push(...listed(`${ways.length} end the same, on another way`, ways, width));
+    lines.push(
+      ...listed(`${ways.length} with the same outcome but a different execution`, ways, width),
+    );
   }
-  if (only.before > 0) lines.push(`  ${only.before} seeds are in the first only`);
-  if (only.after > 0) lines.push(`  ${only.after} seeds are in the second only`);
+  if (only.before > 0) lines.push(`  ${only.before} seeds are only in the first sweep`);
+  if (only.after > 0) lines.push(`  ${only.after} seeds are only in the second sweep`);
   const [first] = [...ends, ...ways];
-  if (first !== undefined) lines.push(`  again    ${first.after.repro}`);
+  if (first !== undefined) lines.push(`  rerun    ${first.after.repro}`);
   return lines.join('\n');
 }
 
@@ -79,7 +87,7 @@ function ending(result: RunResult): string {
   return isAsExpected(result) || check === undefined ? verdict : `${verdict} "${check}"`;
 }
 
-/** `3, 5..9`: seeds in a row as a range. */
+/** Formats seeds with consecutive ones as ranges, such as `3, 5..9`. */
 export function ranges(seeds: readonly string[]): string {
   const found: { first: string; last: string; next: string }[] = [];
   for (const seed of seeds) {

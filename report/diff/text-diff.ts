@@ -13,21 +13,21 @@ import type { OperationChange } from './operations.ts';
 import type { PlanChange } from './plan-changes.ts';
 import { rowsAround, rowsOf, type DiffRow } from './rows.ts';
 
-/** Changes of a plan that are told of each sort. */
-const MOST_CHANGES = 5;
+/** Maximum number of plan changes to print per category. */
+const MAX_CHANGES = 5;
 const VALUE_ROOM = 80;
 
 /**
- * What two runs differ in, to read: both verdicts, the plans, the first difference with what stands
- * around it, and what became of the rest.
- * @param width in columns, from 60
+ * Formats a comparison: both verdicts, the plan changes, the first difference with its context, and
+ * a summary of the remaining events.
+ * @param width maximum line width in columns, at least 60
  */
 export function comparisonLines(comparison: Comparison, width: number): string[] {
   const { a, b, alignment, first, substance, counts, isSame } = comparison;
   const lines = [...head('A', a, width), ...head('B', b, width), ...planLines(comparison, width)];
-  if (isSame) return [...lines, `The runs are the same: ${events(counts.same)}.`];
+  if (isSame) return [...lines, `The runs are identical: ${events(counts.same)}.`];
   if (first === undefined) {
-    const why = 'what differs are wake-ups on the way, the history, or what a check made of it';
+    const why = 'the runs differ only in wake-ups, in the history or in the result of a check';
     return [...lines, ...fold(`All ${events(counts.same)} are the same; ${why}.`, width)];
   }
   const messages = [new Messages(a.trace), new Messages(b.trace)] as const;
@@ -36,10 +36,14 @@ export function comparisonLines(comparison: Comparison, width: number): string[]
     ...sentence('First difference', differenceWords(alignment, first), width),
     ...show(rowsAround(alignment, first)),
   );
-  if (substance !== undefined && isOnlyWhen(first)) {
+  if (substance !== undefined && isTimingOnly(first)) {
     lines.push(
       '',
-      ...sentence('First that is more than when', differenceWords(alignment, substance), width),
+      ...sentence(
+        'First difference other than timing',
+        differenceWords(alignment, substance),
+        width,
+      ),
     );
     if (!isOfOneEvent(first, substance)) lines.push(...show(rowsOf(alignment, substance)));
   }
@@ -73,14 +77,14 @@ function planLines({ a, b, plans }: Comparison, width: number): string[] {
 }
 
 function sortLines(changes: readonly PlanChange[], width: number): string[] {
-  const lines = changes.slice(0, MOST_CHANGES).flatMap(({ sort, what, a, b }) => {
+  const lines = changes.slice(0, MAX_CHANGES).flatMap(({ sort, what, a, b }) => {
     const name = sort === 'world' ? what : `${sort} ${what}`;
     const one = (mark: string, text: string): string[] =>
       fold(`${mark} ${name}: ${text}`, width - 2, 2).map((line) => painted(mark, `  ${line}`));
     return [...(a === undefined ? [] : one('-', a)), ...(b === undefined ? [] : one('+', b))];
   });
-  const more = changes.length - MOST_CHANGES;
-  if (more > 0) lines.push(pc.dim(`    ... and ${more} more of this sort`));
+  const more = changes.length - MAX_CHANGES;
+  if (more > 0) lines.push(pc.dim(`    ... and ${more} more`));
   return lines;
 }
 
@@ -94,8 +98,8 @@ function rowLines(
   const [ofA, ofB] = forms as [LineForm, LineForm];
   const lines = [`  ${ofA.header()}`];
   for (const { mark, record } of rows) {
-    const told = (mark === '+' ? ofB : ofA).rows(record);
-    lines.push(...told.map((line, i) => `${painted(mark, i === 0 ? mark : ' ')} ${line}`));
+    const formatted = (mark === '+' ? ofB : ofA).rows(record);
+    lines.push(...formatted.map((line, i) => `${painted(mark, i === 0 ? mark : ' ')} ${line}`));
   }
   return lines;
 }
@@ -105,32 +109,34 @@ function sentence(title: string, words: string, width: number): string[] {
   return [first.replace(`${title}:`, pc.bold(`${title}:`)), ...rest];
 }
 
-/** Is a difference nothing but another time or order? */
-function isOnlyWhen({ kind }: Difference): boolean {
+/** Returns true if a difference is only one of timing or order. */
+function isTimingOnly({ kind }: Difference): boolean {
   return kind === 'time' || kind === 'order';
 }
 
-/** Are two differences about one event, so that one picture shows both? */
+/**
+ * Returns true if two differences concern the same event, so that its rows are printed only once.
+ */
 function isOfOneEvent(one: Difference, other: Difference): boolean {
   return one.kind !== 'only' && other.kind !== 'only' && one.a === other.a && one.b === other.b;
 }
 
 function countWords({ same, moved, changed, onlyA, onlyB }: Counts): string {
   const parts = [
-    `${events(same)} the same`,
-    `${moved} at another time`,
-    `${changed} with other content`,
+    `${events(same)} identical`,
+    `${moved} at a different time`,
+    `${changed} with different content`,
     `${onlyA} only in A, ${onlyB} only in B`,
   ];
-  return `In all: ${parts.join(', ')}.`;
+  return `Total: ${parts.join(', ')}.`;
 }
 
 function operationLines({ operations }: Comparison, width: number): string[] {
   const { same, changed, first } = operations;
   if (first === undefined) {
-    return same === 0 ? [] : [`Clients: ${operationsText(same)} with the same answers.`];
+    return same === 0 ? [] : [`Clients: ${operationsText(same)} with identical results.`];
   }
-  const text = `Clients: ${operationsText(same)} the same, ${changed} not; the first of them:`;
+  const text = `Clients: ${operationsText(same)} identical, ${changed} different. The first difference:`;
   return [...fold(text, width), ...changeLines(first, width)];
 }
 
@@ -143,10 +149,10 @@ function changeLines({ client, number, a, b }: OperationChange, width: number): 
 }
 
 function operationText(line: HistoryLine | undefined): string {
-  if (line === undefined) return 'there is none';
+  if (line === undefined) return 'not called';
   const { input, output, status, event } = line;
   const asked = compact(input, VALUE_ROOM);
-  if (status === 'pending') return `${asked}: no answer`;
+  if (status === 'pending') return `${asked}: never returned`;
   if (status === 'failed') return `${asked}: known to have had no effect`;
   return `${asked}: ${compact(output, VALUE_ROOM)} (event ${event})`;
 }

@@ -3,8 +3,8 @@ import { seconds, spelled } from '../text/run.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 
 /**
- * What GitHub shows beside the files of a change: a line for each kind of failure, one for what was
- * not deterministic, and one for a sweep that proves nothing.
+ * Returns GitHub Actions annotations for a sweep: one per kind of failure, one for nondeterminism,
+ * and one if the sweep is vacuous.
  */
 export function annotations(summary: SweepSummary): string[] {
   const { scenario, groups, tooLow, probes, seeds, drift } = summary;
@@ -22,37 +22,31 @@ export function annotations(summary: SweepSummary): string[] {
   return [...failures, command('warning', `${scenario}: too little happened`, missing.join('\n'))];
 }
 
-/** GitHub shows so many annotations of a level for each step of a job, and drops the others. */
-const MOST_SHOWN = 10;
+/** GitHub shows only this many annotations per level and job step, and drops the rest. */
+const MAX_ANNOTATIONS = 10;
 
-/** Hands annotations on as they come; of those that would be dropped, the last one tells. */
+/** Keeps annotations within GitHub's limit. The last slot reports how many were omitted. */
 export class ShownAnnotations {
   private readonly levels = new Map<string, { shown: number; held: string[] }>();
 
-  /** Those that can be shown at once. */
+  /** Returns the annotations that can be printed now, and holds back the rest. */
   take(lines: readonly string[]): string[] {
     return lines.filter((line) => {
       const level = /^::(\w+)/.exec(line)?.[1] ?? '';
       const seen = this.levels.get(level) ?? { shown: 0, held: [] };
       this.levels.set(level, seen);
-      if (++seen.shown < MOST_SHOWN) return true;
+      if (++seen.shown < MAX_ANNOTATIONS) return true;
       seen.held.push(line);
       return false;
     });
   }
 
-  /** What is left to show when there are no more. */
+  /** Returns the final annotation of each level. Call it after the last {@link take}. */
   rest(): string[] {
     return [...this.levels].flatMap(([level, { held }]) =>
       held.length <= 1
         ? held
-        : [
-            command(
-              level,
-              `${held.length} more`,
-              'They are in the summary of this job and in its log.',
-            ),
-          ],
+        : [command(level, `${held.length} more`, "See this job's summary or log for the rest.")],
     );
   }
 }
@@ -61,7 +55,7 @@ function title({ scenario, seed, check, verdict }: RunResult): string {
   return `${scenario} seed ${seed}: ${check ?? verdict}`;
 }
 
-/** A command of a workflow; what separates its parts is escaped. */
+/** Formats a workflow command, escaping the characters that delimit its parts. */
 function command(level: string, title: string, message: string): string {
   const data = (text: string): string =>
     text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
@@ -70,7 +64,7 @@ function command(level: string, title: string, message: string): string {
   return `::${level} title=${property(title)}::${data(message)}`;
 }
 
-/** The summary of a job, in Markdown. */
+/** Formats sweeps as a Markdown job summary. */
 export function markdown(sweeps: readonly SweepSummary[]): string {
   const rows = sweeps.map((summary) => {
     const { scenario, verdict, seeds, failures, simMs, wallMs, digest } = summary;
@@ -94,12 +88,12 @@ export function markdown(sweeps: readonly SweepSummary[]): string {
   ].join('\n');
 }
 
-/** What would end a cell, or begin markup, is escaped. */
+/** Escapes text for a Markdown table cell. */
 function cell(text: string): string {
   return text.replace(/[\\|`*_<>[\]]/g, (mark) => `\\${mark}`).replaceAll('\n', ' ');
 }
 
-/** A fence is longer than any in the text. */
+/** Wraps text in a code fence that is longer than any run of backticks in it. */
 function fenced(text: string): string {
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = '`'.repeat(longest + 1);

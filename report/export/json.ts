@@ -1,10 +1,10 @@
-/** JSON of anything that a message can carry: a bigint, which JSON lacks, is written as `"5n"`. */
+/** Like `JSON.stringify`, but writes a bigint as a string such as `"5n"`. */
 export function toJson(value: unknown, indent?: number): string {
   try {
-    // Many times faster than with a function that is asked about each field.
+    // Try without a replacer first, which is many times faster.
     return JSON.stringify(value, undefined, indent);
   } catch {
-    // It has a bigint; or there is no JSON of it, which is thrown again.
+    // The value probably contains a bigint. Any other error is thrown again below.
   }
   return JSON.stringify(
     value,

@@ -2,13 +2,13 @@ import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 import { attributes, escaped } from './xml.ts';
 
-/** A seed, as JUnit's format has test cases. */
+/** One seed as a JUnit test case. */
 export interface JunitCase {
   readonly seed: string;
   readonly wallMs: number;
-  /** What went wrong. */
+  /** Set if the seed did not end as expected. */
   readonly failure?: {
-    /** A crash is an error, all else is a failure. */
+    /** A crash is reported as an error, and anything else as a failure. */
     readonly kind: 'failure' | 'error';
     readonly type: string;
     readonly message: string;
@@ -21,7 +21,7 @@ export function junitCase(result: RunResult): JunitCase {
   if (isAsExpected(result)) return { seed, wallMs };
   const lines = story.map(({ timeUs, who, text }) => `${timeUs / 1000} ms  ${who}  ${text}`);
   const wanted = expected === 'pass' ? [] : [`expected: ${expected}`];
-  const message = reason === '' ? `${verdict}, unexpected` : reason;
+  const message = reason === '' ? `unexpected ${verdict}` : reason;
   return {
     seed,
     wallMs,
@@ -29,15 +29,15 @@ export function junitCase(result: RunResult): JunitCase {
       kind: verdict === 'crash' ? 'error' : 'failure',
       type: check ?? verdict,
       message,
-      // GitLab shows the text alone.
+      // Repeat the message in the text, because GitLab shows only the text.
       text: [message, ...wanted, ...lines, repro].join('\n'),
     },
   };
 }
 
 /**
- * A sweep as a test suite of JUnit's format, which most services that run tests read: a seed is a
- * test case. A sweep in which too little happened fails as a case of its own.
+ * Formats a sweep as a JUnit test suite with one test case per seed. A vacuous or nondeterministic
+ * sweep gets an extra failing test case.
  */
 export function junitSuite(
   { scenario, tooLow, probes, drift }: SweepSummary,
@@ -46,7 +46,9 @@ export function junitSuite(
   const never = probes.filter(({ status }) => status === 'never');
   const missing = [
     ...tooLow.map((text) => `too little happened: ${text}`),
-    ...never.map(({ name, within }) => `"${name}" never, expected within ${within} seeds`),
+    ...never.map(
+      ({ name, within }) => `probe "${name}" was never reached; expected within ${within} seeds`,
+    ),
     ...(drift === undefined ? [] : [drift]),
   ];
   const cases = missing.length === 0 ? seeds : [...seeds, wholeCase(missing)];
@@ -64,7 +66,7 @@ export function junitSuite(
   return `  <testsuite${attributes(suite)}>\n${rows.join('')}  </testsuite>\n`;
 }
 
-/** The file: all suites. */
+/** Wraps formatted test suites in a JUnit XML document. */
 export function junitFile(suites: readonly string[]): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suites.join('')}</testsuites>\n`;
 }

@@ -2,24 +2,24 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { messageOf } from '../trace/messages.ts';
 import type { Place, TraceEvent } from './trace-event.ts';
 
-/** A message under way. */
+/** A message in flight. */
 interface MessageSpan {
   readonly id: string;
   readonly label: string;
   readonly from: Place;
   readonly args: { readonly from: string; readonly to: string; readonly n: number };
-  /** How many of it are under way: two of one that was duplicated. */
+  /** Number of copies in flight, which is 2 if the message was duplicated. */
   copies: number;
   readonly fates: string[];
   readonly mishaps: { readonly name: string; readonly ts: number }[];
 }
 
-/** What may befall a message on its way. */
+/** The record kinds that describe something happening to a message in flight. */
 const MISHAPS: ReadonlySet<TraceRecord['kind']> = new Set(['held', 'corrupted', 'duplicated']);
 
 /**
- * The messages of a trace as spans, from their sending to their end, which says what became of
- * them; and as arrows, from the event that sent them to the one that they reach.
+ * Converts the messages of a trace to Perfetto events. Each message becomes a span from its sending
+ * to its arrival or loss, and an arrow from the sending event to the receiving one.
  */
 export class MessageSpans {
   private readonly flying = new Map<string, MessageSpan>();
@@ -34,7 +34,7 @@ export class MessageSpans {
     this.flying.set(messageOf(note) ?? '', flight);
   }
 
-  /** An event and its notes have been told: what came of the messages that they speak of. */
+  /** Updates the messages that an event and its notes refer to, and yields the spans that ended. */
   *settle(
     event: TraceRecord | undefined,
     notes: readonly TraceRecord[],
@@ -50,7 +50,7 @@ export class MessageSpans {
       if (kind === 'duplicated') flight.copies = 2;
       if (MISHAPS.has(kind)) flight.mishaps.push({ name: kind, ts: at.ts });
       if (key === arrives && (kind === 'held' || kind === 'lost')) isOver = true;
-      // Of one that is lost as it is sent, no copy sets out.
+      // If a message is lost as it is sent, all of its copies are lost.
       if (kind === 'lost') yield* this.lands(key, flight, 'lost', at, key !== arrives);
     }
     if (arrives === undefined || isOver) return;
@@ -61,12 +61,12 @@ export class MessageSpans {
     yield* this.lands(arrives, flight, isLate ? 'late' : 'arrived', at, false);
   }
 
-  /** The trace ends: what is under way still is. */
+  /** Ends the spans of the messages that are still in flight when the trace ends. */
   *end(endUs: number): Generator<TraceEvent, undefined> {
     for (const [key, flight] of [...this.flying]) {
       const isHeld = flight.mishaps.at(-1)?.name === 'held';
       const place = { pid: flight.from.pid, ts: endUs };
-      yield* this.lands(key, flight, isHeld ? 'held' : 'under way', place, true);
+      yield* this.lands(key, flight, isHeld ? 'held' : 'in flight', place, true);
     }
   }
 
@@ -76,7 +76,7 @@ export class MessageSpans {
     yield { ...arrow, ph: 'f', bp: 'e', pid: to.pid, ts: to.ts };
   }
 
-  /** One copy, or all, have come to their end; with the last one the span ends. */
+  /** Records the end of one copy, or of all if `isLast`. Yields the span after the last copy. */
   private *lands(
     key: string,
     flight: MessageSpan,

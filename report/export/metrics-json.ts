@@ -7,7 +7,7 @@ import {
 } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 
-/** A measure with its percentiles, so that a reader needs no histogram of its own. */
+/** A histogram together with its percentiles, so that readers need not compute them. */
 export interface MeasureFigures extends Omit<MeasureRow, 'histogram'>, HistogramData {
   readonly p50: number;
   readonly p90: number;
@@ -15,7 +15,7 @@ export interface MeasureFigures extends Omit<MeasureRow, 'histogram'>, Histogram
   readonly p999: number;
 }
 
-/** `metrics.json`, and what `--metrics --json` prints. */
+/** The content of `metrics.json`, which `--metrics --json` also prints. */
 export interface MetricsFile {
   readonly format: 1;
   readonly kind: 'metrics';
@@ -27,7 +27,7 @@ export interface MetricsFile {
   readonly measures: readonly MeasureFigures[];
 }
 
-/** The figures of a run, for other tools. */
+/** Converts a run's metrics to the exported format. */
 export function metricsFile(
   { counters, measures }: MetricsData,
   { scenario, seed, digest, simMs }: RunResult,

@@ -11,20 +11,20 @@ import { MessageSpans } from './message-spans.ts';
 import { instants, nodesOf, type EventGroup } from '../trace/event-groups.ts';
 import type { Place, TraceEvent } from './trace-event.ts';
 
-/** The process of what concerns no single node: faults, and events of the world. */
+/** The process ID for faults and other events that belong to no node. */
 const WORLD = 1;
-/** Every node is a process with one thread. */
+/** Each node is exported as a process with this single thread. */
 const THREAD = 1;
 
 const VALUE_ROOM = 60;
 
 /**
- * Parts of a microsecond, about a nanosecond each: a power of two, so that viewers find no overlap
- * where a start and a length, which are floating-point numbers to them, add up to the next start.
+ * Number of subdivisions of a microsecond. A power of two keeps floating-point sums exact, so that
+ * viewers do not see adjacent slices as overlapping.
  */
 const PARTS = 1024;
 
-/** What {@link perfettoJson} is made of. */
+/** The input of {@link perfettoJson}. */
 export interface RecordedRun {
   readonly trace: Trace;
   readonly history: readonly HistoryLine[];
@@ -32,9 +32,9 @@ export interface RecordedRun {
 }
 
 /**
- * A run in the JSON trace event format, which Perfetto (ui.perfetto.dev) and chrome://tracing open:
- * a process a node with its events as slices, messages as spans and as arrows between slices,
- * client operations, faults and downtime as spans, shown state as counters and instants.
+ * Exports a run in the JSON trace event format of Perfetto (ui.perfetto.dev) and chrome://tracing.
+ * Each node is a process whose events are slices. Messages are spans and arrows. Client operations,
+ * faults and downtime are spans, and node state is shown as counters and instants.
  */
 export function* perfettoJson(run: RecordedRun): Generator<string, undefined> {
   const { scenario, seed, digest } = run.result;
@@ -48,7 +48,7 @@ export function* perfettoJson(run: RecordedRun): Generator<string, undefined> {
   yield '\n]}\n';
 }
 
-/** The events of the format, one by one. */
+/** Yields the trace events of a run. */
 export function* traceEvents({ trace, history }: RecordedRun): Generator<TraceEvent, undefined> {
   const nodes = new Set([...nodesOf(trace), ...history.map(({ client }) => client)]);
   const places = new Map([...nodes].toSorted(byName).map((node, i) => [node, i + 2]));
@@ -94,11 +94,11 @@ function* operations(
   }
 }
 
-/** Goes through a trace, moment by moment. */
+/** Converts a trace to trace events, one instant at a time. */
 class RunWriter {
   private readonly places: ReadonlyMap<string, number>;
   private readonly messages: MessageSpans;
-  /** By node: since when it is down or paused, in µs. */
+  /** The current outage of each node that is down or paused. */
   private readonly outages = new Map<string, { name: string; id: string; sinceUs: number }>();
   private outageCount = 0;
 
@@ -108,8 +108,8 @@ class RunWriter {
   }
 
   /**
-   * The events that a node has at one moment share its microsecond: they follow each other, and
-   * none covers another.
+   * Converts the events of one instant. A node's simultaneous events split the microsecond evenly,
+   * so that their slices do not overlap.
    */
   *instant(groups: readonly EventGroup[]): Generator<TraceEvent, undefined> {
     const counts = new Map<number, number>();
@@ -133,7 +133,7 @@ class RunWriter {
     }
   }
 
-  /** What lasts until the end of the trace. */
+  /** Ends the spans that are still open when the trace ends. */
   *end(endUs: number): Generator<TraceEvent, undefined> {
     yield* this.messages.end(endUs);
     for (const node of [...this.outages.keys()]) yield* this.outageEnds(node, endUs);

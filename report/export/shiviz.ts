@@ -7,22 +7,26 @@ import { wordsOf } from '../trace/words.ts';
 import { SHIVIZ_REGEXP } from './shiviz-regexp.ts';
 import { eventGroups, isEvent, nodesOf, type EventGroup } from '../trace/event-groups.ts';
 
-/** Longest text of an event, in columns. */
+/** Maximum length of an event's description, in columns. */
 const TEXT = 160;
 
-/** What is done to a node, and not by it, has a line of its own. */
-const DONE_TO: ReadonlySet<TraceRecord['kind']> = new Set(['crash', 'restart', 'pause', 'resume']);
+/** Things that happen to a node from outside. Each gets its own line on that node. */
+const EXTERNAL_KINDS: ReadonlySet<TraceRecord['kind']> = new Set([
+  'crash',
+  'restart',
+  'pause',
+  'resume',
+]);
 
-/** A vector clock (Fidge 1988, Mattern 1989): how many lines of each node came before. */
+/** A vector clock (Fidge 1988, Mattern 1989): the number of preceding lines of each node. */
 type Clock = Uint32Array;
 
 /**
- * A trace as ShiViz reads it: every event of a node with its vector clock. One event happened
- * before another if it is earlier on the same node, if it sent the message that the other one
- * receives or scheduled it, or by a chain of these.
+ * Exports a trace for ShiViz, with a vector clock for every event. An event happens before another
+ * if it is earlier on the same node, sent its message or scheduled it, or by a chain of these.
  */
 export function* shivizText(trace: Trace): Generator<string, undefined> {
-  // The second line would separate several runs.
+  // The second line is ShiViz's delimiter between runs. It is empty, because there is one run.
   yield `${SHIVIZ_REGEXP}\n\n`;
   const clocks = new VectorClocks(trace);
   for (const group of eventGroups(trace)) yield* linesOf(group, clocks);
@@ -32,12 +36,12 @@ function* linesOf(group: EventGroup, clocks: VectorClocks): Generator<string, un
   const { event, notes } = group;
   clocks.begin(event);
   if (event?.node !== undefined) {
-    const own = notes.filter(({ kind }) => !DONE_TO.has(kind));
+    const own = notes.filter(({ kind }) => !EXTERNAL_KINDS.has(kind));
     yield line(event, event.node, [event, ...own], clocks);
   }
   for (const note of notes) {
     if (note.kind === 'send') clocks.sends(note);
-    if (!DONE_TO.has(note.kind) || note.node === undefined) continue;
+    if (!EXTERNAL_KINDS.has(note.kind) || note.node === undefined) continue;
     clocks.reaches(note.node);
     yield line(note, note.node, [note], clocks);
   }
@@ -48,32 +52,32 @@ function* linesOf(group: EventGroup, clocks: VectorClocks): Generator<string, un
 function line(
   at: TraceRecord,
   node: string,
-  told: readonly TraceRecord[],
+  records: readonly TraceRecord[],
   clocks: VectorClocks,
 ): string {
-  const words = clean(told.map((record) => wordsOf(record)).join('; '));
+  const words = clean(records.map((record) => wordsOf(record)).join('; '));
   const text = `${milliseconds(at.timeUs)} #${at.event} ${cut(words, TEXT)}`;
   return `${text}\n${hostName(node)} ${clocks.toJson(node)}\n`;
 }
 
-/** ShiViz ends a host's name at white space. */
+/** Escapes whitespace in a node's name, because ShiViz ends a host name there. */
 export function hostName(node: string): string {
   return node.replace(/[\s%]/gu, (odd) => `%${odd.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** The clocks of all nodes as a trace goes on, and of what is still to have an effect. */
+/** Tracks the vector clocks of nodes, in-flight messages and scheduled events along a trace. */
 class VectorClocks {
   private readonly places: ReadonlyMap<string, number>;
   private readonly hosts: readonly string[];
-  /** By node: that of its last line. */
+  /** The clock of each node's last line. */
   private readonly own = new Map<string, Clock>();
-  /** Of the running event. */
+  /** The clock of the current event. */
   private present: Clock;
-  /** By message under way: what its sender knew. */
+  /** The sender's clock for each message in flight. */
   private readonly sent = new Map<string, Clock>();
-  /** By event, while others are still to come that it has scheduled: its clock. */
+  /** The clock of each event that has scheduled events that are still to come. */
   private readonly causes = new Map<number, Clock>();
-  /** By event: how many others it has scheduled. */
+  /** For each event, the number of events that it scheduled that are still to come. */
   private readonly effects: Uint32Array;
 
   constructor(trace: Trace) {
@@ -87,21 +91,21 @@ class VectorClocks {
     }
   }
 
-  /** An event begins, on a node or of the world; undefined = the set-up. */
+  /** Starts an event and merges the clocks of its causes. Undefined stands for the setup. */
   begin(event: TraceRecord | undefined): void {
     this.present = new Uint32Array(this.hosts.length);
     if (event === undefined) return;
-    learn(this.present, this.takeCause(event.cause));
+    mergeClock(this.present, this.takeCause(event.cause));
     const message = messageOf(event);
-    if (message !== undefined) learn(this.present, this.sent.get(message));
+    if (message !== undefined) mergeClock(this.present, this.sent.get(message));
     if (event.node !== undefined) this.present = this.reaches(event.node);
     if ((this.effects[event.event] ?? 0) > 0) this.causes.set(event.event, this.present);
   }
 
-  /** What goes on now reaches a node: one more line of it. */
+  /** Merges the current clock into a node's clock and increments the node's own entry. */
   reaches(node: string): Clock {
     const clock = this.present.slice();
-    learn(clock, this.own.get(node));
+    mergeClock(clock, this.own.get(node));
     const place = this.places.get(node) as number;
     clock[place] = (clock[place] as number) + 1;
     this.own.set(node, clock);
@@ -112,12 +116,12 @@ class VectorClocks {
     this.sent.set(messageOf(note) ?? '', this.present);
   }
 
-  /** A copy that is still to come finds the same in the event that sent it. */
+  /** Forgets a delivered message. A later duplicate gets the same clock from its cause. */
   arrived(event: TraceRecord): void {
     this.sent.delete(messageOf(event) ?? '');
   }
 
-  /** Of the last line of a node. */
+  /** Returns the clock of a node's last line as JSON. */
   toJson(node: string): string {
     const clock = this.own.get(node) as Clock;
     const known: string[] = [];
@@ -127,7 +131,7 @@ class VectorClocks {
     return `{${known.join(',')}}`;
   }
 
-  /** The clock of the event that scheduled this one; let go of with the last effect. */
+  /** Returns the clock of a causing event, and frees it after its last effect. */
   private takeCause(cause: number): Clock | undefined {
     const clock = this.causes.get(cause);
     this.effects[cause] = (this.effects[cause] as number) - 1;
@@ -136,7 +140,7 @@ class VectorClocks {
   }
 }
 
-function learn(clock: Clock, other: Clock | undefined): void {
+function mergeClock(clock: Clock, other: Clock | undefined): void {
   other?.forEach((count, i) => {
     if (count > (clock[i] as number)) clock[i] = count;
   });

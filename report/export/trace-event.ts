@@ -1,7 +1,7 @@
 /**
- * One event of the JSON trace event format, as far as we write it: `X` a slice, `b`, `n` and `e`
- * begin, middle and end of a span, `s` and `f` the ends of an arrow between slices, `i` an instant,
- * `C` a counter, `M` a name. Times are in µs, and may have decimals.
+ * The subset of the JSON trace event format that Faultlab writes. `ph` is `X` for a slice, `b`, `n`
+ * or `e` for the start, middle or end of a span, `s` or `f` for the ends of an arrow, `i` for an
+ * instant, `C` for a counter and `M` for a name. Times are in µs and may be fractional.
  */
 export interface TraceEvent {
   readonly ph: 'X' | 'b' | 'n' | 'e' | 's' | 'f' | 'i' | 'C' | 'M';
@@ -10,17 +10,17 @@ export interface TraceEvent {
   readonly pid: number;
   readonly tid: number;
   readonly cat?: string;
-  /** Of spans and arrows: which of their category. */
+  /** Identifies a span or an arrow within its category. */
   readonly id?: string;
   readonly dur?: number;
-  /** Scope of an instant: its thread. */
+  /** The scope of an instant, which is always its thread. */
   readonly s?: 't';
-  /** An arrow ends at the slice around it. */
+  /** Binds the end of an arrow to the enclosing slice. */
   readonly bp?: 'e';
   readonly args?: Readonly<Record<string, unknown>>;
 }
 
-/** Where a slice begins. */
+/** The process and start time of a slice. */
 export interface Place {
   readonly pid: number;
   readonly ts: number;

@@ -1,10 +1,10 @@
 import type { Figure, FigureCurve, FigurePoint } from '../../harness/define/figure.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 
-/** Runs that a figure needs with the same settings. */
+/** A group of a figure's runs that share the same parameters. */
 export interface FigureRuns {
   readonly curve: FigureCurve;
-  /** Absent: they are for all points of the curve. */
+  /** The point that the runs measure. Unset if they provide all points of the curve. */
   readonly point?: FigurePoint;
   readonly params: JsonObject;
 }
@@ -20,28 +20,31 @@ export function runsOf({ vary, curves }: Figure): FigureRuns[] {
   });
 }
 
-/** A point as it was measured, beside what the paper has. */
+/** A measured point together with the paper's value. */
 export interface MeasuredPoint {
   readonly x: number;
   readonly measured: number;
-  /** With 95 % certainty it lies between these. */
+  /** The 95% confidence interval. */
   readonly between: readonly [number, number];
   readonly expected: number;
-  /** From the paper's value, as a fraction of it. */
+  /** The deviation from the paper's value, as a fraction of that value. */
   readonly deviation: number;
 }
 
 export interface MeasuredCurve {
   readonly curve: string;
-  /** How far points may lie below and above. */
+  /** The allowed deviation below and above the paper's values, as fractions. */
   readonly tolerance: readonly [below: number, above: number];
   readonly points: readonly MeasuredPoint[];
-  /** The greatest deviation of a point that is judged; undefined if none is. */
+  /** The largest deviation among the checked points, or undefined if no point is checked. */
   readonly worst: number | undefined;
   readonly isWithin: boolean;
 }
 
-/** @param samples what the runs measured, in the order of {@link runsOf} */
+/**
+ * Computes the curves of a figure and compares them with the paper.
+ * @param samples the measured values of each group of runs, in the order of {@link runsOf}
+ */
 export function measuredCurves(
   figure: Figure,
   samples: readonly (readonly number[])[],
@@ -55,7 +58,7 @@ export function measuredCurves(
       const [measured, between] =
         figure.vary === undefined ? quantile(samples[at]!, point[0]) : mean(samples[at]!);
       const [x, expected] = point;
-      // Of nothing there is no share, but nothing is what was expected.
+      // Test for equality first, so that measuring 0 where the paper has 0 does not divide by zero.
       const deviation = measured === expected ? 0 : measured / expected - 1;
       return { x, measured, between, expected, deviation };
     });
@@ -71,7 +74,7 @@ export function measuredCurves(
 
 type Estimate = readonly [value: number, between: readonly [number, number]];
 
-/** Student's t for 95 %, by the number of samples; beyond them it is nearly that of the normal. */
+/** Student's t for 95% confidence, by sample count. Larger samples use the normal distribution. */
 const T = [Infinity, Infinity, 12.7, 4.3, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26];
 const NORMAL = 1.96;
 
@@ -80,11 +83,11 @@ function mean(samples: readonly number[]): Estimate {
   const value = samples.reduce((sum, sample) => sum + sample, 0) / count;
   const squares = samples.reduce((sum, sample) => sum + (sample - value) * (sample - value), 0);
   const off = (T[count] ?? NORMAL) * Math.sqrt(squares / Math.max(1, count - 1) / count);
-  // One sample says nothing of how far it may be off.
+  // A single sample gives no confidence interval.
   return [value, count < 2 ? [-Infinity, Infinity] : [value - off, value + off]];
 }
 
-/** The value below which so many % lie; how far it may be off is a matter of ranks. */
+/** Estimates a percentile, with a confidence interval based on ranks. */
 function quantile(samples: readonly number[], percent: number): Estimate {
   const sorted = samples.toSorted((a, b) => a - b);
   const count = sorted.length;

@@ -4,10 +4,10 @@ import type { MeasuredCurve } from './measured.ts';
 import { figureSvg } from './svg.ts';
 import { percent, short, signed } from './text.ts';
 
-/** The figure and all its points, as one page that needs nothing beside itself. */
+/** Renders a figure and its points as a self-contained HTML page. */
 export function figurePage(figure: Figure, curves: readonly MeasuredCurve[]): string {
   const body = html`<h1>${figure.title}</h1>
-    <p class="dim">Beside ${figure.source}</p>
+    <p class="dim">Compared with ${figure.source}</p>
     <figure>${new Markup(figureSvg(figure, curves))}</figure>
     ${curves.map((curve) => table(figure, curve))}`;
   return htmlDocument(`Faultlab: ${figure.title}`, body);
@@ -20,7 +20,7 @@ function table(
   const most = tolerance.map(percent);
   const verdict =
     worst === undefined
-      ? html`<span class="dim">not judged</span>`
+      ? html`<span class="dim">not checked</span>`
       : html`<span class="${isWithin ? 'good' : 'bad'}">
           ${isWithin ? 'within' : 'outside'} -${most[0]} to +${most[1]}
         </span>`;

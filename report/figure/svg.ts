@@ -3,21 +3,21 @@ import type { MeasuredCurve } from './measured.ts';
 
 const [WIDTH, HEIGHT] = [720, 440];
 const PLOT = { left: 64, right: 520, top: 40, bottom: 390 };
-/** Colours that differ in lightness, too (Okabe and Ito). */
+/** The Okabe-Ito palette, whose colours also differ in lightness. */
 const COLOURS = ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#56b4e9', '#e69f00', '#000000'];
 
-/** Round steps, about five of them, from 0 to at least `most`. */
-function ticks(most: number): number[] {
+/** Returns about five round axis ticks, from 0 to at least `max`. */
+function ticks(max: number): number[] {
   let step = 1;
-  for (let i = 0; most / step > 6; i++) step *= [2, 2.5, 2][i % 3]!;
-  for (let i = 0; most / step < 2.5; i++) step /= [2, 2.5, 2][i % 3]!;
-  return Array.from({ length: Math.ceil(most / step) + 1 }, (_, i) => i * step);
+  for (let i = 0; max / step > 6; i++) step *= [2, 2.5, 2][i % 3]!;
+  for (let i = 0; max / step < 2.5; i++) step /= [2, 2.5, 2][i % 3]!;
+  return Array.from({ length: Math.ceil(max / step) + 1 }, (_, i) => i * step);
 }
 
 const escaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
 
-/** The figure as a picture: what was measured as lines, what the paper has as rings. */
+/** Renders a figure as SVG, with the measurements as lines and the paper's values as rings. */
 export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): string {
   const points = curves.flatMap((curve) => curve.points);
   const xs = ticks(Math.max(...points.map(({ x }) => x)));

@@ -2,7 +2,7 @@ import pc from 'picocolors';
 import type { Figure } from '../../harness/define/figure.ts';
 import type { MeasuredCurve, MeasuredPoint } from './measured.ts';
 
-/** A value with three digits that mean something. */
+/** Formats a value with at least three significant digits. */
 export function short(value: number): string {
   return Math.abs(value) >= 100 ? value.toFixed(0) : value.toPrecision(3);
 }
@@ -11,7 +11,7 @@ export function percent(fraction: number): string {
   return `${(100 * fraction).toFixed(1)} %`;
 }
 
-/** Beside a value of 0 in the paper any other is off without measure. */
+/** Formats a deviation as a signed percentage. It is infinite if the paper's value is 0. */
 export function signed(fraction: number): string {
   if (Math.abs(fraction) === Infinity) return 'not 0';
   return `${fraction < 0 ? '-' : '+'}${percent(Math.abs(fraction))}`;
@@ -29,13 +29,13 @@ function row({ x, measured, between, expected, deviation }: MeasuredPoint): stri
   ].join('');
 }
 
-/** One line a curve, whether it is as in the paper. */
+/** Formats one line that says whether a curve matches the paper. */
 export function verdictOf({ curve, worst, tolerance, isWithin }: MeasuredCurve): string {
-  if (worst === undefined) return `${curve.padEnd(24)} not judged`;
+  if (worst === undefined) return `${curve.padEnd(24)} not checked`;
   const verdict = isWithin ? pc.green('within') : pc.red('outside');
   const [below, above] = tolerance.map(percent);
   const range = below === above ? above : `-${below} to +${above}`;
-  return `${curve.padEnd(24)} ${signed(worst).padStart(9)} at most, ${verdict} ${range}`;
+  return `${curve.padEnd(24)} worst deviation ${signed(worst).padStart(9)}, ${verdict} ${range}`;
 }
 
 /** Formats the overall verdict, one line per curve and, optionally, a table of each curve's points. */
@@ -64,7 +64,7 @@ export function figureText(
   return [...summary, '', pc.dim(`${axes.y}, by ${axes.x}`), ...tables].join('\n');
 }
 
-/** A table with a row a point. */
+/** Formats the curves as CSV with one row per point. */
 export function figureCsv(curves: readonly MeasuredCurve[]): string {
   const rows = curves.flatMap(({ curve, points }) =>
     points.map(({ x, measured, between, expected, deviation }) =>

@@ -2,76 +2,82 @@ import type { CourseCatch } from '../../harness/define/pack.ts';
 import { ExitCode } from '../exit-code.ts';
 import { median } from '../sweep/summary.ts';
 
-/** A way to the first seed of a range that kills a specimen. */
+/** The result of searching one range of seeds for a seed that catches a bug. */
 export interface Hunt {
-  /** Seeds that were run; undefined = none of the range killed it. */
+  /**
+   * Number of seeds up to the first failure, or undefined if no seed in the range caught the bug.
+   */
   readonly seeds: number | undefined;
-  /** Real time, in ms, whether or not one did. */
+  /** Wall-clock time of the search, in ms. */
   readonly wallMs: number;
-  /** Who killed it. */
+  /** Name of the check that caught the bug. */
   readonly check?: string | undefined;
-  /** Seeds at which the unchanged code fails, too: they kill nothing. */
+  /** Number of seeds at which the correct code fails too. They do not count as catching the bug. */
   readonly falseAlarms: number;
 }
 
-/** Of several ranges the middle one and the slowest. */
+/** The median and the worst value over several seed ranges. */
 export interface Spread {
   readonly median: number;
   readonly worst: number;
 }
 
-/** A {@link Spread} in which null means that it takes more seeds than were tried. */
+/** A {@link Spread} of seed counts. Null means that more seeds are needed than were tried. */
 export interface SeedSpread {
   readonly median: number | null;
   readonly worst: number | null;
 }
 
-/** How a scenario kills a specimen. */
+/** Statistics on how quickly one scenario catches ("kills") one bug. */
 export interface Kill {
   readonly scenario: string;
-  /** May the checks look into the servers? null = the scenario has no such param. */
+  /**
+   * Whether checks could inspect the servers' state. Null if the scenario has no `view` parameter.
+   */
   readonly view: boolean | null;
   readonly seeds: SeedSpread;
-  /** Real time to the first failure, or to the end of a range that had none. */
+  /** Wall-clock time to the first failure, or to the end of a range without one. */
   readonly wallMs: Spread;
-  /** The check that was first most often; null = nobody found anything. */
+  /** The check that most often caught the bug, or null if none did. */
   readonly check: string | null;
-  /** All checks that were first in a range, the one that was so most often first. */
+  /** All checks that caught the bug in some range, the most frequent first. */
   readonly checks: readonly string[];
   readonly ranges: number;
-  /** In how many of these ranges it was killed. */
+  /** Number of ranges in which the bug was caught. */
   readonly found: number;
   readonly falseAlarms: number;
 }
 
-/** A pass of the official tests of a lab, one seed each, up to the first that kills. */
+/**
+ * One pass over a lab's official tests, with one seed each, up to the first that catches the bug.
+ */
 export interface OfficialPass {
-  /** The test that kills it; undefined = none does. */
+  /** The test that caught the bug, or undefined if none did. */
   readonly test?: string | undefined;
   readonly check?: string | undefined;
-  /** Tests that were run. */
+  /** Number of tests that were run. */
   readonly tests: number;
   readonly wallMs: number;
   readonly falseAlarms: number;
 }
 
-/** What the official tests alone would have found. */
+/** Statistics on how well the official tests alone catch one bug. */
 export interface OfficialKill {
   readonly killed: boolean;
-  /** The test that was first most often. */
+  /** The test that most often caught the bug. */
   readonly test: string | null;
   readonly check: string | null;
-  /** Median of the tests that were run until one killed, over the passes in which one did. */
+  /** Median number of tests run until the bug was caught, over the passes that caught it. */
   readonly seeds: number | null;
   readonly passes: number;
-  /** In how many of these passes one did. */
+  /** Number of passes that caught the bug. */
   readonly found: number;
-  /** Median of these passes, or of all if none of them found anything. */
+  /** Median wall-clock time of the passes that caught the bug, or of all passes if none did. */
   readonly wallMs: number;
   readonly falseAlarms: number;
 }
 
-/** A specimen: a line of `specimens matrix --json`. */
+/** The results for one bug. `bugs matrix --json` prints it as one line. */
 export interface MatrixRow {
   readonly format: 1;
   readonly specimen: string;
@@ -80,7 +86,7 @@ export interface MatrixRow {
   readonly killed: boolean;
   readonly kills: readonly Kill[];
   readonly official?: OfficialKill | undefined;
-  /** What the course's own suite came to, in Go, where that was measured. */
+  /** The result of the course's own Go test suite on this bug, if it was measured. */
   readonly course?: CourseCatch | undefined;
 }
 
@@ -116,12 +122,14 @@ export function officialKillOf(passes: readonly OfficialPass[]): OfficialKill {
   };
 }
 
-/** Is it killed at all, by whichever scenario? */
+/** Returns true if any scenario or official test caught the bug. */
 export function isKilled({ kills, official }: Pick<MatrixRow, 'kills' | 'official'>): boolean {
   return official?.killed === true || kills.some(({ found }) => found > 0);
 }
 
-/** What kills it soonest: fewest seeds in the median, and in the worst case among equals. */
+/**
+ * Returns the scenario result with the lowest median seed count. Ties go to the lowest worst case.
+ */
 export function soonest(kills: readonly Kill[]): Kill | undefined {
   const cost = ({ seeds }: Kill): readonly number[] => [
     seeds.median ?? Infinity,
@@ -135,30 +143,30 @@ export function soonest(kills: readonly Kill[]): Kill | undefined {
   })[0];
 }
 
-/** How many of so many. */
+/** The number of bugs caught out of a total. */
 export interface Share {
   readonly killed: number;
   readonly of: number;
 }
 
-/** What a matrix comes to: the last line of `specimens matrix --json`. */
+/** The summary of a matrix, which is the last line of `bugs matrix --json`. */
 export interface MatrixSummary {
   readonly format: 1;
   readonly specimens: number;
   readonly killed: number;
-  /** Ids of those that were not. */
+  /** IDs of the bugs that were missed. */
   readonly alive: readonly string[];
-  /** Over the specimens that were killed, by whatever kills each soonest. */
+  /** Seeds needed per caught bug, using the fastest scenario for each. */
   readonly seeds: SeedSpread;
   readonly wallMs: Spread;
-  /** With views withheld, of those that were tried so. */
+  /** The share of bugs caught by black-box checks alone, among those tried that way. */
   readonly outside: Share;
-  /** By the official tests alone; absent = not tried. */
+  /** The share of bugs caught by the official tests alone. Unset if they were not tried. */
   readonly official?: Share | undefined;
   readonly falseAlarms: number;
-  /** Who kills each soonest, and how many specimens. */
+  /** For each check, the number of bugs that it catches fastest. */
   readonly checks: readonly { readonly check: string; readonly specimens: number }[];
-  /** Real time of the whole, in ms. */
+  /** Total wall-clock time, in ms. */
   readonly elapsedMs: number;
   readonly isInterrupted: boolean;
   readonly exitCode: number;
@@ -183,7 +191,7 @@ export function summariseMatrix(
     specimens: rows.length,
     killed: rows.length - alive.length,
     alive,
-    // Of none there is nothing to say.
+    // If no bug was caught, both values are null.
     seeds: {
       median: seeds.length === 0 ? null : finite(median(seeds)),
       worst: finite(Math.max(...(seeds.length === 0 ? [Infinity] : seeds))),
@@ -218,7 +226,7 @@ function countsOf(checks: readonly string[]): MatrixSummary['checks'] {
   return mostOften(checks).map((check) => ({ check, specimens: count(check) }));
 }
 
-/** Each name once, the most frequent first, and among equals the one that was first. */
+/** Returns the distinct names, the most frequent first. Ties keep their original order. */
 export function mostOften(names: readonly (string | undefined)[]): string[] {
   const counts = new Map<string, number>();
   for (const name of names) {
@@ -227,7 +235,7 @@ export function mostOften(names: readonly (string | undefined)[]): string[] {
   return [...counts].toSorted(([, a], [, b]) => b - a).map(([name]) => name);
 }
 
-/** JSON has no infinity. */
+/** Converts Infinity to null, because JSON cannot represent it. */
 function finite(value: number): number | null {
   return value === Infinity ? null : value;
 }

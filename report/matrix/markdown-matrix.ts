@@ -1,28 +1,28 @@
 import type { Kill, MatrixRow, OfficialKill } from './kill-matrix.ts';
-import { figure } from './words.ts';
+import { seedCountText } from './words.ts';
 
 const HEADINGS = [
-  'specimen',
-  'what is wrong',
+  'bug',
+  'description',
   'scenario',
-  'shown: check',
+  'white-box check',
   'seeds',
   's',
-  'hidden: check',
+  'black-box check',
   'seeds',
   's',
   'official tests alone',
 ];
 
-/** The matrix as a table of Markdown; a row for each scenario of a specimen. */
-export function markdownMatrix(rows: readonly MatrixRow[], most: number): string {
-  const lines = rows.flatMap((row) => rowsOf(row, most));
+/** Formats the matrix as a Markdown table with one row per bug and scenario. */
+export function markdownMatrix(rows: readonly MatrixRow[], maxSeeds: number): string {
+  const lines = rows.flatMap((row) => rowsOf(row, maxSeeds));
   return [HEADINGS, HEADINGS.map(() => '---'), ...lines]
     .map((cells) => `| ${cells.map(escaped).join(' | ')} |`)
     .join('\n');
 }
 
-function rowsOf(row: MatrixRow, most: number): string[][] {
+function rowsOf(row: MatrixRow, maxSeeds: number): string[][] {
   const { specimen, title, kills, official, course } = row;
   const name = course?.caught === 0 ? `**${specimen}**` : specimen;
   const scenarios = [...new Set(kills.map(({ scenario }) => scenario))];
@@ -34,18 +34,21 @@ function rowsOf(row: MatrixRow, most: number): string[][] {
       name,
       i === 0 ? title : '',
       `\`${scenario}\``,
-      ...cellsOf(shown, most),
-      ...cellsOf(hidden, most),
+      ...cellsOf(shown, maxSeeds),
+      ...cellsOf(hidden, maxSeeds),
       i === 0 && official !== undefined ? officialCell(official) : '',
     ];
   });
 }
 
-/** Check, seeds and seconds: the median, and the worst in brackets if it is another. */
-function cellsOf(kill: Kill | undefined, most: number): string[] {
+/** Returns the cells for checks, seeds and seconds. A differing worst case follows in brackets. */
+function cellsOf(kill: Kill | undefined, maxSeeds: number): string[] {
   if (kill === undefined) return ['', '', ''];
   const { checks, seeds, wallMs, found, ranges } = kill;
-  const [middle, worst] = [figure(seeds.median, most), figure(seeds.worst, most)];
+  const [middle, worst] = [
+    seedCountText(seeds.median, maxSeeds),
+    seedCountText(seeds.worst, maxSeeds),
+  ];
   const share = found === ranges ? '' : `, ${found}/${ranges}`;
   const more = middle === worst && share === '' ? '' : ` (${worst}${share})`;
   const seconds = (ms: number): string => (ms / 1000).toFixed(2);

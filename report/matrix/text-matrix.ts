@@ -1,52 +1,52 @@
 import pc from 'picocolors';
 import { seconds, wrap } from '../text/run.ts';
 import type { Kill, MatrixRow, MatrixSummary, OfficialKill, Share } from './kill-matrix.ts';
-import { courseText, figure, officialText, viewText } from './words.ts';
+import { courseText, seedCountText, officialText, viewText } from './words.ts';
 
-/** Where there is less room, in columns, the name of a scenario stands on a line of its own. */
+/** Below this width in columns, each scenario's name is printed on its own line. */
 const WIDE = 110;
 
 const VIEW_WIDTH = 8;
 const FIGURES_WIDTH = 34;
 const GAP = '  ';
 
-/** Specimens as a table, a block each. */
+/** Formats the matrix for a terminal, with one block per bug. */
 export class MatrixTable {
   private readonly width: number;
-  private readonly most: number;
+  private readonly maxSeeds: number;
   private readonly nameWidth: number;
-  private isBegun = false;
+  private hasHeading = false;
 
   /**
-   * @param width room for a line, in columns
-   * @param most seeds that are tried in a range
-   * @param scenarios all that are to come
+   * @param width maximum line width, in columns
+   * @param maxSeeds maximum number of seeds per range
+   * @param scenarios all scenario names that will be printed, to size their column
    */
-  constructor(width: number, most: number, scenarios: readonly string[]) {
+  constructor(width: number, maxSeeds: number, scenarios: readonly string[]) {
     this.width = width;
-    this.most = most;
+    this.maxSeeds = maxSeeds;
     this.nameWidth = Math.max(0, ...scenarios.map((name) => name.length));
   }
 
   add(row: MatrixRow): string {
     const { specimen, title, killed, kills, official, course } = row;
-    const verdict = killed ? pc.green('killed') : pc.red('ALIVE');
+    const verdict = killed ? pc.green('caught') : pc.red('MISSED');
     const lines = [`${pc.bold(specimen.padEnd(5))} ${verdict}  ${title}`];
     for (const [i, kill] of kills.entries()) {
       lines.push(...this.killLines(kill, kills[i - 1]?.scenario === kill.scenario));
     }
-    if (official !== undefined) lines.push(...this.told(officialLine(official)));
-    if (course !== undefined) lines.push(...this.told(courseText(course)));
-    const heading = this.isBegun ? [] : this.heading();
-    this.isBegun = true;
+    if (official !== undefined) lines.push(...this.indented(officialLine(official)));
+    if (course !== undefined) lines.push(...this.indented(courseText(course)));
+    const heading = this.hasHeading ? [] : this.heading();
+    this.hasHeading = true;
     return [...heading, ...lines].join('\n');
   }
 
-  /** What stands below the last specimen. */
+  /** Formats the summary that follows the last bug. */
   end(summary: MatrixSummary): string {
     const lines = headline(summary).flatMap((text) => wrap(text, '', this.width));
     if (summary.isInterrupted) {
-      lines.push(pc.yellow('interrupted: these are the specimens that were done'));
+      lines.push(pc.yellow('Interrupted. These results cover only the bugs above.'));
     }
     return ['', ...lines].join('\n');
   }
@@ -55,7 +55,7 @@ export class MatrixTable {
     return this.width >= WIDE;
   }
 
-  /** What stands left of the figures, in columns. */
+  /** The width of everything left of the numbers, in columns. */
   private get margin(): number {
     return this.isWide ? 2 + this.nameWidth + GAP.length : 4;
   }
@@ -63,15 +63,16 @@ export class MatrixTable {
   private heading(): string[] {
     const names = ['seeds', 'worst', 's', 'worst', 'found'];
     const columns = `${'views'.padEnd(VIEW_WIDTH)}${cells(names)}${GAP}check`;
-    const title = 'seeds and real time to the first failure: median and worst of the ranges';
+    const title =
+      'Seeds and seconds until the first failure (median and worst over the seed ranges)';
     return [...wrap(title, '', this.width), pc.dim(' '.repeat(this.margin) + columns)];
   }
 
   private killLines(kill: Kill, isSameScenario: boolean): string[] {
     const { scenario, seeds, wallMs, found, ranges, checks, falseAlarms } = kill;
     const figures = cells([
-      figure(seeds.median, this.most),
-      figure(seeds.worst, this.most),
+      seedCountText(seeds.median, this.maxSeeds),
+      seedCountText(seeds.worst, this.maxSeeds),
       (wallMs.median / 1000).toFixed(2),
       (wallMs.worst / 1000).toFixed(2),
       `${found}/${ranges}`,
@@ -81,42 +82,43 @@ export class MatrixTable {
       : '    ';
     const begin = `${left}${viewText(kill.view).padEnd(VIEW_WIDTH)}${figures}${GAP}`;
     const alarms = falseAlarms === 0 ? '' : ` (false alarms: ${falseAlarms})`;
-    const said = `${checks.join(', ') || '-'}${alarms}`;
-    const [first = '', ...rest] = wrap(said, ' '.repeat(begin.length), this.width);
+    const checkNames = `${checks.join(', ') || '-'}${alarms}`;
+    const [first = '', ...rest] = wrap(checkNames, ' '.repeat(begin.length), this.width);
     const name = this.isWide || isSameScenario ? [] : [`  ${scenario}`];
     return [...name, begin + first.trimStart(), ...rest];
   }
 
-  private told(text: string): string[] {
+  private indented(text: string): string[] {
     return wrap(text, '    ', this.width).map((line, i) => (i === 0 ? line.slice(2) : line));
   }
 }
 
-/** Five figures, to the right of their columns. */
+/** Right-aligns the five numeric cells of a row. */
 function cells(texts: readonly string[]): string {
   const widths = [6, 6, 8, 8, FIGURES_WIDTH - 28];
   return texts.map((text, i) => text.padStart(widths[i] ?? 0)).join('');
 }
 
 function officialLine(official: OfficialKill): string {
-  return `the official tests: ${officialText(official)}`;
+  return `official tests: ${officialText(official)}`;
 }
 
-/** What the matrix comes to, a sentence each. */
+/** Returns the lines of the matrix's summary. */
 export function headline(summary: MatrixSummary): string[] {
   const { specimens, killed, alive, seeds, wallMs, outside, official, elapsedMs } = summary;
-  const worst = `the worst ${seeds.worst ?? 'more than was tried'}`;
+  const worst = `worst ${seeds.worst ?? 'more than were tried'}`;
   const inSeconds = [wallMs.median, wallMs.worst].map((ms) => (ms / 1000).toFixed(2));
-  const missed = alive.length === 0 ? '' : `; alive: ${alive.join(', ')}`;
-  const lines = [`${killed} of ${specimens} specimens killed${missed} (${seconds(elapsedMs)})`];
+  const missed = alive.length === 0 ? '' : `; missed: ${alive.join(', ')}`;
+  const lines = [`${killed} of ${specimens} bugs caught${missed} (${seconds(elapsedMs)})`];
   if (killed > 0) {
     lines.push(
-      `the median of them takes ${seeds.median ?? 'more than was tried'} seeds, ${worst}; ` +
-        `in real time ${inSeconds.join(' s, the worst ')} s`,
+      `seeds needed: median ${seeds.median ?? 'more than were tried'}, ${worst}; time ` +
+        `needed: median ${inSeconds.join(' s, worst ')} s`,
     );
   }
-  if (outside.of > 0) lines.push(`with views withheld: ${shareText(outside)}`);
-  if (official !== undefined) lines.push(`by the official tests alone: ${shareText(official)}`);
+  if (outside.of > 0) lines.push(`caught by black-box checks alone: ${shareText(outside)}`);
+  if (official !== undefined)
+    lines.push(`caught by the official tests alone: ${shareText(official)}`);
   lines.push(`false alarms: ${summary.falseAlarms}`);
   return lines;
 }

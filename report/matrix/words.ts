@@ -1,28 +1,29 @@
 import type { CourseCatch } from '../../harness/define/pack.ts';
 import type { OfficialKill } from './kill-matrix.ts';
 
-/** Seeds, where null means more than were tried. */
-export function figure(seeds: number | null, most: number): string {
-  return seeds === null ? `>${most}` : String(seeds);
+/** Formats a seed count. Null means that more than `maxSeeds` are needed. */
+export function seedCountText(seeds: number | null, maxSeeds: number): string {
+  return seeds === null ? `>${maxSeeds}` : String(seeds);
 }
 
-/** Are the servers looked into? `-` = the scenario does not ask. */
+/**
+ * Says whether the servers' state was visible to the checks, or `-` if the scenario has no choice.
+ */
 export function viewText(view: boolean | null): string {
   if (view === null) return '-';
   return view ? 'shown' : 'hidden';
 }
 
-/** `3/3, TestBackup3B in 12 tests, 0.41 s: agreement within 10 s`. */
+/** Summarizes how well the official tests catch a bug. */
 export function officialText(official: OfficialKill): string {
   const { killed, test, check, seeds, found, passes, wallMs } = official;
   const wall = `${(wallMs / 1000).toFixed(2)} s`;
   if (!killed) return `missed in ${passes} passes (${wall} each)`;
-  return `${found} of ${passes} passes, ${test} after ${seeds} tests, ${wall}: ${check}`;
+  return `caught in ${found} of ${passes} passes, by ${test} after ${seeds} tests, ${wall}: ${check}`;
 }
 
-/** What the course's own suite came to. */
+/** Summarizes how often the course's own Go test suite caught a bug. */
 export function courseText({ passes, caught, seconds }: CourseCatch): string {
-  const share = caught === 0 ? 'never' : caught === passes ? 'each time' : `${caught} time`;
   const after = seconds === undefined ? '' : `, after ${seconds} s`;
-  return `the course's suite in Go: ${share} in ${passes} passes of six minutes${after}`;
+  return `the course's Go tests: caught in ${caught} of ${passes} six-minute passes${after}`;
 }

@@ -1,7 +1,9 @@
 import { escaped } from '../export/xml.ts';
 import { STYLE } from './style.ts';
 
-/** Markup: made of texts by {@link html} only, so that what a run says is never taken for it. */
+/**
+ * Trusted HTML. Create it with {@link html}, so that text from a run is never treated as markup.
+ */
 export class Markup {
   readonly text: string;
 
@@ -12,7 +14,7 @@ export class Markup {
 
 type Part = Markup | string | number | undefined | readonly Part[];
 
-/** A template whose texts are escaped; markup stays as it is, nothing is left out for undefined. */
+/** A template tag that escapes strings, inserts {@link Markup} unchanged and omits undefined. */
 export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   return new Markup(strings.map((text, i) => text + markupOf(parts[i])).join(''));
 }
@@ -24,7 +26,7 @@ function markupOf(part: Part): string {
   return escaped(String(part));
 }
 
-/** A page that needs nothing beside itself, and runs no script. */
+/** Returns a self-contained HTML document that runs no scripts. */
 export function htmlDocument(title: string, body: Markup): string {
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   const page = html`<!doctype html>

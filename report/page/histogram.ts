@@ -4,7 +4,7 @@ import { html, type Markup } from './document.ts';
 const BARS = 24;
 const [WIDTH, HEIGHT] = [240, 60];
 
-/** How often which values of a figure were seen, as a chart with its least, median and largest. */
+/** Renders a histogram of a counter, captioned with its minimum, median and maximum. */
 export function histogram(name: string, distribution: Distribution): Markup {
   const values = distribution.sorted();
   const least = values[0]?.[0] ?? 0;
@@ -13,13 +13,13 @@ export function histogram(name: string, distribution: Distribution): Markup {
   const highest = Math.max(1, ...bars.map(({ count }) => count));
   const width = WIDTH / Math.max(1, bars.length);
   const median = distribution.median();
-  const told = `${name}: ${least} to ${largest}, median ${median}`;
+  const description = `${name}: ${least} to ${largest}, median ${median}`;
   return html`<figure>
     <svg
       viewBox="0 0 ${WIDTH} ${HEIGHT}"
       preserveAspectRatio="none"
       role="img"
-      aria-label="${told}"
+      aria-label="${description}"
     >
       <line x1="0" y1="${HEIGHT}" x2="${WIDTH}" y2="${HEIGHT}" />
       ${bars.map(({ count, from, to }, i) => {
@@ -45,7 +45,7 @@ interface Bar {
   readonly count: number;
 }
 
-/** One bar a whole number where there are few, else of as many numbers each. */
+/** Groups integer values into at most `BARS` bars of equal width. */
 function barsOf(values: readonly [number, number][], least: number, largest: number): Bar[] {
   const step = Math.max(1, Math.ceil((largest - least + 1) / BARS));
   const length = Math.floor((largest - least) / step) + 1;

@@ -12,35 +12,35 @@ import { packNumbers, packTexts } from './packed.ts';
 import { areWhole, packStamps } from './packed-stamps.ts';
 import { writePage } from './page-file.ts';
 
-/** What a history was checked for, and what came of it. */
+/** A checked history file with its verdict, as input for {@link historyPage}. */
 export interface CheckedFile extends Pick<
   HistoryAbout,
   'file' | 'model' | 'verdict' | 'undecided' | 'steps' | 'remarks'
 > {
   readonly info: LinearizationInfo;
-  /** By operation, as `info` numbers them: what the page tells of it beside its words. */
+  /** Extra information on each operation, in the order of `info.operations`. */
   readonly notes: readonly OperationNote[];
   readonly core?: Core | undefined;
 }
 
-/** What a file says of an operation beside what was asked and answered. */
+/** The metadata of an operation in a history file. */
 export interface OperationNote {
-  /** Line of the file, from 1; 0 = unknown. */
+  /** The 1-based line number in the file, or 0 if it is unknown. */
   readonly line: number;
   /** Virtual times in µs. */
   readonly invokedUs?: number | undefined;
   readonly completedUs?: number | undefined;
-  /** All else, as JSON; '' = nothing. */
+  /** All other metadata as JSON, or '' if there is none. */
   readonly more: string;
 }
 
 /**
- * The data of a page that shows a history.
- * @param textMax longer texts of operations and states are cut in the middle, in characters
+ * Encodes the data of a page that shows a history.
+ * @param textMax descriptions with more characters than this are shortened in the middle
  */
 export function historyPage(checked: CheckedFile, textMax: number): Uint8Array {
   const { info, notes, core } = checked;
-  // By call: neighbours in the picture are neighbours in the tables, which makes those small.
+  // Sort by call time. Adjacent rows then have similar values, which compress well.
   const order = info.operations
     .map((_, index) => index)
     .toSorted((a, b) => info.operations[a]!.call - info.operations[b]!.call || a - b);
@@ -106,7 +106,7 @@ function operationTables(
   const columns = { client: [], text: [], line: [], more: [] } as Record<string, number[]>;
   for (const index of order) {
     const { clientId, description } = operations[index]!;
-    // The clients 1 and "1" are two.
+    // Include the type, because clients 1 and "1" are different.
     columns['client']!.push(clients.of(String(clientId), typeof clientId));
     columns['text']!.push(texts.of(shortener.shorten(description)));
     columns['line']!.push(notes[index]?.line ?? 0);
@@ -144,7 +144,9 @@ function operationTables(
   };
 }
 
-/** The parts one after the other, and in them their orders; each but for how it begins. */
+/**
+ * Encodes the partitions and their linearizations. Each omits the prefix shared with the previous.
+ */
 function partTables(
   parts: readonly DescribedPart[],
   renumbered: (indices: readonly number[]) => number[],
@@ -162,13 +164,13 @@ function partTables(
     stateCounts.push(part.states.length);
     for (const state of part.states) states.push(shortener.shorten(state));
     let before: readonly number[] = [];
-    for (const { operations, states: told, illegalNext } of part.partialLinearizations) {
+    for (const { operations, states: stateIds, illegalNext } of part.partialLinearizations) {
       const common = commonLength(before, operations);
       lengths!.push(operations.length);
       shared!.push(common);
       for (const operation of renumbered(operations.slice(common))) places!.push(operation);
-      // 0 = the state was left out.
-      for (const state of told.slice(common)) after!.push(state + 1);
+      // Add 1 to each state's index, so that 0 can mean that the state was omitted.
+      for (const state of stateIds.slice(common)) after!.push(state + 1);
       stuckCounts.push(illegalNext.length);
       for (const operation of renumbered(illegalNext)) stuck.push(operation);
       before = operations;
@@ -200,12 +202,12 @@ function commonLength(a: readonly number[], b: readonly number[]): number {
   return length;
 }
 
-/** Texts, each once. */
+/** Assigns a number to each distinct string. */
 class Numbering {
   readonly texts: string[] = [];
   private readonly numbers = new Map<string, number>();
 
-  /** @param kind keeps equal texts of several kinds apart */
+  /** Returns the number of a string. Equal strings of different kinds get different numbers. */
   of(text: string, kind: string = ''): number {
     const name = `${kind}:${text}`;
     let number = this.numbers.get(name);
@@ -217,7 +219,7 @@ class Numbering {
   }
 }
 
-/** Cuts long texts in the middle: the end of a list that grows tells most. */
+/** Shortens long strings in the middle, because the end of a growing list matters most. */
 class Shortener {
   private readonly max: number;
   private count = 0;
@@ -236,6 +238,6 @@ class Shortener {
 
   remarks(): string[] {
     if (this.count === 0) return [];
-    return [`Texts of more than ${this.max} characters were cut in the middle in this page.`];
+    return [`On this page, text longer than ${this.max} characters is shortened in the middle.`];
   }
 }

@@ -2,51 +2,51 @@ import type { Annotation } from '../../porcupine-ts/index.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
 
 /**
- * What a page says of a checked history beside its tables. Operations are numbered by their calls,
- * whatever their order in the file was.
+ * The metadata of a history page. Operations are numbered in the order of their calls, regardless
+ * of their order in the file.
  */
 export interface HistoryAbout {
-  /** Where the history was read. */
+  /** Name of the history file. */
   readonly file: string;
   readonly model: string;
   readonly verdict: Verdict;
-  /** Why it is undecided, in words. */
+  /** If the verdict is inconclusive, the reason. */
   readonly undecided?: string;
-  /** Steps of the general search; 0 = all was decided exactly. */
+  /** Number of steps of the general search, or 0 if an exact algorithm decided everything. */
   readonly steps: number;
-  /** `whole`: stamps are whole numbers, packed as such; `real`: they are any. */
+  /** The encoding of timestamps: `whole` for packed integers, `real` for floating-point numbers. */
   readonly stamps: 'whole' | 'real';
-  /** Are the times of calls and returns known, in µs, beside their order? */
+  /** True if calls and returns have times in µs in addition to their order. */
   readonly hasTimes: boolean;
-  /** The lengths of the tables that do not say theirs themselves. */
+  /** The lengths of the tables that do not store their own length. */
   readonly counts: HistoryCounts;
-  /** The smallest contradiction; exactly if there is a violation. */
+  /** The smallest set of contradicting operations. Set if and only if there is a violation. */
   readonly core?: Core;
-  /** What the reader should know of this page, in a sentence each. */
+  /** Notes for the reader of the page, one sentence each. */
   readonly remarks: readonly string[];
 }
 
 export interface HistoryCounts {
   readonly operations: number;
   readonly parts: number;
-  /** Linearizations, or beginnings of some, of all parts. */
+  /** Number of complete or partial linearizations, over all partitions. */
   readonly orders: number;
-  /** Places in them that are not those of the one before. */
+  /** Number of their entries that are not shared with the previous linearization. */
   readonly places: number;
-  /** Operations that could not come next, of all of them. */
+  /** Total number of operations that could not extend a partial linearization. */
   readonly stuck: number;
 }
 
-/** Operations whose answers contradict each other, whatever all others did. */
+/** A set of operations whose results contradict each other, whatever the other operations did. */
 export interface Core {
   readonly operations: readonly number[];
-  /** Number of the others. */
+  /** Number of other operations, which do not affect the contradiction. */
   readonly relaxed: number;
-  /** Can none be left out? */
+  /** True if no operation can be removed from the set. */
   readonly isMinimal: boolean;
 }
 
-/** Why a part is not linearizable. */
+/** The reason why one partition of a history is not linearizable. */
 export interface PartViolation {
   readonly part: number;
   /** The operation to look at first. */
@@ -56,12 +56,12 @@ export interface PartViolation {
   readonly reason: string;
 }
 
-/** Sections of JSON. */
+/** The sections of a history page that are stored as JSON. */
 export interface HistoryJson {
   readonly violations: readonly PartViolation[];
   readonly annotations: readonly Annotation[];
 }
 
-/** The verdicts of parts, by the number under which a page keeps them. */
+/** The verdicts of partitions. A page stores each as its index in this list. */
 export const PART_VERDICTS = ['ok', 'illegal', 'unknown'] as const;
 export type PartVerdict = (typeof PART_VERDICTS)[number];

@@ -11,39 +11,39 @@ import {
 import type { Verdict } from '../../harness/judge/verdict.ts';
 import { historyPage, type OperationNote } from './history-page.ts';
 
-/** A history with what was found. */
+/** A history together with the result of checking it. */
 export interface Judged {
   readonly file: string;
   readonly model: AnyModel;
   readonly history: readonly Operation<unknown, unknown>[];
   readonly result: CheckResult<unknown, unknown>;
   readonly verdict: Verdict;
-  /** The smallest contradiction; exactly if it is a violation. */
+  /** The smallest set of contradicting operations. Set if and only if there is a violation. */
   readonly minimal: MinimalHistory<unknown, unknown> | undefined;
 }
 
-/** A history that was judged, and what its page needs beside that. */
+/** A checked history with the extra data that its page needs. */
 export interface PicturedHistory extends Judged {
   readonly annotations: readonly Annotation[];
-  /** Why it is undecided, in words. */
+  /** If the verdict is inconclusive, the reason. */
   readonly undecided: string | undefined;
   readonly maxSteps: number | undefined;
   readonly algorithm: 'search' | 'auto';
 }
 
 /**
- * Steps for the parts beside one that is known to be illegal, where the user has set no budget:
- * what they came to is told in the picture, and does not change the verdict.
+ * Extra search steps for the other partitions once one is known to be illegal, if the user set no
+ * limit. Their results appear on the page but cannot change the verdict.
  */
 const MORE_STEPS = 2_000_000;
 
-/** So much is shown of the partial linearizations of one part: see `InfoLimits`. */
+/** Limits on how much of one partition's partial linearizations is shown; see `InfoLimits`. */
 const LIMITS = { places: 1_000_000, stateCharacters: 20_000_000 };
 
 /**
- * The data of the page that shows a judged history.
- * @param file what the history is called there
- * @returns makes it, with longer texts than so many characters cut in the middle
+ * Prepares the page of a checked history.
+ * @param file the history's name on the page
+ * @returns a function that encodes the page, shortening text that is longer than `textMax`
  */
 export function judgedPage(judged: PicturedHistory, file: string): (textMax: number) => Uint8Array {
   const { model, history, verdict, minimal, result, undecided } = judged;
@@ -68,8 +68,8 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
 }
 
 /**
- * The check once more, now for a picture: part by part, with what it has tried. The same steps come
- * to the same end, and only after a violation there is more to search than there was.
+ * Checks the history again, recording partial linearizations for the page. The search is
+ * deterministic, so it takes extra steps only for the partitions after a violation.
  */
 function verbose({
   model,
@@ -92,14 +92,14 @@ function remarksOf(
 ): string[] {
   const open = parts.filter((part) => part.verdict === 'unknown').length;
   if (verdict !== 'violation' || open === 0) return [];
-  const which = open === 1 ? 'One other part was' : `${open} other parts were`;
-  return [`${which} not searched to the end, as the verdict was certain.`];
+  const which = open === 1 ? 'One other partition was' : `${open} other partitions were`;
+  return [`${which} not searched completely, because the verdict was already certain.`];
 }
 
 function noteOf({ metadata }: Operation<unknown, unknown>): OperationNote {
   const { line, invokedUs, completedUs, ...more } = metadata as HistoryLineMetadata;
   const { session, tags, id } = more;
-  // An id that only counts the lines says nothing.
-  const isTold = session !== undefined || tags !== undefined || typeof id === 'string';
-  return { line, invokedUs, completedUs, more: isTold ? JSON.stringify(more) : '' };
+  // A numeric ID only counts the lines, so it is not worth showing.
+  const hasMetadata = session !== undefined || tags !== undefined || typeof id === 'string';
+  return { line, invokedUs, completedUs, more: hasMetadata ? JSON.stringify(more) : '' };
 }

@@ -4,27 +4,27 @@ import type { Repeatable } from '../../harness/live/wish-of-plan.ts';
 import { packageFile } from '../../harness/user-code/node-user-code.ts';
 import { escaped } from '../export/xml.ts';
 
-/** The page without data, as the build makes it. */
+/** The viewer page without data, as the build produces it. */
 const TEMPLATE = 'dist/viewer/page.html';
-/** That of a run that can run again. */
+/** The viewer page that can also rerun its run in the browser. */
 const LIVE_TEMPLATE = 'dist/viewer/live-page.html';
-/** What runs worlds in a page: a script, compressed, in base64. */
+/** The web worker that runs simulations in a page, compressed and in base64. */
 const WORKER = 'dist/viewer/worker.base64';
-/** The same for what judges histories. */
+/** The web worker that checks histories in a page, compressed and in base64. */
 const CHECKER = 'dist/viewer/checker.base64';
 
 const TITLE_MARK = '<!--faultlab:title-->';
 const DATA_MARK = '<!--faultlab:data-->';
 
-/** What a page can hold beside what it shows. */
+/** Optional content of a page. */
 export interface PageExtras {
-  /** The run that it shows, if the page is to run it again, and others. */
+  /** If set, the page embeds the simulator and can rerun and modify this run. */
   readonly again?: Repeatable | undefined;
 }
 
 /**
- * One page that needs nothing beside itself: the viewer, with what it shows. The data stands in
- * base64, of which no character means anything to HTML.
+ * Returns a self-contained page with the viewer and its data. The data is in base64, so it needs no
+ * HTML escaping.
  * @throws Error if Faultlab was built without its viewer
  */
 export function htmlPage(title: string, data: Uint8Array, { again }: PageExtras = {}): string {
@@ -35,7 +35,7 @@ export function htmlPage(title: string, data: Uint8Array, { again }: PageExtras 
   return filled(LIVE_TEMPLATE, title, parts);
 }
 
-/** A page in which histories can be pasted and judged. */
+/** Returns a page in which the user can paste a history and check it. */
 export function checkerPage(title: string): string {
   return filled(TEMPLATE, title, [holder('faultlab-checker', built(CHECKER))]);
 }
@@ -52,12 +52,12 @@ function holder(id: string, base64: string): string {
 
 function built(name: string): string {
   const file = packageFile(name);
-  if (!existsSync(file)) throw new Error(`${file} is missing: npm run build makes it`);
+  if (!existsSync(file)) throw new Error(`${file} is missing; run "npm run build"`);
   return readFileSync(file, 'utf8');
 }
 
 function halves(file: string, text: string, mark: string): [string, string] {
   const at = text.indexOf(mark);
-  if (at < 0) throw new Error(`${file} has no ${mark}: npm run build makes it anew`);
+  if (at < 0) throw new Error(`${file} has no ${mark}; run "npm run build" to rebuild it`);
   return [text.slice(0, at), text.slice(at + mark.length)];
 }

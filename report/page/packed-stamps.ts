@@ -1,16 +1,18 @@
 import { PageError } from './page-file.ts';
 import { packNumbers, unpackNumbers } from './packed.ts';
 
-/** Differences of such numbers can still be packed. */
+/** The largest timestamp whose differences can still be packed as integers. */
 const WHOLE_MAX = 2 ** 50;
 
-/** Beginnings and ends on one axis; undefined = it never ended. */
+/**
+ * The call and return timestamps of operations. A return is undefined if the operation is pending.
+ */
 export interface Stamps {
   readonly calls: readonly number[];
   readonly returns: readonly (number | undefined)[];
 }
 
-/** Can all of them be packed as whole numbers? */
+/** Returns true if all timestamps can be packed as integers. */
 export function areWhole({ calls, returns }: Stamps): boolean {
   return [calls, returns].every((stamps) =>
     stamps.every(
@@ -19,18 +21,18 @@ export function areWhole({ calls, returns }: Stamps): boolean {
   );
 }
 
-/** Two tables: calls, and what {@link unpackStamps} makes returns of. */
+/** Encodes timestamps as two tables; see {@link unpackStamps}. */
 export function packStamps({ calls, returns }: Stamps): { calls: Uint8Array; ends: Uint8Array } {
   if (!areWhole({ calls, returns })) {
     return { calls: packReals(calls), ends: packReals(returns.map((end) => end ?? NaN)) };
   }
-  // Lengths vary less than ends do; 0 is that of what never ended.
+  // Store durations, which vary less than end times. 0 marks a pending operation.
   const lengths = returns.map((end, i) => (end === undefined ? 0 : end - calls[i]! + 1));
   return { calls: packNumbers(calls), ends: packNumbers(lengths) };
 }
 
 /**
- * Calls and returns as columns; the return of what never ended is NaN.
+ * Decodes the tables of {@link packStamps}. A pending operation's return is NaN.
  * @throws PageError if the tables are damaged
  */
 export function unpackStamps(
@@ -60,7 +62,7 @@ function packReals(values: readonly number[]): Uint8Array {
 
 function unpackReals(bytes: Uint8Array, count: number): Float64Array {
   if (bytes.length !== count * 8) {
-    throw new PageError('A table of times in this page is not as long as it says.');
+    throw new PageError('This page is damaged: a table of times has the wrong length.');
   }
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   return Float64Array.from({ length: count }, (_, i) => view.getFloat64(i * 8, true));

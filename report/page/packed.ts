@@ -1,12 +1,11 @@
 import { PageError } from './page-file.ts';
 
-/** Operators on bits, which are faster, know no larger numbers. */
-const MOST_BITWISE = 2 ** 32 - 1;
+/** The largest number that the faster bitwise operators can handle. */
+const MAX_BITWISE = 2 ** 32 - 1;
 
 /**
- * Whole numbers as bytes: the differences of neighbours, which are small where columns are sorted,
- * each in as few bytes as it needs (LEB128, with the sign in the lowest bit). Numbers may be as
- * large as 2^52.
+ * Encodes integers up to 2^52 compactly. It stores the differences between neighbours, which are
+ * small in sorted columns, as LEB128 with the sign in the lowest bit.
  */
 export function packNumbers(values: ArrayLike<number>): Uint8Array {
   let bytes = new Uint8Array(Math.max(16, 2 * values.length));
@@ -22,12 +21,12 @@ export function packNumbers(values: ArrayLike<number>): Uint8Array {
       larger.set(bytes);
       bytes = larger;
     }
-    // Most of them, so without the loops.
+    // Fast path for the common case of one byte.
     if (rest < 128) {
       bytes[at++] = rest;
       continue;
     }
-    for (; rest > MOST_BITWISE; rest = Math.floor(rest / 128)) bytes[at++] = (rest % 128) + 128;
+    for (; rest > MAX_BITWISE; rest = Math.floor(rest / 128)) bytes[at++] = (rest % 128) + 128;
     for (; rest >= 128; rest >>>= 7) bytes[at++] = (rest & 127) | 128;
     bytes[at++] = rest;
   }
@@ -35,8 +34,8 @@ export function packNumbers(values: ArrayLike<number>): Uint8Array {
 }
 
 /**
- * What {@link packNumbers} packed, into a column that has room for exactly as many.
- * @throws PageError if there are fewer or more
+ * Decodes the output of {@link packNumbers} into an array of exactly the right length.
+ * @throws PageError if there are too few or too many numbers
  */
 export function unpackNumbers<T extends { [i: number]: number; readonly length: number }>(
   bytes: Uint8Array,
@@ -49,7 +48,7 @@ export function unpackNumbers<T extends { [i: number]: number; readonly length: 
     let scale = 1;
     for (;;) {
       const byte = bytes[at++];
-      if (byte === undefined) throw new PageError('A table in this page is shorter than it says.');
+      if (byte === undefined) throw new PageError('This page is damaged: a table is too short.');
       rest += (byte & 127) * scale;
       if (byte < 128) break;
       scale *= 128;
@@ -57,11 +56,11 @@ export function unpackNumbers<T extends { [i: number]: number; readonly length: 
     value += rest % 2 === 1 ? -(rest + 1) / 2 : rest / 2;
     into[i] = value;
   }
-  if (at !== bytes.length) throw new PageError('A table in this page is longer than it says.');
+  if (at !== bytes.length) throw new PageError('This page is damaged: a table is too long.');
   return into;
 }
 
-/** Texts as bytes, that can be read one by one. */
+/** Encodes strings so that each can be decoded on its own. */
 export function packTexts(texts: readonly string[]): Uint8Array {
   const encoder = new TextEncoder();
   const all = texts.map((text) => encoder.encode(text));
@@ -82,7 +81,7 @@ export function packTexts(texts: readonly string[]): Uint8Array {
   return bytes;
 }
 
-/** What {@link packTexts} packed; a text is decoded when somebody asks for it. */
+/** Reads the output of {@link packTexts}, decoding each string on demand. */
 export class Texts {
   readonly length: number;
   private readonly bytes: Uint8Array;
@@ -90,23 +89,25 @@ export class Texts {
   private readonly start: number;
   private readonly decoder = new TextDecoder();
 
-  /** @throws PageError if it is damaged */
+  /** @throws PageError if the data is damaged */
   constructor(bytes: Uint8Array) {
-    if (bytes.length < 8) throw new PageError('The texts in this page are cut off.');
+    if (bytes.length < 8) throw new PageError('This page is damaged: its text table is cut off.');
     const view = new DataView(bytes.buffer, bytes.byteOffset);
     this.length = view.getUint32(0, true);
     const from = 8 + view.getUint32(4, true);
-    // Each length takes a byte at least.
-    if (this.length > bytes.length) throw new PageError('The texts in this page are cut off.');
+    // Each length takes at least one byte, so a larger count must be corrupt.
+    if (this.length > bytes.length)
+      throw new PageError('This page is damaged: its text table is cut off.');
     this.ends = unpackNumbers(bytes.subarray(8, from), new Float64Array(this.length));
     let end = from;
     for (let i = 0; i < this.length; i++) this.ends[i] = end += this.ends[i] as number;
-    if (end !== bytes.length) throw new PageError('The texts in this page are cut off.');
+    if (end !== bytes.length)
+      throw new PageError('This page is damaged: its text table is cut off.');
     this.bytes = bytes;
     this.start = from;
   }
 
-  /** @returns '' if there is none */
+  /** Returns the string at an index, or '' if the index is out of range. */
   at(i: number): string {
     const end = this.ends[i];
     if (end === undefined) return '';

@@ -1,26 +1,25 @@
 /**
- * The file inside a page: what it shows, as bytes. A head in JSON says what the sections are that
- * follow it; large tables are sections of their own, so that nothing has to be parsed before
- * somebody looks at it.
+ * The binary format of the data inside a page. A JSON header lists the sections that follow. Large
+ * tables are separate sections, so that they are parsed only when needed.
  */
 
-/** The version of the data that this Faultlab's pages hold. */
+/** The version of the page data that this version of Faultlab writes. */
 export const PAGE_FORMAT = 1;
 
-/** What a page can be of. */
+/** The kinds of content that a page can show. */
 export type PageKind = 'run' | 'history';
 
 interface Head {
   readonly format: number;
   readonly kind: PageKind;
-  /** The version of Faultlab that wrote it. */
+  /** The version of Faultlab that wrote the page. */
   readonly faultlab: string;
-  /** Small things, as JSON. */
+  /** Small metadata, as JSON. */
   readonly about: unknown;
   readonly sections: readonly { readonly name: string; readonly bytes: number }[];
 }
 
-/** Data that a page cannot show, and why, in a sentence for its reader. */
+/** Thrown if a page cannot show its data. The message is displayed to the user. */
 export class PageError extends Error {
   constructor(problem: string) {
     super(problem);
@@ -28,11 +27,14 @@ export class PageError extends Error {
   }
 }
 
-/** First bytes of the file. */
+/** The first bytes of the data. */
 const MAGIC = 'FAULTLAB';
 const HEAD_AT = MAGIC.length + 4;
 
-/** The file as bytes: magic, length of the head (32 bits, little end first), head, sections. */
+/**
+ * Encodes page data: the magic, the header's length (32-bit little-endian), the header, the
+ * sections.
+ */
 export function writePage(
   { kind, faultlab, about }: Pick<Head, 'kind' | 'faultlab' | 'about'>,
   sections: Readonly<Record<string, Uint8Array>>,
@@ -53,14 +55,14 @@ export function writePage(
   return file;
 }
 
-/** What {@link writePage} wrote. */
+/** Reads the output of {@link writePage}. */
 export class PageFile {
   readonly kind: PageKind;
   readonly faultlab: string;
   readonly about: unknown;
   private readonly sections = new Map<string, Uint8Array>();
 
-  /** @throws PageError if it is damaged, or of a newer Faultlab */
+  /** @throws PageError if the data is damaged or has a newer format */
   constructor(file: Uint8Array) {
     const { head, end } = headOf(file);
     this.kind = head.kind;
@@ -87,21 +89,22 @@ export class PageFile {
 function headOf(file: Uint8Array): { head: Head; end: number } {
   const magic = new TextDecoder().decode(file.subarray(0, MAGIC.length));
   if (magic !== MAGIC || file.length < HEAD_AT) {
-    throw new PageError('The data in this page is not that of a Faultlab page.');
+    throw new PageError('This page does not contain Faultlab data.');
   }
   const length = new DataView(file.buffer, file.byteOffset).getUint32(MAGIC.length, true);
   const end = HEAD_AT + length;
-  if (end > file.length) throw new PageError('The data in this page is cut off in its head.');
+  if (end > file.length) throw new PageError('The data in this page is cut off in its header.');
   const head = parseHead(new TextDecoder().decode(file.subarray(HEAD_AT, end)));
   const { format, kind, faultlab, sections } = head;
   if (typeof format === 'number' && format > PAGE_FORMAT) {
     throw new PageError(
-      `This page holds data of format ${format}, written by Faultlab ${faultlab}; ` +
-        `its viewer reads up to ${PAGE_FORMAT}. Make it again with a newer Faultlab.`,
+      `This page has data in format ${format}, written by Faultlab ${faultlab}, but its ` +
+        `viewer reads only up to format ${PAGE_FORMAT}. Create the page again with a newer ` +
+        'Faultlab.',
     );
   }
   const isWhole = format === PAGE_FORMAT && typeof kind === 'string' && Array.isArray(sections);
-  if (!isWhole) throw new PageError('The head of the data in this page is not as it should be.');
+  if (!isWhole) throw new PageError('This page is damaged: the header of its data is incomplete.');
   return { head: head as Head, end };
 }
 
@@ -109,6 +112,6 @@ function parseHead(text: string): Partial<Head> {
   try {
     return (JSON.parse(text) ?? {}) as Partial<Head>;
   } catch {
-    throw new PageError('The head of the data in this page is not JSON: it is damaged.');
+    throw new PageError('This page is damaged: the header of its data is not JSON.');
   }
 }

@@ -9,7 +9,7 @@ import { writePage } from './page-file.ts';
 import type { RunAbout, RunParts } from './run-parts.ts';
 import { saidIn } from './said.ts';
 
-/** The columns of a trace that travel in sections of their own. */
+/** The trace columns that are stored as separate sections. */
 export const traceColumns: readonly (keyof NumberColumns)[] = [
   'event',
   'cause',
@@ -25,13 +25,13 @@ export const traceColumns: readonly (keyof NumberColumns)[] = [
   'payload',
 ];
 
-/** Longest payload that a page holds in full, in characters. */
+/** Maximum length of a payload in a page, in characters. */
 const PAYLOAD_MAX = 16_384;
 
-/** The same of what messages say. */
+/** Maximum length of a message label in a page, in characters. */
 const WORDS_MAX = 300;
 
-/** What a run was, for its page. */
+/** Encodes the data of the page that shows a run. */
 export function runPage(
   report: JobReport,
   views: readonly View[],
@@ -63,7 +63,7 @@ export function runPage(
   );
 }
 
-/** Equal payloads are kept once: most messages of a protocol say the same again and again. */
+/** Encodes the trace. Equal payloads are stored once, because protocols repeat most messages. */
 function traceSections({ numbers, payloads }: TraceColumns): Record<string, Uint8Array> {
   const ids = new Map<string, number>();
   const idOf = payloads.map((payload) => {
@@ -82,7 +82,7 @@ function traceSections({ numbers, payloads }: TraceColumns): Record<string, Uint
   return { ...columns, payloads: packTexts([...ids.keys()]) };
 }
 
-/** Two columns, like those of the trace, and the texts that they name; 0 is none. */
+/** Encodes message labels as two columns of indexes into a string table. Index 0 means no label. */
 function saidSections(
   said: ReadonlyMap<number, Said>,
   records: number,
@@ -101,8 +101,8 @@ function saidSections(
   return { ...columns, words: packTexts([...ids.keys()].slice(1)) };
 }
 
-/** What is cut off is no JSON any more, and shown as the text that it is. */
+/** Truncates a long payload. The result is no longer valid JSON, so the viewer shows it as text. */
 function shortened(json: string): string {
   if (json.length <= PAYLOAD_MAX) return json;
-  return `${json.slice(0, PAYLOAD_MAX)} ... (${json.length} characters in all)`;
+  return `${json.slice(0, PAYLOAD_MAX)} ... (${json.length} characters in total)`;
 }

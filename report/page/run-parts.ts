@@ -4,10 +4,10 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { Span } from '../../harness/define/span.ts';
 import type { DrawnView, Revealed } from '../../harness/define/view.ts';
 
-/** The small part of what a page says of a run. */
+/** The metadata of a run's page. */
 export interface RunAbout {
   readonly result: RunResult;
-  /** How the world was, in a word each: network, disk, clocks, hardware, ties. */
+  /** The names of the run's network, disk, clock and hardware profiles, and its event order. */
   readonly world: Readonly<Record<string, string>>;
   readonly params: Readonly<Record<string, unknown>>;
   readonly views: readonly DrawnView[];
@@ -15,11 +15,11 @@ export interface RunAbout {
   /** Number of records in the trace. */
   readonly records: number;
   readonly strings: readonly string[];
-  /** What the reader should know of this page, in a sentence each. */
+  /** Notes for the reader of the page, one sentence each. */
   readonly remarks: readonly string[];
 }
 
-/** Sections of JSON that are read when somebody looks at them, or at once where small. */
+/** The JSON sections of a run's page. Large ones are parsed only when they are displayed. */
 export interface RunParts {
   readonly history: readonly HistoryLine[];
   readonly checked: readonly CheckedHistory[];

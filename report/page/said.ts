@@ -3,14 +3,14 @@ import type { MessageWords, Revealed, Said, Sent, View } from '../../harness/def
 import { REPLY, requestOf } from '../trace/messages.ts';
 import { Shown } from '../trace/shown.ts';
 
-/** What the messages of a run say in the words of their system, by the record of their sending. */
+/** The labels of a run's messages, by the index of each message's `send` record. */
 export interface SaidInRun {
   readonly said: ReadonlyMap<number, Said>;
-  /** Of words that do not fit what was sent. */
+  /** Warnings about label functions that failed on a message. */
   readonly remarks: readonly string[];
 }
 
-/** Ask the words of a system for all that was sent. */
+/** Labels every sent message with the functions of the system's `messages` view. */
 export function saidIn(
   columns: TraceColumns,
   revealed: readonly Revealed[],
@@ -24,7 +24,7 @@ export function saidIn(
   if (words.size === 0) return { said, remarks: [] };
   const trace = Trace.from(columns);
   const shown = new Shown(revealed, views);
-  /** By both ends and type: the request that came last. */
+  /** The latest request for each link and message type. */
   const asked = new Map<string, unknown>();
   for (let i = 0; i < trace.length;) {
     const event = columns.numbers.event[i]!;
@@ -36,28 +36,28 @@ export function saidIn(
       if (record.kind === 'message') asked.set(`${from} ${to} ${label}${REPLY}`, record.payload);
       const say = record.kind === 'send' ? words.get(record.label) : undefined;
       if (say === undefined || !isReadable(record.payload)) continue;
-      // Who answers several at once has no chain of causes to each.
+      // Fall back to the latest request, because batched replies have no causal chain to their own.
       const request = requestOf(record, trace)?.payload ?? asked.get(`${to} ${from} ${label}`);
       const answer = ask(say, record.payload, { from, to, request, sender: shown.of(from) });
       if (typeof answer === 'string') misfits.set(label, answer);
       else said.set(place, answer);
     }
   }
-  const remarks = [...misfits].map(([type, why]) => `The words for ${type} do not fit: ${why}.`);
+  const remarks = [...misfits].map(([type, why]) => `Cannot label ${type} messages: ${why}.`);
   return { said, remarks };
 }
 
-/** Bytes as a string, of programs in other languages, are not. */
+/** Returns false for missing content, and for binary strings from programs in other languages. */
 function isReadable(content: unknown): boolean {
   return content !== undefined && !(typeof content === 'string' && content.includes('\0'));
 }
 
-/** @returns a string: why there are no words */
+/** Calls a label function. Returns the label, or a string that describes why it failed. */
 function ask(say: MessageWords, content: unknown, sent: Sent): Said | string {
   try {
     const answer = say(content as never, sent as never) ?? '';
     const said = typeof answer === 'string' ? { short: answer } : answer;
-    // Code under test may call its fields something else.
+    // The code under test may use other field names, which shows up as `undefined` or `NaN`.
     const text = `${said.short} ${said.told ?? ''}`;
     return /\b(undefined|NaN)\b/.test(text) ? `"${text.trim()}"` : said;
   } catch (error) {

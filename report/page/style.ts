@@ -1,8 +1,8 @@
 import { TOKENS } from './tokens.ts';
 
 /**
- * How a page of sweeps looks, in the dark as in the light. Verdicts differ in words and marks, not
- * in colour alone.
+ * The CSS of sweep reports, for light and dark themes. Verdicts are distinguished by words and
+ * symbols as well as by colour.
  */
 export const STYLE: string = `${TOKENS}
 * { box-sizing: border-box; }

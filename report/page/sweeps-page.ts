@@ -6,30 +6,30 @@ import { worstVerdict, type FailureGroup, type SweepSummary } from '../sweep/sum
 import { html, htmlDocument, type Markup } from './document.ts';
 import { histogram } from './histogram.ts';
 
-/** A run that took long. */
+/** One of the slowest runs of a sweep. */
 export interface SlowRun {
   readonly seed: string;
   readonly wallMs: number;
   readonly events: number;
 }
 
-/** What the page shows of a sweep. */
+/** The data that the report shows for one sweep. */
 export interface SweepOnPage extends EndedSweep {
-  /** The slowest first. */
+  /** The slowest runs, in descending order of wall-clock time. */
   readonly slowest: readonly SlowRun[];
 }
 
-/** One page for all sweeps: verdicts, failures, what happened, and what took long. */
+/**
+ * Renders one HTML report for all sweeps, with their verdicts, failures, activity and slowest runs.
+ */
 export function sweepsPage(sweeps: readonly SweepOnPage[]): string {
   const seeds = sweeps.reduce((sum, { summary }) => sum + summary.seeds, 0);
   const failures = sweeps.reduce((sum, { summary }) => sum + summary.failures, 0);
   const verdict = worstVerdict(sweeps.map(({ summary }) => summary.verdict));
   const versions = [...new Set(sweeps.map(({ header }) => header.faultlab))].join(', ');
   const title = `${spelled(verdict)}: ${seeds} seeds of ${sweeps.length} scenarios`;
-  const body = html`<h1>
-      ${verdictMark(verdict)} &middot; ${seeds} seeds, ${failures} not as expected
-    </h1>
-    <p class="dim">Faultlab ${versions}. Times are virtual unless they are called wall.</p>
+  const body = html`<h1>${verdictMark(verdict)} &middot; ${failures} of ${seeds} seeds failed</h1>
+    <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>
     ${overview(sweeps)} ${sweeps.map((sweep, i) => section(sweep, i))}`;
   return htmlDocument(`Faultlab: ${title}`, body);
 }
@@ -74,7 +74,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
     <p class="dim">seeds ${header.seeds}${options}</p>
     ${remarks(summary)} ${summary.groups.map((group) => failure(group, sweep))}
     ${probeTable(summary)}
-    <h3>What happened, by seed</h3>
+    <h3>Activity per seed</h3>
     <div class="charts">${[...distributions].map(([name, seen]) => histogram(name, seen))}</div>
     ${latencyTable(summary)} ${slowTable(slowest)}
   </section> `;
@@ -82,16 +82,16 @@ function section(sweep: SweepOnPage, i: number): Markup {
 
 function remarks(summary: SweepSummary): Markup[] {
   const { tooLow, idleFaults, drift, isInterrupted, isBailed = false } = summary;
-  const said = [
+  const notes = [
     ...(idleFaults === undefined
       ? []
-      : [`Faults that hit nothing in any seed: ${idleFaults.join(', ')}.`]),
+      : [`Faults that had no effect in any seed: ${idleFaults.join(', ')}.`]),
     ...tooLow.map((text) => `Too little happened: ${text}.`),
     ...(drift === undefined ? [] : [`Not deterministic: ${drift}.`]),
-    ...(isInterrupted ? ['Interrupted: this is what was done.'] : []),
-    ...(isBailed ? ['Ended with a failure, as --bail asks.'] : []),
+    ...(isInterrupted ? ['Interrupted: these results are incomplete.'] : []),
+    ...(isBailed ? ['Stopped early because of --bail.'] : []),
   ];
-  return said.map((text) => html`<p class="odd">${text}</p>`);
+  return notes.map((text) => html`<p class="odd">${text}</p>`);
 }
 
 function failure({ count, smallest }: FailureGroup, { summary, folders }: SweepOnPage): Markup {
@@ -104,7 +104,7 @@ function failure({ count, smallest }: FailureGroup, { summary, folders }: SweepO
     <h3>
       ${verdictMark(verdict)} ${check ?? ''}
       <span class="dim"
-        >seed ${seed}, ${at}; ${count} of ${summary.seeds} seeds fail like this</span
+        >seed ${seed}, ${at}; ${count} of ${summary.seeds} seeds failed in this way</span
       >
     </h3>
     <p>${reason}</p>
@@ -129,7 +129,7 @@ function storyTable({ story = [] }: RunResult): Markup | undefined {
 
 function probeTable({ probes, seeds }: SweepSummary): Markup | undefined {
   if (probes.length === 0) return undefined;
-  return html`<h3>Probes: what must have happened</h3>
+  return html`<h3>Coverage probes</h3>
     <div class="scroll">
       <table>
         <tr>
@@ -160,7 +160,7 @@ function latencyTable({ latency }: SweepSummary): Markup | undefined {
       <table>
         <tr>
           <th>operation</th>
-          <th class="n">a run</th>
+          <th class="n">per run</th>
           ${figures.map((figure) => html`<th class="n">${figure}</th>`)}
         </tr>
         ${rows.map(

@@ -1,8 +1,8 @@
 /**
- * The colours and sizes of all our pages, in the dark as in the light. A page follows the system
- * unless its root says `data-theme`. The eight hues are those of Okabe and Ito (2008), which people
- * of any colour vision tell apart, made lighter or darker until text in them is legible; nothing is
- * said by a hue alone.
+ * The colours and fonts of all pages, for light and dark themes. A page follows the system theme
+ * unless its root element has `data-theme`. The eight hues are the colour-blind-safe palette of
+ * Okabe and Ito (2008), adjusted so that text in them is legible. No information depends on hue
+ * alone.
  */
 const LIGHT = `
   color-scheme: light;

@@ -2,22 +2,22 @@ import { topicOf, topics, type TraceRecord } from '../../sim/index.ts';
 import type { RunEvents } from './run-events.ts';
 import { StepError } from './step-error.ts';
 
-/** Where to stop. */
+/** A condition at which `continue` stops. */
 export interface Breakpoint {
-  /** As one would type it: `node s0`. */
+  /** The breakpoint as the user typed it, such as `node s0`. */
   readonly text: string;
   readonly matches: (record: TraceRecord) => boolean;
 }
 
-/** What changes the state of a node beside what it shows. */
+/** The record kinds that change whether a node is running. */
 const LIVES: ReadonlySet<TraceRecord['kind']> = new Set(['crash', 'restart', 'pause', 'resume']);
 
 export const BREAK_FORMS: string =
   'break EVENT, break node ID, break message TYPE, break topic NAME, break state ID [FIELD]';
 
 /**
- * Read what stands behind `break`.
- * @throws StepError naming what there is instead
+ * Parses the arguments of the `break` command.
+ * @throws StepError that lists the valid choices
  */
 export function parseBreakpoint(words: readonly string[], run: RunEvents): Breakpoint {
   const [what = '', name = '', field] = words;
@@ -32,19 +32,19 @@ export function parseBreakpoint(words: readonly string[], run: RunEvents): Break
         throw new StepError(`expected the number of an event, not "${name}"`);
       return atEvent(Number(name), run);
     case 'node':
-      known('node', name, run.nodes);
+      requireKnown('node', name, run.nodes);
       return { text, matches: (record) => record.node === name && run.isShown(record) };
     case 'message':
-      known('message type', name, run.types);
+      requireKnown('message type', name, run.types);
       return { text, matches: ({ label, n }) => n !== undefined && label === name };
     case 'topic':
-      known('topic', name, new Set(topics));
+      requireKnown('topic', name, new Set(topics));
       return { text, matches: ({ kind }) => topicOf(kind) === name };
     case 'state':
-      known('node', name, run.nodes);
+      requireKnown('node', name, run.nodes);
       return { text, matches: (record) => record.node === name && changesState(record, field) };
     default:
-      throw new StepError(`no "${what}" to break at: expected ${BREAK_FORMS}`);
+      throw new StepError(`unknown kind of breakpoint "${what}"; expected ${BREAK_FORMS}`);
   }
 }
 
@@ -58,8 +58,10 @@ function changesState({ kind, payload }: TraceRecord, field: string | undefined)
   return kind === 'state' && (field === undefined || Object.hasOwn(payload as object, field));
 }
 
-/** @throws StepError if it is none of these */
-export function known(what: string, name: string, names: ReadonlySet<string>): void {
+/** @throws StepError if `name` is not one of `names` */
+export function requireKnown(what: string, name: string, names: ReadonlySet<string>): void {
   if (names.has(name)) return;
-  throw new StepError(`no ${what} "${name}"; there are ${[...names].toSorted().join(', ')}`);
+  throw new StepError(
+    `unknown ${what} "${name}"; choose one of ${[...names].toSorted().join(', ')}`,
+  );
 }

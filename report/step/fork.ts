@@ -4,17 +4,17 @@ import { groupBy } from '../lists.ts';
 import { messageOf } from '../trace/messages.ts';
 import { StepError } from './step-error.ts';
 
-/** What is to become of a message in a fork. */
+/** The change that a fork makes to one message. */
 export type Change =
   | { readonly kind: 'drop' }
-  /** It is so much longer on its way, in µs. */
+  /** Adds this many µs to the message's latency. */
   | { readonly kind: 'delay'; readonly byUs: number }
-  /** It arrives, once, after the time that it would have taken. */
+  /** Delivers the message exactly once, with its original latency. */
   | { readonly kind: 'deliver' };
 
 type Message = Pick<MessageOverride, 'link' | 'type' | 'n'>;
 
-/** The messages that an event is about: the one that it brings, and those that it sends. */
+/** Returns one record for each message that an event receives or sends. */
 export function messagesOf(records: readonly TraceRecord[]): TraceRecord[] {
   const groups = groupBy(records, messageOf);
   groups.delete(undefined);
@@ -22,8 +22,8 @@ export function messagesOf(records: readonly TraceRecord[]): TraceRecord[] {
 }
 
 /**
- * The plan of a run with one message faring otherwise.
- * @param fates what became of the messages of that run
+ * Returns a copy of a plan in which one message is dropped, delayed or delivered.
+ * @param fates the fates of the messages in the original run
  */
 export function forkedPlan(
   plan: Plan,
@@ -43,9 +43,9 @@ export function forkedPlan(
 function changed(fate: OverrideFate | undefined, change: Change): OverrideFate {
   if (change.kind === 'drop') return 'drop';
   if (fate === undefined || typeof fate === 'string') {
-    throw new StepError('nothing is known of the way of this message');
+    throw new StepError('the latency of this message was not recorded, so it can only be dropped');
   }
-  // A message that arrives twice still does: nothing but the time is to change.
+  // Change only the delay. A duplicated message stays duplicated.
   const { delayUs, and } = fate;
   if (change.kind === 'deliver') return { delayUs };
   const later = { delayUs: delayUs + change.byUs };

@@ -7,23 +7,23 @@ import { clean, fold } from '../text/fold.ts';
 
 const VALUE_ROOM = 200;
 
-/** One thing that is known of a node. */
+/** One item of a node's state, such as a field, a pending call or a file. */
 interface Item {
-  /** What it is, whatever its value: `term`. */
+  /** The item's name without its value, such as `term`. */
   readonly name: string;
   readonly text: string;
-  /** There may be a hundred of this sort: those that did not change are told together. */
+  /** The category of an item that may occur in large numbers. Unchanged ones are abbreviated. */
   readonly sort?: (typeof SORTS)[number];
 }
 
 const SORTS = ['operations', 'calls', 'files'] as const;
 
-/** So many that did not change are told one by one. */
-const MOST_UNCHANGED = 4;
+/** Maximum number of unchanged items to print per category. */
+const MAX_UNCHANGED = 4;
 
 /**
- * What each node (or one of them) knows after an event, a line a thing. `*` marks what is not as it
- * was after an earlier (or later) event, `-` what is no more.
+ * Formats the state of one node, or of all nodes, after event `now`. `*` marks the items that
+ * differ from the state after event `before`, and `-` marks those that are gone.
  */
 export function inspectLines(
   trace: Trace,
@@ -68,7 +68,7 @@ function markedLines(items: readonly Item[], past: NodeState | undefined, width:
   ];
 }
 
-/** `term = 3  (was 2)` */
+/** Formats a changed item with its previous value, such as `term = 3 (was 2)`. */
 function changedText({ name, text }: Item, texts: ReadonlyMap<string, string>): string {
   const was = texts.get(name);
   return was === undefined ? text : `${text}  (was ${was.replace(`${name} = `, '')})`;
@@ -79,10 +79,10 @@ function fileLines(mark: string, files: readonly Item[], width: number): string[
   return names === '' ? [] : line(mark, `files ${names}`, width);
 }
 
-/** What has not changed: of many, the last ones. */
+/** Formats the last few unchanged items, and counts the others. */
 function oldLines(items: readonly Item[], sort: string, width: number): string[] {
-  const left = items.length - MOST_UNCHANGED;
-  const lines = items.slice(-MOST_UNCHANGED).flatMap(({ text }) => line(' ', text, width));
+  const left = items.length - MAX_UNCHANGED;
+  const lines = items.slice(-MAX_UNCHANGED).flatMap(({ text }) => line(' ', text, width));
   return left <= 0 ? lines : [...line(' ', `${left} older ${sort}, and:`, width), ...lines];
 }
 

@@ -6,7 +6,10 @@ const US: Readonly<Record<string, number>> = {
   m: 60_000_000,
 };
 
-/** `1.2s`, `50ms`, `300us`, `2m` in µs; undefined for anything else, a bare number among it. */
+/**
+ * Parses a duration such as `1.2s`, `50ms`, `300us` or `2m` to µs. Returns undefined without a
+ * unit.
+ */
 export function parseSpan(text: string): number | undefined {
   const [, digits = '', unit = ''] = /^(\d+(?:\.\d+)?)(us|µs|ms|s|m)$/u.exec(text) ?? [];
   return digits === '' ? undefined : Math.round(Number(digits) * (US[unit] ?? 0));

@@ -1,10 +1,10 @@
 import type { Trace, TraceRecord } from '../../sim/index.ts';
 import { lowerBound } from '../lists.ts';
 
-/** A recorded run as a list of events to stop at. */
+/** Indexes a recorded run by the events at which the stepper can stop. */
 export class RunEvents {
   readonly trace: Trace;
-  /** Names of nodes, types of messages and the number of the last event: what one can ask for. */
+  /** The names of the run's nodes, for validating and completing commands. */
   readonly nodes: ReadonlySet<string>;
   readonly types: ReadonlySet<string>;
   readonly last: number;
@@ -12,7 +12,7 @@ export class RunEvents {
   /** Numbers of the events that stepping stops at. */
   private readonly stops: readonly number[];
 
-  /** @param isShown what makes an event one to stop at; goto goes to others, too */
+  /** @param isShown selects the events at which stepping stops; `goto` can also reach the others */
   constructor(trace: Trace, isShown: (record: TraceRecord) => boolean) {
     this.trace = trace;
     const [nodes, types, stops] = [new Set<string>(), new Set<string>(), [] as number[]];
@@ -31,23 +31,23 @@ export class RunEvents {
     this.isShown = isShown;
   }
 
-  /** The stops behind an event, in their order. */
+  /** Yields the stops after an event, in order. */
   *after(event: number): Generator<number, undefined> {
     for (let i = lowerBound(this.stops, event + 1); i < this.stops.length; i++)
       yield this.stops[i] as number;
   }
 
-  /** The stop so many before an event; 0, the beginning, if there are not so many. */
+  /** Returns the stop `count` steps before an event, or 0 (the start) if there are fewer stops. */
   before(event: number, count: number): number {
     return this.stops[lowerBound(this.stops, event) - count] ?? 0;
   }
 
-  /** Is it an event of the run? Timers and wake-ups are, too. */
+  /** Returns true if the run has this event, including timers and wake-ups. */
   has(event: number): boolean {
     return this.trace.of(event).length > 0;
   }
 
-  /** The last event at or before a moment; 0 if there is none. */
+  /** Returns the last event at or before a time, or 0 if there is none. */
   at(timeUs: number): number {
     const { trace } = this;
     let [low, high] = [0, trace.length];
@@ -59,7 +59,7 @@ export class RunEvents {
     return low === 0 ? 0 : trace.at(low - 1).event;
   }
 
-  /** When an event happened, in µs; 0 for the beginning. */
+  /** Returns the time of an event in µs, or 0 for the start of the run. */
   timeUs(event: number): number {
     return this.trace.of(event)[0]?.timeUs ?? 0;
   }

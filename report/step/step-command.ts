@@ -3,14 +3,14 @@ import { parseSpan } from './moment.ts';
 import { StepError } from './step-error.ts';
 import type { Stepper } from './stepper.ts';
 
-/** What somebody can tell the stepper to do. */
+/** One command of the interactive stepper. */
 interface StepCommand {
-  /** The first one is its full name. */
+  /** The full name, followed by its aliases. */
   readonly names: readonly [string, ...string[]];
   readonly args: string;
   readonly help: readonly string[];
-  /** Undefined ends the session. */
-  readonly obey: (
+  /** Executes the command and returns the lines to print, or undefined to end the session. */
+  readonly execute: (
     stepper: Stepper,
     words: readonly string[],
   ) => readonly string[] | Promise<readonly string[]> | undefined;
@@ -20,53 +20,54 @@ const COMMANDS: readonly StepCommand[] = [
   {
     names: ['next', 'n', ''],
     args: '[N]',
-    help: ['one event on, or N (also: Enter)'],
-    obey: (stepper, [count]) => stepper.next(countOf(count)),
+    help: ['step forward one event, or N (also: Enter)'],
+    execute: (stepper, [count]) => stepper.next(countOf(count)),
   },
   {
     names: ['back', 'b'],
     args: '[N]',
-    help: ['one event back, or N'],
-    obey: (stepper, [count]) => stepper.back(countOf(count)),
+    help: ['step back one event, or N'],
+    execute: (stepper, [count]) => stepper.back(countOf(count)),
   },
   {
     names: ['goto', 'g'],
     args: 'PLACE',
-    help: ['an event (120), a moment (1.2s, 50ms), start, end, failure'],
-    obey: (stepper, [where = '']) => stepper.goto(where),
+    help: ['go to an event (120), a time (1.2s), start, end, failure'],
+    execute: (stepper, [where = '']) => stepper.goto(where),
   },
   {
     names: ['break', 'br'],
     args: '...',
     help: [
       'stop at: EVENT, node ID, message TYPE, topic NAME,',
-      'state ID [FIELD]; alone: which there are',
+      'state ID [FIELD]; without arguments: list them',
     ],
-    obey: (stepper, words) => stepper.break(words),
+    execute: (stepper, words) => stepper.break(words),
   },
   {
     names: ['delete'],
     args: '[N]',
-    help: ['forget breakpoint N, or all'],
-    obey: (stepper, [number]) => stepper.delete(number === undefined ? undefined : countOf(number)),
+    help: ['delete breakpoint N, or all breakpoints'],
+    execute: (stepper, [number]) =>
+      stepper.delete(number === undefined ? undefined : countOf(number)),
   },
   {
     names: ['continue', 'c'],
     args: '',
-    help: ['on to the next breakpoint'],
-    obey: (stepper) => stepper.continue(),
+    help: ['run to the next breakpoint'],
+    execute: (stepper) => stepper.continue(),
   },
   {
     names: ['state', 's', 'inspect', 'i'],
     args: '[NODE]',
-    help: ['what a node knows, or each; * = changed by the last step'],
-    obey: (stepper, [node]) => stepper.inspect(node),
+    help: ['show the state of nodes; * marks what just changed'],
+    execute: (stepper, [node]) => stepper.inspect(node),
   },
   {
     names: ['why', 'w'],
     args: '[EVENT] [all]',
-    help: ['the chain of causes'],
-    obey: (stepper, words) => {
+    help: ['show the chain of events that caused an event'],
+    execute: (stepper, words) => {
       const number = words.find((word) => word !== 'all');
       const event = number === undefined ? undefined : countOf(number);
       return stepper.why(event, words.includes('all'));
@@ -75,72 +76,73 @@ const COMMANDS: readonly StepCommand[] = [
   {
     names: ['details', 'd'],
     args: '',
-    help: ['the event with its payloads in full'],
-    obey: (stepper) => stepper.details(),
+    help: ['show the current event with its full payloads'],
+    execute: (stepper) => stepper.details(),
   },
   {
     names: ['list', 'l'],
     args: '',
-    help: ['the event once more'],
-    obey: (stepper) => stepper.here(),
+    help: ['show the current event again'],
+    execute: (stepper) => stepper.here(),
   },
   {
     names: ['fork', 'f'],
     args: 'CHANGE [N]',
     help: [
-      'run again with one message (N of the event) changed:',
-      'drop, delay 50ms, deliver (what was lost); compare',
+      'rerun with message N of the event changed, and compare:',
+      'drop, delay 50ms, or deliver (if it was lost)',
     ],
-    obey: (stepper, words) => fork(stepper, words),
+    execute: (stepper, words) => fork(stepper, words),
   },
   {
     names: ['take'],
     args: '',
-    help: ['go on in the run that was forked last'],
-    obey: (stepper) => stepper.take(),
+    help: ['continue stepping in the last fork'],
+    execute: (stepper) => stepper.take(),
   },
   {
     names: ['save'],
     args: 'FILE',
-    help: ['write the plan of that run'],
-    obey: (stepper, [file = '']) => {
-      if (file === '') throw new StepError('expected the name of a file');
+    help: ['write the plan of the last fork to a file'],
+    execute: (stepper, [file = '']) => {
+      if (file === '') throw new StepError('expected a file name: save FILE');
       return stepper.save(file);
     },
   },
   {
     names: ['help', 'h', '?'],
     args: '',
-    help: ['this'],
-    obey: () => helpLines(),
+    help: ['show this help'],
+    execute: () => helpLines(),
   },
-  { names: ['quit', 'q', 'exit'], args: '', help: ['the end'], obey: () => undefined },
+  { names: ['quit', 'q', 'exit'], args: '', help: ['end the session'], execute: () => undefined },
 ];
 
 /** Full names of all commands. */
 export const commandNames: readonly string[] = COMMANDS.map(({ names: [name] }) => name);
 
 /**
- * Do what a line says; undefined ends the session. A command may be told by its beginning.
- * @throws StepError if it cannot be done
+ * Executes one line of input. Any unambiguous prefix selects a command.
+ * @returns the lines to print, or undefined to end the session
+ * @throws StepError if the command is invalid
  */
-export async function obeyLine(
+export async function executeLine(
   stepper: Stepper,
   line: string,
 ): Promise<readonly string[] | undefined> {
   const [name = '', ...words] = line.trim().split(/\s+/);
-  return await commandNamed(name).obey(stepper, words);
+  return await commandNamed(name).execute(stepper, words);
 }
 
 function commandNamed(name: string): StepCommand {
   const exact = COMMANDS.find(({ names }) => names.includes(name));
   if (exact !== undefined) return exact;
-  const begun = COMMANDS.filter(({ names }) => names.some((known) => known.startsWith(name)));
-  const [only] = begun;
-  if (only !== undefined && begun.length === 1) return only;
-  const which = begun.length === 0 ? commandNames : begun.map(({ names }) => names[0]);
-  const what = begun.length === 0 ? 'no command' : 'several commands begin with';
-  throw new StepError(`${what} "${name}"; there are ${which.join(', ')}`);
+  const matching = COMMANDS.filter(({ names }) => names.some((known) => known.startsWith(name)));
+  const [only] = matching;
+  if (only !== undefined && matching.length === 1) return only;
+  const which = matching.length === 0 ? commandNames : matching.map(({ names }) => names[0]);
+  const what = matching.length === 0 ? 'unknown command' : 'ambiguous command';
+  throw new StepError(`${what} "${name}"; choose one of ${which.join(', ')}`);
 }
 
 export function helpLines(): string[] {
@@ -163,7 +165,8 @@ function fork(stepper: Stepper, words: readonly string[]): Promise<string[]> {
       : what === 'drop' || what === 'deliver'
         ? { kind: what }
         : undefined;
-  if (change === undefined) throw new StepError('expected fork drop, fork delay 50ms or deliver');
+  if (change === undefined)
+    throw new StepError('expected "fork drop", "fork delay 50ms" or "fork deliver"');
   const which = span === undefined ? rest[0] : rest[1];
   return stepper.fork(change, which === undefined ? undefined : countOf(which));
 }
@@ -171,5 +174,5 @@ function fork(stepper: Stepper, words: readonly string[]): Promise<string[]> {
 function countOf(text: string = '1'): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1) return count;
-  throw new StepError(`expected a number from 1, not "${text}"`);
+  throw new StepError(`expected a positive integer, not "${text}"`);
 }

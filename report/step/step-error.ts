@@ -1,4 +1,4 @@
-/** What somebody typed at the stepper that cannot be done; told, and nothing else happens. */
+/** Thrown for an invalid stepper command. The message is printed and the session continues. */
 export class StepError extends Error {
   constructor(message: string) {
     super(message);

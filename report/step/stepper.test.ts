@@ -6,7 +6,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { steppedRun } from '../../testing/stepped-run.ts';
 import { widthOf } from '../text/fold.ts';
 import { matches } from '../trace/filter.ts';
-import { helpLines, obeyLine } from './step-command.ts';
+import { helpLines, executeLine } from './step-command.ts';
 import { Stepper, type SteppedRun } from './stepper.ts';
 
 let run: SteppedRun;
@@ -28,7 +28,7 @@ beforeEach(() => {
 /** What the last of these lines is answered with. */
 async function tell(...lines: readonly string[]): Promise<string> {
   let told: readonly string[] = [];
-  for (const line of lines) told = (await obeyLine(stepper, line)) ?? ['(the end)'];
+  for (const line of lines) told = (await executeLine(stepper, line)) ?? ['(the end)'];
   return told.map(stripVTControlCharacters).join('\n');
 }
 

@@ -9,7 +9,7 @@ import { fold } from '../text/fold.ts';
 import { LineForm } from '../text/lines.ts';
 import { whyLines } from '../text/why.ts';
 import { wordsOf } from '../trace/words.ts';
-import { known, parseBreakpoint, type Breakpoint } from './breakpoint.ts';
+import { requireKnown, parseBreakpoint, type Breakpoint } from './breakpoint.ts';
 import { forkedPlan, messagesOf, type Change } from './fork.ts';
 import { inspectLines } from './inspect.ts';
 import { parseSpan } from './moment.ts';
@@ -19,36 +19,36 @@ import { StepError } from './step-error.ts';
 /** A run to step through. */
 export interface SteppedRun extends ComparedRun {
   readonly plan: Plan;
-  /** What became of each message: see {@link RunOptions.recordFates}. */
+  /** The fate of each message; see {@link RunOptions.recordFates}. */
   readonly fates: readonly MessageOverride[];
 }
 
 export interface StepperOptions {
-  /** In columns, from 60. */
+  /** Maximum line width in columns, at least 60. */
   readonly width: number;
-  /** What makes an event one to stop at. */
+  /** Selects the events at which stepping stops. */
   readonly isShown: (record: TraceRecord) => boolean;
-  /** Run another plan with the same code. */
+  /** Runs another plan with the same code. */
   readonly rerun: (plan: Plan, name: string) => Promise<SteppedRun>;
-  /** Write a plan to a file. */
+  /** Writes a plan to a file. */
   readonly save: (file: string, plan: Plan) => void;
 }
 
-/** Of more events in one step, the last ones are shown. */
-const MOST_SHOWN = 20;
+/** If one step passes more events than this, only the last ones are printed. */
+const MAX_SHOWN_EVENTS = 20;
 
 /**
- * Goes through a recorded run event by event, in either direction. What a recording does not hold,
- * a run in which one message fares otherwise, is run; everything else is looked up.
+ * Steps forwards and backwards through a recorded run. Every command reads from the recording,
+ * except `fork`, which runs a modified plan.
  */
 export class Stepper {
   private readonly options: StepperOptions;
   private run: SteppedRun;
   private events: RunEvents;
   private form: LineForm;
-  /** Number of the event that was looked at last; 0 = the set-up of the world. */
+  /** Number of the current event, or 0 at the start of the run. */
   private current = 0;
-  /** Where the last step came from. */
+  /** Number of the event before the last move. */
   private previous = 0;
   private readonly breakpoints: Breakpoint[] = [];
   private forked: SteppedRun | undefined;
@@ -64,12 +64,12 @@ export class Stepper {
     return `${this.current}/${this.events.last}> `;
   }
 
-  /** What one may ask for by name: for completion. */
+  /** The node names and message types, for tab completion. */
   get names(): string[] {
     return [...this.events.nodes, ...this.events.types];
   }
 
-  /** Where we are, and what happened there. */
+  /** Formats the current event under a header. */
   here(): string[] {
     return [this.form.header(), ...this.rowsOf(this.current)];
   }
@@ -82,28 +82,29 @@ export class Stepper {
     const last = passed.at(-1);
     if (last === undefined) return ['This is the end of the run.'];
     this.moveTo(last);
-    const shown = passed.slice(-MOST_SHOWN);
+    const shown = passed.slice(-MAX_SHOWN_EVENTS);
     const left = passed.length - shown.length;
     const more = left === 0 ? [] : this.form.remark(`... ${left} events, and then:`);
     return [...more, ...shown.flatMap((event) => this.rowsOf(event))];
   }
 
   back(count: number): string[] {
-    if (this.current === 0) return ['This is the beginning of the run.'];
+    if (this.current === 0) return ['This is the start of the run.'];
     this.moveTo(this.events.before(this.current, count));
     return this.rowsOf(this.current);
   }
 
-  /** @param where number of an event, a moment (`1.2s`), `end` or `failure` */
+  /** Jumps to an event number, a time such as `1.2s`, `start`, `end` or `failure`. */
   goto(where: string): string[] {
     this.moveTo(this.placeOf(where));
     return this.here();
   }
 
-  /** On to the next event that a breakpoint names. */
+  /** Moves to the next event that matches a breakpoint. */
   continue(): string[] {
     const { trace, last } = this.events;
-    if (this.breakpoints.length === 0) throw new StepError('no breakpoints: see break');
+    if (this.breakpoints.length === 0)
+      throw new StepError('there are no breakpoints; set one with "break"');
     for (const record of trace) {
       if (record.event <= this.current) continue;
       const hit = this.breakpoints.find(({ matches }) => matches(record));
@@ -112,17 +113,20 @@ export class Stepper {
       return [...this.here(), `stopped by: break ${hit.text}`];
     }
     this.moveTo(last);
-    return [...this.here(), 'No breakpoint until here: this is the end of the run.'];
+    return [...this.here(), 'Reached the end of the run without hitting a breakpoint.'];
   }
 
-  /** @throws StepError if that cannot be */
+  /**
+   * Adds a breakpoint, if one is given, and lists all breakpoints.
+   * @throws StepError if it is invalid
+   */
   break(words: readonly string[]): string[] {
     if (words.length > 0) this.breakpoints.push(parseBreakpoint(words, this.events));
     if (this.breakpoints.length === 0) return ['There are no breakpoints.'];
     return this.breakpoints.map(({ text }, i) => `${i + 1}: break ${text}`);
   }
 
-  /** @param number of the breakpoint; all of them if there is none */
+  /** Deletes the breakpoint with this number, or all breakpoints if `number` is undefined. */
   delete(number: number | undefined): string[] {
     if (number === undefined) this.breakpoints.length = 0;
     else if (this.breakpoints.splice(number - 1, 1).length === 0) {
@@ -131,9 +135,9 @@ export class Stepper {
     return this.break([]);
   }
 
-  /** What one node knows, or each of them; with what the last step changed. */
+  /** Formats the state of one node, or of all nodes, and marks what the last step changed. */
   inspect(node: string | undefined): string[] {
-    if (node !== undefined) known('node', node, this.events.nodes);
+    if (node !== undefined) requireKnown('node', node, this.events.nodes);
     const { current, previous, run, options } = this;
     const since = `since event ${previous}`;
     const title = `After event ${current}, at ${this.momentOf(current)} ms (* changed ${since})`;
@@ -146,31 +150,31 @@ export class Stepper {
     return whyLines(this.run.trace, event, { width, isComplete, toComplete: `why ${event} all` });
   }
 
-  /** The present event with its payloads in full. */
+  /** Formats the current event with its full payloads. */
   details(): string[] {
     return eventLines(this.run.trace, this.current, this.current, this.options.width);
   }
 
   /**
-   * Run the plan again with one message faring otherwise, and compare.
-   * @param which of the messages of the event, from 1; needed if there are several
+   * Reruns the plan with one message changed, and compares the two runs.
+   * @param which the 1-based number of the message, required if the event has several
    */
   async fork(change: Change, which: number | undefined): Promise<string[]> {
     const { event, message } = this.messageFor(which);
     const plan = forkedPlan(this.run.plan, message, change, this.run.fates);
     const { from = '', to = '', label, n } = message;
-    const name = `with ${label} #${n} of ${from} to ${to} ${changeWords(change)}`;
+    const name = `with ${label} #${n} from ${from} to ${to} ${changeWords(change)}`;
     const forked = await this.options.rerun(plan, name);
     this.forked = forked;
-    const comparison = compareRuns({ ...this.run, name: 'as it was' }, forked);
+    const comparison = compareRuns({ ...this.run, name: 'original' }, forked);
     return [
       ...fold(`Event ${event}, ${name}:`, this.options.width),
       ...comparisonLines(comparison, this.options.width),
-      '"take" goes on in B, "save FILE" keeps its plan.',
+      'Type "take" to continue in run B, or "save FILE" to save its plan.',
     ];
   }
 
-  /** Go on in the run that was forked last, as near to the same place as it has one. */
+  /** Switches to the last fork, at the event closest to the current time. */
   take(): string[] {
     const run = this.theFork();
     const timeUs = this.events.timeUs(this.current);
@@ -180,16 +184,17 @@ export class Stepper {
     this.current = this.events.at(timeUs);
     this.previous = this.current;
     this.forked = undefined;
-    return [`Now ${run.name}.`, ...this.here()];
+    return [`Now stepping through the run ${run.name}.`, ...this.here()];
   }
 
   save(file: string): string[] {
     this.options.save(file, this.theFork().plan);
-    return [`The plan of the fork is in ${file}.`];
+    return [`Saved the plan of the fork in ${file}.`];
   }
 
   private theFork(): SteppedRun {
-    if (this.forked === undefined) throw new StepError('there is no fork: see fork');
+    if (this.forked === undefined)
+      throw new StepError('there is no fork yet; create one with "fork"');
     return this.forked;
   }
 
@@ -203,20 +208,22 @@ export class Stepper {
     if (where === 'end') return events.last;
     if (where === 'start') return 0;
     if (where === 'failure') {
-      if (run.result.event === undefined) throw new StepError('nothing failed at an event here');
+      if (run.result.event === undefined) throw new StepError('this run has no failing event');
       return run.result.event;
     }
     const us = parseSpan(where);
     if (us !== undefined) return events.at(us);
     if (!/^\d+$/.test(where)) {
-      throw new StepError(`expected an event (120), a moment (1.2s), end or failure: "${where}"`);
+      throw new StepError(
+        `expected an event (120), a time (1.2s), start, end or failure, not "${where}"`,
+      );
     }
     const event = Number(where);
     if (event === 0 || events.has(event)) return event;
     throw new StepError(`no event ${event}; the last one is ${events.last}`);
   }
 
-  /** A message of the present event, or of the next one that has any. */
+  /** Selects a message of the current event, or of the next event that has messages. */
   private messageFor(which: number | undefined): { event: number; message: TraceRecord } {
     for (const event of [this.current, ...this.events.after(this.current)]) {
       const messages = messagesOf(this.run.trace.of(event));
@@ -225,14 +232,17 @@ export class Stepper {
       const chosen = message ?? messages[(which ?? 0) - 1];
       if (chosen !== undefined) return { event, message: chosen };
       const list = messages.map((one, i) => `  ${i + 1}: ${one.node} ${wordsOf(one)}`);
-      throw new StepError(`event ${event}: which one? Say its number last\n${list.join('\n')}`);
+      throw new StepError(
+        `event ${event} has these messages; add the number of one to the ` +
+          `command:\n${list.join('\n')}`,
+      );
     }
-    throw new StepError('there is no message from here on');
+    throw new StepError('there are no more messages in this run');
   }
 
   private rowsOf(event: number): string[] {
     const records = this.run.trace.of(event);
-    if (records.length === 0) return this.form.remark('the run begins here');
+    if (records.length === 0) return this.form.remark('the run starts here');
     return records.flatMap((record) => this.form.rows(record));
   }
 

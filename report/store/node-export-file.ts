@@ -12,26 +12,26 @@ import { dirname } from 'node:path';
 import { FileError } from '../../harness/files/file-error.ts';
 import { orFileError } from './node-file-errors.ts';
 
-/** Written at once, in characters: a file of any length passes through memory in such pieces. */
+/** Number of characters to buffer per write, so that a large export needs little memory. */
 const PIECE = 1 << 16;
 
 /**
- * Make sure that an export can be written, before a run that may take long.
- * @throws FileError if its folder is not there or takes no files, or something else than a file has
- *   this name
+ * Checks that an export can be written. Call it before a run that may take long.
+ * @throws FileError if the folder is missing or not writable, or the path is not a regular file
  */
 export function prepareExport(file: string): void {
   const there = lstatSync(file, { throwIfNoEntry: false });
-  if (there?.isDirectory() === true) throw new FileError(file, 'is a folder: name a file');
-  // A device would be replaced by the file.
-  if (there !== undefined && !there.isFile()) throw new FileError(file, 'is no ordinary file');
+  if (there?.isDirectory() === true) throw new FileError(file, 'is a folder; give a file name');
+  // Reject devices, because the atomic rename would replace the device with a file.
+  if (there !== undefined && !there.isFile())
+    throw new FileError(file, 'is not a regular file; choose another path');
   orFileError(file, () => accessSync(dirname(file), constants.W_OK));
 }
 
 /**
- * Write a text piece by piece. It takes its place in one step: whoever reads the file meanwhile
- * sees what it was, and an export that fails leaves it as it was.
- * @throws FileError if it cannot be written
+ * Writes strings to a file atomically. Readers see the old content until the write is complete, and
+ * a failed export leaves the old file intact.
+ * @throws FileError if the file cannot be written
  */
 export function writeExport(file: string, texts: Iterable<string>): void {
   prepareExport(file);
@@ -51,7 +51,7 @@ export function writeExport(file: string, texts: Iterable<string>): void {
   });
 }
 
-/** Write texts to an open file, many at a time. */
+/** Writes strings to an open file in large batches. */
 export function writePieces(handle: number, texts: Iterable<string>): void {
   let piece = '';
   for (const text of texts) {
@@ -63,7 +63,7 @@ export function writePieces(handle: number, texts: Iterable<string>): void {
   writeAll(handle, piece);
 }
 
-/** A disk that is nearly full may take a part only. */
+/** Repeats the write until it is complete, because a nearly full disk may accept only a part. */
 function writeAll(handle: number, text: string): void {
   const bytes = Buffer.from(text);
   for (let done = 0; done < bytes.length;) done += writeSync(handle, bytes, done);

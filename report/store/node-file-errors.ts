@@ -1,8 +1,8 @@
 import { FileError } from '../../harness/files/file-error.ts';
 
 /**
- * Do something with a file.
- * @throws FileError with its name if the file system refuses; other errors are no fault of the user
+ * Runs a file operation, and converts a file system error to a FileError that names the file. Other
+ * errors are rethrown unchanged.
  */
 export function orFileError<T>(
   file: string,

@@ -4,8 +4,8 @@ import { FileError } from '../../harness/files/file-error.ts';
 import { orFileError } from './node-file-errors.ts';
 
 /**
- * Keeps a file from being written by two processes at once: a file beside it names the one that
- * does. What a process that was killed has left behind is in nobody's way.
+ * Prevents two processes from writing a file at once. A lock file next to it names the owner. A
+ * lock left by a dead process is removed automatically.
  */
 export class Lock {
   private readonly path: string;
@@ -14,12 +14,15 @@ export class Lock {
     this.path = path;
   }
 
-  /** Does another process write the file? */
+  /** Returns true if another process holds the lock on the file. */
   static isTaken(file: string): boolean {
     return isOther(ownerIn(`${file}.lock`));
   }
 
-  /** @throws FileError if another process writes the file */
+  /**
+   * Acquires the lock on a file.
+   * @throws FileError if another process holds it
+   */
   static take(file: string): Lock {
     const path = `${file}.lock`;
     while (!isWritten(path, OWN)) {
@@ -29,7 +32,8 @@ export class Lock {
         const who = `process ${pid} on ${host}`;
         throw new FileError(
           file,
-          `is being written by ${who}: wait for it, or, if it is no more, remove ${path}`,
+          `is being written by ${who}. Wait for it to finish, or remove ${path} if that ` +
+            'process is gone.',
         );
       }
       clear(path, owner);
@@ -48,7 +52,7 @@ function isOther(owner: string | undefined): owner is string {
   return owner !== undefined && owner !== OWN && mayLive(owner);
 }
 
-/** False if there is one already. */
+/** Creates the lock file. Returns false if it already exists. */
 function isWritten(path: string, own: string): boolean {
   return orFileError(path, () => {
     try {
@@ -61,14 +65,14 @@ function isWritten(path: string, own: string): boolean {
   });
 }
 
-/** Takes away what a killed process has left, and nothing that has taken its place meanwhile. */
+/** Removes a stale lock file, but not a new one that has replaced it in the meantime. */
 function clear(path: string, left: string | undefined): void {
   const aside = `${path}-${process.pid}`;
   orFileError(path, () => {
     try {
       renameSync(path, aside);
     } catch (error) {
-      // Another was faster.
+      // Another process has already removed it.
       if (isError(error, 'ENOENT')) return;
       throw error;
     }
@@ -90,7 +94,7 @@ function ownerIn(path: string): string | undefined {
   }
 }
 
-/** Of a process elsewhere nobody here can tell. */
+/** Returns true if the owner may still be running. A process on another host cannot be checked. */
 function mayLive(owner: string): boolean {
   const [pid, host] = owner.split(' ');
   if (host !== hostname()) return true;
@@ -98,7 +102,7 @@ function mayLive(owner: string): boolean {
     process.kill(Number(pid), 0);
     return true;
   } catch (error) {
-    // It is there, but another user's.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }

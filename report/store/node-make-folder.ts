@@ -2,9 +2,9 @@ import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Make a folder and those it lies in, as far as they are missing. Node's own `recursive` never
- * returns where a folder that is there takes no new ones and says that it is not there: `/proc`.
- * @throws Error of the file system
+ * Creates a folder and its missing parents. Node's `recursive` option is not used, because it loops
+ * forever under a folder such as `/proc`, where mkdir fails with ENOENT.
+ * @throws Error from the file system
  */
 export function makeFolder(path: string): void {
   if (isFolder(path)) return;
@@ -12,7 +12,7 @@ export function makeFolder(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // Another process may have been faster.
+    // Another process may have created the folder in the meantime.
     if (!isFolder(path)) throw error;
   }
 }

@@ -21,24 +21,24 @@ import { toJson } from '../export/json.ts';
 import { metricsFile } from '../export/metrics-json.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 
-/** The folder of results, under the folder the command runs in. */
+/** The folder for results, relative to the working directory. */
 export const OUTPUT = '.faultlab';
 
 const TRACE = 'trace.ndjson';
 const METRICS = 'metrics.json';
 
-/** The folder of one run. A seed may hold any character, a folder's name may not. */
+/** Returns the folder of one run. The seed is escaped, because it may contain any character. */
 export function runFolder(scenario: string, seed: string, root: string = OUTPUT): string {
   const name = encodeURIComponent(seed.replace(/\p{Surrogate}/gu, '\uFFFD'))
     .replace(/^\.+$/, (dots) => '%2E'.repeat(dots.length))
-    // The name of a file that keeps a sweep.
+    // Avoid a clash with the sweep files in the same folder.
     .replace(/\.jsonl$/, '%2Ejsonl');
   return join(root, scenario, name);
 }
 
 /**
- * Make sure that results can be written, before a run that may take long.
- * @throws FileError if they cannot
+ * Creates a folder and checks that it is writable. Call it before a run that may take long.
+ * @throws FileError if the folder is not writable
  */
 export function prepareFolder(folder: string): void {
   orFileError(folder, () => {
@@ -48,8 +48,8 @@ export function prepareFolder(folder: string): void {
 }
 
 /**
- * Write a run: `result.json`, `plan.json`, `history.jsonl`, unless it is off `trace.ndjson`, and if
- * figures were kept `metrics.json`; `latest` in the root points to it.
+ * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
+ * `metrics.json` if they were recorded. Points the `latest` link in the root to the run.
  */
 export function writeRun(folder: string, report: JobReport, root: string = OUTPUT): void {
   const { plan, result, history, model, trace, metrics } = report;
@@ -58,8 +58,8 @@ export function writeRun(folder: string, report: JobReport, root: string = OUTPU
   const write = (name: string, text: string): void =>
     orFileError(join(folder, name), (file) => writeFileSync(file, text));
   const look = `npx faultlab view ${folder}`;
-  const told = { ...result, planHash: planHash(plan), look };
-  write('result.json', `${JSON.stringify(told, undefined, 2)}\n`);
+  const stored = { ...result, planHash: planHash(plan), look };
+  write('result.json', `${JSON.stringify(stored, undefined, 2)}\n`);
   write('plan.json', `${JSON.stringify(plan, undefined, 2)}\n`);
   const { scenario, seed } = plan;
   const about = { format: 1, kind: 'history', scenario, seed, model };
@@ -67,18 +67,20 @@ export function writeRun(folder: string, report: JobReport, root: string = OUTPU
   const { level } = trace;
   const header: TraceHeader = { format: TRACE_FORMAT, kind: 'trace', level, scenario, seed };
   if (level !== 'off') writeLines(join(folder, TRACE), header, Trace.from(trace));
-  else forget(join(folder, TRACE));
-  if (metrics === undefined) forget(join(folder, METRICS));
+  else removeStale(join(folder, TRACE));
+  if (metrics === undefined) removeStale(join(folder, METRICS));
   else write(METRICS, `${JSON.stringify(metricsFile(metrics, result))}\n`);
   pointTo(folder, root);
 }
 
-/** One of an earlier run would pass for that of this one. */
-function forget(file: string): void {
+/** Removes a file from an earlier run, which would be mistaken for part of this run. */
+function removeStale(file: string): void {
   orFileError(file, () => rmSync(file, { force: true }));
 }
 
-/** What a result says of its plan: another plan beside it has another result. */
+/**
+ * Returns the hash of a plan. A saved result includes it, so that an edited plan can be detected.
+ */
 export function planHash(plan: unknown): string {
   return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 12);
 }
@@ -102,12 +104,12 @@ function* jsonLines(header: object, lines: Iterable<object>): Generator<string, 
 function pointTo(folder: string, root: string): void {
   const latest = join(root, 'latest');
   orFileError(latest, () => {
-    // Put in place in one step: two commands may run side by side in one folder.
+    // Replace the link atomically, because two commands may run in the same folder at once.
     const next = `${latest}-${process.pid}`;
     try {
-      // A junction needs no rights on Windows; elsewhere the type is ignored.
+      // On Windows, creating a junction needs no privileges. Other systems ignore the type.
       symlinkSync(relative(dirname(latest), folder), next, 'junction');
-      // It cannot be renamed over another one there.
+      // Windows cannot rename a junction over an existing one.
       if (process.platform === 'win32') rmSync(latest, { force: true });
       if (isCopiedRun(latest)) rmSync(latest, { recursive: true, force: true });
       renameSync(next, latest);

@@ -5,17 +5,17 @@ import { makeFolder } from './node-make-folder.ts';
 import type { PlanCode } from '../../harness/define/plan.ts';
 import type { Regression } from '../../harness/files/regression-file.ts';
 
-/** Where Faultlab itself keeps its regressions; elsewhere they go to `regressions/`. */
+/** The folder of Faultlab's own regressions. Other projects use `regressions/`. */
 const OWN = join('scenarios', 'regressions');
 
-/** The file of a regression of that name, from the folder that the command runs in. */
+/** Returns the path of a named regression, relative to the working directory. */
 export function regressionFile(name: string): string {
   return join(existsSync(OWN) ? OWN : 'regressions', `${name}.json`);
 }
 
 /**
- * Store a regression.
- * @throws FileError if it cannot be written
+ * Saves a regression.
+ * @throws FileError if the file cannot be written
  */
 export function writeRegression(file: string, regression: Regression): void {
   const { plan } = regression;
@@ -28,8 +28,8 @@ export function writeRegression(file: string, regression: Regression): void {
 }
 
 /**
- * Paths from the folder that the command runs in, and no hash: a regression travels with the code
- * that it is of, and is there to be run when that has changed.
+ * Makes the code's paths relative and drops its hash, because a regression is committed with the
+ * code and rerun after the code has changed.
  */
 function portable({ scenarioFile, impl, specimen }: PlanCode): PlanCode {
   return { scenarioFile: fromHere(scenarioFile), impl: fromHere(impl), specimen };

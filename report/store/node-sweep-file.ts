@@ -17,25 +17,25 @@ import { OUTPUT, prepareFolder } from './node-output-folder.ts';
 import { storedReproLines } from '../repro.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 
-/** Bytes that are read or written at a time. */
+/** Number of bytes to read or write at a time. */
 const PIECE = 1 << 20;
 
 const NEWLINE = 10;
 
-/** The file of a sweep; the shards of one have files of their own. */
+/** Returns the path of a sweep file. Each shard has its own file. */
 export function sweepPath(scenario: string, shard?: Shard, root: string = OUTPUT): string {
   const part = shard === undefined ? '' : `-${shard.index}-of-${shard.count}`;
   return join(root, scenario, `sweep${part}.jsonl`);
 }
 
-/** The files of sweeps that run at the same time in one folder, the usual one first. */
+/** Returns a path and its numbered alternatives, for sweeps that run concurrently in one folder. */
 export function sideBySide(path: string): string[] {
   return [path, ...[2, 3, 4, 5, 6, 7, 8, 9].map((n) => path.replace(/\.jsonl$/, `.${n}.jsonl`))];
 }
 
 /**
- * Writes the results of a sweep as they come, a line each: whatever ends it, no more is lost than
- * what was under way.
+ * Appends each result of a sweep to its file immediately, so that a crash loses only the runs in
+ * progress.
  */
 export class SweepWriter {
   readonly path: string;
@@ -51,8 +51,8 @@ export class SweepWriter {
   }
 
   /**
-   * Begin a file, in place of one that is there.
-   * @throws FileError if it cannot be written, or another sweep writes it
+   * Starts a new sweep file, replacing any existing one.
+   * @throws FileError if it cannot be written, or another sweep is writing it
    */
   static create(path: string, header: SweepHeader): SweepWriter {
     prepareFolder(dirname(path));
@@ -62,8 +62,8 @@ export class SweepWriter {
   }
 
   /**
-   * Go on with one behind its last whole result.
-   * @throws FileError if it cannot be written, or another sweep writes it
+   * Reopens a sweep file to append after its last complete result.
+   * @throws FileError if it cannot be written, or another sweep is writing it
    */
   static goOn({ path, header, resultsEnd }: StoredSweep): SweepWriter {
     return new SweepWriter(path, header, () => {
@@ -72,7 +72,10 @@ export class SweepWriter {
     });
   }
 
-  /** @throws FileError, as all that writes: a disk may be full */
+  /**
+   * Appends a result.
+   * @throws FileError if it cannot be written, for example on a full disk
+   */
   add(result: RunResult): void {
     this.write(sweepLine(result, this.header));
   }
@@ -92,16 +95,16 @@ export class SweepWriter {
   }
 }
 
-/** A sweep that was kept. It is read line by line: there may be a million. */
+/** A saved sweep. It is read line by line, because it may have a million results. */
 export class StoredSweep {
   readonly path: string;
   readonly header: SweepHeader;
-  /** The seeds that it is to have. */
+  /** The seeds that the sweep was meant to run. */
   readonly range: SeedRange;
   private readonly resultsStart: number;
-  /** As far as it has been read: behind the last whole result, in bytes. */
+  /** The byte offset after the last complete result that has been read. */
   resultsEnd: number;
-  /** The summary, if it was read to its end and has one: without one, the sweep was cut off. */
+  /** The summary, once all results have been read. It stays undefined if the sweep was cut off. */
   summary: SweepSummary | undefined;
 
   private constructor(path: string, header: SweepHeader, headerEnd: number) {
@@ -112,14 +115,17 @@ export class StoredSweep {
     this.resultsEnd = headerEnd;
   }
 
-  /** @throws FileError if there is no such file, or it holds no sweep */
+  /** @throws FileError if the file is missing or is not a sweep file */
   static open(path: string): StoredSweep {
     const stored = StoredSweep.openIfBegun(path);
     if (stored !== undefined) return stored;
-    throw new FileError(path, 'cut off in its first line: nothing is left of it');
+    throw new FileError(
+      path,
+      'is cut off in its first line and has no results; run the sweep again',
+    );
   }
 
-  /** Undefined if whoever wrote it was killed before the first line was whole. */
+  /** Like {@link open}, but returns undefined if the header line is incomplete. */
   static openIfBegun(path: string): StoredSweep | undefined {
     const [first] = linesOf(path);
     if (first?.isWhole !== true) return undefined;
@@ -127,9 +133,9 @@ export class StoredSweep {
   }
 
   /**
-   * Its results, in the order of the seeds. A last line that is not whole is left out: the process
-   * that wrote it was killed.
-   * @throws FileError naming a line that holds none, or a seed that is not the next one
+   * Yields the results in seed order. An incomplete last line, left by a killed process, is
+   * skipped.
+   * @throws FileError if a line is invalid or a seed is out of order
    */
   *results(): Generator<RunResult> {
     const parse = sweepLineParser(this.header, this.path);
@@ -145,7 +151,10 @@ export class StoredSweep {
       const result = parse(text, number);
       const next = seeds.next().value as string | undefined;
       if (result.seed !== next) {
-        const what = `seed ${result.seed} stands where ${next ?? 'the end'} should`;
+        const what =
+          `line ${number}: expected ` +
+          `${next === undefined ? 'no more seeds' : `seed ${next}`}, but found seed ` +
+          `${result.seed}`;
         throw new FileError(this.path, what);
       }
       this.resultsEnd = end;
@@ -154,9 +163,9 @@ export class StoredSweep {
   }
 
   /**
-   * Write the lines of the results that were read to an open file, as they are.
-   * @param toPath its name, for errors
-   * @throws FileError if one cannot be read, or the other not written
+   * Copies the result lines that have been read to an open file, unchanged.
+   * @param toPath the name of that file, for error messages
+   * @throws FileError if reading or writing fails
    */
   copyResults(to: number, toPath: string): void {
     const file = orFileError(this.path, () => openSync(this.path, 'r'), 'read');
@@ -165,7 +174,7 @@ export class StoredSweep {
       for (let at = this.resultsStart; at < this.resultsEnd;) {
         const most = Math.min(PIECE, this.resultsEnd - at);
         const size = orFileError(this.path, () => readSync(file, piece, 0, most, at), 'read');
-        if (size === 0) throw new FileError(this.path, 'has become shorter while it was read');
+        if (size === 0) throw new FileError(this.path, 'was truncated while it was being read');
         orFileError(toPath, () => writeFileSync(to, piece.subarray(0, size)));
         at += size;
       }
@@ -177,22 +186,22 @@ export class StoredSweep {
 
 interface Line {
   readonly text: string;
-  /** From 1. */
+  /** The 1-based line number. */
   readonly number: number;
-  /** Behind its line end, in bytes from the start of the file. */
+  /** The byte offset after the line's newline. */
   readonly end: number;
-  /** Only the last one may have no line end. */
+  /** False for a last line that has no newline. */
   readonly isWhole: boolean;
 }
 
-/** A result has some kB, and at most what its code printed. */
+/** Maximum length of a line in bytes. A normal result has only a few kB. */
 const LINE_MAX = 32 * PIECE;
 
 const BYTE_ORDER_MARK = Buffer.from('\uFEFF');
 
 /**
- * The lines of a file of any size, as editors save it, too: with a byte order mark or blank lines.
- * @throws FileError if it cannot be read, is UTF-16, or has a line without end
+ * Yields the lines of a file of any size, skipping a byte order mark and blank lines.
+ * @throws FileError if the file cannot be read, is not UTF-8, or has a line that is too long
  */
 function* linesOf(path: string): Generator<Line> {
   const file = orFileError(path, () => openSync(path, 'r'), 'read');
@@ -207,7 +216,7 @@ function* linesOf(path: string): Generator<Line> {
       const bytes = Buffer.concat([rest, piece.subarray(0, size)]);
       let from = 0;
       if (end === 0 && rest.length === 0) {
-        if (bytes.includes(0)) throw new FileError(path, 'is no UTF-8 text: save it as UTF-8');
+        if (bytes.includes(0)) throw new FileError(path, 'is not UTF-8 text; save it as UTF-8');
         if (bytes.indexOf(BYTE_ORDER_MARK) === 0) from = end = BYTE_ORDER_MARK.length;
       }
       for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, from)) {
@@ -219,7 +228,10 @@ function* linesOf(path: string): Generator<Line> {
       }
       rest = bytes.subarray(from);
       if (rest.length > LINE_MAX) {
-        throw new FileError(path, `line ${number + 1} has more than ${LINE_MAX >> 20} MB`);
+        throw new FileError(
+          path,
+          `line ${number + 1} is longer than the limit of ${LINE_MAX >> 20} MB`,
+        );
       }
     }
     if (rest.length > 0) {

@@ -1,6 +1,6 @@
-/** How often each value of a figure was seen: exact, and small where values repeat. */
+/** Counts how often each value occurs. It is exact, and small if values repeat. */
 export class Distribution {
-  // Cells, so that a value that was seen is looked up once: millions of them may be added.
+  // Mutable cells need only one map lookup per value, which matters with millions of values.
   private readonly counts = new Map<number, { times: number }>();
   private seen = 0;
 
@@ -11,7 +11,7 @@ export class Distribution {
     this.seen += times;
   }
 
-  /** How many values were added. */
+  /** The number of values added. */
   get size(): number {
     return this.seen;
   }
@@ -22,14 +22,14 @@ export class Distribution {
     return total;
   }
 
-  /** The values and how often each was seen, in ascending order. */
+  /** Returns each value with its count, in ascending order of value. */
   sorted(): [value: number, count: number][] {
     return [...this.counts]
       .map(([value, { times }]): [number, number] => [value, times])
       .toSorted(([a], [b]) => a - b);
   }
 
-  /** The lower middle of the values; 0 if there are none. */
+  /** Returns the lower median, or 0 if there are no values. */
   median(): number {
     let left = Math.floor((this.seen - 1) / 2);
     for (const [value, count] of this.sorted()) {

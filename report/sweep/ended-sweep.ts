@@ -2,12 +2,12 @@ import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import type { Distribution } from './distribution.ts';
 import type { SweepSummary } from './summary.ts';
 
-/** A sweep that is over. */
+/** A finished sweep, as reporters receive it. */
 export interface EndedSweep {
   readonly header: SweepHeader;
   readonly summary: SweepSummary;
-  /** How often each value of each kind of activity was seen. */
+  /** The distribution of each activity counter over the seeds. */
   readonly distributions: ReadonlyMap<string, Distribution>;
-  /** By seed: the folders of the smallest failure of each kind. */
+  /** The folder in which the smallest failure of each kind was saved, by seed. */
   readonly folders: ReadonlyMap<string, string>;
 }

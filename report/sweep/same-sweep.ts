@@ -1,36 +1,36 @@
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import { runtimeDifferences } from '../../harness/define/code-runtime.ts';
 
-/** In what two sweeps must agree for their results to be of one kind, and how it is called. */
+/** The header fields that must match for two sweeps to be combined, with their display names. */
 const SAME: readonly (readonly [Exclude<keyof SweepHeader, 'runtime'>, string])[] = [
   ['scenario', 'scenario'],
-  ['faultlab', 'version of Faultlab'],
-  ['build', 'build of Faultlab'],
+  ['faultlab', 'Faultlab version'],
+  ['build', 'Faultlab build'],
   ['code', 'code under test'],
   ['settings', 'settings'],
-  ['whole', 'range of seeds'],
+  ['whole', 'seed range'],
 ];
 
-/** In words: in what a sweep differs from another one, of which it may be a part. */
+/** Describes the differences that prevent two sweeps from being shards of the same sweep. */
 export function differencesOfParts(one: SweepHeader, other: SweepHeader): string[] {
   const fields = SAME.filter(([field]) => one[field] !== other[field]).map(([field, name]) => {
-    return `its ${name}: ${told(one, field)}, here ${told(other, field)}`;
+    return `${name}: ${formatField(one, field)}, but now ${formatField(other, field)}`;
   });
   const runtime = runtimeDifferences(one.runtime, other.runtime).map(
-    ({ name, first, second }) => `its ${name}: ${first}, here ${second}`,
+    ({ name, first, second }) => `${name}: ${first}, but now ${second}`,
   );
   return [...fields, ...runtime];
 }
 
-/** The same, of sweeps that must be of the same seeds, too. */
+/** Like {@link differencesOfParts}, but the two sweeps must also cover the same seeds. */
 export function differences(one: SweepHeader, other: SweepHeader): string[] {
-  const seeds = one.seeds === other.seeds ? [] : [`its seeds: ${one.seeds}, here ${other.seeds}`];
+  const seeds = one.seeds === other.seeds ? [] : [`seeds: ${one.seeds}, but now ${other.seeds}`];
   const found = differencesOfParts(one, other);
   return one.whole === other.whole ? [...found, ...seeds] : found;
 }
 
-/** A hash says nothing: the options do. */
-function told(header: SweepHeader, field: (typeof SAME)[number][0]): string {
+/** Formats a header field. For `settings`, it shows the options as well as their hash. */
+function formatField(header: SweepHeader, field: (typeof SAME)[number][0]): string {
   if (field !== 'settings') return String(header[field] ?? 'none');
   const words = header.options.length === 0 ? 'none' : header.options.join(' ');
   return `${words} (${header.settings})`;

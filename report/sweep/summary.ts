@@ -5,18 +5,18 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
 import { ExitCode, worstExitCode } from '../exit-code.ts';
 
-/** Failures of one kind. */
+/** The failures of a sweep that share a signature. */
 export interface FailureGroup {
   readonly signature: string;
   readonly count: number;
-  /** Its result with the fewest events. */
+  /** The failure with the fewest events. */
   readonly smallest: RunResult;
 }
 
 export interface ProbeRow extends ProbeBound {
-  /** Number of seeds in which it was hit. */
+  /** Number of seeds that reached the probe. */
   readonly seeds: number;
-  /** `not yet`: the sweep was too small to expect it. */
+  /** `not yet` means that the sweep was too small for the probe to be expected. */
   readonly status: 'hit' | 'not yet' | 'never';
 }
 
@@ -26,7 +26,7 @@ export interface ActivityRow {
   readonly total: number;
 }
 
-/** What a sweep came to: the last line of `--json`. */
+/** The summary of a sweep, which is the last line of `--json`. */
 export interface SweepSummary {
   readonly format: 1;
   readonly scenario: string;
@@ -37,40 +37,42 @@ export interface SweepSummary {
   readonly failures: number;
   readonly groups: readonly FailureGroup[];
   readonly activity: readonly ActivityRow[];
-  /** How long client operations took: of each figure the median over the seeds that have it. */
+  /** The latency of client operations. Each statistic is the median over the seeds. */
   readonly latency: Latencies;
   readonly probes: readonly ProbeRow[];
-  /** Activity whose median is below the least that the scenario demands. */
+  /** A description of each activity counter whose median is below the scenario's minimum. */
   readonly tooLow: readonly string[];
-  /** Ids of the faults of `--faults` that hit nothing in any seed. Default: none. */
+  /** IDs of the faults from `--faults` that had no effect in any seed. */
   readonly idleFaults?: readonly string[];
-  /** Over the digests of all runs, in order. */
+  /** A hash of the digests of all runs, in seed order. */
   readonly digest: string;
   readonly simMs: number;
-  /** From the first run to the end of the last: less than what each took, if workers share them. */
+  /**
+   * Elapsed time of the sweep. With several workers, it is less than the sum of the runs' times.
+   */
   readonly wallMs: number;
   readonly isInterrupted: boolean;
-  /** It ended with a failure, before its seeds did. */
+  /** True if `--bail` stopped the sweep before its last seed. */
   readonly isBailed?: boolean;
-  /** A failure that did not repeat: how it differed. */
+  /** Set if a failure did not repeat when it was rerun. Describes that failure. */
   readonly drift?: string;
   readonly exitCode: number;
 }
 
 const WORST: readonly Verdict[] = ['nondeterministic', 'crash', 'violation', 'unknown', 'vacuous'];
 
-/** Of several verdicts the one that tells most; of none: pass. */
+/** Returns the most severe of the verdicts, or `pass` if there are none. */
 export function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   return WORST.find((verdict) => verdicts.includes(verdict)) ?? 'pass';
 }
 
-/** The same of a sweep in which a failure did not repeat: how it differed. */
+/** Marks a summary as nondeterministic, because a failure did not repeat. */
 export function drifted(summary: SweepSummary, drift: string): SweepSummary {
   const exitCode = worstExitCode([summary.exitCode, ExitCode.nondeterminism]);
   return { ...summary, verdict: 'nondeterministic', exitCode, drift };
 }
 
-/** In words: the medians that are below their bounds. */
+/** Describes each activity counter whose median is below its minimum. */
 export function belowBounds(
   activity: readonly ActivityRow[],
   atLeast: Readonly<Record<string, number>>,
@@ -78,10 +80,12 @@ export function belowBounds(
   return Object.entries(atLeast)
     .map(([name, least]) => ({ name, least, row: activity.find((row) => row.name === name) }))
     .filter(({ least, row }) => (row?.median ?? 0) < least)
-    .map(({ name, least, row }) => `${row?.median ?? 0} ${name}, at least ${least} expected`);
+    .map(
+      ({ name, least, row }) => `median of ${row?.median ?? 0} ${name}, expected at least ${least}`,
+    );
 }
 
-/** Fold a digest of 16 hexadecimal digits, or none, into another one. */
+/** Mixes a digest of 16 hexadecimal digits, or an empty one, into another digest. */
 export function mixHex(digest: Digest, hex: string): void {
   digest.mix(Number.parseInt(hex.slice(0, 8) || '0', 16));
   digest.mix(Number.parseInt(hex.slice(8) || '0', 16));

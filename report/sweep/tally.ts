@@ -15,23 +15,23 @@ import {
   type SweepSummary,
 } from './summary.ts';
 
-/** The median of fewer runs says little. */
-const TELLING_RUNS = 20;
+/** The minimum number of runs for which activity medians are checked. */
+const MIN_RUNS_FOR_MEDIANS = 20;
 
-const FIGURES = ['count', 'p50', 'p90', 'p99', 'max'] as const;
+const STATISTICS = ['count', 'p50', 'p90', 'p99', 'max'] as const;
 
-/** What a scenario demands of a sweep. */
+/** The coverage that a scenario requires of a sweep. */
 export interface SweepDemands {
   readonly scenario: string;
   readonly probes: readonly ProbeBound[];
-  /** Least medians of activity; below them the sweep is vacuous. */
+  /** Minimum medians of activity counters. Below them the sweep is vacuous. */
   readonly atLeast: Readonly<Record<string, number>>;
 }
 
 /**
- * Sum a sweep up.
- * @param results in the order of its seeds
- * @param atLeast least medians of activity; below them the sweep is vacuous
+ * Summarizes the results of a sweep.
+ * @param results the results in seed order
+ * @param atLeast minimum medians of activity counters, below which the sweep is vacuous
  */
 export function summarise(
   scenario: string,
@@ -45,7 +45,7 @@ export function summarise(
   return tally.summary(isInterrupted);
 }
 
-/** Sums a sweep up, result by result, so that it takes no room for those that it has seen. */
+/** Summarizes a sweep incrementally, without keeping its results in memory. */
 export class SweepTally {
   private readonly demands: SweepDemands;
   private readonly digest = new Digest();
@@ -55,11 +55,11 @@ export class SweepTally {
   private readonly activity = new Map<string, Distribution>();
   private readonly latency = new Map<string, Readonly<Record<keyof Latency, Distribution>>>();
   private readonly probes: readonly { seeds: number; awaiting: number }[];
-  /** Faults that have hit nothing so far; undefined = no run has told of any. */
+  /** The faults that have had no effect in any run so far. Undefined before the first run. */
   private idleFaults: readonly string[] | undefined = undefined;
   private seeds = 0;
   private failures = 0;
-  /** In µs: whole numbers add up without crumbs. */
+  /** Total virtual time in µs. Integers add up without rounding errors. */
   private simUs = 0;
   private wallMs = 0;
 
@@ -68,7 +68,7 @@ export class SweepTally {
     this.probes = demands.probes.map(() => ({ seeds: 0, awaiting: 0 }));
   }
 
-  /** The next result, in the order of the seeds. */
+  /** Adds a result. Results must be added in seed order. */
   add(result: RunResult): void {
     this.seeds++;
     mixHex(this.digest, result.digest);
@@ -78,7 +78,7 @@ export class SweepTally {
     if (!isAsExpected(result)) this.addFailure(result);
     this.addActivity(result);
     this.addLatency(result.latency);
-    // A run that took its worker down tells of no fault.
+    // A run that killed its worker has no digest and no information about faults.
     if (result.digest !== '') {
       const { idleFaults: idle = [] } = result;
       this.idleFaults = this.idleFaults?.filter((id) => idle.includes(id)) ?? idle;
@@ -90,14 +90,14 @@ export class SweepTally {
     });
   }
 
-  /** What the results so far come to. */
+  /** Returns the summary of the results so far. */
   summary(isInterrupted: boolean): SweepSummary {
     const { scenario, atLeast } = this.demands;
     const probes = this.probeRows();
     const activity = this.activityRows();
-    const isTelling = !isInterrupted && this.seeds >= TELLING_RUNS;
-    const tooLow = isTelling ? belowBounds(activity, atLeast) : [];
-    // A sweep without a run proves as little as one in which nothing happened.
+    const hasEnoughRuns = !isInterrupted && this.seeds >= MIN_RUNS_FOR_MEDIANS;
+    const tooLow = hasEnoughRuns ? belowBounds(activity, atLeast) : [];
+    // A sweep without any runs is vacuous too.
     const isVacuous =
       this.seeds === 0 || tooLow.length > 0 || probes.some((row) => row.status === 'never');
     const codes = [...this.codes];
@@ -124,7 +124,7 @@ export class SweepTally {
     };
   }
 
-  /** How often each value of each kind of activity was seen. */
+  /** The distribution of each activity counter over the seeds. */
   get distributions(): ReadonlyMap<string, Distribution> {
     for (const distribution of this.activity.values()) this.fillUp(distribution);
     return this.activity;
@@ -132,7 +132,7 @@ export class SweepTally {
 
   private addFailure(failure: RunResult): void {
     this.failures++;
-    // A pass where something had to be found is as wrong as a violation elsewhere.
+    // A pass counts as a violation if the scenario expected a failure.
     this.verdicts.add(failure.verdict === 'pass' ? 'violation' : failure.verdict);
     const signature = failure.signature ?? failure.verdict;
     const { count = 0, smallest = failure } = this.groups.get(signature) ?? {};
@@ -144,7 +144,7 @@ export class SweepTally {
     this.addCount('operations', operations);
     this.addCount('messages', messages);
     this.addCount('events', events);
-    // No array of entries is made: there may be a million results.
+    // Avoid `Object.entries`, which allocates too much for a million results.
     for (const name of Object.keys(activity)) this.addCount(name, activity[name] as number);
   }
 
@@ -154,7 +154,7 @@ export class SweepTally {
       seen = new Distribution();
       this.activity.set(name, seen);
     }
-    // What runs before it did not tell of was 0 there.
+    // Earlier runs that did not report this counter count as 0.
     this.fillUp(seen, this.seeds - 1);
     seen.add(count);
   }
@@ -173,22 +173,22 @@ export class SweepTally {
     for (const [name, latency] of Object.entries(latencies)) {
       let seen = this.latency.get(name);
       if (seen === undefined) {
-        seen = ofEachFigure(() => new Distribution());
+        seen = mapStatistics(() => new Distribution());
         this.latency.set(name, seen);
       }
-      for (const figure of FIGURES) seen[figure].add(latency[figure]);
+      for (const statistic of STATISTICS) seen[statistic].add(latency[statistic]);
     }
   }
 
-  /** Of each figure the median over the runs that have the operation. */
+  /** Returns the median of each latency statistic over the runs that have the operation. */
   private medianLatencies(): Latencies {
     const rows = [...this.latency].map(([name, seen]): [string, Latency] => {
-      return [name, ofEachFigure((figure) => seen[figure].median())];
+      return [name, mapStatistics((statistic) => seen[statistic].median())];
     });
     return Object.fromEntries(rows.toSorted(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  /** The most frequent kinds of failure first; of equally frequent ones the smallest run. */
+  /** Returns the failure groups, the most frequent first. Ties go to the shortest run. */
   private sortedGroups(): FailureGroup[] {
     return [...this.groups.values()].toSorted(
       (a, b) => b.count - a.count || a.smallest.events - b.smallest.events,
@@ -204,6 +204,6 @@ export class SweepTally {
   }
 }
 
-function ofEachFigure<T>(make: (figure: keyof Latency) => T): Record<keyof Latency, T> {
-  return Object.fromEntries(FIGURES.map((figure) => [figure, make(figure)])) as never;
+function mapStatistics<T>(make: (statistic: keyof Latency) => T): Record<keyof Latency, T> {
+  return Object.fromEntries(STATISTICS.map((statistic) => [statistic, make(statistic)])) as never;
 }

@@ -7,18 +7,18 @@ import { rule } from './rule.ts';
 import type { TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../trace/words.ts';
 
-/** A column narrower than this is not worth having; lifeline and gaps included. */
+/** Minimum useful width of a column, including its lifeline and gaps. */
 const MIN_COLUMN = 18;
-/** Nor does anything gain from one wider than this. */
+/** Maximum width of a column. */
 const MAX_COLUMN = 60;
 
-/** Lifeline, the space behind it, and the gap to the next column. */
+/** The width of a lifeline, the space after it, and the gap to the next column. */
 const FRAME = 3;
 
-/** Most lines that a record takes. */
+/** Maximum number of lines per record. */
 const MAX_LINES = 4;
 
-/** How a lifeline shows what is the matter with its node. */
+/** The lifeline character of a node after each of these records. */
 const LIFELINES: Readonly<Partial<Record<TraceRecord['kind'], string>>> = {
   crash: 'x',
   restart: '|',
@@ -26,16 +26,16 @@ const LIFELINES: Readonly<Partial<Record<TraceRecord['kind'], string>>> = {
   resume: '|',
 };
 
-/** The form of a trace for wide pages: a column for each node, with its lifeline. */
+/** The wide trace layout, with one column and one lifeline per node. */
 export class ColumnForm implements TraceForm {
   private readonly gutter: Gutter;
   private readonly messages: Messages | undefined;
   private readonly columnWidth: number;
   private readonly lifelines: Map<string, string>;
-  /** Event of the row above: its number and time stand there already. */
+  /** The event of the previous row. Its number and time are not repeated. */
   private event = -1;
 
-  /** @param nodes those that have something to say in these records */
+  /** @param nodes the nodes that get a column */
   constructor(
     records: Iterable<TraceRecord>,
     nodes: readonly string[],
@@ -49,7 +49,7 @@ export class ColumnForm implements TraceForm {
     this.columnWidth = Math.min(MAX_COLUMN, room);
   }
 
-  /** Is there room for a column a node? */
+  /** True if there is room for one column per node. */
   get fits(): boolean {
     return this.lifelines.size > 0 && this.columnWidth >= MIN_COLUMN;
   }
@@ -62,7 +62,7 @@ export class ColumnForm implements TraceForm {
     return pc.dim(this.gutter.header) + pc.bold(names.join('').trimEnd());
   }
 
-  /** Follow the lives of the nodes, also through records that are not shown. */
+  /** Updates the lifelines. It must also be called for records that are not shown. */
   see({ node, kind }: TraceRecord): void {
     const lifeline = LIFELINES[kind];
     if (lifeline === undefined || node === undefined) return;

@@ -5,7 +5,7 @@ import { Messages } from '../trace/messages.ts';
 import { fold } from './fold.ts';
 import { LineForm } from './lines.ts';
 
-/** Some events with all that was noted while they ran, and every payload in full. */
+/** Formats a range of events with all of their notes and full payloads. */
 export function eventLines(trace: Trace, first: number, last: number, width: number): string[] {
   const records = eventRecords(trace, first, last);
   const form = new LineForm(records, width, new Messages(trace));
@@ -15,15 +15,17 @@ export function eventLines(trace: Trace, first: number, last: number, width: num
   ];
 }
 
-/** The records of a range of events. */
+/** Returns the records of a range of events. */
 export function eventRecords(trace: Trace, first: number, last: number): TraceRecord[] {
   return [...trace].filter(({ event }) => event >= first && event <= last);
 }
 
-/** What a line has no room for: the cause of an event, and the payload as JSON. */
+/** Formats the details below a record: the event's cause, and the payload as JSON. */
 function more({ event, cause, payload }: TraceRecord, width: number): string[] {
   const details = [
-    ...(cause === event ? [] : [cause === 0 ? 'scheduled at set-up' : `caused by event ${cause}`]),
+    ...(cause === event
+      ? []
+      : [cause === 0 ? 'scheduled during setup' : `caused by event ${cause}`]),
     ...(payload === undefined ? [] : [toJson(payload)]),
   ];
   return details.flatMap((text) => fold(text, width - 8).map((line) => pc.dim(`        ${line}`)));

@@ -1,11 +1,11 @@
-/** What would upset a terminal or a column: control and format characters, halves of pairs. */
+/** Characters that can disturb a terminal: control and format characters, and lone surrogates. */
 const ODD = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
-/** Takes two columns on a terminal: East Asian scripts, full-width forms, emoji. */
+/** Characters that take two columns: East Asian scripts, full-width forms and emoji. */
 const WIDE =
   /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\u{1f300}-\u{3ffff}]/u;
 
-/** Lines after the first begin with this. */
+/** The indentation of continuation lines. */
 const INDENT = '  ';
 const MORE = '...';
 
@@ -13,31 +13,31 @@ function escaped(hex: string): string {
   return hex.length > 4 ? `\\U${hex.padStart(8, '0')}` : `\\u${hex.padStart(4, '0')}`;
 }
 
-/** Text as it can stand on one line; a shell knows the same escapes. */
+/** Escapes newlines and control characters, using escapes that a shell understands. */
 export function clean(text: string): string {
   return text.replace(ODD, (odd) =>
     odd === '\n' ? '\\n' : escaped(odd.codePointAt(0)!.toString(16)),
   );
 }
 
-/** Text of several lines with nothing in it that would steer a terminal. */
+/** Escapes control characters but keeps newlines. */
 export function visible(text: string): string {
   return text.split('\n').map(clean).join('\n');
 }
 
-/** Columns that a clean text takes. */
+/** Returns the display width in columns of a string without control characters. */
 export function widthOf(text: string): number {
   let width = 0;
   for (const letter of text) width += WIDE.test(letter) ? 2 : 1;
   return width;
 }
 
-/** Fill up to a number of columns. */
+/** Pads a string on the right to a display width. */
 export function padded(text: string, width: number, filler: string = ' '): string {
   return text + filler.repeat(Math.max(0, width - widthOf(text)));
 }
 
-/** The longest beginning of a clean text that fits into a number of columns. */
+/** Returns the longest prefix of a string that fits into a display width. */
 export function cut(text: string, width: number): string {
   let used = 0;
   let end = 0;
@@ -50,8 +50,8 @@ export function cut(text: string, width: number): string {
 }
 
 /**
- * Where to break a text whose beginning `head` fits: between two words, unless that leaves the line
- * half empty for a word that does not fit into the next one either.
+ * Returns the index at which to break a line, given the prefix `head` that fits. It breaks between
+ * words, unless that leaves the line half empty and the word does not fit on the next line either.
  */
 function breakOf(text: string, head: string, nextRoom: number): number {
   if (text[head.length] === ' ') return head.length;
@@ -61,9 +61,8 @@ function breakOf(text: string, head: string, nextRoom: number): number {
 }
 
 /**
- * Break a text into lines of at most `width` columns (from 8), between words where that is not too
- * early.
- * @param maxLines what does not fit into so many ends in `...`. Default: no limit
+ * Wraps text to at most `width` columns (8 or more), preferring breaks between words.
+ * @param maxLines longer text is truncated with `...`. Default: no limit
  */
 export function fold(text: string, width: number, maxLines: number = Infinity): string[] {
   const lines: string[] = [];

@@ -1,12 +1,12 @@
 import pc from 'picocolors';
 import type { TraceRecord } from '../../sim/index.ts';
 
-/** The left of every line of a trace: number of the event, and time in ms. */
+/** The left margin of a trace line, with the event number and the time in ms. */
 export class Gutter {
   private readonly numberWidth: number;
   private readonly timeWidth: number;
 
-  /** Wide enough for all of these records. */
+  /** Sizes the margin to fit all of these records. */
   constructor(records: Iterable<TraceRecord>) {
     let [event, timeUs] = [0, 0];
     for (const record of records) {
@@ -35,7 +35,7 @@ export class Gutter {
   }
 }
 
-/** `1234.567` */
+/** Formats µs as ms with three decimals, such as `1234.567`. */
 export function milliseconds(us: number): string {
   return (us / 1000).toFixed(3);
 }

@@ -7,13 +7,13 @@ import { rule } from './rule.ts';
 import type { TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../trace/words.ts';
 
-/** Most columns that the names of nodes take. */
+/** Maximum width of the column of node names. */
 const MAX_NAME = 16;
 
-/** Most lines that a record takes. */
+/** Maximum number of lines per record. */
 const MAX_LINES = 3;
 
-/** The form of a trace for narrow pages: each line begins with the name of its node. */
+/** The narrow trace layout, in which each line starts with its node's name. */
 export class LineForm implements TraceForm {
   private readonly gutter: Gutter;
   private readonly width: number;
@@ -49,14 +49,14 @@ export class LineForm implements TraceForm {
     });
   }
 
-  /** A line that is about several events. */
+  /** Formats a dimmed comment line that belongs to no single event. */
   remark(text: string): string[] {
     return fold(text, this.width - this.gutter.width).map((line) =>
       pc.dim(`${this.gutter.blank}${line}`),
     );
   }
 
-  /** A rule for something that lasts. */
+  /** Formats a horizontal rule with a caption, such as for an active fault. */
   rule(text: string): string[] {
     const { blank, width } = this.gutter;
     return rule(text, this.width - width).map((line) => blank + line);
@@ -67,7 +67,7 @@ export class LineForm implements TraceForm {
   }
 }
 
-/** `server#3`: the node and its life. */
+/** Returns a node's name and incarnation, such as `server#3`. */
 function nameOf({ node, incarnation }: TraceRecord): string {
   if (node === undefined) return '';
   return clean(incarnation === undefined ? node : `${node}#${incarnation}`);

@@ -1,18 +1,18 @@
 import { Histogram, type MetricKey, type MetricsData, type SeriesData } from '../../sim/index.ts';
 import { byName } from '../lists.ts';
 
-/** By what the rows of a table are told apart. */
+/** The dimension by which a metrics table is grouped. */
 export type Side = 'node' | 'type';
 
-/** A part of a machine: how many pieces of work it does at a time, and what came of that. */
+/** The metrics of one hardware resource of a node. `servers` is its degree of parallelism. */
 export interface Device {
   readonly servers: number;
-  /** Of all servers together. */
+  /** Total busy time of all of the resource's servers, in µs. */
   readonly busyUs: number;
   readonly waits: Histogram;
 }
 
-/** Looks up figures of a run, over all nodes or all types. */
+/** Queries a run's metrics, aggregated by node or by type. */
 export class MetricsTables {
   private readonly data: MetricsData;
 
@@ -20,27 +20,27 @@ export class MetricsTables {
     this.data = data;
   }
 
-  /** The names of figures of programs, or of the world's other than those. */
+  /** Returns the names of the metrics that programs report, or that the simulator reports. */
   names(kind: 'counters' | 'measures', source: MetricKey['source']): string[] {
     const own = this.data[kind].filter((row) => row.source === source);
     return [...new Set(own.map(({ name }) => name))];
   }
 
-  /** Nodes, or types, that have one of these figures of the world. */
+  /** Returns the nodes or types that have any of these simulator metrics. */
   rows(names: readonly string[], side: Side): string[] {
     const all: readonly MetricKey[] = [...this.data.counters, ...this.data.measures];
     const having = all.filter((row) => row.source === 'world' && names.includes(row.name));
     return [...new Set(having.map((row) => row[side]))].toSorted(byName);
   }
 
-  /** How often; over all rows unless one is named. */
+  /** Returns the total of a simulator counter, for one node or type if given. */
   total(name: string, side?: Side, row?: string): number {
     return this.data.counters
       .filter((counter) => isOf(counter, 'world', name, side, row))
       .reduce((sum, counter) => sum + counter.total, 0);
   }
 
-  /** What is known of a part of a machine; no servers if nothing is. */
+  /** Returns the metrics of a node's hardware resource. `servers` is 0 if it has none. */
   device(node: string, part: string): Device {
     const isIts = (row: MetricKey): boolean => row.node === node && row.type === part;
     const total = (name: string): number =>
@@ -50,13 +50,13 @@ export class MetricsTables {
     return { servers: total('servers'), busyUs: total('busy'), waits };
   }
 
-  /** The same of what programs count. */
+  /** Returns the total of a counter that a node's program reports. */
   ownTotal(name: string, node: string): number | undefined {
     return this.data.counters.find((counter) => isOf(counter, 'program', name, 'node', node))
       ?.total;
   }
 
-  /** The figures of a measure, taken together. */
+  /** Merges the histograms of a metric, for one node or type if given. */
   histogram(
     name: string,
     side?: Side,
@@ -70,13 +70,13 @@ export class MetricsTables {
     return merged;
   }
 
-  /** Nodes at which programs tell this. */
+  /** Returns the nodes that have this metric. */
   nodesOf(kind: 'counters' | 'measures', source: MetricKey['source'], name: string): string[] {
     const own = this.data[kind].filter((row) => isOf(row, source, name));
     return [...new Set(own.map(({ node }) => node))].toSorted(byName);
   }
 
-  /** Its course over the run, over all nodes and types, in buckets that are equally wide. */
+  /** Returns a counter's time series, summed over all nodes and types, in equal buckets. */
   course(name: string): { readonly widthMs: number; readonly values: readonly number[] } {
     const parts = this.data.counters
       .filter((counter) => isOf(counter, 'world', name))
@@ -95,12 +95,12 @@ export class MetricsTables {
   }
 }
 
-/** Neighbours of a series added up, so that it has no more than so many values. */
+/** Sums adjacent buckets of a series until it has at most `maxValues` values. */
 export function thinned(
   { widthMs, values }: Pick<SeriesData, 'widthMs' | 'values'>,
-  most: number,
+  maxValues: number,
 ): Pick<SeriesData, 'widthMs' | 'values'> {
-  const per = Math.max(1, Math.ceil(values.length / most));
+  const per = Math.max(1, Math.ceil(values.length / maxValues));
   const sums: number[] = [];
   for (let i = 0; i < values.length; i += per) {
     sums.push(values.slice(i, i + per).reduce((sum, value) => sum + value, 0));

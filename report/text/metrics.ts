@@ -5,17 +5,17 @@ import { MetricsTables, thinned } from './metrics-tables.ts';
 import { clean, cut, padded, widthOf } from './fold.ts';
 import { seconds, shortMs } from './run.ts';
 
-/** A table for the terminal: its first column is a name, the others are figures. */
+/** A table whose first column holds names and whose other columns hold numbers. */
 interface Table {
   readonly headings: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }
 
-/** Columns of figures, with the gap before them. */
-const FIGURE = 9;
+/** Width of a numeric column, including the gap before it. */
+const NUMBER_WIDTH = 9;
 const MAX_NAME = 26;
 
-/** Figures of the world that have a table of their own. */
+/** The simulator metrics that have their own table. */
 const TABLED: ReadonlySet<string> = new Set([
   'message',
   'rpc',
@@ -26,10 +26,10 @@ const TABLED: ReadonlySet<string> = new Set([
 ]);
 
 const BARS = '▁▂▃▄▅▆▇█';
-/** Buckets of a line that shows a course. */
-const COURSE = 44;
+/** Maximum number of buckets in a sparkline. */
+const SPARKLINE_BUCKETS = 44;
 
-/** The figures of a run as tables that fit 80 columns. */
+/** Formats a run's metrics as tables that fit into 80 columns. */
 export function metricsLines(data: MetricsData, { simMs }: RunResult): string[] {
   const tables = new MetricsTables(data);
   const all: readonly Table[] = [
@@ -46,7 +46,7 @@ export function metricsLines(data: MetricsData, { simMs }: RunResult): string[] 
   ];
   const lines = [pc.bold(`Metrics over ${seconds(simMs)} of virtual time`)];
   for (const table of all) if (table.rows.length > 0) lines.push('', ...tableLines(table));
-  const courses = courseLines(tables);
+  const courses = sparklines(tables);
   if (courses.length > 0) lines.push('', ...courses);
   return lines;
 }
@@ -107,7 +107,7 @@ function fsyncTable(tables: MetricsTables): Table {
   };
 }
 
-/** How busy the parts of machines are, and how long work waits for its turn. */
+/** Returns the utilisation and the queueing time of each hardware resource. */
 function hardwareTable(tables: MetricsTables, simMs: number): Table {
   const parts = tables.rows(['wait'], 'type');
   const devices = tables
@@ -128,7 +128,7 @@ function hardwareTable(tables: MetricsTables, simMs: number): Table {
   };
 }
 
-/** What somebody measures that no other table has. */
+/** Returns the measurements that no other table shows. */
 function otherTable(tables: MetricsTables, source: 'world' | 'program'): Table {
   const names = tables.names('measures', source);
   return {
@@ -164,20 +164,20 @@ function tableLines({ headings, rows }: Table): string[] {
   const nameWidth = Math.min(MAX_NAME, Math.max(...names.map(widthOf)));
   const line = ([name = '', ...figures]: readonly string[]): string =>
     padded(cut(clean(name), nameWidth), nameWidth) +
-    figures.map((figure) => figure.padStart(FIGURE)).join('');
+    figures.map((figure) => figure.padStart(NUMBER_WIDTH)).join('');
   return [pc.dim(line(headings)), ...rows.map(line)];
 }
 
-/** How it went over time: a letter for each stretch, as high as the stretch was busy. */
-function courseLines(tables: MetricsTables): string[] {
+/** Formats a sparkline over time for each of the main counters. */
+function sparklines(tables: MetricsTables): string[] {
   const rows = ['events', 'sent', 'lost', 'gave-up']
-    .map((name) => ({ name, ...thinned(tables.course(name), COURSE) }))
+    .map((name) => ({ name, ...thinned(tables.course(name), SPARKLINE_BUCKETS) }))
     .filter(({ values }) => values.length > 0);
   const nameWidth = Math.max(0, ...rows.map(({ name }) => name.length));
   return rows.map(({ name, widthMs, values }) => {
     const highest = Math.max(...values);
     const bars = values.map((value) => barOf(value, highest)).join('');
-    const peak = `  at most ${highest} in ${seconds(widthMs)}`;
+    const peak = `  peak: ${highest} per ${seconds(widthMs)}`;
     return `${name.padEnd(nameWidth)} ${bars}${pc.dim(peak)}`;
   });
 }
@@ -187,7 +187,7 @@ function barOf(value: number, highest: number): string {
   return BARS[Math.ceil((value * BARS.length) / highest) - 1] ?? ' ';
 }
 
-/** Percentiles in ms of a histogram in µs; 1000 is the maximum. */
+/** Formats per-mille quantiles of a histogram in µs as ms. 1000 selects the maximum. */
 function times(histogram: Histogram, perMilles: readonly number[]): string[] {
   return perMilles.map((perMille) =>
     histogram.count === 0 ? '-' : shortMs(histogram.quantile(perMille) / 1000),

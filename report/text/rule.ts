@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { fold, padded } from './fold.ts';
 
-/** A rule across a page: what happens to the world itself. */
+/** Formats a captioned horizontal rule, for events that belong to no node. */
 export function rule(text: string, width: number): string[] {
   const lines = fold(text, width - 4, 3);
   return lines.map((line, i) => {

@@ -6,7 +6,7 @@ import { quoted } from '../shell-word.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 import { clean, padded, visible, widthOf } from './fold.ts';
 
-/** Widest line where nobody says how wide the terminal is, in columns. */
+/** The default line width, in columns. */
 const WIDTH = 100;
 
 /** Summarizes a run that ended as expected. For an expected failure, this includes the reason. */
@@ -56,7 +56,7 @@ function reasonLines({ reason, where, stack, story = [] }: RunResult, width: num
   return lines;
 }
 
-/** What a scenario has put in rows, each column as wide as its widest cell. */
+/** Formats a scenario's result table, with each column as wide as its widest cell. */
 function tableLines(table: readonly TableRow[]): string[] {
   if (table.length === 0) return [];
   const columns = Object.keys(table[0]!);
@@ -104,10 +104,10 @@ export function failureBlock(
   return lines.filter((line) => line.trim() !== '').join('\n');
 }
 
-/** What seldom happens in a run, and is told of a sweep where it is usual. */
-const ODD: ReadonlySet<string> = new Set(['unknown', ANSWERED_LATE]);
+/** Rare activity counters, which a sweep prints only if their median is above zero. */
+const RARE_COUNTERS: ReadonlySet<string> = new Set(['unknown', ANSWERED_LATE]);
 
-/** What a sweep came to, in a few lines. */
+/** Formats the summary of a sweep, followed by the smallest failure of each kind. */
 export function sweepBlock(
   summary: SweepSummary,
   folders: ReadonlyMap<string, string> = new Map(),
@@ -115,10 +115,10 @@ export function sweepBlock(
 ): string {
   const { scenario, seeds, failures, verdict, simMs, wallMs, digest } = summary;
   const total = counted(seeds, 'seed');
-  // What was left out might have failed.
+  // An interrupted sweep is not a pass, because the remaining seeds might have failed.
   const isOpen = summary.isInterrupted && (verdict === 'pass' || seeds === 0);
   const medians = summary.activity
-    .filter(({ name, median }) => median > 0 || !ODD.has(name))
+    .filter(({ name, median }) => median > 0 || !RARE_COUNTERS.has(name))
     .map(({ name, median }) => [name, median] as const);
   const lines = [
     `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${scenario}  ` +
@@ -135,21 +135,19 @@ export function sweepBlock(
     lines.push(...summary.tooLow.map((text) => pc.yellow(`  too little happened: ${text}`)));
   }
   if (summary.idleFaults !== undefined) {
-    const text = `faults that hit nothing in any seed: ${clean(summary.idleFaults.join(', '))}`;
+    const text = `faults that had no effect in any seed: ${clean(summary.idleFaults.join(', '))}`;
     lines.push(...wrap(text, '  ', width).map((line) => pc.yellow(line)));
   }
   if (summary.drift !== undefined) lines.push(...wrap(summary.drift, '  ', width));
-  if (summary.isBailed === true) lines.push(pc.yellow('  ended with a failure, as --bail asks'));
+  if (summary.isBailed === true) lines.push(pc.yellow('  stopped early because of --bail'));
   if (summary.isInterrupted)
-    lines.push(
-      pc.yellow('  interrupted: this is what was done; the same command with --resume goes on'),
-    );
+    lines.push(pc.yellow('  interrupted; to continue, run the same command with --resume'));
   for (const group of summary.groups) {
     lines.push('', failureBlock(group.smallest, folders.get(group.smallest.seed), width));
     const how =
       group.smallest.verdict === 'pass'
-        ? 'pass, and each of them is expected to fail'
-        : 'fail like this; this is the smallest';
+        ? 'passed, although the scenario expects them to fail'
+        : 'failed in this way; this one has the shortest run';
     lines.push(pc.dim(`   ${group.count} of ${seeds} seeds ${how}`));
   }
   return lines.join('\n');
@@ -159,12 +157,12 @@ export function verdictText(verdict: Verdict): string {
   return inItsColour(verdict, spelled(verdict));
 }
 
-/** What must not be overlooked is in capitals, as there may be no colours. */
+/** Returns a verdict's name. Failures are in capitals, so that they stand out without colours. */
 export function spelled(verdict: Verdict): string {
   return isBad(verdict) ? verdict.toUpperCase() : verdict;
 }
 
-/** A text in the colour of a verdict. */
+/** Colours a string according to a verdict. */
 export function inItsColour(verdict: Verdict, text: string): string {
   if (isBad(verdict)) return pc.red(text);
   return verdict === 'pass' ? pc.green(text) : pc.yellow(text);
@@ -174,7 +172,7 @@ function isBad(verdict: Verdict): boolean {
   return verdict === 'violation' || verdict === 'crash' || verdict === 'nondeterministic';
 }
 
-/** `1.234 s`, `45 s`, `12 min`. */
+/** Formats a duration, such as `1.234 s`, `45.0 s` or `12 min`. */
 export function seconds(ms: number): string {
   if (ms < 10_000) return `${(ms / 1000).toFixed(3)} s`;
   if (ms < 120_000) return `${(ms / 1000).toFixed(1)} s`;
@@ -185,7 +183,7 @@ export function activityText(counts: readonly (readonly [string, number])[]): st
   return counts.map(([name, count]) => `${count} ${name}`).join(', ');
 }
 
-/** `latency p50/p99/max in ms: get 1.20/3.40/5.60`, wrapped; nothing without operations. */
+/** Formats latencies, such as `latency p50/p99/max in ms: get 1.20/3.40/5.60`. */
 function latencyLines(latency: Latencies, what: string, width: number = WIDTH): string[] {
   const rows = Object.entries(latency).map(
     ([op, { p50, p99, max }]) => `${op} ${[p50, p99, max].map(shortMs).join('/')}`,
@@ -194,27 +192,27 @@ function latencyLines(latency: Latencies, what: string, width: number = WIDTH): 
   return wrap(`${what} p50/p99/max in ms: ${rows.join(', ')}`, '  ', width);
 }
 
-/** Callers that give up too soon look like a network that loses much. */
+/** Warns about RPCs that timed out too early, which otherwise looks like heavy packet loss. */
 function lateLines(calls: number = 0, indent: string, width: number = WIDTH): string[] {
   if (calls === 0) return [];
   const text =
-    `warning: ${calls} calls were answered after their callers had given up. A call has the ` +
-    'time-out of the network profile, unless it names one: { timeoutMs: 500 }';
+    `warning: ${calls} replies arrived after their RPC had timed out. An RPC uses the ` +
+    "network profile's timeout unless it sets its own, as in { timeoutMs: 500 }";
   return wrap(text, indent, width).map((line) => pc.yellow(line));
 }
 
-/** Three digits are enough to compare: `0.123`, `1.23`, `12.3`, `1234`. */
+/** Formats ms with about three significant digits: `0.123`, `1.23`, `12.3`, `1234`. */
 export function shortMs(ms: number): string {
   if (ms < 1) return ms.toFixed(3);
   return ms.toFixed(ms < 10 ? 2 : ms < 100 ? 1 : 0);
 }
 
-/** `1 seed`, `20 seeds`. */
+/** Formats a count with a singular or plural noun, such as `1 seed` or `20 seeds`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Break a text into lines that fit the width, each with the indent. They steer no terminal. */
+/** Wraps and indents text to a width, and escapes its control characters. */
 export function wrap(text: string, indent: string, width: number = WIDTH): string[] {
   const lines: string[] = [];
   for (const paragraph of visible(text).split('\n')) {
@@ -235,10 +233,7 @@ export function wrap(text: string, indent: string, width: number = WIDTH): strin
   return lines;
 }
 
-/**
- * Frames of the code under test, and whose they are; those of the simulator say nothing to its
- * author.
- */
+/** Returns the first few stack frames of the code under test, without the simulator's frames. */
 function stackLines(stack: string): string[] {
   const frames = stack.split('\n').filter((line) => /^\s+(at|in) /.test(line));
   const own = frames.filter((line) => !/node:internal|\/(sim|scenarios)\//.test(line));
@@ -250,9 +245,13 @@ function probeLines({ probes }: SweepSummary, width: number): string[] {
   const hit = probes.filter((probe) => probe.status === 'hit').length;
   const rest = probes
     .filter((probe) => probe.status !== 'hit')
-    .map(({ name, status, within }) => `"${name}" ${status}, expected within ${within} seeds`);
+    .map(
+      ({ name, status, within }) =>
+        `"${name}" ${status === 'never' ? 'never' : 'not yet'} reached (expected within ` +
+        `${within} seeds)`,
+    );
   const lines = wrap(
-    `probes: ${[`${hit} of ${probes.length} hit`, ...rest].join('; ')}`,
+    `coverage probes: ${[`${hit} of ${probes.length} reached`, ...rest].join('; ')}`,
     '  ',
     width,
   );

@@ -9,18 +9,16 @@ import { clean, fold, padded, widthOf } from './fold.ts';
 const MAX_NAME = 16;
 const VALUE_ROOM = 120;
 
-/** The state of every node at a moment, in µs, as the trace tells it: a paragraph a node. */
+/** Formats the state of every node at a time given in µs, with one paragraph per node. */
 export function stateLines(trace: Trace, untilUs: number, width: number): string[] {
   const states = statesAt(trace, untilUs);
   const lasting = faultSpans(trace).filter(
     (span) => span.fromUs <= untilUs && span.untilUs > untilUs,
   );
   const nameWidth = Math.min(MAX_NAME, Math.max(0, ...states.map(({ node }) => widthOf(node))));
-  const lines = [pc.bold(`The nodes at ${milliseconds(untilUs)} ms`)];
+  const lines = [pc.bold(`Node state at ${milliseconds(untilUs)} ms`)];
   for (const { id, text } of lasting) {
-    lines.push(
-      ...fold(`fault in force: ${id}: ${text}`, width - 2).map((l) => pc.yellow(`  ${l}`)),
-    );
+    lines.push(...fold(`active fault: ${id}: ${text}`, width - 2).map((l) => pc.yellow(`  ${l}`)));
   }
   for (const state of states) {
     const indent = ' '.repeat(nameWidth + 4);
@@ -40,7 +38,7 @@ function statusPaint({ status }: NodeState): (text: string) => string {
   return status === 'paused' ? pc.yellow : pc.green;
 }
 
-/** First its status, then what else there is to say. */
+/** Returns the lines about one node, starting with its status. */
 function detailsOf(state: NodeState): string[] {
   const { fields, operations, calls, files } = state;
   return [
@@ -52,19 +50,19 @@ function detailsOf(state: NodeState): string[] {
   ];
 }
 
-/** `up, life 2` */
+/** Formats a node's status, such as `up, incarnation 2`. */
 export function lifeText({ status, incarnation }: NodeState): string {
-  return incarnation === 0 ? status : `${status}, life ${incarnation}`;
+  return incarnation === 0 ? status : `${status}, incarnation ${incarnation}`;
 }
 
-/** An operation that has begun and not ended. */
+/** Describes a client operation that has not returned yet. */
 export function operationText(record: TraceRecord, room: number): string {
-  return `in ${compact(record.payload, room)} ${since(record)}`;
+  return `running ${compact(record.payload, room)} ${since(record)}`;
 }
 
-/** A request without an answer. */
+/** Describes an RPC that has no reply yet. */
 export function callText(call: TraceRecord): string {
-  return `waits for ${call.to}: ${call.label} #${call.n} ${since(call)}`;
+  return `waiting for ${call.to}: ${call.label} #${call.n} ${since(call)}`;
 }
 
 function since({ timeUs, event }: TraceRecord): string {

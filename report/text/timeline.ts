@@ -1,22 +1,22 @@
 import type { Span } from '../../harness/define/span.ts';
 import { byName, groupBy } from '../lists.ts';
 
-/** What stands where nothing was done. */
+/** The character for time in which a row is idle. */
 const IDLE = '.';
 
-/** So many rows are shown: what does not fit on a screen is not looked at. */
+/** Maximum number of rows, so that the timeline fits on a screen. */
 const ROWS = 40;
 
 /**
- * Who did what and when: a line for each row of the spans, in the order of their numbers, a column
- * for each piece of time. Of several that share a column the latest is seen. Of many rows some are
- * shown, whatever is rare before what all of them have. Empty if there are no spans.
- * @param width of the whole, in columns
+ * Draws spans as a text timeline, with one line per row and one column per time slice. If spans
+ * share a column, the last one is drawn. If there are too many rows, those with rare kinds of span
+ * are preferred. Returns '' if there are no spans.
+ * @param width the total width, in columns
  */
 export function timelineText(spans: readonly Span[], width: number): string {
   if (spans.length === 0) return '';
   const byRow = groupBy(spans, ({ row }) => row);
-  const rows = mostTelling(byRow).toSorted(byName);
+  const rows = representativeRows(byRow).toSorted(byName);
   const margin = Math.max(...rows.map((row) => row.length)) + 4;
   const columns = Math.max(10, width - margin);
   const endMs = spans.reduce((end, { toMs }) => Math.max(end, toMs), 1);
@@ -25,11 +25,11 @@ export function timelineText(spans: readonly Span[], width: number): string {
   const lines = rows.map((row) => {
     const cells = Array.from({ length: columns }, () => IDLE);
     for (const span of byRow.get(row)!) {
-      // Whatever has happened is seen, were it shorter than a column.
+      // A span always gets at least one column, however short it is.
       const [from, to] = [columnOf(span.fromMs), columnOf(span.toMs)];
       cells.fill(span.label === undefined ? span.mark : ' ', from, to + 1);
       cells[from] = span.mark;
-      // Whatever comes next may begin in the last column; and half a label misleads.
+      // Leave the last column for the next span, and omit a label that does not fit completely.
       const room = (to === columns - 1 ? to : to - 1) - from;
       const { label = '' } = span;
       if (label.length <= room) cells.splice(from + 1, label.length, ...label.split(''));
@@ -42,12 +42,13 @@ export function timelineText(spans: readonly Span[], width: number): string {
     .map(([mark, what]) => `${mark} ${what}`);
   const scale = `(${(endMs / 1000).toFixed(3)} s in ${columns} columns)`;
   const more = byRow.size - rows.length;
-  if (more > 0) lines.push(`  and ${more.toLocaleString('en-US')} more, with no other marks`);
+  if (more > 0)
+    lines.push(`  and ${more.toLocaleString('en-US')} more rows with the same kinds of marks`);
   return [...lines, ...filled([...legend, `${IDLE} idle`, scale], width)].join('\n');
 }
 
-/** Of each kind of span some rows have: one for each in turn, those that few rows have first. */
-function mostTelling(byRow: ReadonlyMap<string, readonly Span[]>): string[] {
+/** Picks the rows to show by taking one row per kind of span in turn, rarest kind first. */
+function representativeRows(byRow: ReadonlyMap<string, readonly Span[]>): string[] {
   if (byRow.size <= ROWS) return [...byRow.keys()];
   const byMark = new Map<string, Set<string>>();
   for (const { row, mark } of [...byRow.values()].flat()) {
@@ -65,7 +66,7 @@ function mostTelling(byRow: ReadonlyMap<string, readonly Span[]>): string[] {
   return [...shown];
 }
 
-/** Texts beside each other, in lines that are no wider than that. */
+/** Packs strings side by side into lines of at most `width` columns. */
 function filled(texts: readonly string[], width: number): string[] {
   const lines: string[] = [];
   for (const text of texts) {

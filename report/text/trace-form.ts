@@ -1,9 +1,9 @@
 import type { TraceRecord } from '../../sim/index.ts';
 
-/** How records become lines of a page. */
+/** A layout that turns trace records into lines of text. */
 export interface TraceForm {
   header(): string;
-  /** Told of every record of the trace in its order, before {@link rows}. */
+  /** Called for every record in order, including hidden ones, before {@link rows}. */
   see(record: TraceRecord): void;
   rows(record: TraceRecord): string[];
 }

@@ -5,20 +5,21 @@ import { ColumnForm } from './columns.ts';
 import { LineForm } from './lines.ts';
 import type { TraceForm } from './trace-form.ts';
 
-/** The header is repeated after so many lines. */
+/** The header is repeated after this many lines. */
 const PAGE_LINES = 60;
 
 export interface TracePageOptions {
-  /** In columns, from 60. */
+  /** Maximum line width in columns, at least 60. */
   readonly width: number;
-  /** A line a record even where there is room for a column a node. */
+  /** Forces the narrow layout even if there is room for one column per node. */
   readonly isLines?: boolean | undefined;
 }
 
 /**
- * A trace to read, line by line: a column for each node, or where these would be too narrow the
- * name of the node on each line. No line is wider than the page.
- * @param isShown which records get a line; the others tell who is alive, and who sent what
+ * Yields the lines of a trace. It uses one column per node if they fit, and otherwise starts each
+ * line with the node's name.
+ * @param isShown selects the records to print; the others are still used to track nodes and
+ *   messages
  */
 export function* tracePage(
   trace: Iterable<TraceRecord>,
@@ -52,7 +53,7 @@ function formOf(
   return columns.fits && !isLines ? columns : new LineForm(shown, width, messages);
 }
 
-/** One record by itself; more than one line if the width (in columns, from 60) asks for it. */
+/** Formats a single record, wrapped to `width` columns (at least 60). */
 export function traceLine(record: TraceRecord, width: number = 100): string {
   return new LineForm([record], width).rows(record).join('\n');
 }

@@ -6,29 +6,29 @@ import { milliseconds } from './gutter.ts';
 import { Messages } from '../trace/messages.ts';
 import { LineForm } from './lines.ts';
 import { wordsOf } from '../trace/words.ts';
-import { isDull, stepOf } from '../trace/why-steps.ts';
+import { isPlainWakeUp, stepOf } from '../trace/why-steps.ts';
 
-/** The nearest causes say most: so many are shown unless all are wanted. */
+/** Number of causes to show by default, counting back from the event. */
 const NEAREST = 24;
 
 export interface WhyOptions {
-  /** In columns, from 60. */
+  /** Maximum line width in columns, at least 60. */
   readonly width: number;
-  /** The whole chain, with each wake-up. */
+  /** Whether to show the whole chain, including every wake-up. */
   readonly isComplete?: boolean | undefined;
-  /** How to ask for the whole chain. Default: by the option of the command. */
+  /** The command or option to suggest for seeing the whole chain. Default: `--all`. */
   readonly toComplete?: string | undefined;
 }
 
-/** A piece of the answer. */
+/** One element of the explanation: an event, a summary of several events, or a fault. */
 type Piece =
   | { readonly kind: 'step'; readonly records: readonly TraceRecord[] }
   | { readonly kind: 'folded'; readonly text: string }
   | { readonly kind: 'fault'; readonly span: FaultSpan };
 
 /**
- * Why an event happened: the events that led to it, back to a timer, a fault or the start of the
- * world, with the sending of each message on the way and the faults that lasted meanwhile.
+ * Explains why an event happened. It lists the chain of causes back to a timer, a fault or the
+ * start of the run, with the sending of each message and the faults that were active.
  */
 export function whyLines(trace: Trace, event: number, options: WhyOptions): string[] {
   const { isComplete = false, toComplete = '--all', width } = options;
@@ -48,7 +48,7 @@ export function whyLines(trace: Trace, event: number, options: WhyOptions): stri
   return lines;
 }
 
-/** What was left out before the first event that is shown. */
+/** Summarizes the omitted causes before the first event that is shown. */
 function earlier(left: readonly EventWithNotes[], toComplete: string): string[] {
   const [first] = left;
   if (first === undefined) return [];
@@ -58,7 +58,9 @@ function earlier(left: readonly EventWithNotes[], toComplete: string): string[] 
   return [`... ${count}, back to event ${event} (${origin}); ${toComplete} shows them`];
 }
 
-/** The events of a chain; unless all are wanted, wake-ups of one node in a row as one line. */
+/**
+ * Converts a chain to pieces. Unless `isComplete`, a node's consecutive wake-ups become one line.
+ */
 function stepsOf(
   chain: readonly EventWithNotes[],
   messages: Messages,
@@ -69,7 +71,7 @@ function stepsOf(
     const { node } = (chain[i] as EventWithNotes).event;
     const last = isComplete ? i : chain.length;
     let end = i;
-    while (end < last && isDull(chain, end) && chain[end]?.event.node === node) end++;
+    while (end < last && isPlainWakeUp(chain, end) && chain[end]?.event.node === node) end++;
     if (end - i >= 2) {
       pieces.push({ kind: 'folded', text: `${end - i} wake-ups of ${node}` });
       i = end;
@@ -81,28 +83,28 @@ function stepsOf(
   return pieces;
 }
 
-/** Put each fault before the first step that it may have touched. */
+/** Inserts each fault before the first step that it may have affected. */
 function withFaults(steps: readonly Piece[], spans: readonly FaultSpan[]): Piece[] {
-  const told: Piece[] = [];
+  const pieces: Piece[] = [];
   const known = new Set<FaultSpan>();
   let sinceUs = Infinity;
   for (const step of steps) {
     const records = step.kind === 'step' ? step.records : [];
     for (const span of spans) {
       if (known.has(span)) continue;
-      // The step itself tells of a fault that starts in it.
-      const isTold = records.some(({ kind, label }) => kind === 'fault' && label === span.id);
-      if (!isTold && !records.some((record) => touches(span, record, sinceUs))) continue;
+      // If the fault starts in this step, the step's own records already show it.
+      const startsHere = records.some(({ kind, label }) => kind === 'fault' && label === span.id);
+      if (!startsHere && !records.some((record) => touches(span, record, sinceUs))) continue;
       known.add(span);
-      if (!isTold) told.push({ kind: 'fault', span });
+      if (!startsHere) pieces.push({ kind: 'fault', span });
     }
     sinceUs = records.at(-1)?.timeUs ?? sinceUs;
-    told.push(step);
+    pieces.push(step);
   }
-  return told;
+  return pieces;
 }
 
-/** Did a fault last between the step before and this one, and does it name who takes part? */
+/** Returns true if a fault was active since the previous step and names a node of this record. */
 function touches(span: FaultSpan, record: TraceRecord, sinceUs: number): boolean {
   const { node, from, to, timeUs } = record;
   const isThen = span.fromUs <= timeUs && span.untilUs >= Math.min(sinceUs, timeUs);

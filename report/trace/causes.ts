@@ -2,8 +2,8 @@ import type { Trace } from '../../sim/index.ts';
 import type { EventWithNotes } from './event-groups.ts';
 
 /**
- * The chain of causes of an event, the event itself last. Each event names the one that scheduled
- * it, so the chain ends at the set-up of the world (0). Empty if the trace does not have the event.
+ * Returns an event's chain of causes, oldest first and ending with the event itself. Each event
+ * records the event that scheduled it. Returns [] if the trace does not have the event.
  */
 export function causesOf(trace: Trace, event: number): EventWithNotes[] {
   const chain: EventWithNotes[] = [];
@@ -11,7 +11,7 @@ export function causesOf(trace: Trace, event: number): EventWithNotes[] {
     const [first, ...notes] = trace.of(number);
     if (first === undefined) break;
     chain.push({ event: first, notes });
-    // A cause lies before its effect; whatever a trace says, this comes to an end.
+    // A cause must precede its effect. Stop otherwise, so that a corrupt trace cannot loop forever.
     if (first.cause >= number) break;
     number = first.cause;
   }

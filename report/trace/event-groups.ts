@@ -1,18 +1,18 @@
 import type { EventKindName, TraceRecord } from '../../sim/index.ts';
 
-/** An event of a trace with the notes made while it ran. */
+/** A trace event with the notes that were recorded while it ran. */
 export interface EventWithNotes {
   readonly event: TraceRecord;
   readonly notes: readonly TraceRecord[];
 }
 
-/** The same, or the notes of the set-up (0), which is no event. */
+/** Like {@link EventWithNotes}, but `event` is unset for the notes of the setup. */
 export interface EventGroup {
   readonly event?: TraceRecord | undefined;
   readonly notes: readonly TraceRecord[];
 }
 
-/** Complete by its type: a new kind of event does not compile until it is here. */
+/** All kinds of event. The type makes compilation fail if a new kind is missing. */
 const EVENTS: Readonly<Record<EventKindName, true>> = {
   start: true,
   timer: true,
@@ -23,12 +23,12 @@ const EVENTS: Readonly<Record<EventKindName, true>> = {
   action: true,
 };
 
-/** Is it an event, and not a note made within one? */
+/** Returns true if a record is an event, as opposed to a note within an event. */
 export function isEvent({ kind }: TraceRecord): boolean {
   return kind in EVENTS;
 }
 
-/** The events of a trace one after the other, each with its notes. */
+/** Yields the events of a trace in order, each with its notes. */
 export function* eventGroups(trace: Iterable<TraceRecord>): Generator<EventGroup, undefined> {
   let event: TraceRecord | undefined;
   let notes: TraceRecord[] = [];
@@ -44,7 +44,7 @@ export function* eventGroups(trace: Iterable<TraceRecord>): Generator<EventGroup
   if (event !== undefined || notes.length > 0) yield { event, notes };
 }
 
-/** The events of each moment of a run, together. */
+/** Yields the events of a trace, grouped by virtual time. */
 export function* instants(trace: Iterable<TraceRecord>): Generator<EventGroup[], undefined> {
   let instant: EventGroup[] = [];
   let atUs = -1;
@@ -60,7 +60,7 @@ export function* instants(trace: Iterable<TraceRecord>): Generator<EventGroup[],
   if (instant.length > 0) yield instant;
 }
 
-/** The nodes that a trace tells of, in the order in which it first does. */
+/** Returns the nodes of a trace in the order of their first appearance. */
 export function nodesOf(trace: Iterable<TraceRecord>): string[] {
   const nodes = new Set<string>();
   for (const { node } of trace) if (node !== undefined) nodes.add(node);

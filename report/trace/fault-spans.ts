@@ -1,35 +1,35 @@
 import type { TraceRecord } from '../../sim/index.ts';
 
-/** A fault, from its start to its end. */
+/** The interval during which a fault was active. */
 export interface FaultSpan {
   readonly id: string;
   readonly text: string;
   readonly fromUs: number;
-  /** Infinity if the trace ends first. */
+  /** Infinity if the fault was still active when the trace ended. */
   untilUs: number;
-  /** The nodes that it names. */
+  /** The nodes that the fault targets. */
   readonly nodes: ReadonlySet<string>;
 }
 
-/** How the description of a fault names every node. */
+/** The word in a fault's description that stands for every node. */
 const ALL = 'all';
 
-/** What separates names there. */
+/** The separators between node names in a fault's description. */
 const SEPARATORS = /[\s,|>:]+/;
 
-/** Does the description of a fault say that it hits nobody, since nobody was what it aimed at? */
-export function isVain(text: string = ''): boolean {
+/** Returns true if a fault's description says that its target matched no node. */
+export function hasNoTarget(text: string = ''): boolean {
   return text.split(SEPARATORS).includes('nobody');
 }
 
-/** The faults of a trace that hit somebody, by their start. */
+/** Returns the faults of a trace that targeted at least one node, ordered by start time. */
 export function faultSpans(trace: Iterable<TraceRecord>): FaultSpan[] {
   const nodes = new Set<string>();
   for (const { node } of trace) if (node !== undefined) nodes.add(node);
   const spans: FaultSpan[] = [];
   for (const { kind, label: id, text = '', timeUs: fromUs } of trace) {
-    // A change of the network's profile is told in the same way, but has no words and no end.
-    if (kind === 'fault' && text !== '' && !isVain(text)) {
+    // A change of network profile is also a `fault` record. It has no text and is skipped.
+    if (kind === 'fault' && text !== '' && !hasNoTarget(text)) {
       const words = text.split(SEPARATORS);
       const named = words.includes(ALL) ? nodes : words.filter((word) => nodes.has(word));
       spans.push({ id, text, fromUs, untilUs: Infinity, nodes: new Set(named) });

@@ -1,17 +1,20 @@
 import { topicOf, type Topic, type TraceRecord } from '../../sim/index.ts';
 
-/** Which records of a trace to show. Absent = all. */
+/** Selects the records of a trace to show. An unset field does not filter. */
 export interface TraceFilter {
   readonly fromMs?: number | undefined;
   readonly untilMs?: number | undefined;
-  /** One: what it did, sent or got. Several: what they did, and sent each other. Faults always. */
+  /**
+   * With one node, shows everything that involves it. With several, shows their own records and the
+   * messages between them. Faults are always shown.
+   */
   readonly nodes?: readonly string[] | undefined;
   readonly topics?: readonly Topic[] | undefined;
-  /** Also timers and wake-ups, which are most of the events and say least. */
+  /** Whether to include timers and wake-ups, which are numerous and rarely informative. */
   readonly isComplete?: boolean | undefined;
 }
 
-/** What says nothing that a note or the next event does not say better. */
+/** The record kinds that are hidden by default, because their notes already show their effects. */
 const QUIET: ReadonlySet<TraceRecord['kind']> = new Set(['timer', 'wake', 'start', 'action']);
 
 export function matches(record: TraceRecord, filter: TraceFilter): boolean {
@@ -21,13 +24,13 @@ export function matches(record: TraceRecord, filter: TraceFilter): boolean {
   if (ms < fromMs || ms > untilMs) return false;
   if (nodes !== undefined && !concerns(record, nodes)) return false;
   if (topics !== undefined && !topics.includes(topicOf(kind))) return false;
-  // Who asks for timers gets them.
+  // `--topic timer` shows timers even without `--all`.
   return isComplete || topics?.includes('timer') === true || !QUIET.has(kind);
 }
 
 function concerns({ node, from, to }: TraceRecord, nodes: readonly string[]): boolean {
   const taking = [node, from, to].filter((id) => id !== undefined);
-  // What happens to the world happens to all.
+  // A record that names no node, such as a fault, concerns all nodes.
   if (taking.length === 0) return true;
   const isIn = (id: string): boolean => nodes.includes(id);
   if (nodes.length === 1) return taking.some(isIn);

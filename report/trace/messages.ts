@@ -1,31 +1,35 @@
 import type { Trace, TraceRecord } from '../../sim/index.ts';
 
-/** A message is slow that takes so many times as long as the fastest quarter of its type, ... */
+/** A message is slow if it takes this many times the 25th percentile latency of its type. */
 const SLOW_FACTOR = 4;
-/** ... and at least this long, in µs. */
+/** A message that takes less than this many µs is never slow. */
 const SLOW_US = 5_000;
 
-/** From when on a message is slow, in µs, by how long others of its type took. */
+/**
+ * Returns the latency in µs from which a message counts as slow, given the latencies of its type.
+ */
 export function slowFrom(times: readonly number[]): number {
   const quarter = times.toSorted((a, b) => a - b)[times.length >> 2] ?? 0;
   return Math.max(SLOW_US, SLOW_FACTOR * quarter);
 }
 
-/** What becomes of a message on its way, as its receiver is told. */
+/** The label to show on a message's arrival for each thing that can happen to it in flight. */
 const MISHAPS: Readonly<Partial<Record<TraceRecord['kind'], string>>> = {
   held: 'was held',
   corrupted: 'damaged',
-  duplicated: 'one of two',
+  duplicated: 'duplicated',
 };
 
-/** The messages of a trace: where each was sent, how long it took and what befell it. */
+/**
+ * Indexes the messages of a trace: where each was sent, how long it took and what happened to it.
+ */
 export class Messages {
   private readonly sendings = new Map<string, TraceRecord>();
   private readonly losses = new Map<string, TraceRecord>();
   private readonly arrivals = new Map<string, TraceRecord>();
-  /** What befell each message, and in which event. */
+  /** For each message, what happened to it in flight and in which event. */
   private readonly mishaps = new Map<string, Map<string, number>>();
-  /** By type: messages that took longer than this, in µs, were slow. */
+  /** The latency in µs from which a message counts as slow, by message type. */
   private readonly slowUs = new Map<string, number>();
 
   constructor(trace: Iterable<TraceRecord>) {
@@ -50,18 +54,18 @@ export class Messages {
     for (const [label, all] of times) this.slowUs.set(label, slowFrom(all));
   }
 
-  /** Where the message of a record was sent. */
+  /** Returns the `send` record of the message that a record refers to. */
   sending(record: TraceRecord): TraceRecord | undefined {
     return this.sendings.get(messageOf(record) ?? '');
   }
 
-  /** What became of the message of a record: where it was lost or, otherwise, where it arrived. */
+  /** Returns the record of a message's loss, or otherwise the record of its arrival. */
   end(record: TraceRecord): TraceRecord | undefined {
     const message = messageOf(record) ?? '';
     return this.losses.get(message) ?? this.arrivals.get(message);
   }
 
-  /** What was unusual about a message that arrives: `after 812 ms, was held`. */
+  /** Describes anything unusual about an arriving message, such as `after 812 ms, was held`. */
   remarks(record: TraceRecord): string {
     const key = messageOf(record);
     if (key === undefined || !isArrival(record)) return '';
@@ -70,7 +74,7 @@ export class Messages {
       tookUs >= (this.slowUs.get(record.label) ?? Infinity)
         ? [`after ${Math.round(tookUs / 1000)} ms`]
         : [];
-    // What happens to it on this very arrival is told by a note of its own.
+    // Skip what happens during this arrival, because that has its own note.
     const before = [...(this.mishaps.get(key) ?? [])].filter(([, event]) => event < record.event);
     return [...slow, ...before.map(([mishap]) => mishap)].join(', ');
   }
@@ -81,24 +85,24 @@ export class Messages {
   }
 }
 
-/** Does it bring a message to its receiver? A call that fails brings none. */
+/** Returns true if a record delivers a message. The record of a failed RPC does not. */
 export function isArrival({ kind, from }: TraceRecord): boolean {
   return (kind === 'message' || kind === 'answer') && from !== undefined;
 }
 
-/** A message is known by its link, its type and its ordinal among those. */
+/** Returns the key of a record's message, made of its link, its type and its number. */
 export function messageOf({ from, to, label, n }: TraceRecord): string | undefined {
   if (from === undefined || to === undefined || n === undefined) return undefined;
   return `${from}>${to} ${n} ${label}`;
 }
 
-/** Ends the type of what answers a request. */
+/** The suffix of the message type of a reply. */
 export const REPLY = '.reply';
 
-/** Handlers that wait a while answer some events later; none needs so many. */
+/** Maximum number of causes to follow from a reply back to its request. */
 const MAX_STEPS = 64;
 
-/** The arrival of the request that a reply answers, by the chain of causes of the reply. */
+/** Finds the arrival of the request that a reply belongs to, by following the reply's causes. */
 export function requestOf(reply: TraceRecord, trace: Trace): TraceRecord | undefined {
   if (!reply.label.endsWith(REPLY)) return undefined;
   const method = reply.label.slice(0, -REPLY.length);

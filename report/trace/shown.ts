@@ -3,12 +3,12 @@ import type { LastEntry, LogChange, Revealed, RowChange, View } from '../../harn
 
 type Fields = Record<string, unknown>;
 
-/** What nodes show, as it changes: fields, the ends of logs, and the rows of tables. */
+/** Tracks the visible state of each node along a trace: fields, last log entries and table rows. */
 export class Shown {
   private readonly revealed: readonly Revealed[];
   private readonly kinds: ReadonlyMap<string, View['kind']>;
   private readonly nodes = new Map<string, Fields>();
-  /** By node and view: what colours the entries of a log, by index. */
+  /** The colour group of each log entry, by node and view. */
   private readonly groups = new Map<string, number[]>();
   private next = 0;
 
@@ -23,7 +23,7 @@ export class Shown {
     return fields;
   }
 
-  /** All records of an event, and what was revealed up to then. */
+  /** Applies the records of an event, and the state that was revealed up to that event. */
   follow(event: number, records: readonly TraceRecord[]): void {
     for (const { kind, node = '', payload } of records) {
       if (kind === 'state') Object.assign(this.of(node), payload);
@@ -58,7 +58,7 @@ export class Shown {
   }
 }
 
-/** An empty change says that there are no rows any more. */
+/** Applies changes to a table. An empty list of changes clears it. */
 function rowsAfter(before: Fields | undefined, changes: readonly RowChange[]): Fields {
   if (changes.length === 0) return {};
   const rows = before ?? {};

@@ -2,47 +2,49 @@ import type { Trace, TraceRecord } from '../../sim/index.ts';
 import { byName } from '../lists.ts';
 import { REPLY, requestOf } from './messages.ts';
 
-/** What a trace tells of a node at a moment. */
+/** The state of a node at one time, reconstructed from a trace. */
 export interface NodeState {
   readonly node: string;
   status: 'up' | 'down' | 'paused';
-  /** Which life it is in, or was in last; 0 if the trace does not say. */
+  /** The node's current or last incarnation, or 0 if the trace does not say. */
   incarnation: number;
-  /** What it chose to show in this life, by name. */
+  /** The fields that the node has shown in this incarnation. */
   fields: Record<string, unknown>;
-  /** Operations that it has begun and not finished, as records of kind `invocation`. */
+  /** The `invocation` records of its pending client operations. */
   operations: TraceRecord[];
-  /** Requests without an answer, as records of kind `send`. */
+  /** The `send` records of its RPCs that have no reply yet. */
   calls: TraceRecord[];
-  /** Files that it has written, sorted. */
+  /** The sorted names of its files. */
   files: readonly string[];
 }
 
-/** The state of every node after the last event at or before a moment, by name. */
+/** Returns the state of every node at a time, sorted by node name. */
 export function statesAt(trace: Trace, untilUs: number): NodeState[] {
   const states = new States(trace);
   for (const record of trace) {
-    // Nodes that join later are no part of that moment.
+    // Stop here, so that nodes that start later are not included.
     if (record.timeUs > untilUs) break;
     states.follow(record);
   }
   return states.byName();
 }
 
-/** The state of every node after each of some events, which are named by ascending numbers. */
+/**
+ * Returns the state of every node after each of the given events, which must be in ascending order.
+ */
 export function statesAfter(trace: Trace, events: readonly number[]): NodeState[][] {
   const states = new States(trace);
-  const told: NodeState[][] = [];
+  const snapshots: NodeState[][] = [];
   for (const record of trace) {
-    while (record.event > (events[told.length] ?? Infinity)) told.push(states.byName());
-    if (told.length === events.length) break;
+    while (record.event > (events[snapshots.length] ?? Infinity)) snapshots.push(states.byName());
+    if (snapshots.length === events.length) break;
     states.follow(record);
   }
-  while (told.length < events.length) told.push(states.byName());
-  return told;
+  while (snapshots.length < events.length) snapshots.push(states.byName());
+  return snapshots;
 }
 
-/** Folds a trace, record by record. */
+/** Reconstructs node states by applying trace records in order. */
 class States {
   private readonly trace: Trace;
   private readonly methods: ReadonlySet<string>;
@@ -58,12 +60,12 @@ class States {
     if (node === undefined) return;
     let state = this.states.get(node);
     if (state === undefined) this.states.set(node, (state = newState(node)));
-    // A record without a life (a message that is lost on arrival) says nothing of it.
+    // Some records have no incarnation, such as a message that is lost on arrival.
     state.incarnation = record.incarnation ?? state.incarnation;
     follow(state, record, this.methods, this.trace);
   }
 
-  /** As it is now, and stays whatever follows. */
+  /** Returns a snapshot of the states that later records do not modify. */
   byName(): NodeState[] {
     return [...this.states.values()]
       .map((state) => ({
@@ -88,7 +90,7 @@ function follow(
 ): void {
   switch (record.kind) {
     case 'crash':
-      // Memory goes; files stay.
+      // A crash loses the node's memory but keeps its files.
       Object.assign(state, { status: 'down', fields: {}, operations: [], calls: [] });
       break;
     case 'pause':
@@ -123,7 +125,7 @@ function follow(
   }
 }
 
-/** Types of messages that are requests: those that somebody answers or gives up waiting for. */
+/** Returns the message types that are RPCs, as shown by a reply, a failure or a timeout. */
 function methodsOf(trace: Trace): Set<string> {
   const methods = new Set<string>();
   for (const { kind, label, from } of trace) {
@@ -133,13 +135,13 @@ function methodsOf(trace: Trace): Set<string> {
   return methods;
 }
 
-/** Strike out the request that a reply belongs to. */
+/** Removes the pending RPC that a reply belongs to. */
 function answered(state: NodeState, answer: TraceRecord, trace: Trace): void {
   const { from, label } = answer;
   if (from === undefined || !label.endsWith(REPLY)) return;
   const method = label.slice(0, -REPLY.length);
   const n = requestOf(answer, trace)?.n;
-  // Where the chain of causes does not lead to it, the oldest one.
+  // If the reply's causes do not lead to its request, assume the oldest matching one.
   const at = state.calls.findIndex((call) => call.to === from && isCall(call, method, n ?? call.n));
   if (at >= 0) state.calls.splice(at, 1);
 }
@@ -148,7 +150,7 @@ function isCall(call: TraceRecord, label: string, n: number | undefined): boolea
   return call.label === label && call.n === n;
 }
 
-/** What a record of the disk says of the files there are. */
+/** Applies a disk record to a list of file names. */
 function filesAfter(files: readonly string[], { label, payload }: TraceRecord): readonly string[] {
   const without = (name: unknown): string[] => files.filter((file) => file !== name);
   switch (label) {

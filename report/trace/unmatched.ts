@@ -1,10 +1,10 @@
 import type { JobReport } from '../../harness/run/job.ts';
 import type { FaultAction } from '../../sim/index.ts';
 
-/** Ids that are told; of a thousand nobody reads more. */
-const MOST_IDS = 8;
+/** Maximum number of fault IDs to print. */
+const MAX_IDS = 8;
 
-/** What of a plan found nothing to act on, in words; nothing if all did. */
+/** Returns warnings about the overrides and faults of a plan that had no effect. */
 export function unmatchedTexts({
   plan,
   result,
@@ -14,30 +14,29 @@ export function unmatchedTexts({
   const texts: string[] = [];
   if (unmatchedOverrides > 0) {
     const total = plan?.overrides.length ?? unmatchedOverrides;
-    // A shrinker that had to end early leaves some that are for nothing.
-    texts.push(`${unmatchedOverrides} of ${total} overrides met no message`);
+    // Shrinking that stopped early can leave overrides that match nothing.
+    texts.push(`${unmatchedOverrides} of ${total} message faults matched no message`);
   }
   const count = idleFaults.length;
   if (count > 0) {
     const faults = plan?.faults ?? [];
-    const named = idleFaults.slice(0, MOST_IDS).map((id) => {
+    const named = idleFaults.slice(0, MAX_IDS).map((id) => {
       const why = reason(
         faults.find((action) => action.id === id),
         result.simMs,
       );
       return why === undefined ? id : `${id} (${why})`;
     });
-    const more = count > MOST_IDS ? ` and ${count - MOST_IDS} more` : '';
+    const more = count > MAX_IDS ? ` and ${count - MAX_IDS} more` : '';
     const which = `${named.join(', ')}${more}`;
-    // No sign of a change by itself: it may have been so when the run was recorded.
-    texts.push(
-      `${count} of ${faults.length || count} fault actions found nothing to hit: ${which}`,
-    );
+    // This does not prove that the code changed. The recorded run may have had the same idle
+    // faults.
+    texts.push(`${count} of ${faults.length || count} faults had no effect: ${which}`);
   }
   return texts;
 }
 
-/** Why an action may have hit nothing, as far as it says so itself. */
+/** Returns the likely reason why a fault had no effect, if its fields suggest one. */
 function reason(action: FaultAction | undefined, endMs: number): string | undefined {
   if (action === undefined) return undefined;
   if (action.atMs >= endMs) return `at ${action.atMs} ms; the run ended at ${Math.round(endMs)} ms`;

@@ -2,8 +2,8 @@ import type { TraceRecord } from '../../sim/index.ts';
 import type { EventWithNotes } from './event-groups.ts';
 import { isArrival, messageOf, type Messages } from './messages.ts';
 
-/** Notes that say what an event came to, wherever it leads. */
-const TELLING: ReadonlySet<TraceRecord['kind']> = new Set([
+/** The kinds of note that are always worth showing in a chain of causes. */
+const IMPORTANT_NOTES: ReadonlySet<TraceRecord['kind']> = new Set([
   'crash',
   'restart',
   'pause',
@@ -20,8 +20,8 @@ const TELLING: ReadonlySet<TraceRecord['kind']> = new Set([
 ]);
 
 /**
- * What there is to tell of an event of a chain: the event, its telling notes, and what became of
- * the message that leads on to the next one. Of the last event it is all that was noted.
+ * Returns the records to show for one event of a chain: the event, its important notes, and the
+ * message that leads to the next event. The last event shows all of its notes.
  */
 export function stepOf(
   chain: readonly EventWithNotes[],
@@ -31,25 +31,27 @@ export function stepOf(
   const { event, notes } = chain[i] as EventWithNotes;
   const next = chain[i + 1];
   if (next === undefined) return [event, ...notes];
-  const told = notes.filter((note) => TELLING.has(note.kind) || leadsOn(note, event, next));
+  const shown = notes.filter(
+    (note) => IMPORTANT_NOTES.has(note.kind) || leadsOn(note, event, next),
+  );
   return [
     ...sentBefore(event, next, messages),
     event,
-    ...told,
-    ...endsElsewhere(told, chain, messages),
+    ...shown,
+    ...endsElsewhere(shown, chain, messages),
   ];
 }
 
-/** Does an event say nothing but that a task went on? */
-export function isDull(chain: readonly EventWithNotes[], i: number): boolean {
+/** Returns true if an event is only a task waking up, with nothing else worth showing. */
+export function isPlainWakeUp(chain: readonly EventWithNotes[], i: number): boolean {
   const [link, next] = [chain[i], chain[i + 1]];
   if (link === undefined || next === undefined || isArrival(next.event)) return false;
   const { event, notes } = link;
   if (event.kind !== 'wake' && event.kind !== 'start') return false;
-  return notes.every((note) => !TELLING.has(note.kind) && !leadsOn(note, event, next));
+  return notes.every((note) => !IMPORTANT_NOTES.has(note.kind) && !leadsOn(note, event, next));
 }
 
-/** Is a note about the message that the next event brings, or whose call it gives up? */
+/** Returns true if a note is about the message that the next event delivers or gives up on. */
 function leadsOn(note: TraceRecord, event: TraceRecord, next: EventWithNotes): boolean {
   const { kind, label, n, from, to } = note;
   if (kind !== 'send' && kind !== 'lost') return false;
@@ -64,21 +66,21 @@ function leadsOn(note: TraceRecord, event: TraceRecord, next: EventWithNotes): b
   });
 }
 
-/** A message that was held up is brought by what released it: tell where it was sent, too. */
+/** Returns the `send` record of a held message, whose cause in the chain is its release instead. */
 function sentBefore(event: TraceRecord, next: EventWithNotes, messages: Messages): TraceRecord[] {
   const sending = isArrival(next.event) ? messages.sending(next.event) : undefined;
   return sending === undefined || sending.event === event.event ? [] : [sending];
 }
 
-/** What became of the messages that were sent, if the chain does not pass there. */
+/** Returns the arrival or loss of each sent message, unless the chain already includes it. */
 function endsElsewhere(
-  told: readonly TraceRecord[],
+  shown: readonly TraceRecord[],
   chain: readonly EventWithNotes[],
   messages: Messages,
 ): TraceRecord[] {
-  return told.flatMap((note) => {
+  return shown.flatMap((note) => {
     const end = note.kind === 'send' ? messages.end(note) : undefined;
-    const isTold = end === undefined || chain.some(({ event }) => event.event === end.event);
-    return isTold ? [] : [end];
+    const isCovered = end === undefined || chain.some(({ event }) => event.event === end.event);
+    return isCovered ? [] : [end];
   });
 }

@@ -3,10 +3,12 @@ import { topicOf, type Topic, type TraceRecord } from '../../sim/index.ts';
 import { compact } from '../../harness/define/compact.ts';
 import type { Messages } from './messages.ts';
 
-/** Longest payload that a line shows, in characters. */
+/** Maximum length of a payload on a trace line, in characters. */
 const PAYLOAD_ROOM = 60;
 
-/** What a record says, without time and node; what befell a message on its way is said of it. */
+/**
+ * Describes a trace record without its time and node. `messages` adds notes on delays and faults.
+ */
 export function wordsOf(record: TraceRecord, messages?: Messages): string {
   const { kind, label, from, to, n, payload, text = '' } = record;
   const content = payload === undefined ? '' : ` ${compact(payload, PAYLOAD_ROOM)}`;
@@ -27,7 +29,7 @@ export function wordsOf(record: TraceRecord, messages?: Messages): string {
     case 'corrupted':
       return `-~ ${to} ${what} DAMAGED`;
     case 'late':
-      return `request ${what} of ${from} is LATE: its caller has given up`;
+      return `request ${what} from ${from} is LATE: its caller has given up`;
     case 'unknown':
       return `<? ${from} ${what} UNKNOWN`;
     case 'gave-up':
@@ -41,9 +43,9 @@ export function wordsOf(record: TraceRecord, messages?: Messages): string {
     case 'heal':
       return `${label} ends`;
     case 'action':
-      return `fault action ${label}`;
+      return `fault ${label}`;
     case 'invocation':
-      return `begins${content}`;
+      return `calls${content}`;
     case 'completion':
       return `returns${content}`;
     case 'log':
@@ -56,7 +58,9 @@ export function wordsOf(record: TraceRecord, messages?: Messages): string {
     case 'resume':
       return kind.toUpperCase();
     case 'restart':
-      return record.incarnation === undefined ? 'RESTART' : `RESTART, life ${record.incarnation}`;
+      return record.incarnation === undefined
+        ? 'RESTART'
+        : `RESTART, incarnation ${record.incarnation}`;
     case 'start':
     case 'timer':
     case 'wake':
@@ -74,7 +78,7 @@ type Paint = (text: string) => string;
 
 const plain: Paint = (text) => text;
 
-/** A colour for each topic. */
+/** The colour of each topic. */
 const COLOURS: Readonly<Record<Topic, Paint>> = {
   network: plain,
   node: pc.yellow,
@@ -87,7 +91,7 @@ const COLOURS: Readonly<Record<Topic, Paint>> = {
   probe: pc.magenta,
 };
 
-/** Messages that do not simply arrive stand out from the others. */
+/** The record kinds of message faults, which are highlighted. */
 const MISHAPS: ReadonlySet<TraceRecord['kind']> = new Set([
   'lost',
   'held',
@@ -98,7 +102,7 @@ const MISHAPS: ReadonlySet<TraceRecord['kind']> = new Set([
   'gave-up',
 ]);
 
-/** The colour of a record. */
+/** Returns the function that colours a record. */
 export function paintOf(record: TraceRecord, messages?: Messages): Paint {
   if (MISHAPS.has(record.kind)) return pc.red;
   if ((messages?.remarks(record) ?? '') !== '') return pc.magenta;

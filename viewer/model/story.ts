@@ -1,5 +1,5 @@
 import type { View } from '../../harness/define/view.ts';
-import { isVain } from '../../report/trace/fault-spans.ts';
+import { hasNoTarget } from '../../report/trace/fault-spans.ts';
 import { wordsOf } from '../../report/trace/words.ts';
 import type { Flights } from './flights.ts';
 import type { NodeHistory } from './states.ts';
@@ -60,7 +60,7 @@ function recorded(data: RunData, flights: Flights): StoryItem[] {
     const kind = storyKindOf(data.kindAt(i));
     if (kind === undefined) continue;
     const record = data.record(i);
-    if (record.kind === 'fault' && isVain(record.text)) vain.add(record.label);
+    if (record.kind === 'fault' && hasNoTarget(record.text)) vain.add(record.label);
     if (kind === 'fault' && vain.has(record.label)) {
       if (record.kind === 'heal') vain.delete(record.label);
       continue;

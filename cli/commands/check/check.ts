@@ -1,4 +1,4 @@
-// Nothing but the checker is loaded on this path: a small file is judged in a moment.
+// This command imports only the checker, not the simulator, so that it starts quickly.
 import {
   checkOperations,
   describeCall,
@@ -28,40 +28,44 @@ import { verdictText, wrap } from '../../../report/text/run.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import type { Judged } from '../../../report/page/judged-page.ts';
 import { nameOfInput, openHistory } from './history-input.ts';
-import { begun, modelNamed, modelOfFile } from './model.ts';
+import { withInitialState, modelNamed, modelOfFile } from './model.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
 
 type History = readonly Operation<unknown, unknown>[];
 
-/** The project's words, which differ from those of the checker's own library. */
-const WORDS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' } as const;
+/** Maps the checker library's verdicts to Faultlab's. */
+const VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' } as const;
 
-/** Why a history is undecided. The command sets no time and no signal. */
+/**
+ * The message for each reason of an inconclusive check. This command sets no deadline or signal.
+ */
 const UNDECIDED: Readonly<Record<UnknownReason, string>> = {
-  steps: 'undecided within --max-steps',
-  memory: 'undecided: with so many operations open at a time the search needs more than 1 GiB',
-  time: 'undecided in time',
-  aborted: 'undecided: aborted',
+  steps: 'inconclusive: the search reached --max-steps',
+  memory: 'inconclusive: too many operations are concurrent, so the search needs more than 1 GiB',
+  time: 'inconclusive: the search timed out',
+  aborted: 'inconclusive: the search was aborted',
 };
 
 export interface CheckCommandOptions {
-  /** Name of a model, or a file that exports one. Default: that of the run, or of the format. */
+  /**
+   * A model's name, or a file that exports one. Default: the recorded run's or the format's model.
+   */
   readonly model?: string;
-  /** Default: the one that the file seems to have. */
+  /** The file format. Default: detected from the content. */
   readonly format?: string;
-  /** What each object held before the history. Default: nothing. */
+  /** The initial state of each object. Default: the model's own. */
   readonly initial?: string;
   readonly maxSteps?: string;
-  /** An ErrMaybe took effect, if at all, before it was returned. */
+  /** Assumes that a put cannot take effect after it returned ErrMaybe. */
   readonly closedMaybe?: boolean;
-  /** The general search, also where there is an exact algorithm. */
+  /** Uses the general search even if the model has an exact algorithm. */
   readonly search?: boolean;
   readonly json?: boolean;
-  /** Where the page goes that shows the history. */
+  /** Path of an HTML page to write for the history. */
   readonly html?: string;
 }
 
-/** `check FILE`: is a recorded history linearizable? `-` = standard input. */
+/** `check FILE`: checks whether a recorded history is linearizable. `-` reads standard input. */
 export async function checkCommand(file: string, options: CheckCommandOptions): Promise<number> {
   const maxSteps = stepsOf(options.maxSteps);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
@@ -69,7 +73,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const { start, lines } = await openHistory(file);
   const format = (options.format as HistoryFormat | undefined) ?? formatOf(start);
   const asked = named ?? (await modelOfFile(start, format));
-  // Nobody says whether the network of a stored history could deliver requests late.
+  // By default, assume that a request may be delivered after its client got ErrMaybe.
   const isOpen = asked.name.startsWith('versioned-kv') && options.closedMaybe !== true;
   const opened = (history: History): History =>
     isOpen ? openMaybe(history as readonly VersionedKvOperation[]) : history;
@@ -84,17 +88,18 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
       : parseAnnotatedHistory(lines, format, asked),
   );
   const { annotations, failed = [] } = read;
-  const { model, history: recorded } = begun(asked, read.history, options.initial);
+  const { model, history: recorded } = withInitialState(asked, read.history, options.initial);
   const history = opened(recorded);
   const found = {
     ...checkOperations(model, history, { maxSteps, algorithm }),
     operations: read.history.length,
     ...read.size,
   };
-  // Nothing to judge proves nothing.
-  const verdict: Verdict = found.operations === 0 ? 'vacuous' : WORDS[found.verdict];
+  // An empty history proves nothing, so it is not a pass.
+  const verdict: Verdict = found.operations === 0 ? 'vacuous' : VERDICTS[found.verdict];
   const minimal = found.violation && minimise(model, history, found.violation);
-  const result = minimal === undefined ? found : blaming(model, found, minimal, failed);
+  const result =
+    minimal === undefined ? found : explainFailedOperation(model, found, minimal, failed);
   const judged = { file, model, history, result, verdict, minimal };
   if (options.json === true) printJson(asJson(judged));
   else print(asText(judged));
@@ -102,7 +107,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   return verdict === 'pass' ? ExitCode.asExpected : exitCodeOfVerdict(verdict);
 }
 
-/** What makes the page is loaded only for those who want one. */
+/** Returns a function that writes the HTML page. The page code is imported only when needed. */
 async function pageFor(
   out: string,
   file: string,
@@ -116,15 +121,15 @@ function stepsOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new UsageError(`--max-steps: expected a whole number from 1, not "${text}"`);
+  throw new UsageError(`--max-steps: expected a positive integer, not "${text}"`);
 }
 
-/** What is wrong with a history is said with the name of its file. */
+/** Calls `read`, and adds the file's name to any error that it throws. */
 function reading<T>(file: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    // Positions come from the reader, the name of the file from here.
+    // The parser's message has the line number but not the file name.
     if (error instanceof Error && !(error instanceof FileError)) {
       error.message = visible(`${nameOfInput(file)}: ${error.message}${hint(error)}`);
     }
@@ -132,14 +137,16 @@ function reading<T>(file: string, read: () => T): T {
   }
 }
 
-/** The commonest slip: the history of a lock, judged as that of a map. */
+/**
+ * Suggests another model after an unknown operation, which usually means that the model is wrong.
+ */
 function hint({ message }: Error): string {
   if (!message.includes('unknown operation')) return '';
-  return ` (another --model? there are ${Object.keys(models).join(', ')})`;
+  return ` (is --model right? The models are ${Object.keys(models).join(', ')})`;
 }
 
-/** The result with a better reason, if the contradiction comes from an operation that "failed". */
-function blaming(
+/** Improves the reason if the violation is caused by an operation that was recorded as failed. */
+function explainFailedOperation(
   model: AnyModel,
   result: CheckResult<unknown, unknown>,
   minimal: MinimalHistory<unknown, unknown>,
@@ -161,12 +168,13 @@ function undecided({ reason }: CheckResult<unknown, unknown>): string | undefine
 
 function asText({ model, history, result, verdict, minimal }: Judged): string {
   const { operations, partitions, reason, steps, violation } = result;
-  const counts = `${counted(operations, 'operation')} in ${counted(partitions, 'part')}`;
-  const how = steps === 0 ? 'decided exactly' : counted(steps, 'search step');
+  const counts = `${counted(operations, 'operation')} in ${counted(partitions, 'partition')}`;
+  const how = steps === 0 ? 'decided without search' : counted(steps, 'search step');
   const lines = [`${verdictText(verdict)}  ${counts}, model ${model.name}: ${how}`];
   const width = textWidth();
-  if (verdict === 'vacuous') lines[0] = `${verdictText(verdict)}  no operations: nothing to judge`;
-  if (reason !== undefined) lines.push(`  ${undecided(result)}; that is not a pass`);
+  if (verdict === 'vacuous')
+    lines[0] = `${verdictText(verdict)}  the history has no operations to check`;
+  if (reason !== undefined) lines.push(`  ${undecided(result)}; this is not a pass`);
   if (violation !== undefined && minimal !== undefined) {
     const core = describeMinimal(model, history, minimal, {
       placeOf: (index) => lineOf(history[index]!),
@@ -210,12 +218,12 @@ function asJson({ file, model, history, result, verdict, minimal }: Judged): obj
   };
 }
 
-/** Line of the file in which the operation was found. */
+/** Returns the line of the file that an operation was read from. */
 function lineOf({ metadata }: Operation<unknown, unknown>): number {
   return (metadata as HistoryLineMetadata).line;
 }
 
-/** `1 part`, `20 parts`. */
+/** Formats a count with a singular or plural noun. */
 function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,4 +1,4 @@
-/** The faults of the run that a history was kept of, for the picture of the history. */
+/** Reads the faults of a saved run, so that the page of its history can show them. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Annotation, HistoryLineMetadata, Operation } from '../../../porcupine-ts/index.ts';
@@ -7,13 +7,12 @@ import { readText } from '../../../harness/files/node-read-text.ts';
 import { parseTrace } from '../../../harness/files/trace-file.ts';
 import { faultSpans } from '../../../report/trace/fault-spans.ts';
 
-/** The row of the picture on which they stand. */
+/** The name of the row in which the page shows faults. */
 const TAG = 'faults';
 
 /**
- * What is told of the trace that lies beside a history, if both are of one run.
- * @returns none where there is no such trace
- * @throws FileError if it is there and is damaged
+ * Returns the faults in the trace that was saved next to a history, or [] if there is no trace.
+ * @throws FileError if the trace is damaged or belongs to another run
  */
 export function faultsBeside(
   file: string,
@@ -24,7 +23,7 @@ export function faultsBeside(
   const { header, records } = parseTrace(readText(trace), trace);
   const { scenario, seed } = headOf(file);
   if (header.scenario !== scenario || header.seed !== seed) {
-    throw new FileError(trace, 'is of another run than the history beside it');
+    throw new FileError(trace, 'belongs to a different run than the history next to it');
   }
   const stampAt = clockOf(history);
   if (stampAt === undefined) return [];
@@ -37,7 +36,7 @@ export function faultsBeside(
   }));
 }
 
-/** What the first line of a history says of its run; nothing if it is no header. */
+/** Returns the scenario and seed from a history's header line, or {} if it has no header. */
 function headOf(file: string): { readonly scenario?: unknown; readonly seed?: unknown } {
   const [line = ''] = readText(file).split('\n', 1);
   try {
@@ -47,7 +46,7 @@ function headOf(file: string): { readonly scenario?: unknown; readonly seed?: un
   }
 }
 
-/** From virtual time, in µs, to the stamps of the calls and returns around it. */
+/** Returns a function that interpolates a virtual time in µs into the history's timestamps. */
 function clockOf(
   history: readonly Operation<unknown, unknown>[],
 ): ((us: number) => number) | undefined {
@@ -61,7 +60,7 @@ function clockOf(
   const [first, last] = [known[0], known.at(-1)];
   if (first === undefined || last === undefined) return undefined;
   return (us) => {
-    // Before the first call, and after the last return, there is only that.
+    // Clamp times before the first call or after the last return to just outside the history.
     if (us < first[0]) return first[1] - 1;
     const next = known.findIndex(([at]) => at > us);
     if (next < 0) return us > last[0] ? last[1] + 1 : last[1];

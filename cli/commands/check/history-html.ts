@@ -1,4 +1,4 @@
-/** The page of `check --html`: what makes it is loaded only where one is wanted. */
+/** Writes the page of `check --html`. This module is imported only if that option is given. */
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Annotation } from '../../../porcupine-ts/index.ts';
@@ -11,24 +11,27 @@ import { UsageError } from '../../terminal/errors.ts';
 import { faultsBeside } from './history-faults.ts';
 import { nameOfInput } from './history-input.ts';
 
-/** Pages may be as large as this, in bytes, before long texts are cut. */
+/** Page size in bytes above which long strings are shortened further. */
 const PAGE_BYTES = 5_000_000;
-/** Where texts are cut, in characters; the first with which the page is small enough. */
+/** String length limits to try in order, until the page is small enough. */
 const TEXT_MAX = [4000, 400, 100, 48];
 
 /**
- * Before the check, which may take long.
- * @throws UsageError, FileError if there can be no page of that name
+ * Checks that the page can be written. Call it before the check, which may take long.
+ * @throws UsageError, FileError if the path cannot be used
  */
 export function prepareHistoryHtml(out: string, file: string): void {
-  if (out === '-') throw new UsageError('--html: name a file; standard output has the verdict');
+  if (out === '-')
+    throw new UsageError(
+      '--html needs a file name, because standard output is used for the verdict',
+    );
   prepareExport(out);
   if (file !== '-' && real(out) !== undefined && real(out) === real(file)) {
-    throw new UsageError(`--html: ${out} is the history itself`);
+    throw new UsageError(`--html: ${out} would overwrite the history; choose another file`);
   }
 }
 
-/** Write the page, whole or not at all. */
+/** Writes the page atomically. */
 export function writeHistoryHtml(out: string, judged: PicturedHistory): void {
   const annotations = [...judged.annotations, ...faultsOf(judged)];
   const file = nameOfInput(judged.file);
@@ -43,15 +46,15 @@ export function writeHistoryHtml(out: string, judged: PicturedHistory): void {
   process.stderr.write(`page: ${out} (${sizeText(Buffer.byteLength(page))})\n`);
 }
 
-/** What happened meanwhile, if the run was kept. Without it the picture is still one. */
+/** Returns the faults of the saved run. If they cannot be read, prints a warning and returns []. */
 function faultsOf({ annotations, file, history }: PicturedHistory): Annotation[] {
-  // Somebody has told of faults already.
+  // Skip standard input, and histories that already contain fault annotations.
   if (file === '-' || annotations.some(({ tag }) => tag === 'faults')) return [];
   try {
     return faultsBeside(file, history);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    process.stderr.write(`page: without the faults of the run: ${error.message}\n`);
+    process.stderr.write(`page: the run's faults are not shown: ${error.message}`);
     return [];
   }
 }
@@ -64,7 +67,7 @@ function real(file: string): string | undefined {
   }
 }
 
-/** `340 kB`, `2.1 MB`. */
+/** Formats a size, such as `340 kB` or `2.1 MB`. */
 function sizeText(bytes: number): string {
   return bytes < 1_000_000
     ? `${Math.ceil(bytes / 1000)} kB`

@@ -2,20 +2,21 @@ import { TextPieces, textPieces } from '../../../harness/files/node-read-text.ts
 import { FileError } from '../../../harness/files/file-error.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
-/** What a history file is called in messages. */
+/** Returns the name of a history file for use in messages. */
 export function nameOfInput(file: string): string {
   return file === '-' ? 'standard input' : file;
 }
 
-/** A history file: how it begins, and all of it, to be read once. */
+/** An open history file. `start` is its first chunk, and `lines` yields all chunks once. */
 export interface HistoryInput {
   readonly start: string;
   readonly lines: Iterable<string>;
 }
 
 /**
- * Begin to read a file, or standard input for `-`.
- * @throws UsageError, FileError if it cannot be read, or is no text; `lines` may throw it, too
+ * Opens a file, or standard input for `-`.
+ * @throws UsageError, FileError if it cannot be read or is not text; iterating `lines` may also
+ *   throw
  */
 export async function openHistory(file: string): Promise<HistoryInput> {
   const pieces = file === '-' ? [(await standardInput()).text()].values() : textPieces(file);
@@ -29,7 +30,9 @@ function* startingWith(start: string, rest: Iterable<string>): Generator<string,
   yield* rest;
 }
 
-/** Not `readFileSync(0)`: that fails on a pipe whose writer takes its time. */
+/**
+ * Reads standard input as a stream, because `readFileSync(0)` fails on a pipe with a slow writer.
+ */
 async function standardInput(): Promise<TextPieces> {
   const pieces = new TextPieces(nameOfInput('-'));
   try {

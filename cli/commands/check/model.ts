@@ -1,4 +1,6 @@
-/** By which model a history is judged. What runs code or scenarios is loaded only if needed. */
+/**
+ * Selects the model for a history. The code loader and the scenarios are imported only if needed.
+ */
 import {
   HistoryError,
   models,
@@ -11,24 +13,26 @@ import { MODEL_OF_FORMAT } from '../../../harness/judge/model-of-format.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
 /**
- * The model that the user names, by its name or by a file that exports it.
- * @throws UsageError, UserCodeError if there is none of that name, or the file exports none
+ * Returns the model with this name, or the model that this file exports.
+ * @throws UsageError, UserCodeError if there is no such model
  */
 export async function modelNamed(name: string): Promise<AnyModel> {
-  return /\.[cm]?[jt]s$/i.test(name) ? await ownModel(name) : ours(name);
+  return /\.[cm]?[jt]s$/i.test(name) ? await ownModel(name) : builtInModel(name);
 }
 
-/** The model of the run that a history was kept of, else the default of the format. */
+/**
+ * Returns the model of the run that recorded a history, or otherwise the format's default model.
+ */
 export async function modelOfFile(text: string, format: HistoryFormat): Promise<AnyModel> {
   const ofRun = format === 'jsonl' ? await modelOfRun(text) : undefined;
-  return ours(ofRun ?? MODEL_OF_FORMAT[format]);
+  return builtInModel(ofRun ?? MODEL_OF_FORMAT[format]);
 }
 
-function ours(name: string): AnyModel {
+function builtInModel(name: string): AnyModel {
   const model = Object.hasOwn(models, name) ? models[name] : undefined;
   if (model !== undefined) return model;
   const names = Object.keys(models).join(', ');
-  throw new UsageError(`--model: no model "${name}"; there are ${names}, or name a file`);
+  throw new UsageError(`--model: unknown model "${name}"; choose one of ${names}, or give a file`);
 }
 
 async function ownModel(path: string): Promise<AnyModel> {
@@ -48,7 +52,7 @@ function isModel(value: unknown): value is AnyModel {
   return typeof name === 'string' && typeof init === 'function' && typeof step === 'function';
 }
 
-/** The first line of a history that was kept of a run names its scenario, and mostly the model. */
+/** Returns the model that a saved history's header names, or that its scenario uses. */
 async function modelOfRun(text: string): Promise<string | undefined> {
   const { model, scenario } = headerOf(text);
   if (typeof model === 'string') return Object.hasOwn(models, model) ? model : undefined;
@@ -67,13 +71,13 @@ function headerOf(text: string): { readonly model?: unknown; readonly scenario?:
   try {
     return JSON.parse(first) as { model?: unknown; scenario?: unknown };
   } catch {
-    // The reader of the history says what is wrong with it.
+    // Ignore the error here, because the history parser reports it.
     return {};
   }
 }
 
-/** The model and the history, from the state that the user says. */
-export function begun(
+/** Applies `--initial`, by changing either the history or the model's initial state. */
+export function withInitialState(
   model: AnyModel,
   history: readonly Operation<unknown, unknown>[],
   text: string | undefined,
@@ -81,17 +85,17 @@ export function begun(
   if (text === undefined) return { model, history };
   const state = parseState(text);
   try {
-    const begun = startingFrom(model, history, state);
-    return begun === undefined
+    const withInitialState = startingFrom(model, history, state);
+    return withInitialState === undefined
       ? { model: { ...model, init: () => state }, history }
-      : { model, history: begun };
+      : { model, history: withInitialState };
   } catch (error) {
     if (error instanceof HistoryError) error.message = `--initial: ${error.message}`;
     throw error;
   }
 }
 
-/** JSON as such; anything else is text. */
+/** Parses a value as JSON, or returns it as a string if it is not JSON. */
 function parseState(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -17,13 +17,13 @@ export interface DiffCommandOptions extends DiffOptions {
   readonly json?: boolean;
 }
 
-/** `diff A [B]`: two runs aligned by cause, and where they part. */
+/** `diff A [B]`: aligns two runs by cause and shows where they diverge. */
 export async function diffCommand(
-  whats: readonly string[],
+  args: readonly string[],
   options: DiffCommandOptions,
 ): Promise<number> {
-  if (areSweeps(whats)) return tellSweeps(whats, options);
-  const sides = diffSides(whats, options);
+  if (areSweeps(args)) return compareSweeps(args, options);
+  const sides = diffSides(args, options);
   const compared: ComparedRun[] = [];
   const interrupted = onInterrupt();
   let runs: Runs | undefined;
@@ -51,16 +51,18 @@ export async function diffCommand(
   return comparison.isSame ? ExitCode.asExpected : ExitCode.violation;
 }
 
-/** `diff OLD.jsonl [NEW.jsonl]`: which seeds of a sweep have changed their meaning. */
-async function tellSweeps(
-  whats: readonly string[],
+/** `diff OLD.jsonl [NEW.jsonl]`: lists the seeds of a sweep whose results have changed. */
+async function compareSweeps(
+  args: readonly string[],
   { json, ...others }: DiffCommandOptions,
 ): Promise<number> {
   const [other] = Object.keys(others);
   if (other !== undefined) {
-    throw new UsageError(`--${other}: a sweep is compared as it was run, with its own options`);
+    throw new UsageError(
+      `--${other} cannot be used to compare sweeps, which use their saved options`,
+    );
   }
-  const changes = await diffSweeps(whats, onInterrupt());
+  const changes = await diffSweeps(args, onInterrupt());
   if (changes === undefined) return ExitCode.interrupted;
   if (json === true) printJson({ format: 1, ...changes });
   else print(sweepChangesText(changes, textWidth()));
@@ -68,7 +70,9 @@ async function tellSweeps(
   return ends.length + ways.length === 0 ? ExitCode.asExpected : ExitCode.violation;
 }
 
-/** @param traceLevel that of the other run: what one does not tell, the other cannot match */
+/**
+ * Runs one side of the comparison. `traceLevel` must match the other side's, so that records align.
+ */
 async function runOnce(
   runs: Runs,
   { job, file }: Subject,
@@ -76,7 +80,7 @@ async function runOnce(
   traceLevel: TraceLevel,
 ): Promise<ComparedRun | undefined> {
   if (runs.info.once) {
-    throw new UsageError(`${runs.info.name} measures the heap: there is no trace to compare`);
+    throw new UsageError(`${runs.info.name} measures heap usage, so it has no trace to compare`);
   }
   const report = await runs.run({ ...job, traceLevel }).catch(blaming(file));
   if (report === undefined) return undefined;

@@ -4,34 +4,34 @@ import { isRecorded } from '../../options/recorded-run.ts';
 import { subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 
-/** What is to be compared, as the user said it. */
+/** The options of `diff`. */
 export interface DiffOptions extends TargetOptions {
-  /** Up to two. Default: 1. */
+  /** One or two seeds. Default: 1. */
   readonly seed?: readonly string[];
 }
 
-/** One of the two runs: to be run now, or kept in a folder. */
+/** One side of a comparison: a run to execute now, or a saved run. */
 export type DiffSide = { readonly name: string } & (
   | { readonly kind: 'run'; readonly subject: Subject }
   | { readonly kind: 'recorded'; readonly folder: string }
 );
 
 const FORMS = `expected one of
-  diff A B                    two plans, or folders of results, or scenarios
+  diff A B                    two plans, saved runs or scenarios
   diff SCENARIO --seed 1 --seed 2
-  diff A --impl FILE          as it is, and with this code (or --bug ID)
-  diff FOLDER                 as it was kept, and as it is today
-  diff SWEEP [SWEEP]          a sweep that was kept, and another or today's`;
+  diff A --impl FILE          the original code and this code (or --bug ID)
+  diff FOLDER                 a saved run and a new run of the same plan
+  diff SWEEP [SWEEP]          a saved sweep and another one, or a new run of it`;
 
 /**
- * The two runs that are meant.
+ * Determines the two runs to compare from the arguments.
  * @throws UsageError, FileError
  */
-export function diffSides(whats: readonly string[], options: DiffOptions): [DiffSide, DiffSide] {
+export function diffSides(args: readonly string[], options: DiffOptions): [DiffSide, DiffSide] {
   const { seed: seeds = [], impl, specimen, ...rest } = options;
-  const [one = '', other] = whats;
-  if (seeds.length > 2) throw new UsageError('--seed: expected two at most');
-  if (whats.length > 2) throw new UsageError(`${whats.length} runs are too many: ${FORMS}`);
+  const [one = '', other] = args;
+  if (seeds.length > 2) throw new UsageError(`--seed: give at most two seeds, not ${seeds.length}`);
+  if (args.length > 2) throw new UsageError(`cannot compare ${args.length} runs; ${FORMS}`);
   if (other !== undefined) return twoSubjects([one, other], options);
   const [seed, second] = seeds;
   const code = { impl, specimen };
@@ -43,25 +43,26 @@ export function diffSides(whats: readonly string[], options: DiffOptions): [Diff
   }
   const own: SubjectOptions = seed === undefined ? rest : { ...rest, seed };
   if (impl !== undefined || specimen !== undefined) {
-    const name = impl === undefined ? `with specimen ${specimen}` : `with ${impl}`;
-    return [side(one, own, 'as it is'), side(one, { ...own, ...code }, name)];
+    const name = impl === undefined ? `with bug ${specimen}` : `with ${impl}`;
+    return [side(one, own, 'original code'), side(one, { ...own, ...code }, name)];
   }
   if (isRecorded(one)) {
-    return [{ kind: 'recorded', name: 'as it was kept', folder: one }, side(one, own, 'today')];
+    return [{ kind: 'recorded', name: 'saved run', folder: one }, side(one, own, 'new run')];
   }
-  throw new UsageError(`one run is not enough: ${FORMS}`);
+  throw new UsageError(`nothing to compare this run with; ${FORMS}`);
 }
 
-function twoSubjects(whats: readonly [string, string], options: DiffOptions): [DiffSide, DiffSide] {
+function twoSubjects(args: readonly [string, string], options: DiffOptions): [DiffSide, DiffSide] {
   const { seed: seeds = [], impl, specimen, strict, ...rest } = options;
-  if (seeds.length > 1) throw new UsageError(`--seed: two runs are named already; ${FORMS}`);
+  if (seeds.length > 1)
+    throw new UsageError(`--seed can be given only once if two runs are named; ${FORMS}`);
   const code = { impl, specimen, strict };
   const [seed] = seeds;
   const chosen: SubjectOptions =
     seed === undefined ? { ...rest, ...code } : { ...rest, ...code, seed };
-  const isMixed = isStored(whats[0]) !== isStored(whats[1]);
-  return whats.map((what) =>
-    // A plan holds all but the code itself: what is chosen besides is meant for the scenario.
+  const isMixed = isStored(args[0]) !== isStored(args[1]);
+  return args.map((what) =>
+    // A plan already holds its settings, so options other than the code apply only to the scenario.
     side(what, isMixed && isStored(what) ? code : chosen, what),
   ) as [DiffSide, DiffSide];
 }
@@ -70,7 +71,7 @@ function side(what: string, options: SubjectOptions, name: string): DiffSide {
   return { kind: 'run', name, subject: subject(what, options) };
 }
 
-/** Does it name a plan file or a folder of results? */
+/** Returns true if an argument is a plan file or the folder of a saved run. */
 function isStored(what: string): boolean {
   return /\.json$/i.test(what) || (existsSync(what) && statSync(what).isDirectory());
 }

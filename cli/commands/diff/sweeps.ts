@@ -8,40 +8,41 @@ import { StatusLine } from '../../terminal/output.ts';
 import { Runs } from '../../runs.ts';
 import { optionsOfWords } from '../../options/target-options.ts';
 
-/** Whether the files of sweeps are meant, rather than runs. */
-export function areSweeps(whats: readonly string[]): boolean {
-  return whats.some((what) => /\.jsonl$/i.test(what));
+/** Returns true if the arguments are sweep files rather than runs. */
+export function areSweeps(paths: readonly string[]): boolean {
+  return paths.some((what) => /\.jsonl$/i.test(what));
 }
 
 /**
- * Which seeds of a sweep that was kept have changed their meaning: in another one, or today.
- * Undefined = interrupted.
+ * Compares a saved sweep with another one, or with a new run of its seeds. Returns undefined if
+ * interrupted.
  * @throws UsageError, FileError
  */
 export async function diffSweeps(
-  whats: readonly string[],
+  paths: readonly string[],
   interrupted: AbortSignal,
 ): Promise<SweepChanges | undefined> {
-  const [before, after] = whats.map((what) => StoredSweep.open(what)) as [
+  const [before, after] = paths.map((what) => StoredSweep.open(what)) as [
     StoredSweep,
     StoredSweep?,
   ];
-  if (whats.length > 2) throw new UsageError(`${whats.length} sweeps are too many: two at most`);
+  if (paths.length > 2)
+    throw new UsageError(`cannot compare ${paths.length} sweeps; give one or two`);
   const { scenario } = before.header;
   if (after === undefined) {
     const old = [...before.results()];
-    const now = await resultsOfToday(before, old, interrupted);
+    const now = await rerunSweep(before, old, interrupted);
     return now && sweepChanges(scenario, old, now);
   }
   if (after.header.scenario !== scenario) {
     const names = `${scenario} and ${after.header.scenario}`;
-    throw new UsageError(`two sweeps of different scenarios, ${names}: nothing to compare`);
+    throw new UsageError(`cannot compare sweeps of different scenarios: ${names}`);
   }
   return sweepChanges(scenario, before.results(), after.results());
 }
 
-/** The same seeds with the same options, as they are today. */
-async function resultsOfToday(
+/** Reruns the seeds of a saved sweep with its options and the current code. */
+async function rerunSweep(
   { header, range }: StoredSweep,
   { length }: readonly RunResult[],
   interrupted: AbortSignal,
@@ -55,7 +56,7 @@ async function resultsOfToday(
     for await (const result of runs.results(seeds)) {
       if (result === undefined) return undefined;
       results.push(result);
-      status.show(`${header.scenario}  ${results.length} of ${length} seeds again`);
+      status.show(`${header.scenario}  rerunning seed ${results.length} of ${length}`);
     }
   } finally {
     status.clear();

@@ -27,7 +27,7 @@ export interface FigureOptions extends JobsOption, PackOptions {
   readonly json?: boolean;
 }
 
-/** `figure`: a figure of a paper, measured again, beside the paper's values. */
+/** `figure`: reproduces a figure from a paper and compares it with the paper's values. */
 export async function figureCommand(
   name: string | undefined,
   options: FigureOptions,
@@ -69,16 +69,16 @@ function figureOf(name: string): Figure {
   const found = allFigures().find((one) => one.name === name);
   if (found !== undefined) return found.figure;
   const there = allFigures().map((one) => one.name);
-  throw new UsageError(`no figure "${name}"; there are ${there.join(', ')}`);
+  throw new UsageError(`unknown figure "${name}"; choose one of ${there.join(', ')}`);
 }
 
-/** Runs that one worker does in a row. */
+/** A batch of runs for one worker. */
 interface Batch extends FigureRuns {
   readonly index: number;
   readonly seeds: readonly string[];
 }
 
-/** Few enough that all workers end at about the same time. */
+/** Seeds per batch. Small batches let all workers finish at about the same time. */
 const BATCH = 20;
 
 function batchesOf(figure: Figure, wanted: number | undefined): Batch[] {
@@ -91,7 +91,7 @@ function batchesOf(figure: Figure, wanted: number | undefined): Batch[] {
   });
 }
 
-/** What all runs of a figure measure, by their settings; undefined = interrupted. */
+/** Runs a figure and returns the values of each group of runs, or undefined if interrupted. */
 async function measure(
   figure: Figure,
   count: number | undefined,
@@ -132,12 +132,14 @@ async function valuesOf(figure: Figure, runs: Runs, { seeds }: Batch): Promise<n
   for await (const result of runs.results(seeds)) {
     if (result === undefined) throw new WorkersClosed();
     if (!isAsExpected(result)) {
-      throw new UsageError(`a run of the figure fails: ${result.reason}\n${result.repro}`);
+      throw new UsageError(
+        `cannot measure the figure, because a run failed: ${result.reason}\n${result.repro}`,
+      );
     }
     const value = result.activity[figure.measure];
     if (value === undefined) {
       const there = Object.keys(result.activity).join(', ');
-      const why = `${figure.scenario} counts no "${figure.measure}", but ${there}`;
+      const why = `${figure.scenario} has no counter "${figure.measure}"; it has ${there}`;
       throw new UsageError(`figure ${figure.name}: "measure": ${why}`);
     }
     values.push(value);

@@ -11,8 +11,8 @@ export interface InitOptions {
 }
 
 /**
- * `init <lab> <folder>`: a skeleton to fill in, its first test, and what to do next.
- * @param kind one of those that there are
+ * `init <lab> <folder>`: writes a skeleton with its first test, and prints the next steps.
+ * @param kind a key of {@link skeletons}
  */
 export function initCommand(kind: string, folder: string, { json }: InitOptions): number {
   const lab = skeletons[kind]!;
@@ -38,14 +38,18 @@ export function initCommand(kind: string, folder: string, { json }: InitOptions)
   return ExitCode.asExpected;
 }
 
-/** A system is called after its folder, in its code and in commands. */
+/** Checks that the folder's name can be used as the name of a new system. */
 function checkName(name: string): void {
   if (!/^[\p{L}\p{N}_.-]+$/u.test(name)) {
-    throw new UsageError(`init: "${name}" cannot name a system: take letters, digits, - and _`);
+    throw new UsageError(
+      `init: "${name}" is not a valid system name; use only letters, digits, - and _`,
+    );
   }
   const other = packs.find(
     (pack) => pack.name === name || pack.scenarios.some((one) => one.name.startsWith(`${name}/`)),
   );
   if (other === undefined) return;
-  throw new UsageError(`init: "${name}" is taken by ${other.title}; try my-${name}`);
+  throw new UsageError(
+    `init: the name "${name}" is already used by ${other.title}; try my-${name}`,
+  );
 }

@@ -1,18 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
-/** What to write into a package.json to get a package again, from what it is. */
+/** An installed package. */
 export interface Installed {
-  /** Its folder. */
+  /** The package's folder. */
   readonly root: string;
   readonly name: string;
   readonly version: string;
 }
 
 /**
- * How the package.json of a folder asks for this very package. What came from a registry is asked
- * for there; a tarball, a repository or a working copy is where it is, since no registry may know
- * the package, or know another one by its name.
+ * Returns the dependency specifier with which `folder` can install this same package. A package
+ * from a registry is referenced by version. A tarball, a repository or a working copy is referenced
+ * by its location, because the registry may have no such package, or an unrelated one with its
+ * name.
  */
 export function ownSpec({ root, name, version }: Installed, folder: string): string {
   const from = (path: string): string =>
@@ -26,7 +27,7 @@ export function ownSpec({ root, name, version }: Installed, folder: string): str
   return resolved?.startsWith('git+') === true ? resolved : `^${version}`;
 }
 
-/** Where npm says that it has a package from; undefined = somebody else installed it. */
+/** Returns the source that npm recorded for a package, or undefined if npm did not install it. */
 function resolvedAs(modules: string, name: string): string | undefined {
   try {
     const { packages } = JSON.parse(readFileSync(join(modules, '.package-lock.json'), 'utf8')) as {

@@ -8,7 +8,9 @@ import { packageFile } from '../../../harness/user-code/node-user-code.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { ownSpec } from './own-spec.ts';
 
-/** What there is a skeleton for, and what of a lab to grade first: nothing, if it is of no lab. */
+/**
+ * The available skeletons, each with the part of its lab to grade first, or '' if it is not a lab.
+ */
 export const skeletons: Readonly<Record<string, string>> = {
   raft: '3A',
   kv: '2',
@@ -17,19 +19,19 @@ export const skeletons: Readonly<Record<string, string>> = {
   system: '',
 };
 
-/** Where they are kept: as sources that are type-checked with everything else. */
+/** The folder of the skeletons, where they are type-checked with the other sources. */
 const FOLDER = 'examples/skeletons';
-/** What to do next: the same for all labs. */
+/** The README that all lab skeletons share. */
 const README = `${FOLDER}/README.md`;
 
 /**
- * Write a skeleton into a folder that is new or empty.
+ * Writes a skeleton into a new or empty folder.
  * @returns the names of the files
- * @throws UsageError, FileError; then nothing was written
+ * @throws UsageError, FileError if the folder cannot be used
  */
 export function writeSkeleton(kind: string, folder: string): readonly string[] {
   const source = packageFile(`${FOLDER}/${kind}`);
-  refuseFull(folder);
+  requireEmptyFolder(folder);
   const values = valuesFor(kind, folder);
   const own = readdirSync(source).map((name) => join(source, name));
   const paths = own.some((path) => path.endsWith('.md')) ? own : [packageFile(README), ...own];
@@ -38,23 +40,26 @@ export function writeSkeleton(kind: string, folder: string): readonly string[] {
   });
   orFileError(folder, () => makeFolder(folder));
   for (const { name, text } of files) {
-    // Whoever made a file of this name in the meantime keeps it.
+    // `wx` never overwrites a file that appeared after the folder was checked.
     orFileError(join(folder, name), (file) => writeFileSync(file, text, { flag: 'wx' }));
   }
   return files.map(({ name }) => name);
 }
 
-function refuseFull(folder: string): void {
-  if (folder === '') throw new UsageError('init: name a folder');
+function requireEmptyFolder(folder: string): void {
+  if (folder === '') throw new UsageError('init: the folder name is empty');
   const stat = orFileError(folder, () => statSync(folder, { throwIfNoEntry: false }), 'read');
   if (stat === undefined) return;
-  if (!stat.isDirectory()) throw new UsageError(`${folder} is a file; name a new folder`);
+  if (!stat.isDirectory())
+    throw new UsageError(`${folder} is a file; choose a new or empty folder`);
   const [first] = orFileError(folder, () => readdirSync(folder), 'read');
   if (first === undefined) return;
-  throw new UsageError(`${folder} is not empty (${first} is there); name a new folder`);
+  throw new UsageError(
+    `${folder} is not empty (it contains ${first}); choose a new or empty folder`,
+  );
 }
 
-/** What stands for a name in double braces. */
+/** Returns the values of the `{{NAME}}` placeholders in a skeleton. */
 function valuesFor(kind: string, folder: string): ReadonlyMap<string, string> {
   const root = packageFile('.');
   const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {

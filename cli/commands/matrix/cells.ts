@@ -3,49 +3,49 @@ import type { Registry } from '../../../harness/define/registry.ts';
 import type { Specimen } from '../../../harness/define/specimen.ts';
 import { suiteOf } from '../../../harness/grade/suite.ts';
 
-/** What of a matrix is wanted. */
+/** Selects the bugs and scenarios of a matrix. */
 export interface MatrixChoice {
-  /** Ids; none = all. */
+  /** IDs of the bugs. Empty selects all. */
   readonly ids: readonly string[];
   readonly lab?: string | undefined;
-  /** Scenarios to try instead of those that each specimen is known to show in. */
+  /** Scenarios to try instead of each bug's own scenarios. */
   readonly scenarios?: readonly string[] | undefined;
-  /** Only with the views of servers shown, or only with them withheld. Default: both. */
+  /** True to run only with checks of internal state, false to run only without. Default: both. */
   readonly view?: boolean | undefined;
-  /** Passes of the official tests; 0 = none. */
+  /** Number of passes over the official tests, which may be 0. */
   readonly passes: number;
 }
 
-/** A piece of work, which one worker does. */
+/** A unit of work for one worker. */
 export type Cell = KillCell | OfficialCell;
 
-/** A scenario against a specimen, in all ranges of seeds. */
+/** Tests one bug with one scenario, in all seed ranges. */
 export interface KillCell {
   readonly kind: 'kill';
   readonly specimen: Specimen;
   readonly scenario: string;
-  /** null = the scenario has no such param. */
+  /** The value of the scenario's `view` parameter, or null if it has none. */
   readonly view: boolean | null;
 }
 
-/** One pass of the official tests of its lab against a specimen, judged from outside. */
+/** Tests one bug with one pass over its lab's official tests, using only black-box checks. */
 export interface OfficialCell {
   readonly kind: 'official';
   readonly specimen: Specimen;
-  /** From 1; it is the seed of each test. */
+  /** The 1-based number of the pass, which is also the seed of each test. */
   readonly pass: number;
   readonly tests: readonly OfficialTarget[];
 }
 
-/** An official test as it is run here. */
+/** An official test with the `view` setting to run it with. */
 export interface OfficialTarget {
   readonly test: string;
-  /** null = it has no such param. */
+  /** Null if the test has no `view` parameter. */
   readonly view: false | null;
 }
 
 /**
- * The cells of a matrix, those of a specimen one after the other.
+ * Returns the cells of a matrix, grouped by bug.
  * @throws UnknownNameError
  */
 export function cellsOf(registry: Registry, choice: MatrixChoice): readonly Cell[] {
@@ -101,7 +101,7 @@ function officialTests(pack: Pack): readonly ListedTest[] {
   }));
 }
 
-/** What measures memory does so in the first pass only. */
+/** Returns the tests of a pass. Tests that measure memory run only in the first pass. */
 function testsOf(tests: readonly ListedTest[], pass: number): readonly OfficialTarget[] {
   return tests.filter(({ once }) => !once || pass === 1);
 }

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { hunt, type Prey } from './hunt.ts';
+import { hunt, type BugTrial } from './hunt.ts';
 
 /** A specimen that fails at these seeds, and whose unchanged code fails at those. */
 function preyOf(kills: readonly number[], alarms: readonly number[] = []) {
   const ran: string[] = [];
-  const prey: Prey = {
+  const prey: BugTrial = {
     ready: () => Promise.resolve(true),
     killer(seed) {
       ran.push(seed);
@@ -15,7 +15,7 @@ function preyOf(kills: readonly number[], alarms: readonly number[] = []) {
   return { prey, ran };
 }
 
-const found = async (prey: Prey, most: number, ranges: number): Promise<unknown> =>
+const found = async (prey: BugTrial, most: number, ranges: number): Promise<unknown> =>
   (await hunt(prey, { most, ranges }))?.map(({ seeds, falseAlarms }) => [seeds, falseAlarms]);
 
 describe('a hunt', () => {
@@ -45,7 +45,7 @@ describe('a hunt', () => {
     'that is interrupted when it asks %s tells nothing',
     async (what) => {
       const { prey } = preyOf([2]);
-      const cut: Prey = { ...prey, [what]: () => Promise.resolve(undefined) };
+      const cut: BugTrial = { ...prey, [what]: () => Promise.resolve(undefined) };
 
       expect(await hunt(cut, { most: 4, ranges: 2 })).toBeUndefined();
     },

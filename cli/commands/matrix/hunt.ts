@@ -1,27 +1,27 @@
 import type { Hunt } from '../../../report/matrix/kill-matrix.ts';
 
-/** Seeds of two ranges have so many in between: how soon one hits is a matter of luck. */
+/** The distance between the first seeds of two ranges, so that ranges are independent trials. */
 const RANGE_SEEDS = 100_000;
 
-/** How long a hunt goes on. */
+/** Limits of the search for a failing seed. */
 export interface HuntLimits {
-  /** Seeds of a range at most. */
+  /** Maximum number of seeds per range. */
   readonly most: number;
   readonly ranges: number;
 }
 
-/** A specimen in a scenario. Whatever it answers, undefined means interrupted. */
-export interface Prey {
-  /** Make ready to run seeds: that is no part of what they take. */
+/** Runs one scenario with one bug enabled. Every method resolves with undefined if interrupted. */
+export interface BugTrial {
+  /** Loads the code, so that loading is not counted in the time of the seeds. */
   ready(): Promise<true | undefined>;
-  /** The check that fails at a seed; null = none does. */
+  /** Runs a seed and returns the name of the failed check, or null if it passes. */
   killer(seed: string): Promise<string | null | undefined>;
-  /** Does the code without the change pass this seed, which means the same plan? */
+  /** Returns true if the code without the bug passes this seed. */
   isClean(seed: string): Promise<boolean | undefined>;
 }
 
-/** The way through a range, as far as it has come. */
-interface Way {
+/** The progress of the search in one range. */
+interface RangeSearch {
   readonly range: number;
   seeds: number;
   wallMs: number;
@@ -30,48 +30,52 @@ interface Way {
   isOver: boolean;
 }
 
-/** How soon each of several ranges of seeds kills; undefined = interrupted. */
+/** Searches each seed range for its first seed that catches the bug. Undefined if interrupted. */
 export async function hunt(
-  prey: Prey,
+  trial: BugTrial,
   { most, ranges }: HuntLimits,
 ): Promise<readonly Hunt[] | undefined> {
-  const ways = Array.from({ length: ranges }, (_, range): Way => {
+  const searches = Array.from({ length: ranges }, (_, range): RangeSearch => {
     return { range, seeds: 0, wallMs: 0, falseAlarms: 0, check: null, isOver: false };
   });
-  for (let open = ways; open.length > 0; open = open.filter(({ isOver }) => !isOver)) {
-    if ((await prey.ready()) === undefined) return undefined;
-    for (const way of open) if (!(await goOn(prey, way, most))) return undefined;
-    // Only then, since whoever runs the seeds has to change the code for it.
-    for (const way of open) {
-      if (way.check === null) continue;
-      const isClean = await prey.isClean(seedOf(way));
+  for (let open = searches; open.length > 0; open = open.filter(({ isOver }) => !isOver)) {
+    if ((await trial.ready()) === undefined) return undefined;
+    for (const search of open) if (!(await runUntilFailure(trial, search, most))) return undefined;
+    // Check for false alarms only after all ranges, because it makes the worker load other code.
+    for (const search of open) {
+      if (search.check === null) continue;
+      const isClean = await trial.isClean(seedOf(search));
       if (isClean === undefined) return undefined;
       if (isClean) continue;
-      way.falseAlarms++;
-      way.check = null;
-      way.isOver = way.seeds >= most;
+      search.falseAlarms++;
+      search.check = null;
+      search.isOver = search.seeds >= most;
     }
   }
-  return ways.map(({ seeds, wallMs, check, falseAlarms }) => {
+  return searches.map(({ seeds, wallMs, check, falseAlarms }) => {
     const isHit = check !== null;
     return { seeds: isHit ? seeds : undefined, wallMs, check: check ?? undefined, falseAlarms };
   });
 }
 
-/** Run seeds of a range until one kills; false = interrupted. */
-async function goOn(prey: Prey, way: Way, most: number): Promise<boolean> {
+/** Runs the seeds of a range until one fails. Returns false if interrupted. */
+async function runUntilFailure(
+  trial: BugTrial,
+  search: RangeSearch,
+  most: number,
+): Promise<boolean> {
   const startedMs = performance.now();
-  while (way.seeds < most && way.check === null) {
-    way.seeds++;
-    const check = await prey.killer(seedOf(way));
+  while (search.seeds < most && search.check === null) {
+    search.seeds++;
+    const check = await trial.killer(seedOf(search));
     if (check === undefined) return false;
-    way.check = check;
+    search.check = check;
   }
-  way.wallMs += performance.now() - startedMs;
-  way.isOver = true;
+  search.wallMs += performance.now() - startedMs;
+  search.isOver = true;
   return true;
 }
 
-function seedOf({ range, seeds }: Way): string {
+function seedOf({ range, seeds }: RangeSearch): string {
   return String(range * RANGE_SEEDS + seeds);
 }

@@ -6,19 +6,19 @@ import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { Runs } from '../../runs.ts';
 import type { CodeOptions, PackOptions, TargetOptions } from '../../options/target-options.ts';
 import type { KillCell, OfficialCell } from './cells.ts';
-import { hunt, type HuntLimits, type Prey } from './hunt.ts';
+import { hunt, type HuntLimits, type BugTrial } from './hunt.ts';
 
-/** A scenario, and whether its checks may look into the servers. */
+/** A scenario, and whether its checks may inspect the servers' state. */
 interface Place {
   readonly scenario: string;
   readonly view: boolean | null;
 }
 
 /**
- * What the unchanged code comes to at seeds that kill, over all workers: many specimens are killed
- * by the same ones.
+ * Caches whether the correct code passes a seed. All workers share it, because many bugs are caught
+ * by the same seeds.
  */
-export class Unchanged {
+export class BaselineCache {
   private readonly known = new Map<string, Promise<boolean | undefined>>();
 
   passes(key: string, look: () => Promise<boolean | undefined>): Promise<boolean | undefined> {
@@ -28,36 +28,36 @@ export class Unchanged {
   }
 }
 
-/** A worker of a matrix; its code and its scenario change with the cell. */
-export class Hunter {
-  private readonly unchanged: Unchanged;
+/** One worker of a matrix. It switches its scenario and code as each cell requires. */
+export class MatrixWorker {
+  private readonly baseline: BaselineCache;
   private readonly interrupted: AbortSignal;
   private readonly pack: PackOptions['pack'];
   private runs: Runs | undefined;
 
-  /** @param pack systems of the user's that are to be known */
-  constructor(unchanged: Unchanged, interrupted: AbortSignal, pack?: PackOptions['pack']) {
-    this.unchanged = unchanged;
+  /** @param pack the user's packs to load */
+  constructor(baseline: BaselineCache, interrupted: AbortSignal, pack?: PackOptions['pack']) {
+    this.baseline = baseline;
     this.interrupted = interrupted;
     this.pack = pack;
   }
 
-  /** How soon each range of seeds kills; undefined = interrupted. */
+  /** Searches each seed range of a cell for a failure. Returns undefined if interrupted. */
   kill(cell: KillCell, limits: HuntLimits): Promise<readonly Hunt[] | undefined> {
     const { specimen } = cell;
     const code = { specimen: specimen.id };
-    const prey: Prey = {
-      ready: async () => (await this.turnTo(cell, code)) && true,
+    const trial: BugTrial = {
+      ready: async () => (await this.switchTarget(cell, code)) && true,
       killer: async (seed) => {
         const result = await this.run(cell, code, seed);
-        return result && (killerOf(result) ?? null);
+        return result && (failedCheckOf(result) ?? null);
       },
       isClean: (seed) => this.isClean(specimen, cell, seed),
     };
-    return hunt(prey, limits);
+    return hunt(trial, limits);
   }
 
-  /** One pass of the official tests, up to the first that kills; undefined = interrupted. */
+  /** Runs the official tests until one catches the bug. Returns undefined if interrupted. */
   async pass({ specimen, pass, tests }: OfficialCell): Promise<OfficialPass | undefined> {
     let [done, wallMs, falseAlarms] = [0, 0, 0];
     for (const { test, view } of tests) {
@@ -68,7 +68,7 @@ export class Hunter {
       if (result === undefined) return undefined;
       wallMs += performance.now() - startedMs;
       done++;
-      const check = killerOf(result);
+      const check = failedCheckOf(result);
       if (check === undefined) continue;
       const isClean = await this.isClean(specimen, place, seed);
       if (isClean === undefined) return undefined;
@@ -82,23 +82,26 @@ export class Hunter {
     await this.runs?.close();
   }
 
-  /** Does the code without the change pass this seed, which means the same plan? */
+  /** Returns true if the code without the bug passes this seed. */
   private isClean({ edit }: Specimen, place: Place, seed: string): Promise<boolean | undefined> {
     const code = edit === undefined ? {} : { impl: packageFile(edit.file) };
-    return this.unchanged.passes(JSON.stringify([code, place, seed]), async () => {
+    return this.baseline.passes(JSON.stringify([code, place, seed]), async () => {
       const result = await this.run(place, code, seed);
       return result && isAsExpected(result);
     });
   }
 
   private async run(place: Place, code: CodeOptions, seed: string): Promise<RunResult | undefined> {
-    const runs = await this.turnTo(place, code);
+    const runs = await this.switchTarget(place, code);
     for await (const result of runs?.results([seed]) ?? []) return result;
     return undefined;
   }
 
-  /** Open another target in the same worker, unless it is open. Undefined = interrupted. */
-  private async turnTo({ scenario, view }: Place, code: CodeOptions): Promise<Runs | undefined> {
+  /** Opens a target in this worker, unless it is already open. Returns undefined if interrupted. */
+  private async switchTarget(
+    { scenario, view }: Place,
+    code: CodeOptions,
+  ): Promise<Runs | undefined> {
     const { pack } = this;
     const options: TargetOptions = {
       pack,
@@ -118,8 +121,8 @@ export class Hunter {
   }
 }
 
-/** The check that found something wrong; a search that was given up has found nothing. */
-function killerOf(result: RunResult): string | undefined {
+/** Returns the check that failed. An inconclusive check does not count as catching the bug. */
+function failedCheckOf(result: RunResult): string | undefined {
   if (isAsExpected(result) || result.verdict === 'unknown') return undefined;
   return result.check ?? result.verdict;
 }

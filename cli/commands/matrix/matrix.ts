@@ -19,7 +19,7 @@ export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly scenario?: readonly string[];
   readonly most: string;
   readonly ranges: string;
-  /** Default: both. */
+  /** Unset to run both with and without checks of internal state. */
   readonly view?: boolean;
   readonly official?: boolean;
   readonly passes: string;
@@ -27,21 +27,21 @@ export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly md?: string;
 }
 
-/** Ranges of seeds must not meet, and more than these are a slip of the finger. */
-const MOST_SEEDS = 100_000;
-const MOST_RANGES = 1000;
+/** More seeds per range than this would make the ranges overlap. */
+const MAX_SEEDS_PER_RANGE = 100_000;
+const MAX_RANGES = 1000;
 
-/** `specimens matrix`: what kills which specimen, and how soon. */
+/** `bugs matrix`: measures which scenarios catch each bug, and how quickly. */
 export async function matrixCommand(
   ids: readonly string[],
   options: MatrixCommandOptions,
 ): Promise<number> {
   const { json = false, md, lab, view } = options;
-  const most = atMost('--most', options.most, MOST_SEEDS);
-  const ranges = atMost('--ranges', options.ranges, MOST_RANGES);
-  const passes = atMost('--passes', options.passes, MOST_RANGES);
+  const most = atMost('--most', options.most, MAX_SEEDS_PER_RANGE);
+  const ranges = atMost('--ranges', options.ranges, MAX_RANGES);
+  const passes = atMost('--passes', options.passes, MAX_RANGES);
   const scenarios = options.scenario?.flatMap(scenariosLike);
-  const wanted = ids.length === 0 && lab === undefined ? ownSpecimens() : ids;
+  const wanted = ids.length === 0 && lab === undefined ? userBugIds() : ids;
   const chosen = {
     ids: wanted,
     lab,
@@ -64,7 +64,7 @@ export async function matrixCommand(
     const next = left === undefined ? '' : `  ${left.specimen.id} ${scenarioOf(left).join('')}`;
     const alive = rows.filter(({ killed }) => !killed).length;
     status.show(
-      `${count} of ${cells.length} cells, ${cell.specimen.id} done, ${alive} alive${next}`,
+      `${count} of ${cells.length} cells, ${cell.specimen.id} done, ${alive} missed${next}`,
     );
   };
   for await (const row of matrixRows(
@@ -87,13 +87,13 @@ export async function matrixCommand(
   return summary.exitCode;
 }
 
-/** Whoever names a system means its known mistakes, and not all of ours; none = of no system. */
-function ownSpecimens(): readonly string[] {
+/** Returns the IDs of the bugs in the user's packs, or [] if `--pack` was not given. */
+function userBugIds(): readonly string[] {
   const named = ownPacks();
   const ids = named.flatMap(({ specimens }) => specimens.map(({ id }) => id));
   if (ids.length > 0 || named.length === 0) return ids;
   const names = named.map(({ name }) => name).join(', ');
-  throw new UsageError(`--pack: ${names} has no known mistakes: give its "bugs" an entry`);
+  throw new UsageError(`--pack: ${names} has no known bugs; add one to its "bugs" list`);
 }
 
 function scenarioOf(cell: Cell): string[] {
@@ -103,12 +103,15 @@ function scenarioOf(cell: Cell): string[] {
 function atMost(option: string, text: string, most: number): number {
   const value = parseCount(option, text);
   if (value <= most) return value;
-  throw new UsageError(`${option}: ${text} is more than ${most}`);
+  throw new UsageError(`${option}: ${text} is too large; the maximum is ${most}`);
 }
 
 function nothingToDo({ lab, scenario }: MatrixCommandOptions): string {
   if (scenario !== undefined) {
-    return `--scenario: none of ${scenario.join(', ')} is of the lab of these specimens`;
+    return (
+      `--scenario: none of ${scenario.join(', ')} belongs to the same lab or system as the ` +
+      'selected bugs'
+    );
   }
-  return `--lab: none of these specimens is of lab ${lab}`;
+  return `--lab: none of the selected bugs belongs to lab ${lab}`;
 }

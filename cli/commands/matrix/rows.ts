@@ -12,39 +12,42 @@ import { inOrder } from '../../../harness/workers/in-order.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import type { Cell } from './cells.ts';
 import type { HuntLimits } from './hunt.ts';
-import { Hunter, Unchanged } from './hunter.ts';
+import { MatrixWorker, BaselineCache } from './hunter.ts';
 
-/** A matrix to be filled in. */
+/** A matrix to compute. */
 export interface MatrixJob extends HuntLimits, PackOptions {
   readonly packs: readonly Pack[];
-  /** Those of a specimen one after the other. */
+  /** The cells, grouped by bug. */
   readonly cells: readonly Cell[];
-  /** How many workers share them. */
+  /** Number of workers. */
   readonly jobs: number;
-  /** Told of each cell once it is done. */
+  /** Called after each cell. */
   done?(cell: Cell): void;
 }
 
-/** What came of a cell. */
+/** The result of one cell. */
 type Outcome =
   | { readonly kind: 'kill'; readonly kill: Kill }
   | { readonly kind: 'official'; readonly pass: OfficialPass };
 
-/** The specimens, in their order, each as soon as all its cells are done. */
+/** Yields one row per bug, in order, as soon as all of its cells are done. */
 export async function* matrixRows(
   job: MatrixJob,
   interrupted: AbortSignal,
 ): AsyncGenerator<MatrixRow, void, void> {
   const { cells, jobs } = job;
-  const unchanged = new Unchanged();
-  const hunters = Array.from({ length: jobs }, () => new Hunter(unchanged, interrupted, job.pack));
-  const work = (hunter: Hunter, cell: Cell): Promise<Outcome | undefined> =>
-    outcomeOf(hunter, cell, job);
+  const baseline = new BaselineCache();
+  const workers = Array.from(
+    { length: jobs },
+    () => new MatrixWorker(baseline, interrupted, job.pack),
+  );
+  const work = (worker: MatrixWorker, cell: Cell): Promise<Outcome | undefined> =>
+    outcomeOf(worker, cell, job);
   try {
     let done = 0;
     let outcomes: Outcome[] = [];
-    for await (const outcome of inOrder(hunters, cells, work)) {
-      // Undefined means interrupted, and nothing else.
+    for await (const outcome of inOrder(workers, cells, work)) {
+      // An undefined outcome always means that the command was interrupted.
       if (outcome === undefined) return;
       const { specimen } = cells[done]!;
       outcomes.push(outcome);
@@ -55,20 +58,20 @@ export async function* matrixRows(
       outcomes = [];
     }
   } finally {
-    for (const hunter of hunters) await hunter.close();
+    for (const worker of workers) await worker.close();
   }
 }
 
 async function outcomeOf(
-  hunter: Hunter,
+  worker: MatrixWorker,
   cell: Cell,
   limits: HuntLimits,
 ): Promise<Outcome | undefined> {
   if (cell.kind === 'official') {
-    const pass = await hunter.pass(cell);
+    const pass = await worker.pass(cell);
     return pass && { kind: 'official', pass };
   }
-  const hunts = await hunter.kill(cell, limits);
+  const hunts = await worker.kill(cell, limits);
   return hunts && { kind: 'kill', kill: killOf(cell.scenario, cell.view, hunts) };
 }
 

@@ -6,15 +6,15 @@ import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import type { ViewOptions } from './trace-view.ts';
 
-/** What to hand to other tools instead of printing the trace. */
+/** The options of `replay` that produce other output instead of the trace. */
 export interface ExportOptions {
   readonly metrics?: boolean;
-  /** Files to write. */
+  /** Paths of the export files. */
   readonly perfetto?: string;
   readonly shiviz?: string;
 }
 
-/** A file that was written. */
+/** An export file that was written. */
 export interface Exported {
   readonly format: 1;
   readonly kind: 'perfetto' | 'shiviz';
@@ -28,22 +28,24 @@ const WRITERS: Readonly<Record<Exported['kind'], Texts>> = {
   shiviz: (_report, trace) => shivizText(trace),
 };
 
-/** Is the page of the trace wanted? */
+/** Returns true if the trace is to be printed, rather than metrics or exports. */
 export function hasPage({ metrics, perfetto, shiviz }: ExportOptions): boolean {
   return metrics !== true && perfetto === undefined && shiviz === undefined;
 }
 
 /**
- * Refuse, before anything runs, what cannot be written or does not go together.
+ * Rejects conflicting options and unwritable files before anything runs.
  * @throws UsageError, FileError
  */
 export function prepareExports(options: ExportOptions & ViewOptions): void {
   const { perfetto, shiviz } = options;
   if (perfetto !== undefined && perfetto === shiviz) {
-    throw new UsageError('--perfetto and --shiviz: expected two files, not the same one');
+    throw new UsageError(
+      `--perfetto and --shiviz need different files, but both are "${perfetto}"`,
+    );
   }
   for (const { file } of asked(options)) {
-    if (file === '') throw new UsageError('--perfetto, --shiviz: expected the name of a file');
+    if (file === '') throw new UsageError('--perfetto, --shiviz: the file name is empty');
     prepareExport(file);
   }
   if (hasPage(options)) return;
@@ -61,11 +63,11 @@ export function prepareExports(options: ExportOptions & ViewOptions): void {
   const view = views.find((name) => options[name] !== undefined);
   if (view === undefined) return;
   const what = options.metrics === true ? '--metrics' : 'an export';
-  throw new UsageError(`--${view} does not go with ${what}: that is of the whole run`);
+  throw new UsageError(`--${view} cannot be combined with ${what}, which covers the whole run`);
 }
 
 /**
- * Write the files that are asked for.
+ * Writes the requested export files.
  * @throws FileError
  */
 export function writeExports(options: ExportOptions, report: JobReport): Exported[] {

@@ -12,7 +12,7 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from '../run/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
-import { refuseStrangers, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
+import { validateView, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
 import { Runs } from '../../runs.ts';
 import { blaming, subject, type Recording, type SubjectOptions } from '../../options/subject.ts';
 import { runtimeDifferences } from '../../../harness/define/code-runtime.ts';
@@ -22,7 +22,7 @@ export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOption
   readonly step?: boolean;
 }
 
-/** `replay <plan | folder | scenario>`: run it again and print the trace. */
+/** `replay <plan | folder | scenario>`: repeats a run and prints its trace. */
 export async function replayCommand(what: string, options: ReplayOptions): Promise<number> {
   const view = viewOf(options);
   prepareExports(options);
@@ -30,7 +30,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   const interrupted = onInterrupt();
   const runs = await Runs.open(scenario, choices, interrupted);
   try {
-    // A trace fills the heap, and would spoil what such a scenario measures.
+    // A scenario that measures the heap runs without a trace, which would distort the measurement.
     const isTraced = !runs.info.once;
     const isMetered = options.metrics === true;
     if (!isTraced) refuseExports(runs.info.name, options);
@@ -38,8 +38,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
     const trace = Trace.from(report.trace);
-    if (!isTraced) print(`${runs.info.name} measures the heap: it is run without a trace`);
-    else refuseStrangers(view, trace, result.events);
+    if (!isTraced) print(`${runs.info.name} measures heap usage, so it runs without a trace`);
+    else validateView(view, trace, result.events);
     const isJson = options.json === true;
     const hasTrace = hasPage(options);
     if (isJson && hasTrace) for (const item of viewData(trace, view)) printJson(item);
@@ -58,10 +58,10 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   }
 }
 
-/** @throws UsageError if it would need a trace that there cannot be */
+/** @throws UsageError if an export was requested for a scenario that runs without a trace */
 function refuseExports(name: string, { perfetto, shiviz }: ExportOptions): void {
   if (perfetto === undefined && shiviz === undefined) return;
-  throw new UsageError(`${name} measures the heap: it is run without a trace to export`);
+  throw new UsageError(`${name} measures heap usage, so it has no trace to export`);
 }
 
 function printText(report: JobReport, lines: Iterable<string>): void {
@@ -79,14 +79,14 @@ function printText(report: JobReport, lines: Iterable<string>): void {
   for (const text of unmatchedTexts(report)) print(pc.yellow(text));
 }
 
-/** How a replay differs from its recording, if it does. */
+/** Explains why a replay differs from the saved run, or returns undefined if it does not. */
 export function driftOf(
   recorded: Recording | undefined,
   { result, plan }: JobReport,
 ): { text: string; isSameCode: boolean } | undefined {
   if (recorded === undefined || recorded.digest === '') return undefined;
   if (recorded.digest === result.digest) return undefined;
-  const had = `the recording has digest ${recorded.digest}`;
+  const had = `the saved run had a different digest, ${recorded.digest}`;
   const changes = runtimeDifferences(recorded.runtime, plan?.code?.runtime).map(
     ({ name, first, second }) => `the ${name} was ${first} and is now ${second}`,
   );
@@ -97,7 +97,8 @@ export function driftOf(
   }
   const isSameCode = recorded.faultlab === VERSION && recorded.codeHash === plan?.code?.hash;
   const why = isSameCode
-    ? `version and code under test are the same: nondeterminism, or Faultlab itself was edited`
-    : 'the code has changed since';
+    ? 'the Faultlab version and your code are unchanged, so either the run is ' +
+      'nondeterministic or Faultlab itself was edited'
+    : 'the code has changed since then';
   return { text: `${had}; ${why}`, isSameCode };
 }

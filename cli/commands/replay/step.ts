@@ -6,7 +6,7 @@ import { FileError } from '../../../harness/files/file-error.ts';
 import type { Plan } from '../../../harness/define/plan.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
-import { commandNames, obeyLine } from '../../../report/step/step-command.ts';
+import { commandNames, executeLine } from '../../../report/step/step-command.ts';
 import { StepError } from '../../../report/step/step-error.ts';
 import { Stepper, type SteppedRun } from '../../../report/step/stepper.ts';
 import { fold } from '../../../report/text/fold.ts';
@@ -17,47 +17,57 @@ import type { Job, JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { pageWidth, print, textWidth } from '../../terminal/output.ts';
-import { refuseStrangers, viewOf } from './trace-view.ts';
+import { validateView, viewOf } from './trace-view.ts';
 import { Runs } from '../../runs.ts';
 import { blaming, subject } from '../../options/subject.ts';
 import { driftOf, type ReplayOptions } from './replay.ts';
 
-/** Options of `replay` that mean nothing to somebody who steps. */
-const UNFIT = ['event', 'why', 'state', 'lines', 'metrics', 'perfetto', 'shiviz', 'json'] as const;
+/** The options of `replay` that cannot be combined with `--step`. */
+const INCOMPATIBLE = [
+  'event',
+  'why',
+  'state',
+  'lines',
+  'metrics',
+  'perfetto',
+  'shiviz',
+  'json',
+] as const;
 
-/** `replay --step`: go through a run event by event, at a prompt or by commands on stdin. */
+/** `replay --step`: steps through a run, reading commands from a prompt or from standard input. */
 export async function stepCommand(what: string, options: ReplayOptions): Promise<number> {
-  const unfit = UNFIT.find((name) => options[name] !== undefined);
-  if (unfit !== undefined) throw new UsageError(`--${unfit} does not go with --step`);
+  const conflict = INCOMPATIBLE.find((name) => options[name] !== undefined);
+  if (conflict !== undefined) throw new UsageError(`--${conflict} cannot be combined with --step`);
   const view = viewOf(options);
   const { scenario, choices, isOtherCode, job, recorded, file } = subject(what, options);
   const interrupted = onInterrupt();
   const runs = await Runs.open(scenario, choices, interrupted);
   try {
     const { name, once } = runs.info;
-    if (once) throw new UsageError(`${name} measures the heap: it is run without a trace`);
+    if (once)
+      throw new UsageError(`${name} measures heap usage, so it has no trace to step through`);
     const report = await runs.run({ ...job, recordFates: true }).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
-    // It took its worker down: there is nothing to step through.
+    // The run killed its worker, so there is no trace to step through.
     if (result.digest === '') {
       print(failureBlock(result, undefined, textWidth()));
       return exitCodeOf(result);
     }
     const run = asStepped(report, '');
-    refuseStrangers(view, run.trace, result.events);
+    validateView(view, run.trace, result.events);
     print(isAsExpected(result) ? runLine(result) : failureBlock(result, undefined, textWidth()));
     for (const text of unmatchedTexts(report)) print(pc.yellow(text));
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     if (drift !== undefined) print(pc.yellow(drift.text));
-    print('\nEnter: the next event. help: what else there is. q: the end.');
+    print('\nPress Enter for the next event. Type "help" for all commands, or "q" to quit.');
     const stepper = new Stepper(run, {
       width: pageWidth(),
       isShown: (record) => matches(record, view.filter),
       rerun: (plan, label) => rerun(runs, plan, label),
       save: savePlan,
     });
-    await talk(stepper, interrupted);
+    await readCommands(stepper, interrupted);
     if (interrupted.aborted) return ExitCode.interrupted;
     return drift?.isSameCode === true ? ExitCode.nondeterminism : exitCodeOf(result);
   } finally {
@@ -65,8 +75,8 @@ export async function stepCommand(what: string, options: ReplayOptions): Promise
   }
 }
 
-/** Read lines and obey them, until there are no more. */
-async function talk(stepper: Stepper, interrupted: AbortSignal): Promise<void> {
+/** Reads and executes commands until the user quits or the input ends. */
+async function readCommands(stepper: Stepper, interrupted: AbortSignal): Promise<void> {
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const lines = createInterface({
     input: process.stdin,
@@ -75,16 +85,16 @@ async function talk(stepper: Stepper, interrupted: AbortSignal): Promise<void> {
     completer: (line: string) => completions(line, stepper),
   });
   interrupted.addEventListener('abort', () => lines.close());
-  // The terminal is raw: Ctrl-C comes as a key, and is to do what it does everywhere else.
+  // In raw mode Ctrl-C arrives as a key, so raise the signal that the other commands handle.
   lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   print(stepper.here().join('\n'));
   ask(lines, stepper, isTerminal);
   for await (const line of lines) {
-    // What came through a pipe is not on the screen yet.
+    // Echo piped commands, so that the output reads like an interactive session.
     if (!isTerminal) print(stepper.prompt + line);
-    const told = await answer(stepper, line);
-    if (told === undefined || interrupted.aborted) break;
-    if (told.length > 0) print(told.join('\n'));
+    const output = await executeSafely(stepper, line);
+    if (output === undefined || interrupted.aborted) break;
+    if (output.length > 0) print(output.join('\n'));
     ask(lines, stepper, isTerminal);
   }
   lines.close();
@@ -96,10 +106,13 @@ function ask(lines: Interface, stepper: Stepper, isTerminal: boolean): void {
   lines.prompt();
 }
 
-/** What somebody typed wrong is told, and ends nothing. */
-async function answer(stepper: Stepper, line: string): Promise<readonly string[] | undefined> {
+/** Executes one command. An invalid command prints an error and does not end the session. */
+async function executeSafely(
+  stepper: Stepper,
+  line: string,
+): Promise<readonly string[] | undefined> {
   try {
-    return await obeyLine(stepper, line);
+    return await executeLine(stepper, line);
   } catch (error) {
     if (!(error instanceof StepError || error instanceof FileError)) throw error;
     const lines = error.message.split('\n');
@@ -121,14 +134,14 @@ async function rerun(runs: Runs, plan: Plan, name: string): Promise<SteppedRun> 
   return asStepped(report, name);
 }
 
-/** @throws StepError if the run took its worker down, so that nothing of it was kept */
+/** @throws StepError if the run killed its worker, which loses the trace */
 function asStepped(report: JobReport, name: string): SteppedRun {
   const { plan, result, trace, history, fates } = report;
   if (plan !== undefined && result.digest !== '') {
     return { name, plan, result, trace: Trace.from(trace), history, fates };
   }
   const why = `${result.verdict}: ${result.reason ?? ''}`;
-  throw new StepError(`the run took its worker down, and there is no trace of it: ${why}`);
+  throw new StepError(`the run killed its worker, so it has no trace: ${why}`);
 }
 
 function savePlan(file: string, plan: Plan): void {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
-import { refuseStrangers, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
+import { validateView, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
 
 const trace = new Trace();
 for (const [i, node] of ['a', 'b', 'a'].entries()) {
@@ -82,6 +82,6 @@ describe('what cannot be', () => {
     [{ why: '4' }, '--why: expected the number of an event from 1 to 3, not 4'],
     [{ event: '4..9' }, '--event: expected the number of an event from 1 to 3, not 4'],
   ])('%j is refused once the run is known', (options, message) => {
-    expect(() => refuseStrangers(viewOf(options), trace, 3)).toThrow(message);
+    expect(() => validateView(viewOf(options), trace, 3)).toThrow(message);
   });
 });

@@ -9,7 +9,7 @@ import { matches, type TraceFilter } from '../../../report/trace/filter.ts';
 import { parseSpan } from '../../../report/step/moment.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
-/** What of a trace to show, as the user said it. */
+/** The command-line options that select what to show of a trace. */
 export interface ViewOptions {
   readonly from?: string;
   readonly until?: string;
@@ -22,23 +22,26 @@ export interface ViewOptions {
   readonly all?: boolean;
 }
 
-/** The same, understood. */
+/** The parsed form of {@link ViewOptions}. */
 export interface View {
   readonly filter: TraceFilter;
-  /** First and last event to show in full. */
+  /** The first and last event to show with full payloads. */
   readonly events?: readonly [number, number] | undefined;
   /** The event whose causes to show. */
   readonly why?: number | undefined;
-  /** End with the state of every node. */
+  /** Whether to print the state of every node at the end. */
   readonly hasState: boolean;
   readonly isLines: boolean;
 }
 
-/** @throws UsageError naming the option */
+/**
+ * Parses the options.
+ * @throws UsageError that names the invalid option
+ */
 export function viewOf(options: ViewOptions): View {
   const { why, event } = options;
   if (why !== undefined && event !== undefined) {
-    throw new UsageError('--why and --event exclude each other');
+    throw new UsageError('--why cannot be combined with --event');
   }
   const filter: TraceFilter = {
     fromMs: milliseconds(options.from, '--from'),
@@ -60,12 +63,12 @@ export function viewOf(options: ViewOptions): View {
 }
 
 /** @throws UsageError if the view names a node or an event that the run does not have */
-export function refuseStrangers(view: View, trace: Trace, events: number): void {
+export function validateView(view: View, trace: Trace, events: number): void {
   const nodes = new Set([...trace].map((record) => record.node).filter((id) => id !== undefined));
-  const stranger = view.filter.nodes?.find((node) => !nodes.has(node));
-  if (stranger !== undefined) {
+  const unknownNode = view.filter.nodes?.find((node) => !nodes.has(node));
+  if (unknownNode !== undefined) {
     const there = [...nodes].toSorted().join(', ');
-    throw new UsageError(`--node: no node "${stranger}"; there are ${there}`);
+    throw new UsageError(`--node: unknown node "${unknownNode}"; choose one of ${there}`);
   }
   const [flag, number] =
     view.why === undefined ? ['--event', view.events?.[0]] : ['--why', view.why];
@@ -75,7 +78,7 @@ export function refuseStrangers(view: View, trace: Trace, events: number): void 
   }
 }
 
-/** The view as a page to read. */
+/** Yields the selected part of the trace as lines of text. */
 export function* viewLines(trace: Trace, view: View, width: number): Generator<string, undefined> {
   const { filter, why, events, hasState, isLines } = view;
   const { isComplete } = filter;
@@ -87,7 +90,7 @@ export function* viewLines(trace: Trace, view: View, width: number): Generator<s
   yield* stateLines(trace, momentUs(trace, view), width);
 }
 
-/** The view as data: its records, and if asked for a last object with the state of the nodes. */
+/** Yields the selected records for `--json`, followed by the node states if they were requested. */
 export function* viewData(trace: Trace, view: View): Generator<object, undefined> {
   const { filter, why, events } = view;
   if (why !== undefined) yield* causesOf(trace, why).map((link) => link.event);
@@ -98,7 +101,7 @@ export function* viewData(trace: Trace, view: View): Generator<object, undefined
   yield { format: 1, kind: 'state', atMs: atUs / 1000, nodes: statesAt(trace, atUs) };
 }
 
-/** The moment whose state is shown: the end of what is asked for. */
+/** Returns the time at which to show the node states, which is the end of the selection. */
 function momentUs(trace: Trace, { filter, why, events }: View): number {
   const number = why ?? events?.[1];
   const last = number === undefined ? undefined : trace.of(number)[0];
@@ -118,10 +121,10 @@ function milliseconds(text: string | undefined, flag: string): number | undefine
 function topicNamed(name: string): Topic {
   const topic = topics.find((known) => known === name);
   if (topic !== undefined) return topic;
-  throw new UsageError(`--topic: no topic "${name}"; there are ${topics.join(', ')}`);
+  throw new UsageError(`--topic: unknown topic "${name}"; choose one of ${topics.join(', ')}`);
 }
 
-/** `12` or `12..20`. */
+/** Parses an event number or a range, such as `12` or `12..20`. */
 function eventRange(text: string): [number, number] {
   const [first = '', last = first, ...rest] = text.split('..');
   const range: [number, number] = [eventNumber(first, '--event'), eventNumber(last, '--event')];
@@ -132,5 +135,5 @@ function eventRange(text: string): [number, number] {
 function eventNumber(text: string, flag: string): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= 1) return value;
-  throw new UsageError(`${flag}: expected the number of an event, from 1, not "${text}"`);
+  throw new UsageError(`${flag}: expected an event number (1 or more), not "${text}"`);
 }

@@ -12,8 +12,8 @@ import type { Reporter } from '../../reporters/reporter.ts';
 import { Telling } from '../../reporters/telling.ts';
 
 /**
- * The parts of each scenario's sweep, in the order of their seeds.
- * @throws FileError if they are not of one sweep, overlap, or some are missing
+ * Groups shards by scenario and sorts them by seed.
+ * @throws FileError if shards belong to different sweeps, overlap or are missing
  */
 export function partsByScenario(sweeps: readonly StoredSweep[]): StoredSweep[][] {
   const groups = new Map<string, StoredSweep[]>();
@@ -23,22 +23,24 @@ export function partsByScenario(sweeps: readonly StoredSweep[]): StoredSweep[][]
   }
   return [...groups.values()].map((parts) => {
     const sorted = parts.toSorted((a, b) => a.range.first - b.range.first);
-    refuseMixture(sorted);
-    refuseGaps(sorted);
+    requireSameSweep(sorted);
+    requireAllSeeds(sorted);
     return sorted;
   });
 }
 
-function refuseMixture([first, ...others]: readonly StoredSweep[]): void {
+function requireSameSweep([first, ...others]: readonly StoredSweep[]): void {
   for (const other of others) {
     const found = differencesOfParts(other.header, first!.header);
     if (found.length === 0) continue;
-    const why = found.map((text) => text.replace(', here ', `, but in ${first!.path} `)).join('; ');
-    throw new FileError(other.path, `not of the same sweep: ${why}`);
+    const why = found
+      .map((text) => text.replace(', but now ', `, but in ${first!.path} `))
+      .join('; ');
+    throw new FileError(other.path, `belongs to a different sweep: ${why}`);
   }
 }
 
-function refuseGaps(parts: readonly StoredSweep[]): void {
+function requireAllSeeds(parts: readonly StoredSweep[]): void {
   const whole = parseSeedRange(parts[0]!.header.whole);
   const missing: string[] = [];
   let next = whole.first;
@@ -46,7 +48,8 @@ function refuseGaps(parts: readonly StoredSweep[]): void {
     const { first, last } = part.range;
     if (first < next) {
       const before = parts[i - 1];
-      const where = before === undefined ? 'before its whole begins' : `also in ${before.path}`;
+      const where =
+        before === undefined ? "before the start of the sweep's range" : `also in ${before.path}`;
       throw new FileError(part.path, `seeds ${first}..${Math.min(last, next - 1)} are ${where}`);
     }
     if (first > next) missing.push(rangeText({ ...whole, first: next, last: first - 1 }));
@@ -64,12 +67,12 @@ function shardsMissing(parts: readonly StoredSweep[]): string {
   const missing = Array.from({ length: count }, (_, i) => `${i + 1}/${count}`).filter(
     (shard) => !shards.includes(shard),
   );
-  return missing.length === 0 ? '' : `: of the shards ${missing.join(', ')}`;
+  return missing.length === 0 ? '' : ` (shards ${missing.join(', ')})`;
 }
 
 /**
- * Write the parts of a sweep as one file under a folder, whole or not at all.
- * @throws FileError if a part was cut off, or there is such a file already
+ * Atomically writes the shards of a sweep as one file under `folder`.
+ * @throws FileError if a shard is incomplete or the file already exists
  */
 export function mergeSweep(
   parts: readonly StoredSweep[],
@@ -80,7 +83,8 @@ export function mergeSweep(
   const { shard: _shard, ...rest } = first;
   const header: SweepHeader = { ...rest, seeds: first.whole };
   const path = sweepPath(header.scenario, undefined, folder);
-  if (existsSync(path)) throw new FileError(path, 'is there already: name another folder');
+  if (existsSync(path))
+    throw new FileError(path, 'already exists; choose another folder for --out');
   const next = `${path}-${process.pid}`;
   orFileError(path, () => makeFolder(dirname(path)));
   const file = orFileError(path, () => openSync(next, 'w'));
@@ -88,15 +92,15 @@ export function mergeSweep(
     const write = (line: object): void => {
       orFileError(path, () => writeFileSync(file, `${JSON.stringify(line)}\n`));
     };
-    const telling = new Telling(header, reporter);
+    const progress = new Telling(header, reporter);
     write(header);
     for (const part of parts) {
-      tellWhole(part, telling);
+      addCompleteShard(part, progress);
       part.copyResults(file, path);
     }
-    const summary = summaryOf(parts, telling);
+    const summary = summaryOf(parts, progress);
     write({ summary });
-    telling.end(summary, new Map());
+    progress.end(summary, new Map());
     orFileError(path, () => renameSync(next, path));
     return { path, summary };
   } finally {
@@ -105,21 +109,21 @@ export function mergeSweep(
   }
 }
 
-/** Tell of the results of a part, which must be there for all its seeds. */
-function tellWhole(part: StoredSweep, telling: Telling): void {
-  const before = telling.done;
-  for (const result of part.results()) telling.add(result);
-  const done = telling.done - before;
+/** Reports the results of a shard, and throws if any of its seeds is missing. */
+function addCompleteShard(part: StoredSweep, progress: Telling): void {
+  const before = progress.done;
+  for (const result of part.results()) progress.add(result);
+  const done = progress.done - before;
   const seeds = seedCount(part.range);
   if (done === seeds) return;
-  const what = `has ${done} of its ${seeds} seeds`;
-  throw new FileError(part.path, `${what}: let it go on with --resume, then merge`);
+  const what = `has only ${done} of its ${seeds} seeds`;
+  throw new FileError(part.path, `${what}; finish that sweep with --resume, then merge`);
 }
 
-function summaryOf(parts: readonly StoredSweep[], telling: Telling): SweepSummary {
+function summaryOf(parts: readonly StoredSweep[], progress: Telling): SweepSummary {
   const wallMs = parts.reduce((sum, { summary }) => sum + (summary?.wallMs ?? 0), 0);
-  const whole = { ...telling.summary(false), wallMs };
-  // Of a sweep in one piece, too, the first is told.
+  const whole = { ...progress.summary(false), wallMs };
+  // Report only the first nondeterministic failure, as an unsharded sweep does.
   const drift = parts.find(({ summary }) => summary?.drift !== undefined)?.summary?.drift;
   return drift === undefined ? whole : drifted(whole, drift);
 }

@@ -10,10 +10,10 @@ import type { Reporter } from '../../reporters/reporter.ts';
 import { storedSweeps } from './stored-sweeps.ts';
 import { Telling } from '../../reporters/telling.ts';
 
-/** `report show [what...]`: what sweeps that were kept came to. */
+/** `report show [file...]`: prints the results of saved sweeps. */
 export function showReport(paths: readonly string[], options: ReporterOptions): number {
   const reporter = reporterOf(options);
-  const codes = storedSweeps(paths).map((stored) => tell(stored, reporter).exitCode);
+  const codes = storedSweeps(paths).map((stored) => reportStoredSweep(stored, reporter).exitCode);
   reporter.close?.();
   return worstExitCode(codes);
 }
@@ -22,7 +22,7 @@ export interface MergeOptions extends ReporterOptions {
   readonly out: string;
 }
 
-/** `report merge <what...> --out DIR`: the parts of sweeps, from several machines, as wholes. */
+/** `report merge <file...> --out DIR`: combines the shards of sweeps. */
 export function mergeReports(paths: readonly string[], options: MergeOptions): number {
   const reporter = reporterOf(options);
   const codes: number[] = [];
@@ -34,7 +34,7 @@ export function mergeReports(paths: readonly string[], options: MergeOptions): n
       codes.push(summary.exitCode);
     }
   } catch (error) {
-    // All of them or none: the next attempt finds the folder as this one did.
+    // Remove the files written so far, so that the command can be retried with the same folder.
     for (const path of written) rmSync(path);
     throw error;
   }
@@ -42,23 +42,23 @@ export function mergeReports(paths: readonly string[], options: MergeOptions): n
   return worstExitCode(codes);
 }
 
-/** Tell of a sweep that was kept as of one that goes on. */
-function tell(stored: StoredSweep, reporter: Reporter): SweepSummary {
-  const telling = new Telling(stored.header, reporter);
-  for (const result of stored.results()) telling.add(result);
-  // Without a summary it was cut off, which is an interruption.
+/** Replays a saved sweep to a reporter as if it were running. */
+function reportStoredSweep(stored: StoredSweep, reporter: Reporter): SweepSummary {
+  const progress = new Telling(stored.header, reporter);
+  for (const result of stored.results()) progress.add(result);
+  // A sweep without a summary was cut off, so treat it as interrupted.
   const { wallMs, drift, isBailed, isInterrupted = true } = stored.summary ?? {};
   const found: SweepSummary = {
-    ...telling.summary(isInterrupted),
+    ...progress.summary(isInterrupted),
     ...(wallMs !== undefined && { wallMs }),
     ...(isBailed === true && { isBailed }),
   };
   const sum = drift === undefined ? found : drifted(found, drift);
-  telling.end(sum, foldersBeside(stored, sum));
+  progress.end(sum, foldersBeside(stored, sum));
   return sum;
 }
 
-/** The folders of failures that were kept with the sweep. */
+/** Returns the folders of the failures that were saved with a sweep, by seed. */
 function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<string, string> {
   const kept = groups.map(({ smallest: { seed } }): [string, string] => {
     return [seed, join(dirname(path), basename(runFolder('', seed)))];

@@ -5,8 +5,8 @@ import { orFileError } from '../../../report/store/node-file-errors.ts';
 import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
 
 /**
- * The sweeps that were kept, by file or in folders, in the order of their names.
- * @throws FileError if there are none
+ * Opens the given sweep files, and the sweep files in the given folders in name order.
+ * @throws FileError if a folder contains none
  */
 export function storedSweeps(paths: readonly string[]): StoredSweep[] {
   return paths.flatMap(filesIn).map((path) => StoredSweep.open(path));
@@ -19,5 +19,5 @@ function filesIn(path: string): string[] {
     .filter((name) => /(^|[/\\])sweep(-\d+-of-\d+)?(\.\d)?\.jsonl$/.test(name))
     .toSorted();
   if (names.length > 0) return names.map((name) => join(path, name));
-  throw new FileError(path, 'no sweep was kept in this folder');
+  throw new FileError(path, 'this folder contains no saved sweep');
 }

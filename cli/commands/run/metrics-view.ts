@@ -3,7 +3,7 @@ import { metricsLines } from '../../../report/text/metrics.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { print, printJson } from '../../terminal/output.ts';
 
-/** Print the figures of a run, if they were kept: tables, or one object of JSON. */
+/** Prints the metrics of a run, if they were collected, as tables or as one JSON object. */
 export function printMetrics({ metrics, result }: JobReport, isJson: boolean): void {
   if (metrics === undefined) return;
   if (isJson) return printJson(metricsFile(metrics, result));

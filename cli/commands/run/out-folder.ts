@@ -16,27 +16,27 @@ import { FileError } from '../../../harness/files/file-error.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
 /**
- * Make sure that outputs can be written, before a run that may take long.
- * @throws UsageError unless the folder is empty, or not there yet
- * @throws FileError if it cannot be made
+ * Checks that the output folder can be written. Call it before a run that may take long.
+ * @throws UsageError unless the folder is empty or does not exist
+ * @throws FileError if it cannot be created
  */
 export function checkOutFolder(folder: string): void {
-  // Resolved, it would be the folder one is in.
-  if (folder === '') throw new UsageError('--out: name a folder');
+  // An empty path would resolve to the working directory.
+  if (folder === '') throw new UsageError('--out: the folder name is empty');
   const target = resolve(folder);
   let there = target;
   while (!existsSync(there)) there = dirname(there);
-  if (!statSync(there).isDirectory()) throw new UsageError(`--out: ${there} is no folder`);
+  if (!statSync(there).isDirectory()) throw new UsageError(`--out: ${there} is not a folder`);
   if (there === target && orFileError(folder, () => readdirSync(target)).length > 0) {
-    throw new UsageError(`--out: ${folder} is not empty: name another folder`);
+    throw new UsageError(`--out: ${folder} is not empty; choose a new or empty folder`);
   }
-  // It takes its place as a whole, beside what is there.
+  // The output is renamed into place, so the parent folder must be writable.
   const parent = there === target ? dirname(target) : there;
   orFileError(folder, () => accessSync(parent, constants.W_OK));
 }
 
 /**
- * Write all files there, or none: they appear with the folder.
+ * Writes all files atomically, by renaming a temporary folder.
  * @throws FileError if they cannot be written
  */
 export function writeOutFolder(
@@ -51,7 +51,7 @@ export function writeOutFolder(
     mkdirSync(unfinished);
     try {
       for (const [name, content] of files) writeFileSync(join(unfinished, name), content);
-      // It stays if somebody has put a file there meanwhile.
+      // `rmdirSync` fails if another process has put a file there, so nothing is lost.
       if (existsSync(target)) rmdirSync(target);
       renameSync(unfinished, target);
     } finally {

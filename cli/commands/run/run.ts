@@ -20,11 +20,11 @@ export interface RunCommandOptions extends SubjectOptions {
   readonly trace: TraceLevel;
   readonly metrics?: boolean;
   readonly json?: boolean;
-  /** Where files go that the scenario makes. */
+  /** The folder for the scenario's output files. */
   readonly out?: string | undefined;
 }
 
-/** `run <scenario | plan file>`: one seed, or one plan, with its history and trace kept. */
+/** `run <scenario | plan file>`: runs each seed, or one plan, and saves its history and trace. */
 export async function runCommand(what: string, options: RunCommandOptions): Promise<number> {
   if (options.out !== undefined && (options.seeds ?? options.count) !== undefined) {
     throw new UsageError('--out holds the output of one run. Use --seed, not --seeds or --count.');
@@ -46,7 +46,7 @@ async function runOnce(
     const name = 'seed' in job.from ? job.from.seed : basename(file ?? '', '.json');
     const target = runFolder(runs.info.name, name);
     prepareFolder(target);
-    // A trace fills the heap, and would spoil what such a scenario measures.
+    // A scenario that measures the heap runs without a trace, which would distort the measurement.
     const isTraced = !runs.info.once;
     const isMetered = options.metrics === true;
     const order = { ...job, isTraced, isMetered, traceLevel: options.trace };
@@ -57,7 +57,7 @@ async function runOnce(
     if (folder !== undefined) writeRun(folder, report);
     if (options.out !== undefined && isAsExpected(result))
       writeOutFolder(options.out, report.outputs);
-    // A seed may draw what finds nobody; what somebody wrote was meant to hit.
+    // Report faults without effect only if the user wrote them. Random faults often miss.
     const isWritten = file !== undefined || options.faults !== undefined;
     const remarks = isWritten ? unmatchedTexts(report) : [];
     if (options.json === true) {
@@ -80,13 +80,14 @@ async function runOnce(
   }
 }
 
-/** A regression beside what it came to now. */
+/** Says whether a regression still fails in the way that was saved. */
 function comparison(stored: ExpectedFailure, result: RunResult): string {
-  if (isSameFailure(stored, result)) return '   it fails as it did when it was stored';
+  if (isSameFailure(stored, result))
+    return '   This is the same failure as when the regression was saved.';
   const { verdict, signature } = stored;
-  // Another version may say it in other words.
+  // The signature may differ only because another version worded it differently.
   if (verdict === result.verdict && signature.startsWith(`${result.check}: `)) {
-    return `   stored as ${signature}: it fails in the same check`;
+    return `   The same check fails as when the regression was saved (${signature}).`;
   }
-  return pc.yellow(`   stored as ${verdict}, ${signature}: it does not fail like that any more`);
+  return pc.yellow(`   The saved failure no longer occurs (${verdict}, ${signature}).`);
 }

@@ -5,23 +5,26 @@ import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
 /**
- * The file for a regression. Said before the work, if it cannot be.
- * @param name as the user gave it; true = made of scenario and seed, or specimen
- * @throws UsageError
+ * Returns the path for a new regression. Call it before shrinking, so that a bad name fails early.
+ * @param name the user's name for it, or true to derive one from the scenario and the seed or bug
+ * @throws UsageError if the name is invalid or the file exists
  */
 export function regressionName(name: string | true, plan: Plan): string {
   const file = regressionFile(name === true ? nameOf(plan) : name);
   if (typeof name === 'string' && !/^\w[\w.-]*$/.test(name)) {
-    throw new UsageError(`--save: expected a name of letters, digits, "-", "." and "_": "${name}"`);
+    throw new UsageError(
+      `--save: "${name}" is not a valid name; use only letters, digits, "-", "." and "_"`,
+    );
   }
-  if (existsSync(file)) throw new UsageError(`--save: ${file} is there already: name another`);
+  if (existsSync(file)) throw new UsageError(`--save: ${file} already exists; choose another name`);
   return file;
 }
 
-/** Store a run that failed. */
+/** Saves a failing run as a regression. */
 export function saveRegression(file: string, { plan, result }: JobReport): void {
   const { verdict, signature } = result;
-  if (plan === undefined || signature === undefined) throw new Error('only failures are stored');
+  if (plan === undefined || signature === undefined)
+    throw new Error('only a failing run can be saved as a regression');
   writeRegression(file, { format: 1, kind: 'regression', plan, expected: { verdict, signature } });
 }
 

@@ -3,7 +3,7 @@ import type { RunPlan } from '../../../harness/shrink/trials.ts';
 import { StatusLine } from '../../terminal/output.ts';
 import type { Runs } from '../../runs.ts';
 
-/** Shrink a failing plan by runs in a worker. If interrupted, as far as it went. */
+/** Shrinks a failing plan in a worker. If interrupted, returns the smallest plan so far. */
 export async function shrinkRuns(
   runs: Runs,
   failure: Pick<Failure, 'plan' | 'failed'>,
@@ -23,8 +23,8 @@ export async function shrinkRuns(
       isStopped: () => interrupted.aborted,
       seen: ({ runs: done, size }) => {
         const { faults, clients, intents, overrides } = size;
-        const left = `${faults} fault actions, ${clients} clients, ${intents} intents`;
-        status.show(`${name}  run ${done} of ${maxRuns}: ${left}, ${overrides} overrides`);
+        const left = `${faults} faults, ${clients} clients, ${intents} operations`;
+        status.show(`${name}  run ${done} of ${maxRuns}: ${left}, ${overrides} message faults`);
       },
     },
   );

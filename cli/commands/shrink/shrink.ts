@@ -20,14 +20,14 @@ import { blaming, subject, type Subject, type SubjectOptions } from '../../optio
 
 export interface ShrinkOptions extends SubjectOptions {
   readonly maxRuns?: string;
-  /** Also store it as a regression, under this name or under one made of scenario and seed. */
+  /** Also saves a regression under this name. If true, the name is derived from the run. */
   readonly save?: string | true;
   readonly json?: boolean;
 }
 
 /**
- * `shrink <plan | folder | scenario>`: the smallest plan that still fails in the same way. Exits as
- * `run` does with that plan; with 0 if there is nothing to shrink.
+ * `shrink <plan | folder | scenario>`: finds the smallest plan that fails in the same way. The exit
+ * code is that of `run` for this plan, or 0 if there is nothing to shrink.
  */
 export async function shrinkCommand(what: string, options: ShrinkOptions): Promise<number> {
   const maxRuns = runLimit(options.maxRuns);
@@ -36,13 +36,13 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
   const interrupted = onInterrupt();
   const runs = await Runs.open(found.scenario, found.choices, interrupted);
   try {
-    refuseMeter(runs);
+    rejectHeapScenario(runs);
     const first = await (seeds === undefined
       ? runs.run({ ...found.job, isTraced: false }).catch(blaming(found.file))
       : runUntilFailure(runs, seeds));
     if (first === undefined) return ExitCode.interrupted;
     const { signature, ...failed } = first.result;
-    if (signature === undefined) return tellItPasses(first.result, options);
+    if (signature === undefined) return printPass(first.result, options);
     const plan = planOf(first);
     const folder = runFolder(runs.info.name, `${plan.seed}-shrunk`);
     prepareFolder(folder);
@@ -50,10 +50,10 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     const failure = { plan, failed: { ...failed, signature } };
     const shrunk = await shrinkRuns(runs, failure, maxRuns, interrupted);
     const report = await record(found, shrunk.plan, folder);
-    if (!isSameFailure(shrunk, report.result)) return tellDrift(shrunk, report.result);
+    if (!isSameFailure(shrunk, report.result)) return printNondeterminism(shrunk, report.result);
     if (saved !== undefined) saveRegression(saved, report);
     const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
-    tell(shrunk, report, end, options);
+    printShrunk(shrunk, report, end, options);
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(report.result);
   } finally {
     await runs.close();
@@ -80,30 +80,31 @@ function runLimit(text: string | undefined): number {
   if (text === undefined) return MAX_RUNS;
   const value = Number(text);
   if (Number.isSafeInteger(value) && value >= 1) return value;
-  throw new UsageError(`--max-runs: expected a whole number from 1, not "${text}"`);
+  throw new UsageError(`--max-runs: expected a positive integer, not "${text}"`);
 }
 
-function refuseMeter({ info }: Runs): void {
+function rejectHeapScenario({ info }: Runs): void {
   if (!info.once) return;
-  throw new UsageError(`${info.name} measures the heap: nothing of that is in its plan`);
+  throw new UsageError(`${info.name} measures heap usage, so it has no plan to shrink`);
 }
 
-/** The plan of a failure that left its worker alive. */
+/** Returns the plan of a failing run. Throws if the run killed its worker. */
 function planOf({ plan, result }: JobReport): Plan {
   if (plan !== undefined && result.digest !== '') return plan;
   throw new UsageError(
-    `${result.reason}. Each run that ends like this takes its worker along: shrink does not help ` +
-      `here, but it says where it happened`,
+    `${result.reason}. A run that kills its worker cannot be shrunk. Use "faultlab run" to ` +
+      'see where it happened.',
   );
 }
 
-/** Once more, with history and trace, in a fresh worker that nobody has interrupted. */
+/** Reruns and saves the shrunk plan with its trace, in a fresh worker that ignores Ctrl-C. */
 async function record({ scenario, choices }: Subject, plan: Plan, to: string): Promise<JobReport> {
   const runs = await Runs.open(scenario, choices, new AbortController().signal);
   try {
     const from = { plan, file: join(to, 'plan.json') };
     const report = await runs.run({ from, isTraced: true });
-    if (report === undefined) throw new Error('nobody closes this session');
+    if (report === undefined)
+      throw new Error('the final run was interrupted, although it ignores Ctrl-C');
     writeRun(to, report);
     return report;
   } finally {
@@ -111,31 +112,34 @@ async function record({ scenario, choices }: Subject, plan: Plan, to: string): P
   }
 }
 
-function tellItPasses(result: RunResult, { json }: ShrinkOptions): number {
+function printPass(result: RunResult, { json }: ShrinkOptions): number {
   if (json === true) printJson({ ...result, isShrunk: false });
-  else print(`${runLine(result)}\nit does not fail: there is nothing to shrink`);
+  else print(`${runLine(result)}\nThe run does not fail, so there is nothing to shrink.`);
   return ExitCode.asExpected;
 }
 
-/** A failure that is not the same in a fresh worker depends on what ran before it. */
-function tellDrift({ signature }: Shrunk, result: RunResult): number {
+/**
+ * Reports a failure that changed in a fresh worker, which means that it depends on earlier runs.
+ */
+function printNondeterminism({ signature }: Shrunk, result: RunResult): number {
   const now = result.signature ?? result.verdict;
   process.stderr.write(
-    pc.yellow(`the shrunk plan came to "${signature}", and in a fresh worker to "${now}"\n`) +
-      'nondeterminism: verify may tell more; does a module keep state between runs?\n',
+    pc.yellow(`The shrunk plan failed with "${signature}", but a fresh worker got "${now}".\n`) +
+      ('The run is nondeterministic. Look for state that outlives a run, or try "faultlab ' +
+        'verify".\n'),
   );
   return ExitCode.nondeterminism;
 }
 
 interface End {
   readonly folder: string;
-  /** File of the regression. */
+  /** Path of the saved regression, if any. */
   readonly saved: string | undefined;
   readonly maxRuns: number;
   readonly isInterrupted: boolean;
 }
 
-function tell(shrunk: Shrunk, report: JobReport, end: End, { json }: ShrinkOptions): void {
+function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: ShrinkOptions): void {
   const { folder, saved, maxRuns, isInterrupted } = end;
   const { before, after, runs, isMinimal } = shrunk;
   const { result, plan } = report;
@@ -145,9 +149,13 @@ function tell(shrunk: Shrunk, report: JobReport, end: End, { json }: ShrinkOptio
     return;
   }
   print(shrunkBlock(shrunk, maxRuns));
-  if (isInterrupted) print(pc.yellow('  interrupted: this is what has been reached'));
+  if (isInterrupted) print(pc.yellow('  Interrupted. This is the smallest plan so far.'));
   else if (!isMinimal) {
-    print(pc.yellow(`  all ${maxRuns} runs were used: --max-runs ${maxRuns * 5} may get further`));
+    print(
+      pc.yellow(
+        `  All ${maxRuns} runs were used. Try --max-runs ${maxRuns * 5} to shrink further.`,
+      ),
+    );
   }
   print('');
   print(outcomeText(report, { width: textWidth(), folder, maxFaultLines: Infinity }));

@@ -5,18 +5,23 @@ import { StoredSweep, sweepPath } from '../../../report/store/node-sweep-file.ts
 import { UsageError } from '../../terminal/errors.ts';
 
 /**
- * The seeds that failed in the sweep of a scenario that was kept last.
- * @throws UsageError if none was kept, or seeds meant other runs there
+ * Returns the seeds that failed in the last saved sweep of a scenario.
+ * @throws UsageError if there is no saved sweep, or it had different options
  */
 export function failedSeeds({ scenario, settings }: SweepHeader): string[] {
   const path = sweepPath(scenario);
   const last = existsSync(path) ? StoredSweep.openIfBegun(path) : undefined;
   if (last === undefined) {
-    throw new UsageError(`--only-failed: no sweep of ${scenario} was kept; run one without it`);
+    throw new UsageError(
+      `--only-failed: there is no saved sweep of ${scenario}; run a sweep without this ` +
+        'option first',
+    );
   }
   if (last.header.settings !== settings) {
     const options = last.header.options.join(' ') || 'none';
-    throw new UsageError(`--only-failed: the last sweep had other options: ${options}`);
+    throw new UsageError(
+      `--only-failed needs the same options as the last sweep, which had: ${options}`,
+    );
   }
   return Array.from(last.results())
     .filter((result) => !isAsExpected(result))

@@ -2,19 +2,19 @@ import { statSync, watch } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Editors write a file in several steps, in ms. */
+/** Time to wait after a change, in ms, because editors write a file in several steps. */
 const SETTLE_MS = 100;
 
-/** What the command writes itself, and what nobody edits. */
+/** Ignores hidden files, which include Faultlab's own output, and node_modules. */
 const IGNORED = /(^|[\\/])(\.[^\\/]+|node_modules)([\\/]|$)/;
 
-/** Tells when something changes in some folders, or in those of some files. */
+/** Watches folders, or the folders of given files, for changes. */
 export class FileWatch {
   private readonly signal: AbortSignal;
   private hasChanged = false;
   private wake = (): void => {};
 
-  /** @param signal ends it */
+  /** @param signal stops watching when it is aborted */
   constructor(paths: readonly string[], signal: AbortSignal) {
     this.signal = signal;
     signal.addEventListener('abort', () => this.wake(), { once: true });
@@ -28,7 +28,7 @@ export class FileWatch {
     }
   }
 
-  /** Until something has changed since the last time, or the signal came. */
+  /** Resolves once something has changed since the last call, or the signal is aborted. */
   async change(): Promise<void> {
     if (!this.hasChanged && !this.signal.aborted) {
       await new Promise<void>((resolve) => (this.wake = resolve));

@@ -7,14 +7,14 @@ import { optionWords } from '../../../report/repro.ts';
 import type { Runs } from '../../runs.ts';
 import { targetSpec } from '../../options/target-spec.ts';
 
-/** The seeds of a sweep, and of the whole that it is a part of. */
+/** The seeds of one shard, and the seeds of the whole sweep. */
 export interface SweepPart {
   readonly range: SeedRange;
   readonly whole: SeedRange;
   readonly shard?: Shard | undefined;
 }
 
-/** What is said of a sweep before it begins: results are compared and merged by it. */
+/** Builds the header of a sweep file, which decides whether sweeps can be resumed or merged. */
 export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): SweepHeader {
   const { info, scenario, options } = runs;
   const { overrides, isStrict = false } = targetSpec(scenario, options);
@@ -38,7 +38,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): Swe
   };
 }
 
-/** The sources this build was made from; a published package has none but its version. */
+/** Returns the fingerprint of this build's sources. A published package has none. */
 function buildOf(): string | undefined {
   try {
     const text = readFileSync(new URL('../.fingerprint', import.meta.url), 'utf8');

@@ -5,8 +5,8 @@ import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
 import { differences } from '../../../report/sweep/same-sweep.ts';
 
 /**
- * The earlier sweep of the same that was kept in one of these files, if it left something.
- * @throws FileError if there are only others: nothing is written over them
+ * Finds the saved sweep among `paths` that matches the header. Undefined if no sweep is saved.
+ * @throws FileError if there are only different sweeps, so that they are not overwritten
  */
 export function earlierSweep(
   paths: readonly string[],
@@ -19,6 +19,6 @@ export function earlierSweep(
   const same = kept.find((one) => differences(one.header, header).length === 0);
   if (same !== undefined || first === undefined) return same;
   const why = differences(first.header, header).join('; ');
-  const message = `cannot be resumed: ${why}. Without --resume it begins anew.`;
+  const message = `cannot be resumed, because the saved sweep had ${why}. Omit --resume to start again.`;
   throw new FileError(first.path, message);
 }

@@ -8,8 +8,8 @@ import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
 /**
- * Where a machine that is one of many finds which one it is, and of how many: by the variables that
- * its system sets. Some count from 0; some do not say how many there are.
+ * The environment variables in which CI systems give a job's index and the number of jobs. Some
+ * count from 0, and some do not give the number.
  */
 const SYSTEMS: readonly {
   readonly index: string;
@@ -24,8 +24,8 @@ const SYSTEMS: readonly {
 ];
 
 /**
- * Read `2/8`, `auto` or `auto/8`.
- * @throws UsageError if it names no shard, or nothing here says which one this is
+ * Parses `2/8`, `auto` or `auto/8`.
+ * @throws UsageError if the shard is invalid or cannot be determined from the environment
  */
 export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): Shard {
   const [, which = '', of] = /^(\d+|auto)(?:\/(\d+))?$/.exec(text) ?? [];
@@ -36,7 +36,9 @@ export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): 
   const shard = isAuto ? shardOfSystem(env, of) : { index: Number(which), count: Number(of) };
   const { index, count } = shard;
   if (index >= 1 && index <= count) return shard;
-  throw new UsageError(`--shard: there is no shard ${index} of ${count}; they count from 1`);
+  throw new UsageError(
+    `--shard: there is no shard ${index} of ${count}; shards are numbered from 1`,
+  );
 }
 
 function shardOfSystem(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
@@ -44,11 +46,15 @@ function shardOfSystem(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
   const system = SYSTEMS.find(({ index }) => env[index] !== undefined);
   if (system === undefined) {
     const names = ['SLURM_ARRAY_TASK_ID', ...SYSTEMS.map(({ index }) => index)].join(', ');
-    throw new UsageError(`--shard auto: none of ${names} is set: say which one this is, as 2/8`);
+    throw new UsageError(
+      `--shard auto: none of ${names} is set; give the shard explicitly, as in --shard 2/8`,
+    );
   }
   const count = of ?? (system.count === undefined ? undefined : env[system.count]);
   if (count === undefined) {
-    throw new UsageError(`--shard auto: ${system.index} does not say of how many: say auto/8`);
+    throw new UsageError(
+      `--shard auto: ${system.index} does not give the number of shards; add it, as in auto/8`,
+    );
   }
   return {
     index: read(env, system.index) - system.from + 1,
@@ -57,9 +63,8 @@ function shardOfSystem(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
 }
 
 /**
- * The place of a task in a Slurm array, where its numbers tell it: they may begin anywhere and
- * leave out some (`1-7:2`). Of a list (`1,5,9`), and of one task that was submitted again, they do
- * not.
+ * Returns the shard of a Slurm array task. This works for ranges with any start and step, such as
+ * `1-7:2`, but not for lists such as `1,5,9` or for a single resubmitted task.
  */
 function shardOfSlurm(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
   const id = read(env, 'SLURM_ARRAY_TASK_ID');
@@ -72,9 +77,9 @@ function shardOfSlurm(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
     return { index: (id - first) / step + 1, count };
   }
   throw new UsageError(
-    `--shard auto: the array has ${counted(count, 'task')}, and its numbers do not tell which ` +
-      `one ${id} is: submit a range (--array=1-8), or say the shard, as --shard ` +
-      '"$SLURM_ARRAY_TASK_ID/8"',
+    `--shard auto: cannot determine the position of task ${id} in an array of ` +
+      `${counted(count, 'task')}. Submit a range (--array=1-8), or give the shard ` +
+      'explicitly: --shard "$SLURM_ARRAY_TASK_ID/8"',
   );
 }
 
@@ -82,12 +87,17 @@ function read(env: NodeJS.ProcessEnv, name: string, otherwise?: string): number 
   const text = env[name] ?? otherwise;
   const value = Number(text);
   if (text !== '' && Number.isInteger(value) && value >= 0) return value;
-  throw new UsageError(`--shard auto: ${name}: expected a whole number, not "${text}"`);
+  throw new UsageError(`--shard auto: ${name}: expected an integer, not "${text}"`);
 }
 
-/** @throws UsageError if there is not a seed for every shard */
+/**
+ * Returns the seeds of a shard.
+ * @throws UsageError if there are fewer seeds than shards
+ */
 export function seedsOfShard(range: SeedRange, shard: Shard): SeedRange {
   const seeds = seedCount(range);
   if (seeds >= shard.count) return shardRange(range, shard);
-  throw new UsageError(`--shard: ${seeds} seeds cannot be shared by ${shard.count} shards`);
+  throw new UsageError(
+    `--shard: cannot split ${seeds} seeds into ${shard.count} shards; use more seeds`,
+  );
 }

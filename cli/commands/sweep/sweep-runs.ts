@@ -21,33 +21,36 @@ import { Telling } from '../../reporters/telling.ts';
 import { takeWhile } from '../../take-while.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 
-/** What to sweep of an opened scenario. */
+/** The seeds and limits for sweeping one scenario. */
 export interface SweepJob extends SweepPart {
-  /** No seed is begun later than that, by `performance.now()`. Default: never. */
+  /** The `performance.now()` time after which no new seed starts. Default: no limit. */
   readonly untilMs?: number | undefined;
-  /** The sweep ends with so many failures. Default: never. */
+  /** Stops the sweep after this many failures. Default: no limit. */
   readonly bail?: number | undefined;
-  /** Some seeds of the range, of which nothing is kept. Default: all. */
+  /** Runs only these seeds, and writes no sweep file. Default: the whole range. */
   readonly seeds?: readonly string[] | undefined;
-  /** Go on with what an earlier sweep of the same has left. Default: begin anew. */
+  /** Whether to continue a saved sweep with the same settings. Default: start again. */
   readonly isResumed?: boolean | undefined;
 }
 
-/** A sweep of these seeds, and no others. */
+/** Describes a sweep of a range that is not sharded. */
 export function wholeRange(range: SeedRange): SweepPart {
   return { range, whole: range };
 }
 
-/** Where the results of a sweep go, what is said of it there, and what is there already. */
+/** The file that a sweep writes, with its header and any results to resume from. */
 export interface SweepPlace {
   readonly part: SweepPart;
   readonly path: string;
   readonly header: SweepHeader;
-  /** What it goes on with. */
+  /** The saved sweep to resume. */
   readonly before: StoredSweep | undefined;
 }
 
-/** @throws FileError if it is to go on with what is not of the same sweep */
+/**
+ * Chooses the file for a sweep.
+ * @throws FileError if a different sweep would be resumed
+ */
 export function placeOf(runs: Runs, job: SweepJob): SweepPlace {
   const { info } = runs;
   const part = info.once ? wholeRange({ ...job.range, last: job.range.first }) : job;
@@ -59,8 +62,8 @@ export function placeOf(runs: Runs, job: SweepJob): SweepPlace {
 }
 
 /**
- * Run seeds, until they or the time are used up. Each result is kept in a file as it comes, in the
- * order of the seeds.
+ * Runs seeds until all are done or the time is up. Each result is appended to the sweep file, in
+ * seed order.
  */
 export async function sweep(
   runs: Runs,
@@ -72,36 +75,36 @@ export async function sweep(
   const { untilMs = Infinity, bail = Infinity } = job;
   const { seeds } = job;
   const count = seeds?.length ?? seedCount(part.range);
-  // What must happen in a sweep need not happen in a few of its seeds.
-  const told = seeds === undefined ? header : { ...header, probes: [], atLeast: {} };
-  const telling = new Telling(told, reporter, count);
+  // Do not require probes or minimum activity of a few selected seeds.
+  const demands = seeds === undefined ? header : { ...header, probes: [], atLeast: {} };
+  const progress = new Telling(demands, reporter, count);
   const startedMs = performance.now();
-  const isBailed = (): boolean => telling.failures >= bail;
-  // All of it, even beyond a failure: what was done is not thrown away.
-  for (const result of before?.results() ?? []) telling.add(result);
-  telling.goOn();
+  const isBailed = (): boolean => progress.failures >= bail;
+  // Count all saved results, even those past the --bail limit, so that no work is lost.
+  for (const result of before?.results() ?? []) progress.add(result);
+  progress.goOn();
   const file = seeds === undefined ? openFile(path, header, before) : undefined;
-  const isToGoOn = (): boolean =>
+  const shouldContinue = (): boolean =>
     !isBailed() && !interrupted.aborted && performance.now() <= untilMs;
-  const left = { ...part.range, first: part.range.first + telling.done };
-  for await (const result of runs.results(takeWhile(seeds ?? seedsIn(left), isToGoOn))) {
-    // Undefined means interrupted, and nothing else: no seed may get lost in silence.
+  const left = { ...part.range, first: part.range.first + progress.done };
+  for await (const result of runs.results(takeWhile(seeds ?? seedsIn(left), shouldContinue))) {
+    // An undefined result always means that the sweep was interrupted.
     if (result === undefined) break;
     file?.add(result);
-    telling.add(result);
-    // What others have begun beyond it is dropped: so many workers, one answer.
+    progress.add(result);
+    // Discard later seeds that are in progress, so that the result does not depend on --jobs.
     if (isBailed()) break;
   }
   const sum: SweepSummary = {
-    ...telling.summary(interrupted.aborted),
+    ...progress.summary(interrupted.aborted),
     wallMs: Math.round(performance.now() - startedMs),
-    ...(isBailed() && telling.done < count && { isBailed: true }),
+    ...(isBailed() && progress.done < count && { isBailed: true }),
   };
   const { summary, folders } = interrupted.aborted
     ? { summary: sum, folders: new Map<string, string>() }
     : await recordFailures(runs, sum);
   file?.end(summary);
-  return telling.end(summary, folders);
+  return progress.end(summary, folders);
 }
 
 function openFile(path: string, header: SweepHeader, before: StoredSweep | undefined): SweepWriter {
@@ -110,21 +113,21 @@ function openFile(path: string, header: SweepHeader, before: StoredSweep | undef
 
 /** Several scenarios to sweep. */
 export interface Sweeps {
-  /** How many workers share the seeds. */
+  /** Number of workers. */
   readonly jobs: number;
   readonly scenarios: readonly string[];
-  /** Asked when its turn comes. */
+  /** Returns the job for a scenario. It is called just before that scenario is swept. */
   job(scenario: string): SweepJob;
   readonly options: TargetOptions;
-  /** Only the seeds that failed in the last sweep of each. Default: all. */
+  /** Whether to run only the seeds that failed in each scenario's last sweep. */
   readonly isOnlyFailed?: boolean | undefined;
-  /** Told of each scenario once it is opened. */
+  /** Called after each scenario is opened. */
   opened?(runs: Runs): Promise<void> | void;
 }
 
 /**
- * Sweep scenarios one after the other, in the same workers. An interruption ends it; nothing is
- * told of a scenario of which no seed was done.
+ * Sweeps scenarios one after another in the same workers, until interrupted. A scenario in which no
+ * seed finished yields nothing.
  */
 export async function* sweepEach(
   sweeps: Sweeps,
@@ -138,9 +141,9 @@ export async function* sweepEach(
       runs = await Runs.next(runs, scenario, options, interrupted, jobs);
       await sweeps.opened?.(runs);
       const job = sweeps.job(scenario);
-      // What runs only once, one of several machines runs.
+      // A scenario that needs only one run belongs to the first shard.
       if (runs.info.once && (job.shard?.index ?? 1) > 1) {
-        process.stderr.write(`${runs.info.name} runs only once, which the first shard does\n`);
+        process.stderr.write(`Skipping ${runs.info.name}: it runs only once, in the first shard\n`);
         continue;
       }
       const seeds =
@@ -160,8 +163,8 @@ export async function* sweepEach(
 }
 
 /**
- * Run the smallest failure of each kind again, with its trace, and keep it. Equal digests are a
- * proof of determinism for free; a failure that does not repeat is a finding of its own.
+ * Reruns the smallest failure of each kind with a trace, and saves it. This also checks
+ * determinism: if a failure does not repeat, the sweep is marked as nondeterministic.
  */
 async function recordFailures(
   runs: Runs,
@@ -178,7 +181,7 @@ async function recordFailures(
     writeRun(folder, again);
     folders.set(seed, folder);
     const isSame = identityOf(again.result) === identityOf(smallest);
-    const drift = `seed ${seed}, digest ${digest}, came to something else when it was run again`;
+    const drift = `seed ${seed} (digest ${digest}) gave a different result when it was run again`;
     if (!isSame) return { summary: drifted(summary, drift), folders };
   }
   return { summary, folders };

@@ -18,14 +18,14 @@ import type { TargetOptions } from '../../options/target-options.ts';
 export interface SweepCommandOptions
   extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
   readonly shard?: string | undefined;
-  /** `true` = the first failure ends it. */
+  /** The number of failures after which to stop. `true` means 1. */
   readonly bail?: string | true | undefined;
   readonly resume?: boolean | undefined;
   readonly onlyFailed?: boolean | undefined;
   readonly watch?: boolean | undefined;
 }
 
-/** `sweep <scenario...>`: many seeds of each scenario; with `--watch` again and again. */
+/** `sweep <scenario...>`: runs many seeds of each scenario, and repeats that with `--watch`. */
 export async function sweepCommand(
   words: readonly string[],
   options: SweepCommandOptions,
@@ -35,18 +35,20 @@ export async function sweepCommand(
   const { impl = [], pack = [] } = options;
   const files = [...words, ...pack, impl].flat().filter((path) => existsSync(path));
   if (files.length === 0) {
-    throw new UsageError('--watch: no file of yours is run: name one, or give --impl or --pack');
+    throw new UsageError(
+      '--watch needs a file to watch: name a scenario file, or give --impl or --pack',
+    );
   }
   const watch = new FileWatch(files, interrupted);
   for (;;) {
-    // Code that cannot be loaded just now is about to be mended.
+    // Keep watching after a load error, because the user is probably about to fix it.
     const exitCode = await sweepOnce(words, options, interrupted).catch((error: unknown) => {
       if (!isUsage(error) || error instanceof UsageError) throw error;
       process.stderr.write(`${error.message}\n`);
       return exitCodeOfError(error);
     });
     if (interrupted.aborted) return exitCode;
-    process.stderr.write(`Waiting for a change in ${files.join(', ')} (Ctrl-C ends it)\n`);
+    process.stderr.write(`Waiting for a change in ${files.join(', ')} (press Ctrl-C to stop)\n`);
     await watch.change();
     if (interrupted.aborted) return exitCode;
   }
@@ -57,20 +59,20 @@ async function sweepOnce(
   options: SweepCommandOptions,
   interrupted: AbortSignal,
 ): Promise<number> {
-  // Once each: a second time would take the place of the first.
+  // Remove duplicates, because a second sweep of a scenario would overwrite the first.
   const named = [...new Set(words.flatMap(scenariosLike))];
   const newJob = jobOf(options);
   const reporter = reporterOf(options);
   const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
-  await refuseSlips(scenarios, options, newJob(), interrupted);
+  await validateScenarios(scenarios, options, newJob(), interrupted);
   const exitCodes: number[] = [];
-  // Of all scenarios together.
-  const { bail: most = Infinity } = newJob();
+  // The --bail limit counts the failures of all scenarios together.
+  const { bail: maxFailures = Infinity } = newJob();
   let failures = 0;
   const sweeps = {
     jobs: jobsFor(options, seedCount(newJob().range)),
     scenarios,
-    job: () => ({ ...newJob(), bail: most - failures }),
+    job: () => ({ ...newJob(), bail: maxFailures - failures }),
     options,
     isOnlyFailed: options.onlyFailed,
     opened: (runs: Runs) => runs.warnOfIdleSpecimen(),
@@ -78,7 +80,7 @@ async function sweepOnce(
   for await (const { summary } of sweepEach(sweeps, interrupted, reporter)) {
     exitCodes.push(summary.exitCode);
     failures += summary.failures;
-    if (failures >= most) break;
+    if (failures >= maxFailures) break;
   }
   reporter.close?.();
   if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
@@ -117,28 +119,36 @@ async function skipIncompatible(
   return scenarios.filter((name) => !skipped.includes(name));
 }
 
-/** What is to be swept of each scenario; the time it may take begins with it. */
+/**
+ * Validates the options and returns a job factory. Each job's `--duration` starts when it is made.
+ */
 function jobOf(options: SweepCommandOptions): () => SweepJob {
   const { duration, shard: which, bail, resume: isResumed, onlyFailed } = options;
   if (which !== undefined && (duration !== undefined || options.fresh === true)) {
     const other = duration === undefined ? '--fresh' : '--duration';
-    throw new UsageError(`--shard and ${other} exclude each other: all shards need the same seeds`);
+    throw new UsageError(
+      `--shard cannot be combined with ${other}, because all shards must agree on the seeds`,
+    );
   }
   if (isResumed === true && options.fresh === true) {
-    throw new UsageError('--resume and --fresh exclude each other');
+    throw new UsageError('--resume cannot be combined with --fresh, which uses new seeds');
   }
   if (onlyFailed === true) {
     const others = ['seeds', 'count', 'fresh', 'shard', 'resume'] as const;
     const other = others.find((name) => options[name] !== undefined);
     if (other !== undefined) {
-      throw new UsageError(`--only-failed and --${other} exclude each other: it has its seeds`);
+      throw new UsageError(
+        `--only-failed cannot be combined with --${other}, because it takes its seeds from ` +
+          'the last sweep',
+      );
     }
   }
-  // Drawn once for all scenarios, if a part of it is drawn.
+  // Compute the range once, so that all scenarios share the random prefix of --fresh.
   const whole = seedRange(options);
   const shard = which === undefined ? undefined : parseShard(which);
   const range = shard === undefined ? whole : seedsOfShard(whole, shard);
-  const most = bail === undefined ? undefined : bail === true ? 1 : parseCount('--bail', bail);
+  const maxFailures =
+    bail === undefined ? undefined : bail === true ? 1 : parseCount('--bail', bail);
   const forMs = duration === undefined ? Infinity : parseDuration(duration);
   return () => {
     return {
@@ -146,14 +156,14 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
       whole,
       shard,
       untilMs: performance.now() + forMs,
-      bail: most,
+      bail: maxFailures,
       isResumed,
     };
   };
 }
 
-/** What is wrong with the last one must not come to light after an hour on the first. */
-async function refuseSlips(
+/** Opens every scenario up front, so that an error in the last one does not appear hours later. */
+async function validateScenarios(
   scenarios: readonly string[],
   options: SweepCommandOptions,
   job: SweepJob,

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 
 /**
- * Open a page where somebody sits in front of it: there is a terminal, and a display. A machine
- * that cannot do it is no error: the path was printed.
+ * Opens a page in the browser if there is a terminal and a display. Failures are ignored, because
+ * the path has already been printed.
  */
 export function openInBrowser(target: string): void {
   const { platform, env, stdout } = process;
@@ -19,6 +19,6 @@ export function openInBrowser(target: string): void {
 
 const openers: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   darwin: ['open'],
-  // The first argument of start is the title of a window.
+  // The first argument of `start` is the window title.
   win32: ['cmd', '/c', 'start', ''],
 };

@@ -7,8 +7,8 @@ import { print } from '../../terminal/output.ts';
 const LOOPBACK = '127.0.0.1';
 
 /**
- * Serve one page until the user ends it, to this machine only: no other one can connect, and no
- * other site's page can ask for it under a name of its own.
+ * Serves one page on the loopback interface until interrupted. It checks the Host header, so that
+ * other websites cannot read the page through DNS rebinding.
  */
 export async function servePage(
   html: string,
@@ -32,7 +32,7 @@ export async function servePage(
     server.listen(0, LOOPBACK, resolve);
   });
   const url = `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`;
-  print(`${url}   (Ctrl-C ends it)`);
+  print(`${url}   (press Ctrl-C to stop)`);
   if (isOpened) openInBrowser(url);
   if (!interrupted.aborted) {
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));

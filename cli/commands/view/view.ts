@@ -22,10 +22,10 @@ import { blaming, subject, type SubjectOptions } from '../../options/subject.ts'
 import { driftOf } from '../replay/replay.ts';
 
 export interface ViewCommandOptions extends SubjectOptions {
-  /** Default: into the folder of the run. */
+  /** Path of the page. Default: `page.html` in the run's folder. */
   readonly out?: string;
   readonly serve?: boolean;
-  /** False: do not open it. Default: open it where somebody sits at a terminal with a display. */
+  /** False for `--no-open`. By default the page is opened if there is a terminal and a display. */
   readonly open?: boolean;
   readonly json?: boolean;
 }
@@ -35,12 +35,12 @@ interface ViewedRun {
   readonly report: JobReport;
 }
 
-/** A page of more would keep no browser alive. */
-const MOST_RECORDS = 3_000_000;
-/** One of more would take a browser too long to run again. */
-const MOST_LIVE_RECORDS = 500_000;
+/** Maximum number of trace records in a page. More would crash a browser. */
+const MAX_RECORDS = 3_000_000;
+/** Maximum number of trace records for which a page offers to rerun the simulation. */
+const MAX_LIVE_RECORDS = 500_000;
 
-/** `view [plan | folder | scenario]`: run it again and write the page that shows it. */
+/** `view [plan | folder | scenario]`: repeats a run and writes a page that shows it. */
 export async function viewCommand(what: string, options: ViewCommandOptions): Promise<number> {
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
   if (options.out !== undefined) prepareOut(options.out, file);
@@ -49,7 +49,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   let page: ViewedRun;
   try {
     if (runs.info.once) {
-      throw new UsageError(`${runs.info.name} measures the heap: it is run without a trace`);
+      throw new UsageError(`${runs.info.name} measures heap usage, so it has no trace to view`);
     }
     const report = await runs.run({ ...job, isPictured: true }).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
@@ -74,49 +74,54 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
 function pageOf(report: JobReport, remarks: readonly string[] = []): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
-  if (length > MOST_RECORDS) {
-    const most = `a page shows ${MOST_RECORDS} at most: make the run shorter with --set`;
-    throw new UsageError(`${scenario} seed ${seed}: its trace has ${length} records, and ${most}`);
+  if (length > MAX_RECORDS) {
+    const limit = `a page can show at most ${MAX_RECORDS}; shorten the run with --set`;
+    throw new UsageError(`${scenario} seed ${seed}: the trace has ${length} records, but ${limit}`);
   }
   const registry = new Registry(packs);
   const views = registry.viewsOf(scenario);
   const title = `${spelled(verdict)} ${scenario} seed ${seed}`;
-  // What was recorded by other code cannot be computed again, nor what takes too long.
-  const isLive = remarks.length === 0 && length <= MOST_LIVE_RECORDS && report.plan !== undefined;
+  // A page cannot rerun a run that was recorded with different code, or one that is too long.
+  const isLive = remarks.length === 0 && length <= MAX_LIVE_RECORDS && report.plan !== undefined;
   const again = isLive ? wishOfPlan(registry, report.plan) : undefined;
   return { html: htmlPage(title, runPage(report, views, remarks), { again }), report };
 }
 
 /**
- * The code has changed since: what was recorded is what somebody wants to see, if its trace was
- * kept. It tells less than a run of today's.
+ * Builds the page if the run differs from the saved one. It shows the saved trace if there is one,
+ * although that has less detail than a new run.
  */
 function driftedPage(report: JobReport, file: string | undefined, drift: string): ViewedRun {
   const folder = dirname(file ?? '');
   if (!isRecorded(folder)) {
     process.stderr.write(`${pc.yellow(drift)}\n`);
-    return pageOf(report, [`This is the run as it is today: ${drift}.`]);
+    return pageOf(report, [`This is a new run with the current code: ${drift}.`]);
   }
   const { result, plan, trace, history } = recordedRun(folder);
-  process.stderr.write(`${pc.yellow(`${drift}: this is the run as it was recorded`)}\n`);
+  process.stderr.write(`${pc.yellow(`${drift}. Showing the saved run.`)}\n`);
   const remark =
-    `This is the run as it was recorded: ${drift}. ` +
-    'What only a run of that code could tell (logs, tables, the linearization) is missing.';
+    `This is the saved run, because a new run differs: ${drift}. Logs, tables and the ` +
+    'linearization were not saved, so they are missing.';
   return pageOf(
     { ...report, result, plan, history, trace: trace.toColumns(), spans: [], picture: undefined },
     [remark],
   );
 }
 
-/** Before the run, which may take long. @throws UsageError, FileError if no page can be there */
+/**
+ * Checks that the page can be written. Call it before the run, which may take long.
+ * @throws UsageError, FileError if the path cannot be used
+ */
 function prepareOut(out: string, file: string | undefined): void {
   if (file !== undefined && resolve(out) === resolve(file)) {
-    throw new UsageError(`--out: ${out} is the plan itself`);
+    throw new UsageError(`--out: ${out} would overwrite the plan; choose another file`);
   }
   prepareExport(out);
 }
 
-/** Into the folder of a run that was kept; beside no other plan, but where the user is. */
+/**
+ * Returns the page's path: in the run's folder, or in the working directory for a standalone plan.
+ */
 function defaultOut({ result }: JobReport, file: string | undefined): string {
   if (file !== undefined) {
     const isKept = existsSync(join(dirname(file), 'result.json'));
