@@ -45,7 +45,7 @@ describe('JUnit', () => {
     expect(file).toContain('<testsuite name="a/b" tests="3" failures="2" errors="0" skipped="0"');
     expect(file).toContain('<testcase classname="a/b" name="seed 8" time="1.234"/>');
     expect(file).toContain('name="all seeds"');
-    expect(file).toContain('message="&quot;p&lt;&quot; never, expected within 1 seeds"');
+    expect(file).toContain('message="probe &quot;p&lt;&quot; was never reached; expected within 1 seeds"');
   });
 
   test('a crash is an error', () => {
@@ -66,7 +66,7 @@ describe('GitHub', () => {
   test.each([
     [9, []],
     [10, ['::error title=9::']],
-    [12, ['::error title=3 more::They are in the summary of this job and in its log.']],
+    [12, ['::error title=3 more::See the job summary or the log for the rest.']],
   ])('of %i annotations none is dropped in silence', (count, rest) => {
     const shown = new ShownAnnotations();
     const lines = Array.from({ length: count }, (_, i) => `::error title=${i}::`);
@@ -132,7 +132,7 @@ describe('the page', () => {
     const text = page.replaceAll(/<style>.*<\/style>/gs, '').replaceAll(/<[^>]*>|\s+/g, ' ');
 
     for (const part of [
-      'VIOLATION · 2 seeds, 1 not as expected',
+      'VIOLATION · 1 of 2 seeds failed',
       '(here)',
       'npx faultlab replay .faultlab/a/b/x',
       'p&lt; never 0 of 2 1',

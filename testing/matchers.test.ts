@@ -86,7 +86,7 @@ describe('toPass', () => {
       implementation,
     });
 
-    expect(await textOf(() => expect(run).toPass())).toContain('again    npx faultlab replay ');
+    expect(await textOf(() => expect(run).toPass())).toContain('rerun    npx faultlab replay ');
     expect(await textOf(() => expect(run.result).toPass())).toContain(`seed ${failing}`);
   });
 

@@ -42,7 +42,7 @@ describe('a scenario over many seeds, as one test', () => {
     for (const part of [
       `VIOLATION  lock/chaos  seed ${first}  mutual exclusion\n`,
       '  <- here\n',
-      `again    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,
+      `rerun    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,
       `${first - 1} seeds before it passed`,
     ]) {
       await expect(failed).rejects.toThrow(part);

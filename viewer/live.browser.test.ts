@@ -131,7 +131,7 @@ describePages('a page that runs worlds', (pages) => {
       ['seed: ', { ...wish, seed: 5 }],
       [`mistake ${markup} is not known`, { ...wish, specimen: markup }],
       [`fault ${markup}`, { ...wish, edits: { gone: [markup] } }],
-      ['the run is over by then', { ...wish, edits: { faults: [crash] } }],
+      ['the run has already ended', { ...wish, edits: { faults: [crash] } }],
       [`unknown node "${markup}"`, { ...wish, edits: { faults: [{ ...crash, node: markup }] } }],
       ['not quite the run that was sent', wish],
     ] as const) {

@@ -36,10 +36,10 @@ async function expectRefused(args: readonly string[], message: RegExp, input = '
 
 describe('names and options that are not there', () => {
   test.each([
-    ['run kv/chos', /unknown scenario "kv\/chos"; the nearest: kv\/chaos/],
-    ['sweep kv/reliable-put kv/chos', /unknown scenario "kv\/chos"; the nearest: kv\/chaos/],
+    ['run kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
+    ['sweep kv/reliable-put kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
     ['replay kv/chos', /the nearest: kv\/chaos/],
-    ['specimens show KV99', /unknown specimen "KV99"; the nearest: KV9/],
+    ['specimens show KV99', /unknown bug "KV99". Similar names: KV9/],
     ['run', /missing required argument 'scenario'/],
     ['run kv/chaos --sedd 3', /unknown option '--sedd'[^]*Did you mean --seed\?/],
     ['sweeep kv/chaos', /unknown command 'sweeep'[^]*Did you mean sweep\?/],
@@ -53,7 +53,7 @@ describe('names and options that are not there', () => {
     ['suite --lab 3E', /--lab: no official tests of lab 3E; there are 1, 2, 3, 3A/],
     ['suite --lab', /argument missing/],
     ['suite kv/chaos', /too many arguments/],
-    ['suite --bug KV99', /unknown specimen "KV99"; the nearest: KV9/],
+    ['suite --bug KV99', /unknown bug "KV99". Similar names: KV9/],
   ])('%s', async (line, message) => {
     await expectRefused(line.split(' '), message);
   });
@@ -62,16 +62,16 @@ describe('names and options that are not there', () => {
 describe('values that do not fit', () => {
   test.each([
     ['run kv/chaos --set clients', /--set: expected key=value, not "clients"/],
-    ['run kv/chaos --set clients=0', /params of kv\/chaos: clients: .*>=1/],
-    ['run kv/chaos --set clint=3', /Unrecognized key: "clint" \(it has clients, keys, /],
+    ['run kv/chaos --set clients=0', /invalid parameters for kv\/chaos: clients: .*>=1/],
+    ['run kv/chaos --set clint=3', /Unrecognized key: "clint" \(its parameters are clients, keys, /],
     ['run kv/chaos --profile wlan', /unknown network profile "wlan"; use one of: .*lan/],
     ['sweep kv/chaos --seeds 1,2', /--seeds: expected .*, not "1,2"/],
     ['sweep kv/chaos --duration 5', /--duration: expected 500ms, 60s, 5m or 1h, not "5"/],
-    ['run kv/chaos --impl a.ts --bug KV1', /--impl and --bug exclude each other/],
-    ['suite --lab 3A --count 0', /--count: expected a whole number from 1, not "0"/],
+    ['run kv/chaos --impl a.ts --bug KV1', /--impl cannot be combined with --bug/],
+    ['suite --lab 3A --count 0', /--count: expected a positive integer, not "0"/],
     ['suite --lab 3A --seeds 3..1', /--seeds: 1 is before 3/],
-    ['suite --lab 3A --seeds 1..3 --count 2', /--seeds and --count exclude each other/],
-    ['suite --lab 2 --impl a.ts --bug KV1', /--impl and --bug exclude each other/],
+    ['suite --lab 3A --seeds 1..3 --count 2', /--seeds cannot be combined with --count/],
+    ['suite --lab 2 --impl a.ts --bug KV1', /--impl cannot be combined with --bug/],
     [
       'suite --impl a.ts',
       /--impl: say whose tests it is to pass, with --lab; there are 1, 2, 3, 3A/,
@@ -79,8 +79,8 @@ describe('values that do not fit', () => {
     ['replay kv/chaos --from x', /--from: expected milliseconds of virtual time, or 1.2s, not "x"/],
     ['replay kv/chaos --from 5 --until 1', /--until/],
     ['replay kv/chaos --why 99999999', /--why: expected the number of an event from 1 to \d+/],
-    ['replay kv/chaos --node c9', /--node: no node "c9"; there are .*server/],
-    ['replay .faultlab/latest --seed 3', /--seed does not go with a plan/],
+    ['replay kv/chaos --node c9', /--node: unknown node "c9"; there are .*server/],
+    ['replay .faultlab/latest --seed 3', /--seed cannot be used with a plan/],
     ['check h.jsonl --model redis', /no model "redis"; there are versioned-kv, /],
     ['check h.jsonl --format xml', /Allowed choices are jsonl, jepsen, porcupine-kv/],
   ])('%s', async (line, message) => {
@@ -97,7 +97,7 @@ describe('files that cannot be used', () => {
     ['suite --lab 3 --impl none.ts', /none\.ts: cannot be read: /],
     ['check none.jsonl', /none\.jsonl: cannot be read: /],
     ['check .', /\.: cannot be read: /],
-    ['check h.jsonl --html .', /\.: is a folder: name a file/],
+    ['check h.jsonl --html .', /\.: is a folder; give a file name/],
     ['check a.jsonl b.jsonl --html p.html', /too many arguments/],
   ])('%s', async (line, message) => {
     await expectRefused(line.split(' '), message);
@@ -110,7 +110,7 @@ describe('files that cannot be used', () => {
 
   // scenarios/lab2-kv/plans.test.ts has more that a plan can have wrong.
   test.each<[string, object, RegExp]>([
-    ['of a newer format', { format: 2 }, /p\.json: format 2 is newer than this Faultlab reads/],
+    ['of a newer format', { format: 2 }, /p\.json: has format 2, but this Faultlab reads/],
     ['without clients', { clients: undefined }, /p\.json: clients: .*expected array/],
     ['with a broken fault', { faults: [{ id: 'a', kind: 'crash' }] }, /p\.json: faults\[0\]\.atMs/],
     [

@@ -112,11 +112,11 @@ describe('metrics and exports', () => {
   });
 
   test.each([
-    ['--perfetto .', /^faultlab: \.: is a folder: name a file$/m],
+    ['--perfetto .', /^faultlab: \.: is a folder; give a file name$/m],
     ['--shiviz nowhere/s.log', /^faultlab: nowhere\/s\.log: cannot be written: /m],
-    ['--perfetto a --shiviz a', /--perfetto and --shiviz: expected two files/],
-    ['--perfetto a --why 3', /--why does not go with an export/],
-    ['--metrics --until 3', /--until does not go with --metrics/],
+    ['--perfetto a --shiviz a', /--perfetto and --shiviz need different files/],
+    ['--perfetto a --why 3', /--why cannot be combined with an export/],
+    ['--metrics --until 3', /--until cannot be combined with --metrics/],
   ])('%s is refused', async (flags, message) => {
     const cwd = mkdtempSync(join(folder, 'refused-'));
     const { code, err } = await faultlab(`replay kv/chaos ${flags}`, { cwd });
@@ -264,8 +264,8 @@ test('faults of a file that hit nobody are named by run and replay; nobody is bl
   const replayed = await faultlab('replay .faultlab/latest --until 0', { cwd });
 
   expect(code).toBe(0);
-  expect(out).toContain('1 of 1 fault actions found nothing to hit: typo');
-  expect(replayed.out).toContain('1 of 1 fault actions found nothing to hit: typo');
+  expect(out).toContain('1 of 1 faults had no effect: typo');
+  expect(replayed.out).toContain('1 of 1 faults had no effect: typo');
   expect(replayed.out).not.toContain('has changed');
 });
 
@@ -407,8 +407,8 @@ describe('replay', () => {
     for (const lines of [narrow, wide]) {
       const text = lines.join('\n');
       expect(text).toMatch(/-- cut: partition server \| c0 c1 -+$/m);
-      expect(text).toMatch(/The nodes at 500\.000 ms\n {2}fault in force: cut: partition/);
-      expect(text).toMatch(/^ {2}server +up, life 1\n +files kv\/k\d/m);
+      expect(text).toMatch(/Node state at 500\.000 ms\n {2}active fault: cut: partition/);
+      expect(text).toMatch(/^ {2}server +up, incarnation 1\n +files kv\/k\d/m);
     }
   });
 
@@ -470,9 +470,9 @@ describe('sweep', () => {
 
     expect(code).toBe(1);
     expect(out).toMatch(/3 seeds, 3 not as expected/);
-    expect(out).toMatch(/median: \d+ operations/);
-    expect(out).toMatch(/probes: 1 of 1 hit/);
-    expect(out).toMatch(/of 3 seeds fail like this/);
+    expect(out).toMatch(/median per run: \d+ operations/);
+    expect(out).toMatch(/probes: 1 of 1 reached/);
+    expect(out).toMatch(/of 3 seeds failed in this way/);
     expect(out).toContain('.faultlab/lock/many-clients-reliable/');
   });
 

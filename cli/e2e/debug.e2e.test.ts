@@ -38,14 +38,14 @@ describe('replay --step', () => {
   test('is refused with what makes no sense beside it', async () => {
     const { code, err } = await faultlab('replay kv/chaos --step --json');
     expect(code).toBe(64);
-    expect(err).toContain('--json does not go with --step');
+    expect(err).toContain('--json cannot be combined with --step');
   });
 });
 
 describe('diff', () => {
   test('of what was kept and today: the same, or what has changed since', async () => {
     const same = await faultlab('diff .faultlab/latest');
-    expect(same.out).toMatch(/The runs are the same: \d+ events\./);
+    expect(same.out).toMatch(/The runs are identical: \d+ events\./);
     expect(same.code).toBe(0);
 
     const other = await faultlab(`diff .faultlab/latest --impl examples/kv-async.ts --json`);

@@ -31,7 +31,7 @@ test('a number of workers that makes no sense is refused', async () => {
     const { code, err } = await run(['sweep', 'kv/chaos', '--jobs', jobs], { cwd });
     expect([code, err]).toEqual([
       64,
-      `faultlab: --jobs: expected a whole number from 1 to 256, not "${jobs}"\n`,
+      `faultlab: --jobs: expected an integer from 1 to 256, not "${jobs}"\n`,
     ]);
   }
 });

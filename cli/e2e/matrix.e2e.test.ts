@@ -59,6 +59,6 @@ describe('specimens matrix', () => {
 
     expect(code).toBe(1);
     expect(out).toMatch(/^R27 +ALIVE/m);
-    expect(out).toMatch(/^0 of 1 specimens killed; alive: R27/m);
+    expect(out).toMatch(/^0 of 1 bugs caught; missed: R27/m);
   });
 });

@@ -81,7 +81,7 @@ test.each([
   ['view own/quiet --no-open', 0, /page\.html/],
   ['specimens list', 0, /^ +OWN1 +It is wrong/m],
   ['specimens show OWN1', 0, /guarantee: it is right[^]* --bug OWN1 --pack own\.ts\n/],
-  ['specimens matrix --most 2 --ranges 1', 0, /1 of 1 specimens killed/],
+  ['specimens matrix --most 2 --ranges 1', 0, /1 of 1 bugs caught/],
   ['grade mine.ts --count 2', 1, /^ own\/quiet +FAIL 2\/2 seeds: 1, 2$/m],
   ['figure own/1', 0, /^all +\+0\.0 % at most, within 10\.0 %$/m],
 ])('%s', async (line, exit, text) => {
@@ -108,7 +108,7 @@ test('a known mistake of a pack is shrunk from a kept run', async () => {
 });
 
 test.each([
-  ['throws.ts', /^faultlab: cannot load throws\.ts: it throws\nError: not yet\n.*throws\.ts:2:7/],
+  ['throws.ts', /^faultlab: cannot load throws\.ts: it threw an error\nError: not yet\n.*throws\.ts:2:7/],
   ['hangs.ts', /^faultlab: hangs\.ts: .*did not come back.*\n +at .*hangs\.ts:2/],
   ['other.ts', /^faultlab: other\.ts: expected a default export made by definePack/],
   ['empty.ts', /^faultlab: empty\.ts: the pack: "scenarios" is empty\n$/],

@@ -199,7 +199,7 @@ describe('what cannot be shrunk is refused', () => {
     ['shrink ./nothing', /no such file or folder/],
     ['shrink kv/chaos --max-runs many', /--max-runs: expected .*, not "many"/],
     [`${SHRINK} --save ../mine`, /--save: expected a name of letters/],
-    ['shrink kv/memory-many-clerks', /measures the heap/],
+    ['shrink kv/memory-many-clerks', /measures heap usage/],
   ])('%s', async (line, message) => {
     const { code, out, err } = await faultlab(line, home());
 
@@ -241,7 +241,7 @@ describe('what cannot be shrunk is refused', () => {
     writeFileSync(join(cwd, 'exits.ts'), text);
     const { code, err } = await faultlab('shrink kv/reliable-put --impl exits.ts', cwd);
 
-    expect(err).toMatch(/server#1 .*ended its worker.*shrink does not help here/);
+    expect(err).toMatch(/server#1 .*ended its worker.*cannot be shrunk/);
     expect(code).toBe(64);
   });
 });

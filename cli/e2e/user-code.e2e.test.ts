@@ -36,7 +36,7 @@ describe('code of one’s own', () => {
     const { code, out } = await faultlab(`sweep examples/counter.scenario.ts --count 10`);
 
     expect(out).toMatch(/^pass {2}counter\/exactly-once {2}10 seeds/);
-    expect(out).toMatch(/probes: 1 of 1 hit/);
+    expect(out).toMatch(/probes: 1 of 1 reached/);
     expect(code).toBe(0);
   });
 

@@ -57,8 +57,8 @@ describe('the files that a pattern means', () => {
     ['none.md', /none\.md: cannot be read: no such file/],
     ['z/**/*.md', /--input: no file matches ".*z\/\*\*\/\*\.md"/],
     ['x', /x: is no file/],
-    ['binary', /binary: is no text: there is a zero byte at 4/],
-    ['notepad', /notepad: is text in UTF-16: save it as UTF-8/],
+    ['binary', /binary: is not a text file: it has a zero byte at offset 4/],
+    ['notepad', /notepad: is encoded as UTF-16; save it as UTF-8/],
   ])('%s is refused', (pattern, message) => {
     expect(() => found(pattern)).toThrow(message);
   });

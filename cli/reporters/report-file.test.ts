@@ -14,7 +14,7 @@ test.each(['junit', 'html'])('where %s cannot be written is said before the swee
   writeFileSync(file, '');
   const to = (where: string) => (): unknown => reporterOf({ reporter: [`${name}=${where}`] });
 
-  expect(to(root)).toThrow('is a folder: name a file in it');
+  expect(to(root)).toThrow('is a folder; give a file name');
   expect(to(path.join(file, 'x'))).toThrow('cannot be written');
   expect(to(path.join(root, 'new/x'))).not.toThrow();
 });

@@ -56,29 +56,29 @@ test.each([
   [{ scenarios: [{ ...scenario, params: {} }] }, 'scenario own/one: "params" must be z.object('],
   [
     { scenarios: [{ ...scenario, invariants: 5 }] },
-    'scenario own/one: "invariants" must be a list',
+    'scenario own/one: "invariants" must be an array',
   ],
   [
     { scenarios: [{ ...scenario, invariants: [{ name: 'a', check() {} }, () => {}] }] },
     'scenario own/one: invariants[1] must be an object with name and check',
   ],
-  [{ specimens: [without(specimen, 'lesson')] }, 'specimen OWN1: "lesson" is missing'],
+  [{ specimens: [without(specimen, 'lesson')] }, 'bug OWN1: "lesson" is missing'],
   [
     { specimens: [{ ...specimen, scenarios: ['own/two'] }] },
-    'specimen OWN1: "scenarios": no "own/two"; there are own/one',
+    'bug OWN1: "scenarios": unknown scenario "own/two"; choose one of own/one',
   ],
   [
     { specimens: [{ ...specimen, layers: { makeServer: 1 } }] },
-    'specimen OWN1: "layers": own/one has no "makeServer"; it has none',
+    'bug OWN1: "layers": own/one has no "makeServer"; it has none',
   ],
   [{ figures: [without(figure, 'source')] }, 'figure 1: "source" is missing'],
   [
     { figures: [{ ...figure, scenario: 'own/two' }] },
-    'figure 1: "scenario": no "own/two"; there are own/one',
+    'figure 1: "scenario": unknown scenario "own/two"; choose one of own/one',
   ],
   [
     { figures: [{ ...figure, curves: [{ name: 'a', set: {}, tolerance: 1, points: [] }] }] },
-    'figure 1: curve a: "points" is empty: give the values of the paper',
+    'figure 1: curve a: "points" is empty: add the values from the paper',
   ],
   [
     { figures: [{ ...figure, vary: 'clients' }] },
@@ -93,7 +93,7 @@ test.each([
     'figure 1: curve a: "judged": "points" has no "7"; it has 1',
   ],
   [{ views: [without(view, 'columns')] }, 'view Keys: "columns" is missing'],
-  [{ views: [{ kind: 'pie', title: 'Pie' }] }, 'view Pie: no kind "pie"'],
+  [{ views: [{ kind: 'pie', title: 'Pie' }] }, 'view Pie: unknown kind "pie"'],
   [{ scenarios: [scenario, scenario] }, 'two scenarios are called "own/one"'],
   [{ specimens: [specimen, specimen] }, 'two specimens are called "OWN1"'],
   [{ views: [view, view] }, 'two views of own are called "keys"'],

@@ -28,9 +28,9 @@ test('a mistake names only the rules that it replaces', () => {
 test.each([
   [
     { bugs: [{ ...bug, layers: { rules: { aks: rules.asks } } }] },
-    'specimen OWN1: "layers": rules has no "aks"; it has answers, asks',
+    'bug OWN1: "layers": rules has no "aks"; it has answers, asks',
   ],
-  [{ bugs: [{ ...bug, layers: {} }] }, 'specimen OWN1: "layers": it replaces nothing'],
+  [{ bugs: [{ ...bug, layers: {} }] }, 'bug OWN1: "layers": is empty; name at least one layer'],
   [{ bug: [] }, 'a pack has no "bug"; it has name, title, file, scenarios, bugs, '],
 ])('what would have no effect is refused: %j', (change, message) => {
   expect(() => definePack({ ...own, ...change })).toThrow(`pack own: ${message}`);

@@ -30,12 +30,12 @@ describe('the registry', () => {
     const look = (): unknown => registry.scenario(name);
 
     expect(look).toThrow(UnknownNameError);
-    expect(look).toThrow(`unknown scenario "${name}"; the nearest: `);
+    expect(look).toThrow(`unknown scenario "${name}". Similar names: `);
     expect(look).toThrow(nearest);
   });
 
   test('offers the nearest specimens', () => {
-    expect(() => registry.specimen('KV2')).toThrow('unknown specimen "KV2"; the nearest: KV1');
+    expect(() => registry.specimen('KV2')).toThrow('unknown bug "KV2". Similar names: KV1');
   });
 
   test('every scenario describes itself, its params and its checks', () => {
@@ -66,10 +66,10 @@ describe('params', () => {
   });
 
   test.each([
-    [{ clients: 0 }, /params of adhoc: clients: .*>=1.*\(it has clients, fast\)/],
+    [{ clients: 0 }, /invalid parameters for adhoc: clients: .*>=1.*\(its parameters are clients, fast\)/],
     [{ clients: 1.5 }, /clients: .*expected int/],
     [{ clients: '5' }, /clients: .*expected number, received string/],
-    [{ clents: 5 }, /Unrecognized key: "clents".*\(it has clients, fast\)/],
+    [{ clents: 5 }, /Unrecognized key: "clents".*\(its parameters are clients, fast\)/],
     [{ clients: 0, fast: 1 }, /clients: .*; fast: .*expected boolean/],
   ])('%j are refused by name', (params, message) => {
     expect(() => parseParams(scenario, params)).toThrow(ParamsError);
@@ -80,7 +80,7 @@ describe('params', () => {
     const { params: _params, ...rest } = scenario;
     const bare = { ...rest, params: z.object({}) };
 
-    expect(() => parseParams(bare, { a: 1 })).toThrow(/\(it has none\)/);
+    expect(() => parseParams(bare, { a: 1 })).toThrow(/\(it has no parameters\)/);
   });
 });
 

@@ -67,5 +67,5 @@ test('a scenario has the set-up of its own experiments, whatever it begins with'
 test('a default for a param that is not there is refused', () => {
   const defaults: object = { client: 5 };
 
-  expect(() => store({ ...quiet, defaults })).toThrow('there is no param client, or it has none (');
+  expect(() => store({ ...quiet, defaults })).toThrow('"client" is not a parameter with a default; choose one of (');
 });

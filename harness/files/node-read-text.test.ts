@@ -52,8 +52,8 @@ describe('what is no text is refused, with the line and what to do', () => {
       Buffer.from('a\nb\nZo\xEB\n', 'latin1'),
       'line 3: not UTF-8 text; save the file as',
     ],
-    ['a zero byte', 'a\nb\0\n', 'line 2: has a zero byte; is this a binary file?'],
-    ['half a character', Buffer.from(`${MARK}ab`, 'utf16le').subarray(0, 5), 'damaged UTF-16 text'],
+    ['a zero byte', 'a\nb\0\n', 'line 2: contains a zero byte; is this a binary file?'],
+    ['half a character', Buffer.from(`${MARK}ab`, 'utf16le').subarray(0, 5), 'invalid UTF-16 text'],
     ['damaged gzip', gzipSync(TEXT).subarray(0, 20), 'damaged gzip: '],
   ])('%s', (_what, bytes, message) => {
     const file = fileOf(bytes);
@@ -74,7 +74,7 @@ describe('what is no text is refused, with the line and what to do', () => {
 
   test('a line that does not end, packed or not', () => {
     const long = Buffer.concat([Buffer.from('a\nb\n'), Buffer.alloc(34 << 20, 'x')]);
-    const message = 'file: line 3 has more than 32 MB';
+    const message = 'file: line 3 is longer than the limit of 32 MB';
     expect(() => readText(fileOf(long))).toThrow(message);
     expect(() => readText(fileOf(gzipSync(long, { level: 1 })))).toThrow(message);
   });
@@ -85,7 +85,7 @@ describe('what is no text is refused, with the line and what to do', () => {
     const addAll = (): void => {
       for (const piece = Buffer.alloc(1 << 20, 'x'); added < 100; added++) pieces.add(piece);
     };
-    expect(addAll).toThrow('pipe: line 1 has more than 32 MB');
+    expect(addAll).toThrow('pipe: line 1 is longer than the limit of 32 MB');
     expect(added).toBe(32);
   });
 });

@@ -72,7 +72,7 @@ describe('a plan that cannot be read is refused with file, field and expected fo
     [
       'of a newer format',
       (plan) => (plan['format'] = 2),
-      'p.json: format 2 is newer than this Faultlab reads (1): update it',
+      'p.json: has format 2, but this Faultlab reads only up to format 1',
     ],
     ['without a format', (plan) => delete plan['format'], 'p.json: format: '],
     ['of another kind', (plan) => (plan['kind'] = 'history'), 'p.json: not a plan: expected {'],

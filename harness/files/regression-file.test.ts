@@ -28,7 +28,7 @@ describe('a regression file', () => {
   });
 
   test.each([
-    [{ format: 2 }, 'old.json: format 2 is newer than this Faultlab reads (1): update it'],
+    [{ format: 2 }, 'old.json: has format 2, but this Faultlab reads only up to format 1'],
     [{ kind: 'plan' }, /^old.json: not a regression: expected \{"format": 1, "kind": "regression"/],
     [{ expected: { verdict: 'violation' } }, /^old.json: expected.signature: /],
     [{ expected: { verdict: 'bad', signature: '' } }, /^old.json: expected.verdict: /],

@@ -19,7 +19,7 @@ describe('a trace file', () => {
   });
 
   test.each<[string, object[], RegExp]>([
-    ['of a newer version', [{ ...HEADER, format: 2 }], /format: 2 is newer.*update it/],
+    ['of a newer version', [{ ...HEADER, format: 2 }], /has format 2, but .*Update Faultlab/],
     ['that is something else', [{ format: 1, kind: 'history' }], /not a trace/],
     ['without a level', [{ ...HEADER, level: undefined }], /line 1: level: /],
     ['with an odd kind', [HEADER, RECORD, { ...RECORD, kind: 'x' }], /line 3: kind: /],

@@ -47,9 +47,9 @@ test('a piece of an endless line ends where it should', () => {
 });
 
 test.each([
-  ['zero', Buffer.from('ab\ncd\0\n'), 'there is a zero byte at 5'],
-  ['latin', Buffer.from('ab\ncd\nl\u00f6we\n', 'latin1'), 'the line at byte 6 is no UTF-8'],
-  ['cut', Buffer.from('ab\ncd\nl\u00f6').subarray(0, 8), 'the line at byte 6 is no UTF-8'],
+  ['zero', Buffer.from('ab\ncd\0\n'), 'it has a zero byte at offset 5'],
+  ['latin', Buffer.from('ab\ncd\nl\u00f6we\n', 'latin1'), 'the line at byte 6 is not valid UTF-8'],
+  ['cut', Buffer.from('ab\ncd\nl\u00f6').subarray(0, 8), 'the line at byte 6 is not valid UTF-8'],
 ])('%s: what is no text is refused, with its place in the file', (name, bytes, why) => {
   const file = join(folder, name);
   writeFileSync(file, bytes);

@@ -28,7 +28,7 @@ test('code that an editor has saved as UTF-16 is refused by that', async () => {
   const file = join(folder, 'notepad.ts');
   writeFileSync(file, '\uFEFFexport const makeKvServer = 1;', 'utf16le');
 
-  await expect(loadUserCode(file, userModules)).rejects.toThrow('it is text in UTF-16');
+  await expect(loadUserCode(file, userModules)).rejects.toThrow('it is encoded as UTF-16');
 });
 
 describe('code that is refused before the first run', () => {
@@ -36,22 +36,22 @@ describe('code that is refused before the first run', () => {
     [
       'imports a module of Node',
       `import fs from 'node:fs';\nexport const makeKvServer = () => fs;`,
-      /"node:fs" is refused: a node reaches the world through its env[^]*user\.ts:1:15/,
+      /cannot import "node:fs": simulated nodes must use their env[^]*user\.ts:1:15/,
     ],
     [
       'imports it without the prefix',
       `import fs from 'fs/promises';\nexport const makeKvServer = () => fs;`,
-      /"fs\/promises" is refused/,
+      /cannot import "fs\/promises"/,
     ],
     [
       'requires it',
       `export const makeKvServer = () => require('child_process');`,
-      /"child_process" is refused/,
+      /cannot import "child_process"/,
     ],
     [
       'imports a part of faultlab that is not there',
       `import x from 'faultlab/paxos';\nexport const makeKvServer = x;`,
-      /there is no "faultlab\/paxos"; there are faultlab\/sim, [^]*user\.ts:1:14/,
+      /unknown module "faultlab\/paxos"; choose one of faultlab\/sim, [^]*user\.ts:1:14/,
     ],
     [
       'imports a package that is not there',
@@ -77,7 +77,7 @@ describe('code that is refused before the first run', () => {
     [
       'throws while it is loaded',
       `const no: string | undefined = undefined;\nthrow new Error('at load: ' + no);\n`,
-      /it throws\nError: at load: undefined\n.*user\.ts:2:7/,
+      /it threw an error\nError: at load: undefined\n.*user\.ts:2:7/,
     ],
   ];
 
@@ -101,7 +101,7 @@ describe('code that is refused before the first run', () => {
       userModules,
     );
 
-    await expect(opening).rejects.toThrow(/cluster-sort takes no such file: its racks answer for/);
+    await expect(opening).rejects.toThrow(/cluster-sort does not support --impl: its racks answer for/);
   });
 
   test('a module that is no scenario', async () => {
@@ -245,7 +245,7 @@ describe('an edit of somebody else’s code', () => {
   });
 
   test.each([
-    ['is not there', `export const f = () => 0;`, /occurs 0 times, not once/],
+    ['is not there', `export const f = () => 0;`, /occurs 0 times instead of once/],
     [
       'is there twice',
       `const g = () => { return 1; };\nexport const f = () => { return 1; };`,

@@ -92,8 +92,8 @@ describe('two runs aligned by cause', () => {
     const log: Draft = { kind: 'log', text: 'done' };
     const a = traceOf([1, 0, 0, start], log);
     const b = traceOf([1, 0, 0, start], lost, log);
-    expect(words(a, b)[0]).toBe('n start, at 0.000 ms: B also: -x x get #2 LOST');
-    expect(words(b, a)[0]).toBe('n start, at 0.000 ms: A also: -x x get #2 LOST');
+    expect(words(a, b)[0]).toBe('n start, at 0.000 ms: only in B: -x x get #2 LOST');
+    expect(words(b, a)[0]).toBe('n start, at 0.000 ms: only in A: -x x get #2 LOST');
   });
 
   test('part where one instant goes on in another order', () => {
@@ -101,7 +101,7 @@ describe('two runs aligned by cause', () => {
     const a = traceOf([1, 0, 0, start], [2, 1, 5, one], [3, 1, 5, other]);
     const b = traceOf([1, 0, 0, start], [2, 1, 5, other], [3, 1, 5, one]);
     expect(words(a, b)).toEqual([
-      'another order at 5.000 ms: A goes on with n <- m put #0; B with n <- l put #0',
+      'different order at 5.000 ms: A continues with n <- m put #0; B with n <- l put #0',
       undefined,
     ]);
   });
@@ -119,7 +119,7 @@ describe('two runs aligned by cause', () => {
     const b = traceOf([1, 0, 0, message(0)], [2, 1, 0, { kind: 'wake' }], reply);
     expect(words(a, b)[0]).toBeUndefined();
     const later = traceOf([1, 0, 0, message(0)], [2, 1, 1, { kind: 'wake' }], reply);
-    expect(words(a, later)[0]).toContain('A also: -> m put.reply');
+    expect(words(a, later)[0]).toContain('only in A: -> m put.reply');
   });
 
   test('of several like messages of one cause, each is matched with the one in its place', () => {

@@ -26,7 +26,7 @@ describe('two runs', () => {
     expect(comparison.isSame).toBe(true);
     expect(comparison.first).toBeUndefined();
     expect(textOf(comparison)).toContain('The plans are the same.');
-    expect(textOf(comparison)).toMatch(/The runs are the same: \d+ events\.$/);
+    expect(textOf(comparison)).toMatch(/The runs are identical: \d+ events\.$/);
   });
 
   test('in which one message is lost part at its sending', async () => {
@@ -38,7 +38,7 @@ describe('two runs', () => {
     expect(comparison.isSame).toBe(false);
     expect(comparison.plans).toMatchObject([{ sort: 'override', a: undefined, b: 'drop' }]);
     const text = textOf(comparison);
-    expect(text).toMatch(/B also: -x c2\s+put\.reply\s+#1\s+LOST/);
+    expect(text).toMatch(/only in B: -x c2\s+put\.reply\s+#1\s+LOST/);
     expect(text).toMatch(/^\+ .* server +-x c2 put\.reply #1 LOST$/m);
   });
 

@@ -46,7 +46,7 @@ export class ShownAnnotations {
     return [...this.levels].flatMap(([level, { held }]) =>
       held.length <= 1
         ? held
-        : [command(level, `${held.length} more`, "See this job's summary or log for the rest.")],
+        : [command(level, `${held.length} more`, 'See the job summary or the log for the rest.')],
     );
   }
 }

@@ -70,8 +70,8 @@ test('words that do not fit are not said, and the reader is told', () => {
   const { said, remarks } = saidIn(asked({ t: 1 }, {}).toColumns(), [], views(words));
   expect(said.size).toBe(0);
   expect(remarks).toEqual([
-    'The words for ask do not fit: "term undefined".',
-    expect.stringMatching(/^The words for ask.reply do not fit: TypeError: .*length/),
+    'Cannot label ask messages: "term undefined".',
+    expect.stringMatching(/^Cannot label ask.reply messages: TypeError: .*length/),
   ]);
 });
 

@@ -38,7 +38,7 @@ const tellFlat = async (...lines: readonly string[]): Promise<string> =>
 
 describe('stepping', () => {
   test('goes on, back and to places; an empty line goes on', async () => {
-    expect(await tell('')).toContain('begins get key=k1');
+    expect(await tell('')).toContain('calls get key=k1');
     expect(stepper.prompt).toBe(`1/${run.result.events}> `);
     const there = await tell('next 7', 'list');
     expect(await tell('next', 'back', 'list')).toBe(there);
@@ -98,24 +98,24 @@ describe('breakpoints', () => {
 
   test.each([
     ['continue', 'no breakpoints'],
-    ['break node nobody', 'no node "nobody"; there are c0, c1'],
-    ['break message nothing', 'no message type "nothing"; there are get, get.reply'],
-    ['break topic love', 'no topic "love"'],
+    ['break node nobody', 'unknown node "nobody"; choose one of c0, c1'],
+    ['break message nothing', 'unknown message type "nothing"; choose one of get, get.reply'],
+    ['break topic love', 'unknown topic "love"'],
     ['break 999999', 'no event 999999; the last one is'],
     ['break soon', 'break EVENT'],
     ['break node c1 c2', 'break EVENT'],
     ['delete 4', 'no breakpoint 4'],
-    ['delete x', 'expected a number'],
-    ['next 0', 'expected a number'],
+    ['delete x', 'expected a positive integer'],
+    ['next 0', 'expected a positive integer'],
     ['goto 999999', 'no event 999999'],
-    ['goto failure', 'nothing failed'],
+    ['goto failure', 'no failing event'],
     ['why 999999', 'no event'],
-    ['state nobody', 'no node "nobody"'],
+    ['state nobody', 'unknown node "nobody"'],
     ['take', 'there is no fork'],
-    ['save', 'expected the name of a file'],
-    ['s7', 'no command "s7"; there are next'],
-    ['de', 'several commands begin with "de"'],
-    ['fork', 'expected fork drop'],
+    ['save', 'expected a file name'],
+    ['s7', 'unknown command "s7"; choose one of next'],
+    ['de', 'ambiguous command "de"'],
+    ['fork', 'expected "fork drop"'],
     ['fork delay', 'expected a time'],
     ['fork delay 0ms', 'expected a time'],
   ])('%s is told to be wrong', async (line, why) => {
@@ -126,27 +126,27 @@ describe('breakpoints', () => {
 describe('the state of the nodes', () => {
   test('marks what the last step changed, and what is no more', async () => {
     const told = await tell('goto 12', 'back', 'next', 'state c0');
-    expect(told).toMatch(/^-   in get key=k2/m);
-    expect(told).toMatch(/^ {4}up, life 1$/m);
+    expect(told).toMatch(/^-   running get key=k2/m);
+    expect(told).toMatch(/^ {4}up, incarnation 1$/m);
     expect(await tell('goto 9', 'n', 's')).toMatch(/^\* {3}files kv\/k0$/m);
   });
 
   test('a step back marks the same things', async () => {
-    expect(await tell('goto 12', 'back', 'state c0')).toMatch(/^\* {3}in get key=k2/m);
+    expect(await tell('goto 12', 'back', 'state c0')).toMatch(/^\* {3}running get key=k2/m);
   });
 });
 
 describe('a fork', () => {
   test('drops a message, compares, and can be gone on with and kept', async () => {
     const told = await tellFlat('goto 10', 'fork drop 2');
-    expect(told).toContain('with put.reply #0 of server to c2 dropped');
-    expect(told).toContain('B also: -x c2 put.reply #0 LOST');
+    expect(told).toContain('with put.reply #0 from server to c2 dropped');
+    expect(told).toContain('only in B: -x c2 put.reply #0 LOST');
     await tell('save a.json');
     expect(saved.get('a.json')?.overrides).toEqual([
       { link: 'server>c2', type: 'put.reply', n: 0, fate: 'drop' },
     ]);
     expect(await tell('take')).toContain('-x c2 put.reply #0 LOST');
-    expect(await tellFlat('fork deliver 2')).toContain('A also: -x c2 put.reply #0 LOST');
+    expect(await tellFlat('fork deliver 2')).toContain('only in A: -x c2 put.reply #0 LOST');
   });
 
   test('delays a message by as much as is said', async () => {
@@ -155,12 +155,12 @@ describe('a fork', () => {
   });
 
   test('asks which message where there are several', async () => {
-    await expect(tell('goto 10', 'fork drop')).rejects.toThrow(/which one\?.*\n +1: server <- c2/);
+    await expect(tell('goto 10', 'fork drop')).rejects.toThrow(/add the number of one.*\n +1: server <- c2/);
     await expect(tell('goto end', 'fork drop 1')).rejects.toThrow('no message from here on');
   });
 
   test('without a message in the event takes the next one', async () => {
-    expect(await tell('goto 2', 'fork drop')).toContain('Event 3, with put #0 of c2 to server');
+    expect(await tell('goto 2', 'fork drop')).toContain('Event 3, with put #0 from c2 to server');
   });
 });
 

@@ -41,8 +41,8 @@ describe('an export', () => {
     symlinkSync('elsewhere', link);
     for (const [file, why] of [
       [folder, 'is a folder'],
-      ['/dev/null', 'is no ordinary file'],
-      [link, 'is no ordinary file'],
+      ['/dev/null', 'is not a regular file'],
+      [link, 'is not a regular file'],
       [join(folder, 'nowhere', 'x'), 'cannot be written'],
     ] as const) {
       expect(() => prepareExport(file)).toThrow(`${file}: ${why}`);

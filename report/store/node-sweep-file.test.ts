@@ -81,8 +81,8 @@ test.each<[string, (text: string) => string]>([
 });
 
 test.each<[string, Buffer, string]>([
-  ['in UTF-16', Buffer.from(`\uFEFF${JSON.stringify(HEADER)}\n`, 'utf16le'), 'is no UTF-8 text'],
-  ['with a line without end', Buffer.alloc(34 << 20, 'x'), 'line 1 has more than 32 MB'],
+  ['in UTF-16', Buffer.from(`\uFEFF${JSON.stringify(HEADER)}\n`, 'utf16le'), 'is not UTF-8 text'],
+  ['with a line without end', Buffer.alloc(34 << 20, 'x'), 'line 1 is longer than the limit of 32 MB'],
   ['with a title', Buffer.from(`Results\n${JSON.stringify(HEADER)}\n`), 'expected'],
 ])('a file %s is refused at once', (_what, bytes, why) => {
   const file = path.join(root, 'sweep.jsonl');
@@ -101,9 +101,9 @@ test('a file that was cut off in its first line is none that was begun', () => {
 });
 
 test.each([
-  [[2], 'seed 2 stands where 1 should'],
-  [[1, 3], 'seed 3 stands where 2 should'],
-  [[1, 2, 3], 'seed 3 stands where the end should'],
+  [[2], 'line 2: expected seed 1, but found seed 2'],
+  [[1, 3], 'line 3: expected seed 2, but found seed 3'],
+  [[1, 2, 3], 'line 4: expected no more seeds, but found seed 3'],
 ])('the results of seeds %j are refused of a sweep of 1 and 2', (seeds, message) => {
   const file = path.join(root, 'sweep.jsonl');
   const writer = SweepWriter.create(file, { ...HEADER, seeds: '1..2' });

@@ -82,9 +82,9 @@ describe('the summary of a sweep', () => {
     const { activity } = summarise('adhoc', results, [], false);
     const of = (name: string): unknown => activity.find((row) => row.name === name);
 
-    expect(of('operations')).toEqual({ name: 'operations', median: 2, total: 12 });
-    expect(of('crashes')).toEqual({ name: 'crashes', median: 2, total: 6 });
-    expect(of('late')).toEqual({ name: 'late', median: 0, total: 6 });
+    expect(of('operations')).toEqual({ name: 'operations', median per run: 2, total: 12 });
+    expect(of('crashes')).toEqual({ name: 'crashes', median per run: 2, total: 6 });
+    expect(of('late')).toEqual({ name: 'late', median per run: 0, total: 6 });
   });
 
   test('medians of latencies leave out runs without the operation', () => {

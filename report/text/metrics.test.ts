@@ -77,7 +77,7 @@ describe.each(['kv/chaos', 'raft/chaos-3', 'kvraft/chaos-3'])('the metrics of %s
     for (const heading of ['operation, ms', 'under faults, ms', 'message, one way', 'node ']) {
       expect(lines.some((line) => line.startsWith(heading))).toBe(true);
     }
-    expect(lines.at(-1)).toMatch(/ at most \d+ in [\d.]+ s$/);
+    expect(lines.at(-1)).toMatch(/ peak: \d+ per [\d.]+ s$/);
   });
 
   test('are JSON with a version and percentiles', () => {

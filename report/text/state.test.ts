@@ -117,9 +117,9 @@ test('a page tells of every node by name, and of the faults in force', () => {
     { kind: 'heal', node: undefined, label: 'f' },
   );
   expect(stateLines(trace, 3000, 80).map(stripVTControlCharacters)).toEqual([
-    'The nodes at 3.000 ms',
-    '  fault in force: f: crash n2',
-    '  n2   down, life 4',
+    'Node state at 3.000 ms',
+    '  active fault: f: crash n2',
+    '  n2   down, incarnation 4',
     '  n10  up',
     '       shows role=leader',
   ]);

@@ -131,7 +131,7 @@ describe('what is printed of a run', () => {
     const sweep = summarise('kv/chaos', [late, late], [], false);
 
     for (const text of [runLine(late), failureBlock(late, undefined), sweepBlock(sweep)]) {
-      expect(text).toContain('warning: 40 calls were answered after their callers had given up');
+      expect(text).toContain('warning: 40 replies arrived after their RPC had timed out');
     }
     expect(runLine(RESULT)).not.toContain('warning');
   });
@@ -150,11 +150,11 @@ describe('what is printed of a run', () => {
     const summary = summarise('kv/chaos', [RESULT, bad, bad], probes, true);
     const text = stripVTControlCharacters(sweepBlock(summary, new Map()));
 
-    expect(text).toContain('CRASH  kv/chaos  3 seeds, 2 not as expected');
-    expect(text).toContain('median: 200 operations');
+    expect(text).toContain('CRASH  kv/chaos  2 of 3 seeds failed');
+    expect(text).toContain('median per run: 200 operations');
     expect(text).toContain('"a crash" never, expected within 2 seeds');
     expect(text).toContain('interrupted: this is what was done');
-    expect(text).toContain('2 of 3 seeds fail like this; this is the smallest');
+    expect(text).toContain('2 of 3 seeds failed in this way; this one has the shortest run');
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });
 

@@ -50,7 +50,7 @@ describe('a timeline', () => {
     expect(rows.filter((line) => line.includes('b')).length).toBeGreaterThan(5);
     expect(rows.filter((line) => !/[xb]/.test(line)).length).toBeGreaterThan(5);
     expect(lines.slice(40)).toEqual([
-      '  and 1,660 more, with no other marks',
+      '  and 1,660 more rows with the same kinds of marks',
       '  b task b   m task m   x task x   . idle',
       '  (1.709 s in 51 columns)',
     ]);

@@ -12,8 +12,8 @@ test('a plan that found all it names is not mentioned', () => {
 
 test('overrides and fault actions that found nothing are counted', () => {
   expect(unmatchedTexts({ plan, result, unmatchedOverrides: 3, idleFaults: ['f2'] })).toEqual([
-    '3 of 5 overrides met no message',
-    '1 of 3 fault actions found nothing to hit: f2',
+    '3 of 5 message faults matched no message',
+    '1 of 3 faults had no effect: f2',
   ]);
 });
 
@@ -21,7 +21,7 @@ test('of very many fault actions the first are named', () => {
   const idleFaults = Array.from({ length: 200 }, (_, i) => `f${i}`);
   const many = { ...plan, faults: idleFaults } as unknown as Plan;
   expect(unmatchedTexts({ plan: many, result, unmatchedOverrides: 0, idleFaults })).toEqual([
-    '200 of 200 fault actions found nothing to hit: f0, f1, f2, f3, f4, f5, f6, f7 and 192 more',
+    '200 of 200 faults had no effect: f0, f1, f2, f3, f4, f5, f6, f7 and 192 more',
   ]);
 });
 
@@ -33,7 +33,7 @@ test('an action says why it hit nothing: its time, or the type of the messages',
   const idleFaults = ['late', 'typo'];
   const written = { ...plan, faults } as unknown as Plan;
   expect(unmatchedTexts({ plan: written, result, unmatchedOverrides: 0, idleFaults })).toEqual([
-    '2 of 2 fault actions found nothing to hit: late (at 2000 ms; the run ended at 1000 ms), ' +
+    '2 of 2 faults had no effect: late (at 2000 ms; the run ended at 1000 ms), ' +
       'typo (no message of type Put or Get)',
   ]);
 });

@@ -147,7 +147,8 @@ export class Guard {
   }
 
   leave(): void {
-    if (entered.at(-1) !== this) return;
+    // Avoid `at`: code under test may have replaced it, which would leave the guard on.
+    if (entered[entered.length - 1] !== this) return;
     entered.pop();
     for (const undo of this.undo.reverse()) undo?.();
   }

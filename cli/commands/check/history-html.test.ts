@@ -12,10 +12,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 describe('a page goes to a file of its own', () => {
   test.each([
-    ['a folder', '.', /is a folder: name a file/],
+    ['a folder', '.', /is a folder; give a file name/],
     ['in a folder that is not there', 'none/page.html', /cannot be written/],
     ['the history itself', 'h.jsonl', /is the history itself/],
-    ['another name of it', 'link.jsonl', /is no ordinary file/],
+    ['another name of it', 'link.jsonl', /is not a regular file/],
   ])('%s is refused', (_what, name, message) => {
     expect(() => prepareHistoryHtml(join(folder, name), history)).toThrow(message);
   });

@@ -64,7 +64,7 @@ describe('the cells of a matrix', () => {
   });
 
   test('an unknown id or scenario is refused', () => {
-    expect(() => cells({ ids: ['R99'] })).toThrow(/unknown specimen "R99"/);
+    expect(() => cells({ ids: ['R99'] })).toThrow(/unknown bug "R99"/);
     expect(() => cells({ scenarios: ['raft/chaos-4'] })).toThrow(/unknown scenario/);
   });
 });

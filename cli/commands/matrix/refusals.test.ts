@@ -4,7 +4,7 @@ import { matrixCommand, type MatrixCommandOptions } from './matrix.ts';
 const usual: MatrixCommandOptions = { most: '1', ranges: '1', passes: '1' };
 
 test.each<[string, Partial<MatrixCommandOptions>, RegExp]>([
-  ['R99', {}, /^unknown specimen "R99"/],
+  ['R99', {}, /^unknown bug "R99"/],
   ['R13', { most: '0' }, /^--most: expected a whole number from 1/],
   ['R13', { most: '100001' }, /^--most: 100001 is more than 100000/],
   ['R13', { ranges: 'x' }, /^--ranges: expected a whole number/],

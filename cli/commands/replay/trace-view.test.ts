@@ -45,7 +45,7 @@ describe('what of a trace is asked for', () => {
       nodes: [{ node: 'a', status: 'up' }],
     });
     const text = [...viewLines(trace, viewOf({ until: '1.5' }), 80)].join('\n');
-    expect(text).toContain('The nodes at 1.500 ms');
+    expect(text).toContain('Node state at 1.500 ms');
   });
 
   test('the state is that of the event asked for', () => {
@@ -56,7 +56,7 @@ describe('what of a trace is asked for', () => {
 
   test('no state where nobody asks', () => {
     for (const options of [{}, { from: '1' }, { why: '2', until: '3' }]) {
-      expect([...viewLines(trace, viewOf(options), 80)].join('\n')).not.toContain('The nodes at');
+      expect([...viewLines(trace, viewOf(options), 80)].join('\n')).not.toContain('Node state at');
     }
   });
 });
@@ -67,18 +67,18 @@ describe('what cannot be', () => {
     [{ from: '-1' }, '--from: expected milliseconds'],
     [{ until: 'x' }, '--until: expected milliseconds'],
     [{ until: '' }, '--until: expected milliseconds'],
-    [{ topic: ['network,nose'] }, '--topic: no topic "nose"; there are network, node, timer'],
+    [{ topic: ['network,nose'] }, '--topic: unknown topic "nose"; there are network, node, timer'],
     [{ event: '0' }, '--event: expected the number of an event'],
     [{ event: '3..2' }, '--event: expected N or N..M'],
     [{ event: '1..2..3' }, '--event: expected N or N..M'],
     [{ why: '1.5' }, '--why: expected the number of an event'],
-    [{ why: '1', event: '1' }, '--why and --event exclude each other'],
+    [{ why: '1', event: '1' }, '--why cannot be combined with --event'],
   ])('%j is refused', (options, message) => {
     expect(() => viewOf(options)).toThrow(message);
   });
 
   test.each<[ViewOptions, string]>([
-    [{ node: ['a', 'z'] }, '--node: no node "z"; there are a, b'],
+    [{ node: ['a', 'z'] }, '--node: unknown node "z"; there are a, b'],
     [{ why: '4' }, '--why: expected the number of an event from 1 to 3, not 4'],
     [{ event: '4..9' }, '--event: expected the number of an event from 1 to 3, not 4'],
   ])('%j is refused once the run is known', (options, message) => {

@@ -75,13 +75,13 @@ describe('is refused', () => {
       (field): [string, () => unknown, RegExp] => [
         `another ${field}`,
         () => merge(part('a', [1, 2]), part('b', [3, 4], { ...SECOND, [field]: 'x' })),
-        /b: not of the same sweep: its .*, but in .*a/,
+        /b: belongs to a different sweep: .*, but in .*a/,
       ],
     ),
     [
       'another whole',
       () => merge(part('a', [1, 2]), part('b', [3, 4], { ...SECOND, whole: '1..9' })),
-      /b: not of the same sweep: its range of seeds: 1\.\.9, but in .*a 1\.\.4/,
+      /b: belongs to a different sweep: seed range: 1\.\.9, but in .*a 1\.\.4/,
     ],
     [
       'a seed twice',
@@ -91,17 +91,17 @@ describe('is refused', () => {
     [
       'a part that was cut off',
       () => merge(part('a', [1, 2]), part('b', [3], SECOND)),
-      /b: has 1 of its 2 seeds: let it go on with --resume/,
+      /b: has only 1 of its 2 seeds; finish that sweep with --resume/,
     ],
     [
       'a seed that stands elsewhere',
       () => merge(part('a', [2, 1]), part('b', [3, 4], SECOND)),
-      /a: seed 2 stands where 1 should/,
+      /a: line 2: expected seed 1, but found seed 2/,
     ],
     [
       'a missing end',
       () => merge(part('a', [1, 2])),
-      /a\/b: seeds 3\.\.4 are missing: of the shards 2\/2/,
+      /a\/b: seeds 3\.\.4 are missing \(shards 2\/2\)/,
     ],
   ])('%s', (_what, work, message) => {
     expect(work).toThrow(message);
