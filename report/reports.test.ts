@@ -1,4 +1,4 @@
-/** What services and browsers read must be whole, whatever a run says. */
+/** Tests that JUnit, GitHub and HTML reports stay well-formed, whatever text a run contains. */
 import { describe, expect, test } from 'vitest';
 import type { RunResult } from '../harness/judge/result.ts';
 import type { SweepHeader } from '../harness/files/sweep-file.ts';
@@ -41,11 +41,13 @@ const summary = summarise('a/b', [bad, good], probes, false);
 describe('JUnit', () => {
   const file = junitFile([junitSuite(summary, [bad, good].map(junitCase))]);
 
-  test('a seed is a case, and what did not happen is one, too', () => {
+  test('each seed is a test case, and so is a missed probe', () => {
     expect(file).toContain('<testsuite name="a/b" tests="3" failures="2" errors="0" skipped="0"');
     expect(file).toContain('<testcase classname="a/b" name="seed 8" time="1.234"/>');
     expect(file).toContain('name="all seeds"');
-    expect(file).toContain('message="probe &quot;p&lt;&quot; was never reached; expected within 1 seeds"');
+    expect(file).toContain(
+      'message="probe &quot;p&lt;&quot; was never reached; expected within 1 seeds"',
+    );
   });
 
   test('a crash is an error', () => {
@@ -54,7 +56,7 @@ describe('JUnit', () => {
     expect(crash).toContain('<error message=');
   });
 
-  test('nothing that a run says is markup, or what XML forbids', () => {
+  test('markup and forbidden characters from a run are escaped', () => {
     expect(file).not.toMatch(/<script|<\/pre|<i>/);
     // oxlint-disable-next-line no-control-regex -- they are what it is about
     expect(file).not.toMatch(/[\u0000-\u0008\u000B-\u001F]|\p{Surrogate}/u);
@@ -138,13 +140,13 @@ describe('the page', () => {
       'p&lt; never 0 of 2 1',
       'crashes 3 .. 99, median 3',
       '1.234 s 100',
-      'Ended with a failure, as --bail asks.',
+      'Stopped early because of --bail.',
     ]) {
       expect(text.replaceAll('&middot;', '·').replaceAll(/ +/g, ' ')).toContain(part);
     }
   });
 
-  test('takes nothing that a run says for markup, and loads nothing', () => {
+  test('escapes all text from a run, and loads no resources', () => {
     expect(page).not.toMatch(/<script|<\/pre><|<i>|<b>(?!crashes)/);
     expect(page).not.toMatch(/(src|href)="(?!#)/);
     expect(page).toContain(`default-src &#39;none&#39;`);

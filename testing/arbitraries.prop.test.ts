@@ -23,7 +23,7 @@ const registry = new Registry(packs);
 const names = registry.scenarios.map(({ name }) => name);
 const nodes = ['server', 'c0', 'c1'];
 
-/** The values with a property that lead to the smallest one, which is the last. */
+/** Returns the failing values on the way to the smallest counterexample, which comes last. */
 function shrinkTo<T>(arbitrary: fc.Arbitrary<T>, holds: (value: T) => boolean): T[] {
   const failed: T[] = [];
   fc.check(
@@ -40,7 +40,7 @@ function shrinkTo<T>(arbitrary: fc.Arbitrary<T>, holds: (value: T) => boolean): 
 describe('fault actions', () => {
   const actions = faultActions({ nodes, untilMs: 900 });
 
-  test('end in time, have names of their own, and stand in a plan', () => {
+  test('end in time, have unique IDs, and are valid in a plan', () => {
     fc.assert(
       fc.property(actions, (list) => {
         expect(parseFaults(JSON.stringify(list), 'faults.json')).toEqual(list);
@@ -69,7 +69,7 @@ describe('fault actions', () => {
     );
   });
 
-  test('are of all bearable kinds and hit all nodes, unless some are named', () => {
+  test('cover all default kinds and all nodes, unless restricted', () => {
     const kindsOf = (all: fc.Arbitrary<FaultAction[]>): Set<string> =>
       new Set(fc.sample(all, { seed: 1, numRuns: 500 }).flatMap((list) => list.map((a) => a.kind)));
     const only = faultActions({ nodes, untilMs: 9, kinds: ['crash'], only: { crash: ['c1'] } });
@@ -126,7 +126,7 @@ describe('intents of clients', () => {
     ]);
   });
 
-  test('are as many as one says', () => {
+  test('have the requested number of clients', () => {
     const some = fc.sample(clientIntents(intent, { clients: 5, intents: 40 }), 200);
     const counts = some.flat().map(({ intents }) => intents.length);
 
@@ -139,7 +139,7 @@ describe('intents of clients', () => {
 describe('plans', () => {
   const kv = registry.scenario('kv/chaos');
 
-  test('of any scenario, with nothing said, are complete, and the scenario would draw them', () => {
+  test('with no options are complete plans that the scenario could draw', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...names).chain((name) => plans(registry.scenario(name))),
@@ -151,7 +151,7 @@ describe('plans', () => {
     );
   });
 
-  test('shrink what the scenario drew to what matters; its noise goes, its name stays', () => {
+  test('shrink drawn parts to the cause, remove network randomness and keep the seed', () => {
     const isLate = (plan: Plan): boolean =>
       plan.faults.some(({ kind }) => kind === 'delay') &&
       plan.clients.some(({ id, intents }) => id === 'c3' && intents.some(({ op }) => op === 'put'));
@@ -238,7 +238,7 @@ describe('params', () => {
     expect(smallest(({ isFast }) => isFast === false)).toEqual({ ...defaults, isFast: false });
   });
 
-  test('that are not there are refused; of those that are named only these are drawn', () => {
+  test('reject unknown names, and vary only the named ones', () => {
     expect(() => paramsOf(scenario, ['cuont'])).toThrow(/no param "cuont"; there are count, /);
     expect(Object.keys(fc.sample(paramsOf(scenario, ['mode']), 1)[0]!)).toEqual(['mode']);
   });

@@ -1,4 +1,4 @@
-/** What docs/testing.md and docs/from-go.md show is so. */
+/** Checks the code and claims in docs/testing.md and docs/from-go.md. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import * as testing from './index.ts';
@@ -7,8 +7,7 @@ const read = (path: string): string => readFileSync(new URL(`../${path}`, import
 
 test('the property of docs/testing.md is the example that runs with these tests', () => {
   const example = read('examples/property.test.ts');
-  const property = example.slice(example.indexOf('\n\n') + 2); // without its imports
-  expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${property}\`\`\``);
+  expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${example}\`\`\``);
 });
 
 test('the primary-backup register has fewer than 60 lines, as docs/testing.md says', () => {
@@ -29,7 +28,7 @@ test('docs/testing.md names everything that can be called', () => {
 describe('docs/from-go.md', () => {
   const text = read('docs/from-go.md');
 
-  test('names nothing of an env that is not there', () => {
+  test('mentions only env members that exist', () => {
     const env = read('sim/machine/env.ts');
     const named = [...new Set([...text.matchAll(/\benv\.(\w+)/g)].map((match) => match[1]!))];
 

@@ -17,14 +17,14 @@ const registry = new Registry(packs);
 const lock = registry.scenario('lock/chaos');
 const wrong = { layers: registry.specimen('LK1').layers, code: { specimen: 'LK1' } };
 
-/** The first seed for which the wrong variant fails. */
+/** The first seed for which the known bug fails. */
 let failing = 0;
 beforeAll(async () => {
   do failing++;
   while ((await runScenario(lock, failing, wrong)).result.verdict === 'pass');
 });
 
-/** The text with which an expectation fails. */
+/** Returns the message of a failing expectation. */
 async function textOf(work: () => unknown): Promise<string> {
   try {
     await work();
@@ -48,38 +48,38 @@ describe('toPass', () => {
     const text = await textOf(() => expect(runScenario(lock, failing, wrong)).toPass());
 
     expect(text).toContain(`VIOLATION  lock/chaos  seed ${failing}  mutual exclusion\n`);
-    expect(text).toMatch(/\bcannot\s+be\s+linearized;\s+the\s+longest\s+legal/);
+    expect(text).toMatch(/c\d acquired lock "l\d" while c\d still held it/);
     expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}<- here$/m);
     expect(text).toMatch(/^ {3}event \d+ of \d+ +digest [0-9a-f]{16}$/m);
     const again = `npx faultlab run lock/chaos --seed ${failing} --bug LK1  # faultlab`;
-    expect(text).toContain(`\n   again    ${again}`);
+    expect(text).toContain(`\n   rerun    ${again}`);
   });
 
   test('keeps a plan that came from no seed, and says how to replay it', async () => {
     const plan: Plan = { ...makePlan(lock, String(failing)), seed: 'made up' };
     const run = await runScenario(lock, plan, wrong);
     const text = await textOf(async () => expect(run).toPass());
-    const file = /again +npx faultlab replay (\S+plan\.json) /.exec(text)?.[1] ?? '';
+    const file = /rerun +npx faultlab replay (\S+plan\.json) /.exec(text)?.[1] ?? '';
 
     expect(readPlan(file)).toEqual({ ...run.plan, code: { specimen: 'LK1' } });
     const again = await runScenario(lock, readPlan(file), wrong);
     expect(text).toContain(again.result.digest);
-    // As the command writes it: a replay compares the two.
+    // The digest must be saved as the command saves it, because a replay compares digests.
     const result: unknown = JSON.parse(readFileSync(file.replace('plan', 'result'), 'utf8'));
     expect(result).toMatchObject({ digest: again.result.digest, verdict: 'violation' });
   });
 
-  test('says how to run it again in a test, where the command knows nothing of it', async () => {
+  test('prints code to rerun a scenario that the command does not know', async () => {
     const { layers } = wrong;
     const text = await textOf(async () =>
       expect(await runScenario(lock, failing, { layers })).toPass(),
     );
-    const file = /again +runScenario\(scenario, readPlan\('(.*)'\)\)$/m.exec(text)?.[1] ?? '';
+    const file = /rerun +runScenario\(scenario, readPlan\('(.*)'\)\)$/m.exec(text)?.[1] ?? '';
 
     expect((await runScenario(lock, readPlan(file), { layers })).result.verdict).toBe('violation');
   });
 
-  test('of a bare run of the runner fails as well', async () => {
+  test('also fails for a run from runPlan', async () => {
     const implementation = { name: 'LK1', evaluate: () => wrong.layers ?? {} };
     const run = await runPlan(lock, makePlan(lock, String(failing)), {
       host: nodeHost(),
@@ -90,7 +90,7 @@ describe('toPass', () => {
     expect(await textOf(() => expect(run.result).toPass())).toContain(`seed ${failing}`);
   });
 
-  test('means what the scenario expects; and can be denied', async () => {
+  test('follows the expected verdict of the scenario, and can be negated', async () => {
     const broken = defineScenario({
       name: 'broken',
       description: 'a positive control',
@@ -103,7 +103,7 @@ describe('toPass', () => {
     expect(run).toPass();
     expect(await runScenario(lock, failing, wrong)).not.toPass();
     const denied = await textOf(() => expect(run.result).not.toPass());
-    expect(denied).toContain('VIOLATION  broken  seed 1');
+    expect(denied).toContain('VIOLATION (expected)  broken  seed 1');
   });
 });
 
@@ -119,11 +119,11 @@ describe('in a property', () => {
     const { message = '', cause } = error ?? {};
     const text = (cause as Error).message;
     const shown = JSON.parse(/^Counterexample: \[(.*)\]$/m.exec(message)?.[1] ?? '{}') as Plan;
-    const file = /again +npx faultlab replay (\S+) /.exec(text)?.[1] ?? '';
+    const file = /rerun +npx faultlab replay (\S+) /.exec(text)?.[1] ?? '';
 
     expect(message).toMatch(/\{ seed: 5, path: "[\d:]+", endOnFailure: true \}/);
     expect(text).toMatch(/^VIOLATION {2}lock\/chaos {2}seed generated-\d+ {2}mutual exclusion/);
-    // The smallest plan, and not an earlier one, is what is left in the file.
+    // The file must hold the smallest plan, not an earlier one.
     expect(readPlan(file)).toEqual({ ...shown, code: { specimen: 'LK1' } });
     expect(shown.clients.flatMap(({ intents }) => intents).length).toBeLessThan(6);
   });
@@ -187,7 +187,7 @@ describe('toBeLinearizable', () => {
     );
   });
 
-  /** The register without quick algorithms, and with one that has found out. */
+  /** Variants of the register model: one with only the search, and one with an exact algorithm. */
   const { decide: _exact, findOrder: _quick, ...searched } = registerModel;
   const decided: typeof registerModel = {
     ...registerModel,
@@ -200,36 +200,36 @@ describe('toBeLinearizable', () => {
     }),
   };
 
-  test('fails with the operation that fits nowhere, and what comes before it', async () => {
+  test('fails with the operation that cannot be linearized, and its predecessors', async () => {
     const text = await textOf(() => expect(bad).toBeLinearizable(searched));
 
     expect(text).toMatchInlineSnapshot(`
-      "not linearizable by the model register
+      "not linearizable for the model register
          client a: read() -> 1 (called at 6, returned at 7) cannot be linearized; the longest legal
          sequence without it has 3 of 4 operations and ends in state 2
-         before it, in this order:
+         the longest valid order ends with:
            client a: write(1) (called at 0, returned at 1)
            client b: read() -> 1 (called at 2, returned at 3)
            client b: write(2) (called at 4, returned at 5)
-         it fits nowhere:
+         this operation cannot come next:
            client a: read() -> 1 (called at 6, returned at 7)"
     `);
   });
 
-  test('or with the reason that an exact algorithm knows, and what it is about', async () => {
+  test('fails with the reason and the operations from an exact algorithm', async () => {
     const text = await textOf(() => expect(bad).toBeLinearizable(decided));
 
     expect(text).toMatchInlineSnapshot(`
-      "not linearizable by the model register
+      "not linearizable for the model register
          client a read 1 after 2 had been written
            client b: write(2) (called at 4, returned at 5)
            client a: read() -> 1 (called at 6, returned at 7)"
     `);
   });
 
-  test('undecided is not linearizable', async () => {
+  test('fails if the search is inconclusive', async () => {
     const text = await textOf(() => expect(good).toBeLinearizable(searched, { maxSteps: 0 }));
 
-    expect(text).toBe('undecided after 0 steps, 2 operations');
+    expect(text).toBe('inconclusive: the search gave up after 0 steps on 2 operations; raise maxSteps');
   });
 });

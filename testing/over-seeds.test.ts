@@ -23,7 +23,7 @@ const odd: Scenario = defineScenario({
 });
 
 describe('a scenario over many seeds, as one test', () => {
-  test('passes with all of them, and says what they came to', async () => {
+  test('passes if all seeds pass, and returns their summary', async () => {
     const { seeds, verdict, activity, probes } = await overSeeds(lock, { seeds: 25 });
 
     expect({ seeds, verdict }).toEqual({ seeds: 25, verdict: 'pass' });
@@ -58,7 +58,7 @@ describe('a scenario over many seeds, as one test', () => {
     await expect(overSeeds(odd, { seeds })).rejects.toThrow(`seed ${failing} `);
   });
 
-  test('refuses what names no seeds', async () => {
+  test('rejects an invalid seed range', async () => {
     await expect(overSeeds(odd, { seeds: 'a..b' })).rejects.toThrow('expected N, FROM..TO');
     await expect(overSeeds(odd, { seeds: [] })).rejects.toThrow('vacuous');
   });
@@ -71,7 +71,7 @@ describe('a sweep in which too little happened fails', () => {
     const seeds = Array.from({ length: 15 }, (_, i) => `${i}1`);
 
     await expect(overSeeds(odd, { seeds })).rejects.toThrow(
-      /^vacuous {2}odd {2}15 seeds;[^]*probes: 0 of 1 hit; "nine" never/,
+      /^vacuous {2}odd {2}15 seeds;[^]*probes: 0 of 1 reached; "nine" never/,
     );
     await expect(overSeeds(odd, { seeds: dull })).resolves.toMatchObject({ verdict: 'pass' });
     await expect(overSeeds(odd, { seeds: [...seeds, 9] })).resolves.toBeDefined();
@@ -80,7 +80,7 @@ describe('a sweep in which too little happened fails', () => {
   test('since a median is below the bound of the test, however few the seeds', async () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
-    await expect(bounded).rejects.toThrow('too little happened: 1 done, at least 2 expected');
+    await expect(bounded).rejects.toThrow('too little happened: median of 1 done, expected at least 2');
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
 
@@ -88,7 +88,7 @@ describe('a sweep in which too little happened fails', () => {
     const demanding = { ...odd, probes: [], atLeast: { done: 2 } };
     const seeds = Array.from({ length: 20 }, (_, i) => `${i}1`);
 
-    await expect(overSeeds(demanding, { seeds })).rejects.toThrow('1 done, at least 2 expected');
+    await expect(overSeeds(demanding, { seeds })).rejects.toThrow('median of 1 done, expected at least 2');
     await expect(overSeeds(demanding, { seeds: dull })).resolves.toBeDefined();
     await expect(overSeeds(demanding, { seeds, profile: 'lan' })).resolves.toBeDefined();
   });

@@ -1,4 +1,6 @@
-/** The package as a user has it: built, imported by its name, its lines pasted into a shell. */
+/**
+ * Tests the built package as a user would: imports it by name and runs the commands that it prints.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +33,7 @@ test('faultlab/testing is there, and draws plans', () => {
     const [plan] = fc.sample(plans(scenario), 1);
     const { verdict } = await overSeeds(scenario, { seeds: 3 });
     console.log(plan.scenario, verdict);`;
-  // Inside the package, so that it can import the package by its name.
+  // Write the file inside the package, so that it can import the package by name.
   const { stdout, status } = node(root, '--input-type=module', '--eval', program);
 
   expect({ stdout, status }).toEqual({ stdout: 'kv/chaos pass\n', status: 0 });

@@ -38,7 +38,7 @@ describe('running a scenario in a test', () => {
     expect((await runScenario(kv, 1, wrong)).result.verdict).toBe('violation');
   });
 
-  test('evaluates an implementation afresh for each life of each node', async () => {
+  test('evaluates an implementation afresh for each incarnation of each node', async () => {
     let times = 0;
     const evaluate = (): object => ({ times: times++ });
     const { result } = await runScenario(kv, 1, { implementation: { name: 'counted', evaluate } });
@@ -48,7 +48,7 @@ describe('running a scenario in a test', () => {
   });
 });
 
-describe('the line that runs it again', () => {
+describe('the rerun command', () => {
   test('has every choice', async () => {
     const options = { params: { clients: 2 }, profile: 'lan', faults: [] };
     const ours = await runScenario(kv, 'a b', options);
@@ -61,7 +61,7 @@ describe('the line that runs it again', () => {
     expect(theirs.plan.code).toEqual({ specimen: 'KV5' });
   });
 
-  test('is none where the command would not know what to run', async () => {
+  test('is empty if the command line cannot find the scenario or the code', async () => {
     const own = defineScenario({ name: 'own', description: 'of a test', setup() {} });
     const { layers } = wrong;
     const file = { code: { scenarioFile: 'own.scenario.ts' } };

@@ -21,7 +21,7 @@ specimens.command('matrix').argument('[id...]').option('--scenario <name>');
 
 const after = (line: string): string[] => candidates(root, line.split(' '));
 
-describe('a line is completed', () => {
+describe('completing a command line', () => {
   test.each([
     ['ru', ['run', 'ruin']],
     ['run kv/ch', ['kv/chaos', FILES]],
@@ -31,7 +31,7 @@ describe('a line is completed', () => {
     ['run kv/chaos --disk torn-', ['torn-4096']],
     ['run kv/chaos --impl ex', [FILES]],
     ['run kv/chaos --seed ', []],
-    // It takes no value, so what follows is an argument.
+    // `--json` takes no value, so the next word is an argument.
     ['run --json lock/ch', ['lock/chaos', FILES]],
     ['run -', ['--seed', '--bug', '--disk', '--impl', '--json', '-j', '--trace', '--help']],
     ['shell z', ['zsh']],
@@ -45,7 +45,7 @@ describe('a line is completed', () => {
     expect(after(line)).toEqual(expected);
   });
 
-  test('with every command where there is nothing yet, but for hidden ones', () => {
+  test('an empty line offers every command except hidden ones', () => {
     expect(after('')).toEqual(['run', 'ruin', 'shell', 'specimens', 'help']);
   });
 });

@@ -18,14 +18,14 @@ function faultlab(args: readonly string[], input = '', cwd = folder): Promise<Ou
 }
 
 let files = 0;
-/** A file of its own, since tests run side by side: its name ends as asked. */
+/** Writes a uniquely named file with the given suffix, because tests run concurrently. */
 function fileOf(name: string, content: string | Buffer): string {
   const own = `${++files}-${name}`;
   writeFileSync(join(folder, own), content);
   return own;
 }
 
-/** Exit 64, nothing on stdout, and no stack: the mistake is the user's. */
+/** Expects a usage error: exit code 64, nothing on stdout and no stack trace. */
 async function expectRefused(args: readonly string[], message: RegExp, input = ''): Promise<void> {
   const { code, out, err } = await faultlab(args, input);
 
@@ -34,7 +34,7 @@ async function expectRefused(args: readonly string[], message: RegExp, input = '
   expect(err).not.toMatch(/^ +at |bug in Faultlab/m);
 }
 
-describe('names and options that are not there', () => {
+describe('unknown names and options', () => {
   test.each([
     ['run kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
     ['sweep kv/reliable-put kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
@@ -59,11 +59,14 @@ describe('names and options that are not there', () => {
   });
 });
 
-describe('values that do not fit', () => {
+describe('invalid values', () => {
   test.each([
     ['run kv/chaos --set clients', /--set: expected key=value, not "clients"/],
     ['run kv/chaos --set clients=0', /invalid parameters for kv\/chaos: clients: .*>=1/],
-    ['run kv/chaos --set clint=3', /Unrecognized key: "clint" \(its parameters are clients, keys, /],
+    [
+      'run kv/chaos --set clint=3',
+      /Unrecognized key: "clint" \(its parameters are clients, keys, /,
+    ],
     ['run kv/chaos --profile wlan', /unknown network profile "wlan"; use one of: .*lan/],
     ['sweep kv/chaos --seeds 1,2', /--seeds: expected .*, not "1,2"/],
     ['sweep kv/chaos --duration 5', /--duration: expected 500ms, 60s, 5m or 1h, not "5"/],
@@ -108,7 +111,7 @@ describe('files that cannot be used', () => {
     return JSON.stringify({ ...(JSON.parse(text) as object), ...change });
   };
 
-  // scenarios/lab2-kv/plans.test.ts has more that a plan can have wrong.
+  // scenarios/lab2-kv/plans.test.ts covers more kinds of invalid plan.
   test.each<[string, object, RegExp]>([
     ['of a newer format', { format: 2 }, /p\.json: has format 2, but this Faultlab reads/],
     ['without clients', { clients: undefined }, /p\.json: clients: .*expected array/],
@@ -212,7 +215,7 @@ describe('check', () => {
     await expectRefused(['check', '-'], /standard input: line 1: not JSON/, 'garbage\n');
   });
 
-  test('refuses what is no text, with the line, and what is no gzip after all', async () => {
+  test('rejects binary input with its line, and damaged gzip', async () => {
     const packed = gzipSync(history(get(0)));
     const noText = fileOf('h.bin', Buffer.from([0x7b, 0x7d, 0x0a, 0xff, 0xfe]));
     await expectRefused(['check', noText], /h\.bin: line 2: not UTF-8 text/);
@@ -239,7 +242,7 @@ describe('check', () => {
     expect(code).toBe(0);
   });
 
-  test('a wrong one is a violation with its reason: exit 1', async () => {
+  test('a non-linearizable history is a violation with a reason: exit 1', async () => {
     const file = fileOf('h.jsonl', history(get(0), wrongGet));
     const text = await faultlab(['check', file]);
     const json = await faultlab(['check', file, '--json']);
@@ -263,7 +266,7 @@ describe('check', () => {
     });
   });
 
-  test('the general search, if it is asked for, comes to the same', async () => {
+  test('--search gives the same verdict', async () => {
     const file = fileOf('h.jsonl', history(get(0), wrongGet));
     const { code, out } = await faultlab(['check', file, '--search']);
 
@@ -279,14 +282,14 @@ describe('check', () => {
     expect(JSON.parse(out)).toMatchObject({ verdict: 'unknown' });
   });
 
-  test('one without an operation proves nothing: exit 2', async () => {
+  test('an empty history is vacuous: exit 2', async () => {
     const { code, out } = await faultlab(['check', '-']);
 
     expect(out).toBe('vacuous  no operations: nothing to judge\n');
     expect(code).toBe(2);
   });
 
-  test('what steers a terminal is shown and not sent to it', async () => {
+  test('control characters are escaped in the output', async () => {
     const client = '\u001B[31m\u009B1m\u202E';
     const output = { value: '\u009B', version: 1, err: 'OK' };
     const { out } = await faultlab(['check', '-'], history(get(1, { client, output })));
@@ -297,23 +300,26 @@ describe('check', () => {
     expect(err).toContain(String.raw`\u001b]0;title`);
   });
 
-  test('fields that nobody knows may be nested without end', async () => {
+  test('unknown fields may be nested to any depth', async () => {
     const nested = `${'['.repeat(5000)}${']'.repeat(5000)}`;
     const line = get(1).replace('"op":', `"other":${nested},"op":`);
     expect((await faultlab(['check', '-'], history(line))).code).toBe(0);
   });
 
-  /** The exit code of `check FILE | true`, or whatever else becomes of its output. */
+  /** Returns the exit code of `check FILE` when its output is piped or redirected. */
   function codeOf(history: string, redirection: string): number | null {
     const file = join(folder, fileOf('h.jsonl', history));
     const script = `set -o pipefail; "$0" "$1" check "$2" ${redirection}`;
     return spawnSync('bash', ['-c', script, process.execPath, MAIN, file]).status;
   }
 
-  test.runIf(existsSync('/dev/full'))('the exit code says the verdict, read or not', () => {
-    expect(codeOf(history(wrongGet), '| true')).toBe(1);
-    expect(codeOf(history(get(0)), '| true')).toBe(0);
-    expect(codeOf(history(get(0)), '> /dev/full')).toBe(70);
-    expect(codeOf('no history', '2> /dev/full')).toBe(64);
-  });
+  test.runIf(existsSync('/dev/full'))(
+    'the exit code gives the verdict even if the output is not read',
+    () => {
+      expect(codeOf(history(wrongGet), '| true')).toBe(1);
+      expect(codeOf(history(get(0)), '| true')).toBe(0);
+      expect(codeOf(history(get(0)), '> /dev/full')).toBe(70);
+      expect(codeOf('no history', '2> /dev/full')).toBe(64);
+    },
+  );
 });

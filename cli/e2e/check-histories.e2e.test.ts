@@ -1,4 +1,4 @@
-/** `check` takes the histories that people have, and says what is wrong with others. */
+/** Tests that `check` accepts common history formats and explains what is wrong with others. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -16,7 +16,7 @@ function check(file: string, content: string | Buffer, options = ''): Promise<Ou
 const jsonl = (...lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('');
 
-/** One operation after the other. */
+/** Builds a sequential history. */
 const done = (id: number, input: object, output: object, status = 'ok'): object => ({
   id,
   client: `c${id}`,
@@ -27,7 +27,7 @@ const done = (id: number, input: object, output: object, status = 'ok'): object 
   ...(status === 'ok' ? { output } : {}),
 });
 
-describe('the format and the model are those that the file seems to have', () => {
+describe('the format and the model are detected from the file', () => {
   const event = (type: string, f: string, value: string): string =>
     `{:type :${type}, :process 0, :f :${f}, :value ${value}}\n`;
   const stale =
@@ -48,29 +48,29 @@ describe('the format and the model are those that the file seems to have', () =>
     expect(code).toBe(1);
   });
 
-  test('a title line is named', async () => {
+  test('a title line is reported as the problem', async () => {
     const { code, err } = await check('titled.edn', `My history\n${stale}`);
     expect(err).toMatch(/titled\.edn: line 1: .*My history/);
     expect(code).toBe(64);
   });
 
-  test('the history kept of a run is judged by the model of its scenario', async () => {
+  test('a saved history is checked with the model of its scenario', async () => {
     await run('run lock/basic', { cwd: folder });
     const file = '.faultlab/latest/history.jsonl';
     expect((await run(`check ${file}`, { cwd: folder })).out).toMatch(/^pass .* model lock: /);
-    // As files had it before they named the model.
+    // Older history files did not name their model.
     const text = readFileSync(path.join(folder, file), 'utf8').replace(',"model":"lock"', '');
     expect((await check('older.jsonl', text)).out).toMatch(/^pass .* model lock: /);
   });
 });
 
-describe('a history that begins in the middle', () => {
+describe('a history that starts from a non-empty state', () => {
   const history = jsonl(
     done(1, { op: 'read' }, { value: 0 }),
     done(2, { op: 'cas', from: 0, to: 5 }, { ok: true }),
   );
 
-  test('is judged from the state that --initial says', async () => {
+  test('is checked from the state given by --initial', async () => {
     const model = ' --model cas-register';
     expect((await check('h.jsonl', history, model)).code).toBe(1);
     const { code, out } = await check('h.jsonl', history, `${model} --initial 0`);
@@ -79,7 +79,7 @@ describe('a history that begins in the middle', () => {
     expect((await check('h.jsonl', history, `${model} --initial 4`)).code).toBe(1);
   });
 
-  test('a state that the model does not have is refused', async () => {
+  test('is rejected if that state is invalid for the model', async () => {
     const { code, err } = await check('h.jsonl', history, ' --model cas-register --initial [[1]]');
     expect(err).toMatch(/--initial: input\.value: expected a string, a finite number or null, got/);
     expect(code).toBe(64);
@@ -99,7 +99,7 @@ test('an effect of an operation recorded as failed is named, with its line', asy
   expect(code).toBe(1);
 });
 
-describe('a model of one\u2019s own', () => {
+describe('a custom model', () => {
   writeFileSync(
     path.join(folder, 'bank.ts'),
     `import { ILLEGAL, type Model } from 'faultlab/porcupine-ts';
@@ -123,13 +123,13 @@ describe('a model of one\u2019s own', () => {
   const audit = (ann: number, bob: number): string =>
     jsonl(done(1, transfer, {}), done(2, { op: 'audit' }, { accounts: { ann, bob } }));
 
-  test('judges transfers and audits over several accounts', async () => {
+  test('checks transfers and audits across several accounts', async () => {
     const right = await check('bank.jsonl', audit(7, 13), ' --model ./bank.ts');
     expect(right.out).toMatch(/^pass {2}2 operations in 1 part, model bank: /);
     expect((await check('bank.jsonl', audit(7, 10), ' --model ./bank.ts')).code).toBe(1);
   });
 
-  test('begins where --initial says', async () => {
+  test('starts from the state given by --initial', async () => {
     const options = ['check', 'bank.jsonl', '--model', 'bank.ts', '--initial', '{"ann":3,"bob":0}'];
     writeFileSync(path.join(folder, 'bank.jsonl'), audit(0, 3));
     expect((await run(options, { cwd: folder })).code).toBe(0);

@@ -1,4 +1,4 @@
-/** `check` starts quickly: what it loads, and what its help says without loading it. */
+/** Tests that `check` and its help load only what they need, so that they start quickly. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { MAIN, run } from '../testing/built-command.ts';
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-start-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What V8 tells of the functions of a script that have run. */
+/** V8's coverage data for the functions of a script. */
 interface Coverage {
   readonly result: readonly {
     readonly url: string;
@@ -22,8 +22,8 @@ interface Coverage {
 }
 
 /**
- * The sources and packages that a command loads, by their paths from the root of the project. In
- * the script that it is built to, each is a function of that name, which runs when it is needed.
+ * Returns the project paths of the sources and packages that a command loads. In the bundle, each
+ * module is a function named after its path, which runs on first use.
  */
 function loadedBy(...words: readonly string[]): string[] {
   const told = path.join(folder, 'coverage');
@@ -38,7 +38,7 @@ function loadedBy(...words: readonly string[]): string[] {
     .filter((name) => /\.[cm]?[jt]s$/.test(name));
 }
 
-test('check loads the checker and what prints its verdict, and no simulator', () => {
+test('check loads the checker and its output code, but not the simulator', () => {
   const history = path.join(folder, 'h.jsonl');
   const line = { client: 1, call: 0, return: 1, op: 'get', key: 'k' };
   const output = { value: '', version: 0, error: 'ErrNoKey' };
@@ -48,7 +48,7 @@ test('check loads the checker and what prints its verdict, and no simulator', ()
   expect(loaded).toContain('porcupine-ts/check.ts');
   const packages = loaded.flatMap((url) => /^node_modules\/([^/]+)/.exec(url)?.[1] ?? []);
   expect([...new Set(packages)].toSorted()).toEqual(['commander', 'picocolors']);
-  // What help texts name: choices of a world, trace levels, topics, and what ShiViz is told.
+  // The help needs a few small modules: world choices, trace levels, topics and the ShiViz pattern.
   const heavy = loaded.filter((url) => /^(sim|kvsrv|raft|harness|report|scenarios)\//.test(url));
   expect(heavy.toSorted()).toEqual([
     'harness/define/version.ts',

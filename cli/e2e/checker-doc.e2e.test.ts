@@ -1,4 +1,4 @@
-/** What docs/checker.md shows is so: its files, commands and examples, with what they print. */
+/** Runs the commands and examples of docs/checker.md and compares their output with the page. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,7 +46,7 @@ describe('a command prints what the page shows', () => {
 describe('an example prints what its comments say', () => {
   test.each(blocks('ts').map(({ code }) => [code.split('\n')[0]!, code]))('%s', (_first, code) => {
     const { code: script } = transformSync(code, { loader: 'ts' });
-    // Inside the package, so that it can import the package by its name.
+    // Write the file inside the package, so that it can import the package by name.
     const file = path.join(root, 'dist', 'checker-example.mjs');
     writeFileSync(file, script);
     const { stdout, stderr } = spawnSync(process.execPath, [file], {
@@ -62,7 +62,7 @@ describe('an example prints what its comments say', () => {
     expect(stdout.trimEnd().split('\n')).toEqual(promised);
   });
 
-  test('and has the types that it needs', () => {
+  test('type-checks', () => {
     for (const [number, { code }] of blocks('ts').entries()) {
       writeFileSync(path.join(folder, `example-${number}.mts`), code);
     }
@@ -78,11 +78,11 @@ describe('an example prints what its comments say', () => {
   });
 });
 
-test('the page has every model', () => {
+test('the page lists every model', () => {
   for (const name of Object.keys(models)) expect(page).toContain(`\n| \`${name}\` |`);
 });
 
-test("the file for the course's tester writes the fields that the flat line has", () => {
+test('dump.go writes the fields of the flat JSON format', () => {
   const go = readFileSync(path.join(root, 'examples', 'dump.go'), 'utf8');
   const fields = Array.from(go.matchAll(/`json:"(\w+)"`/g), ([, name = '']) => name);
   expect([...new Set(fields)].toSorted()).toEqual(

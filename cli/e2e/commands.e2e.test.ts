@@ -19,7 +19,7 @@ let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-e2e-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Run the built command; each call in a folder of its own, unless one is given. */
+/** Runs the built command in a new folder, unless a folder is given. */
 function faultlab(
   line: string,
   { cwd = mkdtempSync(join(folder, 'run-')), ...rest }: Partial<StartOptions> = {},
@@ -51,7 +51,7 @@ describe('help', () => {
   });
 
   test.each(['run', 'sweep', 'replay', 'shrink', 'verify'])(
-    'of %s names what can be chosen',
+    'of %s lists the shared options',
     async (command) => {
       const { code, out } = await faultlab(`${command} --help`);
 
@@ -134,7 +134,7 @@ describe('list', () => {
 
     expect(code).toBe(0);
     for (const { name, test: own } of scenarios) expect(out).toContain(own ?? name);
-    // Room for sentences beside the names, also where a name is long.
+    // A long name gets its own line, so that the description has room.
     expect(out).toMatch(/^ {2}mapreduce\/map-parallelism\n {28}two workers run map tasks/m);
   });
 
@@ -181,7 +181,7 @@ describe('list', () => {
 });
 
 describe('run', () => {
-  test('as JSON has all that a run is asked for', async () => {
+  test('--json includes all result fields', async () => {
     const [result, ...rest] = jsonLines(await faultlab('run kv/unreliable-net --seed 3 --json'));
 
     expect(rest).toEqual([]);
@@ -202,7 +202,7 @@ describe('run', () => {
     });
   });
 
-  test('a failure says why, where it is kept, and how to run it again; exit 1', async () => {
+  test('a failure prints its reason, folder and rerun command; exit 1', async () => {
     const { code, out } = await faultlab('run kv/unreliable-net --bug KV1 --seed 4');
 
     expect(code).toBe(1);
@@ -226,7 +226,7 @@ describe('run', () => {
     });
   });
 
-  test('answers to the official name, and takes every choice', async () => {
+  test('accepts an official test name and every option', async () => {
     const choices = '--set clients=2 --set forMs=50 --profile lan --disk torn --hardware server';
     const [result] = jsonLines(await faultlab(`run TestPutConcurrentReliable ${choices} --json`));
 
@@ -245,7 +245,7 @@ describe('run', () => {
     expect(again?.['digest']).toBe(first?.['digest']);
   });
 
-  test('colours stay away where nobody wants them', async () => {
+  test('colours are omitted when they are turned off', async () => {
     const env = { FORCE_COLOR: '1', NO_COLOR: '' };
     const wanted = await start('run lock/basic', { cwd: folder, env }).done;
     const unwanted = await start('run lock/basic', { cwd: folder }).done;
@@ -255,7 +255,7 @@ describe('run', () => {
   });
 });
 
-test('faults of a file that hit nobody are named by run and replay; nobody is blamed', async () => {
+test('run and replay warn about faults without effect, and still pass', async () => {
   const cwd = mkdtempSync(join(folder, 'home-'));
   const node = { label: 'zone', is: 'nowhere' };
   const faults = [{ id: 'typo', kind: 'crash', atMs: 10, untilMs: 20, node }];
@@ -269,7 +269,7 @@ test('faults of a file that hit nobody are named by run and replay; nobody is bl
   expect(replayed.out).not.toContain('has changed');
 });
 
-describe('what a run leaves behind', () => {
+describe('the files of a saved run', () => {
   test('result, plan, history and trace; a replay of the folder is the same run', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     const [result] = jsonLines(await faultlab('run kv/chaos --seed 12 --json', { cwd }));
@@ -317,7 +317,7 @@ describe('what a run leaves behind', () => {
     expect(await faultlab(`replay ${file} --until 0`, { cwd })).toMatchObject({ code: 0, err: '' });
   });
 
-  test('a plan edited by hand is another run; no nondeterminism', async () => {
+  test('an edited plan is a different run, not nondeterminism', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     await faultlab('run kv/chaos --seed 12', { cwd });
     const kept = join(cwd, '.faultlab', 'kv', 'chaos', '12');
@@ -337,7 +337,7 @@ describe('what a run leaves behind', () => {
     expect(broken.err).toMatch(/result\.json: expected JSON/);
   });
 
-  test('as much of the trace as is asked for; the run is the same', async () => {
+  test('the trace level changes what is saved, but not the run', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     const kept = join(cwd, '.faultlab', 'kv', 'chaos', '5');
     const digests: unknown[] = [];
@@ -353,7 +353,7 @@ describe('what a run leaves behind', () => {
     }
 
     expect(new Set(digests).size).toBe(1);
-    // Off leaves none behind, not even that of the run before.
+    // With `--trace off`, the trace of the previous run is removed too.
     expect(kinds).toHaveLength(2);
     expect(kinds[0]).toEqual(expect.arrayContaining(['message', 'save', 'invocation']));
     expect(kinds[1]).toContain('invocation');
@@ -384,7 +384,7 @@ describe('replay', () => {
     expect(numbers).toEqual(numbers.toSorted((a, b) => a - b));
   });
 
-  test('fits its page: columns where there is room, and the nodes at the end', async () => {
+  test('fits the terminal width, and ends with the state of the nodes', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     const cut = { id: 'cut', kind: 'partition', atMs: 100, groups: [['server'], ['c0', 'c1']] };
     writeFileSync(join(cwd, 'faults.json'), JSON.stringify([cut]));
@@ -428,7 +428,7 @@ describe('replay', () => {
     expect(event).not.toContain('get #1');
   });
 
-  test('as JSON: one line an event', async () => {
+  test('as JSON: one line per event', async () => {
     const records = jsonLines(await faultlab('replay kv/reliable-put --all --json'));
 
     expect(records.length).toBeGreaterThan(14);
@@ -444,7 +444,7 @@ describe('replay', () => {
 });
 
 describe('sweep', () => {
-  test('as JSON: a line a seed, then the summary', async () => {
+  test('as JSON: one line per seed, then the summary', async () => {
     const outcome = await faultlab('sweep kv/chaos --seeds v1/3..7 --json');
     const lines = jsonLines(outcome);
     const { summary } = lines.at(-1) as { summary: Json };
@@ -465,7 +465,7 @@ describe('sweep', () => {
     });
   });
 
-  test('as text: the activity, the probes, and what fails by its kind', async () => {
+  test('as text: activity, probes, and failures grouped by kind', async () => {
     const { code, out } = await faultlab('sweep lock/many-clients-reliable --bug LK5 --count 3');
 
     expect(code).toBe(1);
@@ -476,14 +476,14 @@ describe('sweep', () => {
     expect(out).toContain('.faultlab/lock/many-clients-reliable/');
   });
 
-  test('two scenarios, one after the other; the worst decides', async () => {
+  test('with two scenarios, the worst result sets the exit code', async () => {
     const { code, out } = await faultlab('sweep kv/reliable-put lock/nested --bug LK7 --count 2');
 
     expect(code).toBe(1);
     expect(out).toMatch(/^pass {2}kv\/reliable-put[^]*^VIOLATION {2}lock\/nested/m);
   });
 
-  test('a sweep in which what was to happen never did is vacuous: exit 2', async () => {
+  test('a sweep that never reaches a required probe is vacuous: exit 2', async () => {
     const { code, out } = await faultlab(
       'sweep kv/unreliable-net --profile lab-reliable --count 3',
     );
@@ -495,15 +495,15 @@ describe('sweep', () => {
     );
   });
 
-  test('for a time: as many seeds as fit', async () => {
+  test('--duration runs as many seeds as fit', async () => {
     const { code, out } = await faultlab('sweep lock/basic --duration 200ms');
 
     expect(code).toBe(0);
     expect(Number(/(\d+) seeds?/.exec(out)?.[1])).toBeGreaterThan(0);
   });
 
-  test('what measures memory runs once', async () => {
-    // The heap moves by some 10 kB for reasons of its own: too much for each of 50 clerks.
+  test('a scenario that measures memory runs only once', async () => {
+    // The heap varies by tens of kB on its own, which is too much noise for only 50 clerks.
     const { out } = await faultlab('sweep kv/memory-many-clerks --set clerks=500 --count 9');
 
     expect(out).toMatch(/1 seed;/);
@@ -511,8 +511,8 @@ describe('sweep', () => {
 });
 
 describe('verify', () => {
-  // Chaos has all that the scenarios of a lab run on, however short; that of lab 5 has Raft and its
-  // key/value servers, too.
+  // Even a short chaos run uses all components of its lab. Lab 5 includes Raft and the key/value
+  // servers.
   test.each([
     ['mapreduce/chaos-shared', '--set chaosMs=1000 --set files=8'],
     ['kv/chaos', '--set chaosMs=500 --set operations=10'],
@@ -584,7 +584,7 @@ describe('bugs', () => {
     expect(rows.map((row) => row['specimen'])).toEqual(ids);
   });
 
-  test('show: what it breaks, what one learns, and where to see it', async () => {
+  test('show prints the guarantee, the explanation and how to trigger the bug', async () => {
     const { code, out } = await faultlab('specimens show kv7');
     const [row] = jsonLines(await faultlab('specimens show KV7 --json'));
 

@@ -16,7 +16,7 @@ function faultlab(line: string, input: string = ''): Promise<Outcome> {
 }
 
 describe('replay --step', () => {
-  test('obeys what comes through a pipe, and ends with it', async () => {
+  test('executes piped commands and exits when the input ends', async () => {
     const input = 'next 2\nbreak message put.reply\nc\nsx\nstate server\nfork drop 2\nsave f.json';
     const { code, out, err } = await faultlab('replay .faultlab/latest --step', input);
 
@@ -28,14 +28,14 @@ describe('replay --step', () => {
     expect(out).toMatch(/^server$/m);
     expect(out).toContain('First difference:');
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
-    // The fork is a plan like any other.
+    // A saved fork is an ordinary plan.
     expect(existsSync(join(cwd, 'f.json'))).toBe(true);
     const diff = await faultlab('diff .faultlab/latest/plan.json f.json');
     expect(diff.code).toBe(1);
     expect(diff.out).toContain('+ override server>');
   });
 
-  test('is refused with what makes no sense beside it', async () => {
+  test('rejects incompatible options', async () => {
     const { code, err } = await faultlab('replay kv/chaos --step --json');
     expect(code).toBe(64);
     expect(err).toContain('--json cannot be combined with --step');
@@ -43,7 +43,7 @@ describe('replay --step', () => {
 });
 
 describe('diff', () => {
-  test('of what was kept and today: the same, or what has changed since', async () => {
+  test('compares a saved run with a new run', async () => {
     const same = await faultlab('diff .faultlab/latest');
     expect(same.out).toMatch(/The runs are identical: \d+ events\./);
     expect(same.code).toBe(0);
@@ -58,7 +58,7 @@ describe('diff', () => {
   test.each([
     ['diff kv/chaos --seed 1 --seed 2', '\u001b[1mA\u001b[22m  kv/chaos seed 1\n'],
     ['sweep mapreduce/power-cuts --faults none --count 6', '\u001b[33m  probes: 1 of 2 hit'],
-  ])('%s: colours are colours, and not spelled out', async (line, coloured) => {
+  ])('%s: colour codes are not escaped', async (line, coloured) => {
     const env = { COLUMNS: '80', NO_COLOR: '', FORCE_COLOR: '1' };
     const { out } = await start(line, { cwd, env, input: '' }).done;
 
@@ -66,7 +66,7 @@ describe('diff', () => {
     expect(out).not.toContain('\\u001b');
   });
 
-  test('of a folder whose files are not of one run is refused', async () => {
+  test('rejects a folder whose files belong to different runs', async () => {
     const folder = mkdtempSync(join(cwd, 'mixed-'));
     for (const name of ['result.json', 'plan.json', 'history.jsonl', 'trace.ndjson']) {
       const text = readFileSync(join(cwd, '.faultlab/kv/chaos/3', name), 'utf8');

@@ -1,4 +1,4 @@
-/** Each leak of docs/determinism.md is told with its place, and with what to do instead. */
+/** Tests that each leak in docs/determinism.md is reported with its location and a remedy. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,7 +9,7 @@ const page = readFileSync(new URL('../../docs/determinism.md', import.meta.url),
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-determinism-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A server for lab 2 that does something else before each put. */
+/** Returns a lab 2 server that runs extra code before each put. */
 const inServer = (lines: string): string => `
 import { makeKvServer as ours } from 'faultlab/kvsrv';
 export const makeKvServer = (env) => {
@@ -26,7 +26,7 @@ import { defineScenario } from 'faultlab/scenarios';
 let served = 0;
 export default defineScenario({ name: '${name}', description: 'leaks', ${parts} });`;
 
-/** A scenario whose nodes leak; its server crashes after 10 ms, and starts again. */
+/** Returns a scenario with leaking nodes. Its server crashes after 10 ms and restarts. */
 const inSetup = (lines: string): string =>
   scenario(
     'leak',
@@ -41,10 +41,7 @@ const inSetup = (lines: string): string =>
     },`,
   );
 
-/**
- * Times and digests aside: a host settles its promises when it likes, and seeds change meaning.
- * Line breaks, which depend on them, are no matter either.
- */
+/** Removes times, digests and line breaks, which depend on the host and on the version. */
 const plain = (words: string): string =>
   words
     .replaceAll(/\d+\.\d{6} s/g, 'T')
@@ -52,7 +49,7 @@ const plain = (words: string): string =>
     .replaceAll(/\s+/g, ' ')
     .trim();
 
-/** `...` stands for more lines in between. */
+/** In the expected text, `...` matches any lines in between. */
 const LEAKS: readonly (readonly [command: string, source: string, said: string])[] = [
   [
     'run kv/chaos --impl date.ts',
@@ -128,7 +125,7 @@ test.each(LEAKS)('%s', async (command, source, said) => {
   for (const part of plain(said).split(' ... ')) expect(plain(out + err)).toContain(part);
 });
 
-test('the page shows what is said of the first', () => {
+test('the page quotes the message of the first leak', () => {
   const [command, , said] = LEAKS[0]!;
   expect(plain(page)).toContain(`$ faultlab ${command} ${plain(said).replace(' ...', '')}`);
 });

@@ -10,7 +10,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 
-test('explore says in how many ways a seed passes', async () => {
+test('explore reports how many variants passed', async () => {
   const { code, out } = await faultlab('explore raft/quiet --messages 1');
 
   expect(code).toBe(0);
@@ -18,14 +18,14 @@ test('explore says in how many ways a seed passes', async () => {
   expect(out).toMatch(/\n {2}messages 1 to 1 of \d+, sent until 0\.469 s; /);
 });
 
-test('explore proves nothing beyond the last message of a run', async () => {
+test('explore is vacuous if --after skips every message', async () => {
   const { code, out } = await faultlab('explore raft/quiet --after 100000');
 
   expect(code).toBe(2);
   expect(out).toMatch(/^vacuous .* nothing to change after 100000 of its \d+ messages\n$/);
 });
 
-test('explore says after a pass that a specimen is not known to show there', async () => {
+test('explore warns after a pass if the bug is not known to affect the scenario', async () => {
   const { err } = await faultlab('explore raft/quiet --messages 1 --bug LK1');
 
   expect(err).toMatch(/^LK1 is not known to show in raft\/quiet; it does in lock\//);

@@ -1,4 +1,4 @@
-/** Figures of papers as the command measures them. */
+/** Tests the `figure` command. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 
-test('without a name it lists them', async () => {
+test('without a name, it lists the figures', async () => {
   const { code, out } = await faultlab('figure');
 
   expect(code).toBe(0);

@@ -1,4 +1,4 @@
-/** Jobs over a user's own files, as the command runs them. */
+/** Tests MapReduce jobs over a user's own files. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -27,7 +27,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const text = (i: number): string => `der Löwe und ${'die Maus '.repeat(i * 900)}\n`.repeat(i + 1);
 
-/** How long words are. */
+/** An application that counts words by length. */
 const APPLICATION = `
   export const application = {
     map: (file: string, content: string) =>
@@ -36,7 +36,7 @@ const APPLICATION = `
     reduce: (key: string, words: readonly string[]) => String(new Set(words).size),
   };`;
 
-/** Words as `tr` knows them. */
+/** An application that splits words as `tr` does. */
 const ASCII_WORDS = `
   export const application = {
     map: (file: string, content: string) =>
@@ -44,7 +44,7 @@ const ASCII_WORDS = `
     reduce: (key: string, values: readonly string[]) => String(values.length),
   };`;
 
-/** Fails on what one map task has for a key; what it throws is no error. */
+/** An application that throws a non-Error value on one map task's values for a key. */
 const COMBINER = `
   export const application = {
     map: () => [{ key: 'a', value: '1' }, { key: 'a', value: '1' }],
@@ -52,7 +52,7 @@ const COMBINER = `
     reduce: () => '',
   };`;
 
-/** Fails on a line, and on a key. */
+/** An application that throws on one line and on one key. */
 const THROWER = `
   export const application = {
     map: (file: string, content: string) => content.split('\\n').filter(Boolean).map((line) => {
@@ -80,7 +80,7 @@ function linesOf(out: string): string[] {
 }
 
 describe('a job over files', () => {
-  test('leaves what a count of their words comes to, whatever has failed meanwhile', async () => {
+  test('produces the correct word count despite faults', async () => {
     const set = '--set reduces=3 --set splitKB=4';
     const run = `run mapreduce/word-count --input in/?.txt ${set} --out counted --seed 2`;
     const { code, out } = await faultlab(run);
@@ -94,7 +94,7 @@ describe('a job over files', () => {
     expect(linesOf('counted')).toEqual([...counts].map(([word, n]) => `${word} ${n}`).toSorted());
   });
 
-  test('takes an application of the user', async () => {
+  test('accepts a custom application', async () => {
     const run = 'run mapreduce/word-count --input in/1.txt --impl app.ts --out lengths';
 
     expect((await faultlab(run)).code).toBe(0);
@@ -107,7 +107,7 @@ describe('a job over files', () => {
     const words = ['run', 'mapreduce/word-count', '--impl', 'ascii.ts', '--out', 'docs', ...args];
     const pipe = "tr -cs 'A-Za-z' '\\n' | sort | uniq -c";
     const shell = spawnSync('sh', ['-c', pipe], {
-      // Between two files is no letter.
+      // Separate the files, so that their words are not joined.
       input: files.map(({ file }) => readFileSync(file, 'latin1')).join('\n'),
       env: { ...process.env, LC_ALL: 'C' },
       encoding: 'latin1',
@@ -128,7 +128,7 @@ describe('a job over files', () => {
     const { code, out, err } = await faultlab(run);
 
     expect({ code, out }).toEqual({ code: 64, out: '' });
-    // Every line before it has 11 bytes.
+    // Each preceding line has 11 bytes.
     expect(err).toContain('in/lines.txt, line 301, byte 3300: map throws: no 300');
     expect(err).toContain('--set skipBadRecords=true');
     expect(err).toMatch(/at .*thrower\.ts:5/);

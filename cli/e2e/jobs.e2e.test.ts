@@ -1,4 +1,4 @@
-/** How many workers share a sweep must not show in what comes of it. */
+/** Tests that the number of workers does not affect the results of a sweep. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -26,7 +26,7 @@ test.each(['kv/chaos --count 20', 'lock/chaos --count 12 --bug LK1 --json'])(
   },
 );
 
-test('a number of workers that makes no sense is refused', async () => {
+test('an invalid number of workers is rejected', async () => {
   for (const jobs of ['0', '-1', '1.5', 'many', '1000']) {
     const { code, err } = await run(['sweep', 'kv/chaos', '--jobs', jobs], { cwd });
     expect([code, err]).toEqual([

@@ -25,7 +25,7 @@ function shell(name: Shell, ...args: readonly string[]): { out: string; err: str
 
 const has = (name: Shell): boolean => spawnSync(name, ['--version']).status === 0;
 
-/** What bash offers for each of these lines, with the script that the command prints. */
+/** Returns the completions that bash offers for each line, using the generated script. */
 function inBash(...lines: readonly string[]): string[] {
   const asked = lines.map((line) => {
     const words = line.split(' ');
@@ -47,7 +47,7 @@ describe('completion', () => {
     ]);
   });
 
-  test.skipIf(!has('fish'))('in fish, as it completes a line', () => {
+  test.skipIf(!has('fish'))('in fish', () => {
     const { out } = shell(
       'fish',
       '-c',
@@ -56,7 +56,7 @@ describe('completion', () => {
     expect(out.trim()).toBe('--perfetto');
   });
 
-  test.each(shells.filter(has))('the script for %s is one', (name) => {
+  test.each(shells.filter(has))('the script for %s has valid syntax', (name) => {
     const file = join(folder, `script.${name}`);
     writeFileSync(file, completionScripts[name]);
     expect(shell(name, '-n', file)).toEqual({ out: '', err: '' });
@@ -64,7 +64,7 @@ describe('completion', () => {
 });
 
 test.each(exampleCommands)(
-  'the help of %s begins with examples of what there is',
+  'the help of %s starts with examples that use existing options',
   async (command) => {
     const env = { COLUMNS: '80' };
     const words = command === 'matrix' ? `bugs ${command}` : command;
@@ -77,7 +77,7 @@ test.each(exampleCommands)(
   },
 );
 
-test('doctor finds the runs of this machine to be those of every machine', async () => {
+test('doctor confirms that this machine produces the reference digests', async () => {
   const { code, out } = await run('doctor --json', { cwd: folder });
   expect(JSON.parse(out)).toMatchObject({
     kind: 'doctor',

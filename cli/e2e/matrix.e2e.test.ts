@@ -1,4 +1,4 @@
-/** The kill matrix as the command shows it. */
+/** Tests the `bugs matrix` command. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,12 +18,12 @@ function read({ out }: Outcome): { rows: MatrixRow[]; summary: MatrixSummary } {
   return { rows, ...(JSON.parse(lines.at(-1) ?? '') as { summary: MatrixSummary }) };
 }
 
-/** All but real time, in which alone two matrices may differ. */
+/** Removes wall-clock times, which are the only fields that may differ between two matrices. */
 const timeless = (rows: readonly MatrixRow[]): unknown =>
   JSON.parse(JSON.stringify(rows), (key, value: unknown) => (key === 'wallMs' ? 0 : value));
 
-describe('specimens matrix', () => {
-  test('says how soon each is killed and by what, whatever the number of workers', async () => {
+describe('bugs matrix', () => {
+  test('reports how each bug is caught, independently of the number of workers', async () => {
     const line = 'R13 KV1 --most 3 --ranges 1 --json';
     const [one, two] = await Promise.all([
       matrix(`${line} --jobs 1 --md table.md`),
@@ -54,7 +54,7 @@ describe('specimens matrix', () => {
     expect(readFileSync(join(folder, 'table.md'), 'utf8')).toContain('| **R13** |');
   });
 
-  test('a specimen that lives is told, and makes the exit code 1', async () => {
+  test('a missed bug is reported and sets exit code 1', async () => {
     const { code, out } = await matrix('R27 --scenario raft/chaos-3 --most 1 --ranges 1 --no-view');
 
     expect(code).toBe(1);

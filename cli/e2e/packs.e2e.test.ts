@@ -1,4 +1,4 @@
-/** Systems of the user's, which the command takes by their names like its own. */
+/** Tests that the commands accept a user's packs just like the built-in ones. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -91,7 +91,7 @@ test.each([
   expect(out).toMatch(text);
 });
 
-test('a kept run knows its pack', async () => {
+test('a saved run remembers its pack', async () => {
   await faultlab('run own/quiet --seed 7 --pack own.ts');
   const { code, out } = await faultlab('replay .faultlab/own/quiet/7');
 
@@ -99,7 +99,7 @@ test('a kept run knows its pack', async () => {
   expect(out).toContain('own/quiet');
 });
 
-test('a known mistake of a pack is shrunk from a kept run', async () => {
+test('a known bug of a pack can be shrunk from a saved run', async () => {
   await faultlab('run own/quiet --seed 8 --pack own.ts --bug OWN1');
   const { code, out, err } = await faultlab('shrink .faultlab/own/quiet/8');
 
@@ -108,13 +108,16 @@ test('a known mistake of a pack is shrunk from a kept run', async () => {
 });
 
 test.each([
-  ['throws.ts', /^faultlab: cannot load throws\.ts: it threw an error\nError: not yet\n.*throws\.ts:2:7/],
+  [
+    'throws.ts',
+    /^faultlab: cannot load throws\.ts: it threw an error\nError: not yet\n.*throws\.ts:2:7/,
+  ],
   ['hangs.ts', /^faultlab: hangs\.ts: .*did not come back.*\n +at .*hangs\.ts:2/],
   ['other.ts', /^faultlab: other\.ts: expected a default export made by definePack/],
   ['empty.ts', /^faultlab: empty\.ts: the pack: "scenarios" is empty\n$/],
   ['taken.ts', /^faultlab: taken\.ts: two specimens are called "R13"; the other is in \S+\n$/],
   ['none.ts', /^faultlab: none\.ts: cannot be read: no such file/],
-])('%s is refused as the user’s', async (file, message) => {
+])('%s is rejected as a user error', async (file, message) => {
   const { code, err } = await faultlab(`list --pack ${file}`, SHORT_HANG);
 
   expect(code).toBe(64);
@@ -124,7 +127,7 @@ test.each([
 test.each([
   ['paxos', /^faultlab: init: "paxos" is taken by .*; try my-paxos\n$/],
   ["it's", /^faultlab: init: "it's" cannot name a system/],
-])('no system is begun under the name %s', async (name, message) => {
+])('init rejects the system name %s', async (name, message) => {
   const { code, err } = await faultlab(`init system ${name}`);
 
   expect(code).toBe(64);

@@ -1,4 +1,4 @@
-/** The first screen is the one that the README shows, to its end. */
+/** Compares the complete output of `npm start` with the README. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,10 +9,10 @@ const readme = readFileSync(path.resolve(import.meta.dirname, '../../README.md')
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('the first screen ends well, and is the one that the README promises', async () => {
+test('the demo succeeds and prints what the README shows', async () => {
   const { code, out } = await run('demo', { cwd: folder });
   expect(code).toBe(0);
-  // Real time is another on every machine; all else is the same.
+  // Only wall-clock times differ between machines.
   const timeless = (text: string): string =>
     text.replaceAll(/ +[\d.]+ (s|min)(?= +pass$)/gm, ' ...');
   const promised =

@@ -1,4 +1,4 @@
-/** What the README says is so: its screen and its commands; and the example of docs/testing.md. */
+/** Tests the output and commands in the README, and the example in docs/testing.md. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,13 +15,11 @@ function node(...args: string[]): { status: number | null; stdout: string } {
   return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
 }
 
-/**
- * What the README shows of the first screen, without real time: that is another on every machine.
- */
+/** Removes wall-clock times, which differ between machines. */
 const timeless = (text: string): string => text.replaceAll(/ +[\d.]+ (s|min)(?= +pass$)/gm, ' ...');
 
-// All of it takes half a minute: readme.deep.test.ts looks at the rest.
-test('the first screen begins as the README promises, and ends with Ctrl-C', async () => {
+// The whole demo takes half a minute, so readme.deep.test.ts checks the rest.
+test('the demo starts as the README shows, and stops on Ctrl-C', async () => {
   const { child, done } = start('demo', { cwd: folder });
   child.stdout?.on('data', (text: string) => text.includes('MapReduce') && child.kill('SIGINT'));
   const { code, out } = await done;
@@ -31,10 +29,10 @@ test('the first screen begins as the README promises, and ends with Ctrl-C', asy
   expect(code).toBe(130);
 });
 
-test('the world by hand runs as it stands', () => {
+test('the hand-built world in docs/testing.md runs unchanged', () => {
   const page = readFileSync(path.join(root, 'docs/testing.md'), 'utf8');
   const example = /\n## A world by hand\n[^]*?```js\n([^]*?)\n```/.exec(page)?.[1] ?? '';
-  // Inside the package, so that it can import the package by its name.
+  // Write the file inside the package, so that it can import the package by name.
   const file = path.join(root, 'dist', 'readme-example.mjs');
   writeFileSync(file, example);
   const { status, stdout } = node(file);
@@ -43,7 +41,7 @@ test('the world by hand runs as it stands', () => {
   expect(status).toBe(0);
 });
 
-test('every command that README and docs name is there, with its options', async () => {
+test('every command and option in the README and the docs exists', async () => {
   const pages = readdirSync(path.join(root, 'docs')).filter((name) => name.endsWith('.md'));
   const docs = pages.map((name) => `docs/${name}`);
   const folders = ['raft', 'mapreduce', 'kvsrv', 'shardkv'].map((name) => `${name}/README.md`);

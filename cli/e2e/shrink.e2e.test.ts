@@ -40,7 +40,7 @@ const told = ({ out }: Outcome): Told => JSON.parse(out) as Told;
 const SHRINK = 'shrink lock/chaos --bug LK5 --seed 1';
 
 describe('shrink', () => {
-  test('of a seed: counts, what is left, and a folder that fails in the same way', async () => {
+  test('of a seed prints the sizes and the remaining plan, and saves the failure', async () => {
     const cwd = home();
     const { code, out, err } = await faultlab(SHRINK, cwd);
     const shrunk = join(cwd, '.faultlab', 'lock', 'chaos', '1-shrunk');
@@ -69,7 +69,7 @@ describe('shrink', () => {
     }
   });
 
-  test('shows the faults and overrides that are left, one a line', async () => {
+  test('lists the remaining faults and message faults, one per line', async () => {
     const storm = await faultlab('shrink lock/chaos --bug KV9 --seed 10', home());
     const lost = await faultlab('shrink kv/unreliable-net --bug KV1 --seed 1', home());
 
@@ -103,7 +103,7 @@ describe('shrink', () => {
     expect(existsSync(join(cwd, '.faultlab'))).toBe(false);
   });
 
-  test('within a number of runs: says when they are used up', async () => {
+  test('reports when --max-runs is used up', async () => {
     const few = await faultlab('shrink kv/chaos --bug KV1 --seed 7 --max-runs 5', home());
     const one = told(
       await faultlab('shrink kv/chaos --bug KV1 --seed 7 --max-runs 1 --json', home()),
@@ -115,7 +115,7 @@ describe('shrink', () => {
     expect(one.after).toEqual(one.before);
   });
 
-  test('of code of the user, who replays it with that code', async () => {
+  test('of user code prints a replay command that uses that code', async () => {
     const cwd = home();
     const wrong = readFileSync(`${EXAMPLES}kv-async.ts`, 'utf8').replace(
       '      // The test above and the write below stand under one lock.\n',
@@ -132,7 +132,7 @@ describe('shrink', () => {
 });
 
 describe('a regression', () => {
-  test('is stored, and fails again wherever a plan is taken', async () => {
+  test('is saved, and fails again in every command that takes a plan', async () => {
     const cwd = home();
     const saved = await faultlab(`${SHRINK} --save`, cwd);
     const file = 'regressions/lock-chaos-LK5.json';
@@ -153,7 +153,7 @@ describe('a regression', () => {
     expect(told(await faultlab(`shrink ${file} --json`, cwd)).isShrunk).toBe(true);
   });
 
-  test('with code that is right passes, and says that it once did not', async () => {
+  test('passes with correct code, and reports that the failure is gone', async () => {
     const cwd = home();
     await faultlab('shrink kv/chaos --bug KV5 --seed 2 --save mine', cwd);
     const { code, out } = await faultlab(
@@ -166,7 +166,7 @@ describe('a regression', () => {
     expect(out).toMatch(/stored as violation, linearizable.*does not fail like that any more/);
   });
 
-  test('names code that lies beside it by its way from here', async () => {
+  test('refers to nearby code by a relative path', async () => {
     const cwd = home();
     const text =
       'const never = async () => {};\n' +
@@ -182,7 +182,7 @@ describe('a regression', () => {
     expect(await faultlab(`run ${saved}`, cwd)).toMatchObject({ code: 1, err: '' });
   });
 
-  test('is not written over another one', async () => {
+  test('does not overwrite another one', async () => {
     const cwd = home();
     mkdirSync(join(cwd, 'regressions'));
     writeFileSync(join(cwd, 'regressions/mine.json'), '');
@@ -193,7 +193,7 @@ describe('a regression', () => {
   });
 });
 
-describe('what cannot be shrunk is refused', () => {
+describe('runs that cannot be shrunk are rejected', () => {
   test.each([
     ['shrink none.json', /none.json: cannot be read/],
     ['shrink ./nothing', /no such file or folder/],
@@ -222,7 +222,7 @@ describe('what cannot be shrunk is refused', () => {
     expect(code).toBe(64);
   });
 
-  test('a plan whose nodes are not there', async () => {
+  test('a plan with unknown nodes', async () => {
     const cwd = home();
     await faultlab('run kv/reliable-put', cwd);
     const file = join(cwd, '.faultlab/latest/plan.json');
@@ -235,7 +235,7 @@ describe('what cannot be shrunk is refused', () => {
     expect(code).toBe(64);
   });
 
-  test('code that ends its worker: each run of it would take its worker along', async () => {
+  test('code that kills its worker', async () => {
     const cwd = home();
     const text = 'export const makeKvServer = () => globalThis.process.reallyExit(0);';
     writeFileSync(join(cwd, 'exits.ts'), text);
@@ -246,7 +246,7 @@ describe('what cannot be shrunk is refused', () => {
   });
 });
 
-test('Ctrl-C: what has been reached is written and shown, exit 130', async () => {
+test('Ctrl-C saves and prints the smallest plan so far, exit 130', async () => {
   const cwd = home();
   const line = 'shrink lock/chaos --bug LK7 --set convergeMs=2000 --json';
   const { child, done } = start(line, { cwd });

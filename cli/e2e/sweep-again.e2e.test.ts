@@ -1,4 +1,4 @@
-/** After a failing sweep: the seeds that failed, and again when the code has changed. */
+/** Tests `sweep --only-failed` and `sweep --watch`. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -15,7 +15,7 @@ const seedsOf = (out: string): string[] =>
     return seed === undefined || verdict === 'pass' ? [] : [seed];
   });
 
-test('--only-failed runs the seeds that failed, and keeps what was kept', async () => {
+test('--only-failed reruns the failed seeds and leaves the saved sweep unchanged', async () => {
   const sweep = 'sweep lock/chaos --bug LK1 --json';
   const failed = seedsOf((await run(`${sweep} --count 20`, { cwd })).out);
   expect(failed.length).toBeGreaterThan(0);
@@ -32,7 +32,7 @@ test('--only-failed runs the seeds that failed, and keeps what was kept', async 
   expect(other).toMatchObject({ code: 64, err: expect.stringContaining('--bug LK1') });
 });
 
-test('--only-failed says so where nothing failed, and where nothing was swept', async () => {
+test('--only-failed reports that nothing failed, or that no sweep was saved', async () => {
   const none = await run('sweep kv/chaos --only-failed', { cwd });
   expect(none).toMatchObject({ code: 64, err: expect.stringContaining('no sweep of kv/chaos') });
   await run('sweep kv/chaos --count 2', { cwd });
@@ -63,7 +63,7 @@ test('--watch sweeps again when the code has changed, and ends with Ctrl-C', asy
   expect(heard).toContain('Expected');
 });
 
-test('--watch needs code to look at', async () => {
+test('--watch needs a file to watch', async () => {
   const { code, err } = await run('sweep kv/chaos --watch', { cwd });
   expect([code, err]).toEqual([64, expect.stringContaining('no file of yours')]);
 });

@@ -1,4 +1,4 @@
-/** What sweeps keep: shared by machines, cut off, gone on with, merged. */
+/** Tests sharding, resuming and merging of sweep files. */
 import {
   appendFileSync,
   existsSync,
@@ -19,7 +19,7 @@ let root = '';
 beforeEach(() => (root = mkdtempSync(path.join(tmpdir(), 'faultlab-sweeps-'))));
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** In a folder of its own, as on a machine of its own. */
+/** Runs the command in its own folder, as if on a separate machine. */
 async function on(machine: string, line: string, env: NodeJS.ProcessEnv = {}): Promise<Outcome> {
   const cwd = path.join(root, machine);
   mkdirSync(cwd, { recursive: true });
@@ -29,13 +29,13 @@ async function on(machine: string, line: string, env: NodeJS.ProcessEnv = {}): P
 const kept = (name: string): string =>
   readFileSync(path.join(root, name), 'utf8').replaceAll(/"wallMs":\d+/g, '"wallMs":0');
 
-/** Without the first line, which says which part it is, and the summary. */
+/** Returns the result lines of a sweep file, without the header and the summary. */
 const results = (name: string): string[] => kept(name).split('\n').slice(1, -2);
 
 const WHOLE = 'sweep lock/chaos --count 40 --bug LK1';
 const FILE = '.faultlab/lock/chaos/sweep.jsonl';
 
-test('the shards of a sweep, merged, are the sweep', async () => {
+test('merged shards equal the unsharded sweep', async () => {
   const whole = await on('all', `${WHOLE} --json`);
   const env = (task: number): NodeJS.ProcessEnv => {
     return { SLURM_ARRAY_TASK_ID: String(task), SLURM_ARRAY_TASK_COUNT: '3' };
@@ -58,7 +58,7 @@ test('the shards of a sweep, merged, are the sweep', async () => {
   expect(results('merged/lock/chaos/sweep.jsonl')).toEqual(results(`all/${FILE}`));
 });
 
-test('a sweep that was killed goes on, and comes to what it would have', async () => {
+test('a killed sweep resumes and gives the same result', async () => {
   await on('whole', 'sweep kv/chaos --count 150 --jobs 2');
   const cwd = path.join(root, 'killed');
   mkdirSync(cwd);
@@ -83,7 +83,7 @@ test('a sweep that was killed goes on, and comes to what it would have', async (
   );
 });
 
-/** What each system sets for the second of four machines. */
+/** The variables that each CI system sets for the second of four machines. */
 const SYSTEMS: readonly (readonly [name: string, NodeJS.ProcessEnv])[] = [
   ['a matrix of GitHub', {}],
   ['GitLab', { CI_NODE_INDEX: '2', CI_NODE_TOTAL: '4' }],
@@ -109,7 +109,7 @@ test.each(SYSTEMS)('the line for %s runs its shard', async (name, env) => {
   expect(kept('one/.faultlab/kv/chaos/sweep-2-of-4.jsonl')).toContain('"seeds":"2..2"');
 });
 
-test('a sweep that was killed before it kept anything begins anew', async () => {
+test('a sweep that was killed before it saved anything starts again', async () => {
   for (const left of ['', '{"format":1,"kind":"swe']) {
     mkdirSync(path.join(root, 'a/.faultlab/lock/chaos'), { recursive: true });
     writeFileSync(path.join(root, `a/${FILE}`), left);
@@ -117,7 +117,7 @@ test('a sweep that was killed before it kept anything begins anew', async () => 
   }
 });
 
-test('what a sweep cannot go on with is said before it goes on with another', async () => {
+test('a sweep that cannot be resumed is reported before any other is resumed', async () => {
   await on('a', 'sweep kv/chaos --count 1');
   const before = kept('a/.faultlab/kv/chaos/sweep.jsonl');
   const { code, out, err } = await on('a', 'sweep lock/chaos kv/chaos --count 2 --resume');
@@ -127,7 +127,7 @@ test('what a sweep cannot go on with is said before it goes on with another', as
   expect(kept('a/.faultlab/kv/chaos/sweep.jsonl')).toBe(before);
 });
 
-test('a scenario of one’s own that was changed is another one', async () => {
+test('a changed scenario file counts as a different scenario', async () => {
   mkdirSync(path.join(root, 'a'));
   const file = path.join(root, 'a/own.scenario.ts');
   const text = readFileSync(`${EXAMPLES}counter.scenario.ts`, 'utf8');
@@ -140,7 +140,7 @@ test('a scenario of one’s own that was changed is another one', async () => {
   expect(err).toMatch(/cannot be resumed: its code under test: \S+, here \S+\. Without/);
 });
 
-test('a sweep ends with the n-th failure, however many workers share it', async () => {
+test('--bail stops at the n-th failure for any number of workers', async () => {
   const one = await on('one', `${WHOLE} --bail 2 --jobs 1`);
   await on('three', `${WHOLE} --bail 2 --jobs 3`);
   const more = await on('one', `${WHOLE} --resume --bail 3`);
@@ -148,7 +148,7 @@ test('a sweep ends with the n-th failure, however many workers share it', async 
 
   expect(one.out).toContain('ended with a failure, as --bail asks');
   expect(results(`three/${FILE}`).length).toBe(5);
-  // Nothing that was done is thrown away.
+  // Resuming keeps all saved results.
   expect(more.out).toContain('8 seeds, 3 not as expected');
   expect(less.out).toContain('8 seeds, 3 not as expected');
   expect(results(`one/${FILE}`).slice(0, 5)).toEqual(results(`three/${FILE}`));
@@ -167,7 +167,7 @@ test('reporters: dots for people, annotations for a service, and files', async (
   expect(kept('summary.md')).toContain('| lock/chaos | VIOLATION | 40 |');
 });
 
-test('a full disk is said, and what was kept before is still there', async () => {
+test('a full disk is reported, and earlier results are kept', async () => {
   const folder = path.join(root, 'full/.faultlab/kv/chaos');
   mkdirSync(folder, { recursive: true });
   symlinkSync('/dev/full', path.join(folder, 'sweep.jsonl'));

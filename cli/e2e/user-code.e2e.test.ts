@@ -17,7 +17,7 @@ function fileOf(name: string, text: string): string {
   return name;
 }
 
-/** A server whose puts do something of their own. */
+/** Returns a server that runs extra code in each put. */
 const serverThat = (put: string): string => `
 export const makeKvServer = (env) => ({ handlers: {
   get: () => ({ value: '', version: 0, err: 'ErrNoKey' }),
@@ -31,7 +31,7 @@ const jsonLines = (out: string): Json[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as Json);
 
-describe('code of one’s own', () => {
+describe('user code', () => {
   test('a scenario by its path', async () => {
     const { code, out } = await faultlab(`sweep examples/counter.scenario.ts --count 10`);
 
@@ -68,7 +68,7 @@ describe('code of one’s own', () => {
     }
   });
 
-  test('a plan that is no plain data is refused, by a run and by a sweep', async () => {
+  test('run and sweep reject a plan that is not plain data', async () => {
     const source = readFileSync(join(EXAMPLES, 'counter.scenario.ts'), 'utf8');
     const planless = source.replace(/plan\([^)]*\) \{/, '$& return { clients: [() => 1] };');
     expect(planless).not.toBe(source);
@@ -81,7 +81,7 @@ describe('code of one’s own', () => {
     }
   });
 
-  test('its assertion that fails is told like one of ours', async () => {
+  test('a failed assertion is reported like a built-in one', async () => {
     const source = readFileSync(join(EXAMPLES, 'counter.scenario.ts'), 'utf8');
     const file = fileOf(
       'twice.scenario.ts',
@@ -103,13 +103,13 @@ describe('code of one’s own', () => {
     expect(out).toContain('TypeError: no such thing');
     expect(out).toMatch(/server#1 at 0\.\d{6} s/);
     expect(out).toMatch(/at put \(throws\.ts:4:\d+\)/);
-    // What is kept also names the frames of ours, in their sources.
+    // The saved result also has Faultlab's own frames, mapped to their sources.
     const kept = readFileSync(join(folder, '.faultlab/kv/reliable-put/1/result.json'), 'utf8');
     expect(kept).toMatch(/<faultlab>\/sim\/\S+\.ts:\d+:\d+/);
   });
 
-  test('that ends its worker: a crash with its place; the next seed runs', async () => {
-    // What process.exit, which is guarded, comes down to.
+  test('that kills its worker is a crash with a location, and the next seed runs', async () => {
+    // `process.exit` is guarded, so call the function that it uses internally.
     const impl = fileOf('exits.js', serverThat('globalThis.process.reallyExit(0);'));
     const { code, out } = await faultlab(`sweep kv/chaos --impl ${impl} --count 3 --json`);
     const runs = jsonLines(out).filter((line) => 'seed' in line);
@@ -123,7 +123,7 @@ describe('code of one’s own', () => {
     expect(code).toBe(1);
   });
 
-  test('that ends its worker now and then: only those seeds crash, none is lost', async () => {
+  test('that sometimes kills its worker crashes only those seeds and loses none', async () => {
     const now = 'if (env.now() < 0.15) globalThis.process.reallyExit(0);';
     const impl = fileOf('exits-early.js', serverThat(`${now} return { err: 'OK' };`));
     const { out } = await faultlab(`sweep kv/chaos --impl ${impl} --count 9 --jobs 1 --json`);
@@ -138,7 +138,7 @@ describe('code of one’s own', () => {
     }
   });
 
-  test('that throws what cannot be shown: a crash, and the next seed runs', async () => {
+  test('that throws an unprintable value is a crash, and the next seed runs', async () => {
     const impl = fileOf('odd.js', serverThat('throw Object.create(null);'));
     const { code, out } = await faultlab(`sweep kv/chaos --impl ${impl} --count 3 --json`);
     const runs = jsonLines(out).filter((line) => 'seed' in line);
@@ -150,7 +150,7 @@ describe('code of one’s own', () => {
     expect(code).toBe(1);
   });
 
-  test('finds nothing that other code has left behind in its process', async () => {
+  test('does not see state left by other code in the same process', async () => {
     const put = serverThat(`return { err: 'OK' };`);
     const leaves = fileOf('leaves.js', `globalThis.left = true;\n${put}`);
     const finds = fileOf('finds.js', `if (globalThis.left) throw new Error('found');\n${put}`);
@@ -160,7 +160,7 @@ describe('code of one’s own', () => {
     expect(err).toBe('');
   });
 
-  test('whose check changes its mind: verify finds it, though digests agree', async () => {
+  test('with a nondeterministic check is caught by verify, although digests agree', async () => {
     const judge = `({ verdict: 'violation', message: 'side ' + 'ab'[side()] })`;
     const path = fileOf(
       'coin.scenario.js',
@@ -187,8 +187,8 @@ describe('code of one’s own', () => {
   });
 });
 
-describe('code that does not come back', () => {
-  test('a loop without end, for one seed: a crash with its place; the next seed runs', async () => {
+describe('code that hangs', () => {
+  test('an infinite loop is a crash with a location, and the next seed runs', async () => {
     // The first put of seed 1 arrives within this time, that of seed 2 before it.
     const impl = fileOf(
       'loops.ts',
@@ -206,7 +206,7 @@ describe('code that does not come back', () => {
     expect(last).toMatchObject({ summary: { verdict: 'crash', seeds: 2, failures: 2 } });
   });
 
-  test('that blocks and uses no processor while it is loaded: refused with its place', async () => {
+  test('that blocks while loading is rejected with its location', async () => {
     const wait = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);';
     const impl = fileOf('blocks.ts', `${wait}\nexport const makeKvServer = 1;`);
     const line = `run kv/reliable-put --impl ${impl}`;
@@ -218,7 +218,7 @@ describe('code that does not come back', () => {
     expect(code).toBe(64);
   });
 
-  test('a limit that is no time is refused', async () => {
+  test('an invalid hang limit is rejected', async () => {
     const env = { FAULTLAB_HANG_MS: 'soon' };
     const { code, err } = await run('run kv/reliable-put', { cwd: folder, env });
 
@@ -230,10 +230,10 @@ describe('code that does not come back', () => {
 
   test.each([
     ['in many arrays', 'new Array(100_000).fill(all.length + 0.5)'],
-    // V8 would end the process for want of room for one of them.
+    // V8 would abort the whole process if one of these allocations did not fit.
     ['in large arrays', 'new Array(10_000_000).fill(all.length + 0.5)'],
     ['outside of the heap', 'new Uint8Array(50_000_000).fill(1)'],
-  ])('one that eats all memory, %s: a crash, too', async (_where, what) => {
+  ])('running out of memory, %s, is a crash too', async (_where, what) => {
     const impl = fileOf('eats.ts', serverThat(`const all = []; for (;;) all.push(${what});`));
     const env = { FAULTLAB_MEMORY_MB: '150' };
     const line = `run kv/reliable-put --impl ${impl} --json`;
@@ -247,7 +247,7 @@ describe('code that does not come back', () => {
   });
 });
 
-/** Resolves once the process has written so much to its output, or is gone. */
+/** Resolves once the process has written this much output, or has exited. */
 async function untilOutput(child: ChildProcess, bytes: number): Promise<void> {
   let seen = 0;
   while (seen < bytes && child.exitCode === null) {
@@ -256,13 +256,13 @@ async function untilOutput(child: ChildProcess, bytes: number): Promise<void> {
   }
 }
 
-/** A module for a command to begin with: it writes a letter once Ctrl-C is listened to. */
+/** A preload module that writes one character once the command listens for Ctrl-C. */
 const TELLS_OF_LISTENING =
   "data:text/javascript,process.on('newListener',(e)=>e==='SIGINT'&&process.stderr.write('c'))";
 
 describe('Ctrl-C', () => {
   test.each(['SIGINT', 'SIGTERM'] as const)(
-    '%s during a sweep: at once, with what was done, exit 130',
+    '%s during a sweep stops at once with partial results, exit 130',
     async (signal) => {
       const { child, done } = start('sweep kv/chaos --count 100000 --json', { cwd: folder });
       await untilOutput(child, 2000);
@@ -284,14 +284,14 @@ describe('Ctrl-C', () => {
   test.each([
     ['runs', serverThat('for (;;) {}')],
     ['is loaded', 'for (;;) {}\nexport const makeKvServer = 1;'],
-  ])('it answers while code loops that %s', async (_what, text) => {
+  ])('works while code is in a loop that %s', async (_what, text) => {
     const { child, done } = start(`run kv/reliable-put --impl ${fileOf('stuck.ts', text)}`, {
       cwd: folder,
-      // Nothing else would end it.
+      // Only Ctrl-C can end this run.
       env: { NODE_OPTIONS: `--import=${TELLS_OF_LISTENING}`, FAULTLAB_HANG_MS: '3600000' },
     });
     await once(child.stderr!, 'data');
-    // By then it is stuck, or about to be.
+    // By then the worker is stuck, or about to be.
     await new Promise((resolve) => setTimeout(resolve, 500));
     child.kill('SIGINT');
     const { code } = await done;
@@ -300,18 +300,18 @@ describe('Ctrl-C', () => {
   });
 });
 
-test('a reader that stops reading is no error, and the rest is not done', async () => {
+test('a closed output pipe stops the command without an error message', async () => {
   const { child, done } = start('sweep kv/reliable-put --count 5000 --json', { cwd: folder });
   await untilOutput(child, 1);
   child.stdout?.destroy();
   const { code, err } = await done;
 
   expect(err).toBe('');
-  // What it had begun it has not finished.
+  // The sweep was started but not finished.
   expect(code).toBe(130);
 });
 
-test('only a run with something to show leaves a folder', async () => {
+test('only commands that save a run create a folder', async () => {
   const cwd = mkdtempSync(join(folder, 'clean-'));
   await faultlab('list', cwd);
   await faultlab('run kv/chos', cwd);

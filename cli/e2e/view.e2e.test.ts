@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const view = (...args: string[]): Promise<Outcome> => run(['view', ...args], { cwd: folder });
 
-test('a page is written into the folder of its run; its policy allows nothing else', async () => {
+test('the page is written to the folder of its run and has a strict content policy', async () => {
   const { code, out } = await view('kv/chaos', '--seed', '3', '--bug', 'KV3', '--json');
   expect(code).toBe(0);
   const told = JSON.parse(out) as { file: string; verdict: string; bytes: number };
@@ -24,14 +24,14 @@ test('a page is written into the folder of its run; its policy allows nothing el
   expect(html).toContain(`default-src 'none'; script-src 'sha256-`);
 });
 
-test('what cannot be shown, or not be written, is said', async () => {
+test('a run that cannot be shown or written is reported', async () => {
   const none = await view();
   expect([none.code, none.err]).toEqual([64, expect.stringContaining('.faultlab/latest')]);
   const nowhere = await view('kv/chaos', '--out', 'no/such/folder/page.html');
   expect([nowhere.code, nowhere.err]).toEqual([64, expect.stringContaining('no/such/folder')]);
 });
 
-/** What a server answers: status, headers and content. */
+/** Returns the status, headers and body of an HTTP response. */
 function answerOf(url: string, options: { method?: string; host?: string } = {}): Promise<string> {
   const { method = 'GET', host = new URL(url).host } = options;
   return new Promise((resolve, reject) => {
@@ -47,7 +47,7 @@ function answerOf(url: string, options: { method?: string; host?: string } = {})
   });
 }
 
-/** Whether a server of ours gets this port: the code of why not, if so. */
+/** Tries to listen on a port. Resolves with the error code if that fails. */
 function listenOn(host: string, port: number): Promise<string | undefined> {
   const server = createServer();
   return new Promise((resolve) => {
@@ -56,7 +56,7 @@ function listenOn(host: string, port: number): Promise<string | undefined> {
   });
 }
 
-test('--serve serves one page, to this machine and to no other site, until Ctrl-C', async () => {
+test('--serve serves one page to this machine only, until Ctrl-C', async () => {
   const words = [MAIN, 'view', 'kv/chaos', '--seed', '1', '--serve', '--no-open'];
   const child = spawn(process.execPath, words, {
     cwd: folder,
@@ -71,7 +71,7 @@ test('--serve serves one page, to this machine and to no other site, until Ctrl-
   expect(await answerOf(url, { host: `evil.example:${port}` })).toMatch(/^403 /);
   expect(await answerOf(`${url}etc/passwd`)).toMatch(/^404 /);
   expect(await answerOf(url, { method: 'POST' })).toMatch(/^404 /);
-  // Were it to listen on every address, it would have this port here, too.
+  // If the server listened on every address, this port would be taken here too.
   expect(await listenOn('127.0.0.2', Number(port))).not.toBe('EADDRINUSE');
   child.kill('SIGINT');
   expect(await once(child, 'exit')).toEqual([0, null]);

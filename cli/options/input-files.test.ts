@@ -31,7 +31,7 @@ const found = (...patterns: string[]): string[] =>
     relative(folder, file),
   );
 
-describe('the files that a pattern means', () => {
+describe('the files that a pattern matches', () => {
   test.each([
     ['a.md', ['a.md']],
     ['*.md', ['a.md', 'ab.md']],
@@ -46,7 +46,7 @@ describe('the files that a pattern means', () => {
     expect(found(pattern)).toEqual(files);
   });
 
-  test('are there once each, in order, with their sizes', () => {
+  test('are listed once each, in order, with their sizes', () => {
     expect(found('x/c.md', '*.md', 'a.md')).toEqual(['a.md', 'ab.md', 'x/c.md']);
     expect(inputFiles([join(folder, 'ab.md')])).toEqual([
       { file: join(folder, 'ab.md'), bytes: 5 },
@@ -63,7 +63,7 @@ describe('the files that a pattern means', () => {
     expect(() => found(pattern)).toThrow(message);
   });
 
-  // A superuser may read every file, but not this one.
+  // Even root cannot read this file.
   const isRoot = process.getuid?.() === 0;
   test('a file that is there and cannot be read is refused', () => {
     const file = isRoot ? '/proc/self/mem' : join(folder, 'secret');
@@ -79,7 +79,7 @@ describe('the files that a pattern means', () => {
     rmdirSync(closed);
   });
 
-  test('links to files are files, links to folders lead nowhere', () => {
+  test('links to files are followed, but links to folders are not', () => {
     const links = join(folder, 'links');
     mkdirSync(links);
     symlinkSync('../a.md', join(links, 'a.md'));

@@ -16,13 +16,13 @@ describe('which seeds a sweep runs', () => {
     expect([...seedsIn(seedRange(options))]).toEqual(seeds);
   });
 
-  test('a hundred, if nothing is said; without end, if a time is given', () => {
+  test('the default is 100 seeds, or unlimited with --duration', () => {
     expect([...seedsIn(seedRange({}))]).toHaveLength(100);
     expect(seedRange({ duration: '60s' })).toMatchObject({ first: 1, last: 100_000_000 });
     expect(seedRange({ duration: '60s', count: '5' })).toMatchObject({ last: 5 });
   });
 
-  test('fresh ones have a prefix that nobody has used', () => {
+  test('--fresh adds a random prefix', () => {
     const [first, second] = [...seedsIn(seedRange({ fresh: true, count: '2' }))];
 
     expect(first).toMatch(/^[0-9a-f]{8}\/1$/);
@@ -64,7 +64,7 @@ describe('durations', () => {
   });
 });
 
-describe('what runs, as the options say it', () => {
+describe('converting options to a target spec', () => {
   test.each([
     ['clients=3', { clients: 3 }],
     ['fast=true', { fast: true }],
@@ -85,13 +85,13 @@ describe('what runs, as the options say it', () => {
     expect(() => targetSpec('s', { set: [pair] })).toThrow(/--set: expected key=value, not/);
   });
 
-  test('--faults none means no faults; nothing said means the drawn ones', () => {
+  test('--faults none removes the faults, and omitting it keeps the drawn ones', () => {
     expect(targetSpec('s', { faults: 'none' }).overrides.faults).toEqual([]);
     expect(targetSpec('s', {}).overrides.faults).toBeUndefined();
     expect(() => targetSpec('s', { faults: 'no-such.json' })).toThrow(/no-such\.json: cannot be/);
   });
 
-  test('an implementation and a specimen at once are refused', () => {
+  test('--impl and --bug together are rejected', () => {
     expect(() => targetSpec('s', { impl: 'a.ts', specimen: 'KV1' })).toThrow(/exclude each other/);
   });
 });

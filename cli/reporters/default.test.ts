@@ -14,7 +14,7 @@ afterEach(() => {
   process.stderr.isTTY = isTTY;
 });
 
-test('rate and time left are those of what is run now, not of what was done earlier', () => {
+test('the rate and the remaining time ignore resumed results', () => {
   const shown = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const reporter = defaultReporter();
   const pass = { seed: '1', verdict: 'pass', expected: 'pass' } as RunResult;

@@ -9,7 +9,7 @@ let root = '';
 beforeEach(() => (root = mkdtempSync(path.join(tmpdir(), 'faultlab-report-'))));
 afterEach(() => rmSync(root, { recursive: true }));
 
-test.each(['junit', 'html'])('where %s cannot be written is said before the sweep', (name) => {
+test.each(['junit', 'html'])('an unwritable path for %s is reported before the sweep', (name) => {
   const file = path.join(root, 'a-file');
   writeFileSync(file, '');
   const to = (where: string) => (): unknown => reporterOf({ reporter: [`${name}=${where}`] });
@@ -19,7 +19,7 @@ test.each(['junit', 'html'])('where %s cannot be written is said before the swee
   expect(to(path.join(root, 'new/x'))).not.toThrow();
 });
 
-test('a report takes the place of an earlier one, and leaves nothing else', () => {
+test('a report replaces an earlier one and leaves no temporary file', () => {
   const file = path.join(root, 'new/x');
   writeReport(file, 'one');
   writeReport(file, 'two');

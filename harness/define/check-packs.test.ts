@@ -35,12 +35,12 @@ const own: Pack = {
   views: [view],
 };
 
-/** A pack as somebody wrote it whom no type checker has warned. */
+/** Builds a pack that bypasses the type checker. */
 const packWith = (change: object): Pack => ({ ...own, ...change });
 const without = (entry: object, field: string): object =>
   Object.fromEntries(Object.entries(entry).filter(([name]) => name !== field));
 
-test('a pack needs no lab, and neither do its scenarios and specimens', () => {
+test('a pack, its scenarios and its bugs need no lab', () => {
   const registry = new Registry([...packs, own]);
 
   expect(registry.scenario('own/one')).toBe(scenario);
@@ -101,7 +101,7 @@ test.each([
   expect(() => new Registry([packWith(change)])).toThrow(`own/pack.ts: ${message}`);
 });
 
-test('a name that another file has is refused with both files', () => {
+test('a duplicate name is rejected, naming both files', () => {
   const other = { ...own, name: 'other', file: 'other/pack.ts' };
 
   expect(() => new Registry([own, other])).toThrow(

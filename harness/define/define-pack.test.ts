@@ -18,7 +18,7 @@ const bug = {
   scenarios: ['own/one'],
 };
 
-test('a mistake names only the rules that it replaces', () => {
+test('a bug needs to list only the rules that it replaces', () => {
   const wrong = { asks: () => 'none' };
   const { specimens } = definePack({ ...own, bugs: [{ ...bug, layers: { rules: wrong } }] });
 
@@ -32,6 +32,6 @@ test.each([
   ],
   [{ bugs: [{ ...bug, layers: {} }] }, 'bug OWN1: "layers": is empty; name at least one layer'],
   [{ bug: [] }, 'a pack has no "bug"; it has name, title, file, scenarios, bugs, '],
-])('what would have no effect is refused: %j', (change, message) => {
+])('a definition that would have no effect is rejected: %j', (change, message) => {
   expect(() => definePack({ ...own, ...change })).toThrow(`pack own: ${message}`);
 });

@@ -1,4 +1,4 @@
-/** The table of faults in docs/faults.md says what is true. */
+/** Checks the table of faults in docs/faults.md against the code. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -18,7 +18,7 @@ const rowsOf = (title: string): string[][] =>
     .filter((line) => line.startsWith('| `'))
     .map((line) => line.split('|').map((cell) => cell.trim()))
     .map((cells) => cells.slice(1, -1));
-/** What shows a kind at work: the tests beside it. */
+/** Returns the source of the tests next to a kind of fault. */
 const faultTests = readdirSync(path.join(root, 'sim/faults'))
   .filter((name) => name.endsWith('.test.ts') && !name.endsWith('.prop.test.ts'))
   .map((name) => readFileSync(path.join(root, 'sim/faults', name), 'utf8'))
@@ -32,7 +32,7 @@ describe('docs/faults.md', () => {
     expect(kinds.map(([kind]) => bare(kind)).toSorted()).toEqual([...faultKinds].toSorted());
   });
 
-  test('has fields for every kind that make an entry of it, and a file', () => {
+  test('gives valid example fields and a source file for every kind', () => {
     const [, file = ''] = /```json\n([^]*?)```/.exec(section('Kinds')) ?? [];
     expect(parseFaults(file, 'docs/faults.md')).toHaveLength(1);
     const entries = kinds.map(
@@ -42,11 +42,11 @@ describe('docs/faults.md', () => {
     expect(parseFaults(`[${inTime.join()}]`, 'docs/faults.md')).toHaveLength(kinds.length);
   });
 
-  test.each(kinds)('%s: there is a test that has it in a plan', (kind) => {
+  test.each(kinds)('%s is used in the plan of some test', (kind) => {
     expect(faultTests).toContain(`kind: '${bare(kind)}'`);
   });
 
-  test('shows targets that an action can have', () => {
+  test('shows valid fault targets', () => {
     const targets = section('Targets')
       .split('\n')
       .filter((line) => line.startsWith('| a '));
@@ -61,7 +61,7 @@ describe('docs/faults.md', () => {
 });
 
 describe('what `list --profiles` prints', () => {
-  test('of hardware: what it takes', () => {
+  test('describes the speeds of hardware profiles', () => {
     for (const profile of hardwareProfiles.values()) {
       const { name, description, cores, stepUs, diskBytesPerMs, diskAccessUs } = profile;
       if (name === 'ideal') continue;
@@ -74,12 +74,12 @@ describe('what `list --profiles` prints', () => {
     }
   });
 
-  test('of disks: there is a test of it', () => {
+  test('lists only disk profiles that have a test', () => {
     const tests = readFileSync(path.join(root, 'sim/disk/disk.test.ts'), 'utf8');
     for (const name of diskProfiles.keys()) expect(tests).toContain(`test('${name}: `);
   });
 
-  test('of clocks: their figures', () => {
+  test('gives the numbers of clock profiles', () => {
     for (const { description, driftPpm, syncEveryMs, boundUs } of clockProfiles.values()) {
       if (driftPpm === 0) continue;
       for (const figure of [`${driftPpm} ppm`, `${syncEveryMs / 1000} s`, `${boundUs / 1000} ms`]) {

@@ -3,7 +3,7 @@ import { Digest, World, type Env, type Program } from '../../sim/index.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { History } from './history.ts';
 
-/** A world with the given nodes, run to its end, and the history of what they did. */
+/** Runs a world with the given nodes to its end, and returns their history. */
 async function historyOf(
   nodes: Record<string, (env: Env, history: History) => void | Promise<void>>,
 ): Promise<{ history: History; world: World }> {
@@ -18,7 +18,7 @@ async function historyOf(
 }
 
 describe('the history of a run', () => {
-  test('an operation has its place, its times and its event', async () => {
+  test('an operation records its order, times and event', async () => {
     const { history } = await historyOf({
       c0: async (env, h) => {
         await env.sleep(2);
@@ -69,7 +69,7 @@ describe('the history of a run', () => {
     ]);
   });
 
-  test('what never returns stays pending', async () => {
+  test('an operation that never returns stays pending', async () => {
     const { history, world } = await historyOf({
       c0: (env, h) => {
         void h.record('c0', { op: 'put' }, () => env.sleep(50));
@@ -86,7 +86,7 @@ describe('the history of a run', () => {
     }
   });
 
-  test('it keeps what was said then, whatever is changed later', async () => {
+  test('inputs and outputs are copied, so later changes do not affect them', async () => {
     const input = { op: 'put', value: 'first' };
     const output = { err: 'OK' };
     const { history } = await historyOf({
@@ -100,7 +100,7 @@ describe('the history of a run', () => {
     expect(history.lines[0]).toMatchObject({ input: { value: 'first' }, output: { err: 'OK' } });
   });
 
-  test('the model may be shown something else than the client', async () => {
+  test('the recorded output can differ from the result that the client gets', async () => {
     let result = '';
     const { history } = await historyOf({
       c0: async (_env, h) => {
@@ -123,7 +123,7 @@ describe('the history of a run', () => {
     ['another client', { client: 'c9' }],
     ['another order', { completed: 7 }],
     ['an answer that never came', { completed: undefined, status: 'pending' as const }],
-  ])('%s makes another digest', async (_what, change) => {
+  ])('%s changes the digest', async (_what, change) => {
     const { history } = await historyOf({
       c0: (_env, h) => h.record('c0', { op: 'get' }, async () => 'v').then(() => {}),
     });

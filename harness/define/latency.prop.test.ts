@@ -17,7 +17,7 @@ const history = fc.array(line, { maxLength: 60 }).map((drawn) =>
   }),
 );
 
-test('a percentile is the time of an operation that returned, and so many are no longer', () => {
+test('each percentile is the nearest-rank latency of the completed operations', () => {
   fc.assert(
     fc.property(history, (lines) => {
       const latency = latencyOf(lines);
@@ -39,7 +39,7 @@ test('a percentile is the time of an operation that returned, and so many are no
           const within = (bound: (ms: number) => boolean): number =>
             (100 * times.filter(bound).length) / times.length;
           expect(within((ms) => ms <= told)).toBeGreaterThanOrEqual(percent);
-          // None shorter will do.
+          // No smaller latency satisfies the percentile.
           expect(within((ms) => ms < told)).toBeLessThan(percent);
         }
       }

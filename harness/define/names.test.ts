@@ -26,15 +26,15 @@ describe('the registry', () => {
     ['chaos', 'kv/chaos'],
     ['TestUnreliabeNet', 'TestUnreliableNet'],
     ['lock/nestd', 'lock/nested'],
-  ])('offers the nearest of %s', (name, nearest) => {
+  ])('suggests similar names for %s', (name, nearest) => {
     const look = (): unknown => registry.scenario(name);
 
     expect(look).toThrow(UnknownNameError);
-    expect(look).toThrow(`unknown scenario "${name}". Similar names: `);
+    expect(look).toThrow(new RegExp(`unknown scenario "${name}"\\. .*Similar names: `));
     expect(look).toThrow(nearest);
   });
 
-  test('offers the nearest specimens', () => {
+  test('suggests similar bug IDs', () => {
     expect(() => registry.specimen('KV2')).toThrow('unknown bug "KV2". Similar names: KV1');
   });
 
@@ -66,7 +66,10 @@ describe('params', () => {
   });
 
   test.each([
-    [{ clients: 0 }, /invalid parameters for adhoc: clients: .*>=1.*\(its parameters are clients, fast\)/],
+    [
+      { clients: 0 },
+      /invalid parameters for adhoc: clients: .*>=1.*\(its parameters are clients, fast\)/,
+    ],
     [{ clients: 1.5 }, /clients: .*expected int/],
     [{ clients: '5' }, /clients: .*expected number, received string/],
     [{ clents: 5 }, /Unrecognized key: "clents".*\(its parameters are clients, fast\)/],
@@ -93,18 +96,18 @@ describe('signatures', () => {
     ['c0 entered while "c3" was inside', 'c12 entered while "c1" was inside'],
     ['n2#3 waits 1.5 ms', 'n0#1 waits 20 ms'],
     ['put at version 3 answered "OK"', 'put at version 14 answered "ErrMaybe"'],
-  ])('%j and %j are of one kind', (a, b) => {
+  ])('%j and %j have the same signature', (a, b) => {
     expect(signature(a)).toBe(signature(b));
   });
 
   test.each([
     ['n3 has 5', 'n3 had 5'],
     ['the heap grew', 'the log grew'],
-  ])('%j and %j are not', (a, b) => {
+  ])('%j and %j have different signatures', (a, b) => {
     expect(signature(a)).not.toBe(signature(b));
   });
 
-  test('checks differ, and a kind wins over the message', () => {
+  test('signatures include the check, and a kind overrides the message', () => {
     expect(signature('m')).toBe('check: m');
     expect(signature('a long story about k1', 'get fits nowhere')).toBe('check: get fits nowhere');
   });

@@ -51,7 +51,7 @@ export function refuseLong<Name extends string>(
 ): void {
   const { convergeMs, [name]: ms } = t.params;
   if (2 * ms <= convergeMs) return;
-  const time = `convergeMs (${convergeMs}), the time allowed for recovery. Lower it, or raise convergeMs`;
+  const time = `convergeMs (${convergeMs}), the time to recover; lower it or raise convergeMs`;
   t.refuse(`${name}: ${ms} is more than half of ${time}`);
 }
 

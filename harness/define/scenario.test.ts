@@ -18,7 +18,7 @@ const store = experiments({
 });
 const quiet = store({ name: 'store/quiet', description: 'nothing fails' });
 
-test('a plan has from its scenario what it does not say itself', () => {
+test('a plan takes its defaults from the scenario', () => {
   const steady = store({
     name: 'store/steady',
     description: 'one client on a steady network',
@@ -35,7 +35,7 @@ test('a plan has from its scenario what it does not say itself', () => {
   });
 });
 
-test('what a node takes from the layers keeps its type beside a run that knows none', () => {
+test('layers keep their type even if run() does not name it', () => {
   const greets = defineScenario({
     name: 'greets',
     description: 'says hello',
@@ -48,7 +48,7 @@ test('what a node takes from the layers keeps its type beside a run that knows n
   expect(Object.keys(greets.layers)).toEqual(['greet']);
 });
 
-test('a scenario begins with what another one says', () => {
+test('a scenario can extend another one', () => {
   const busy = store({ ...quiet, name: 'store/busy', defaults: { clients: 5 } });
 
   expect(makePlan(busy, '1')).toMatchObject({ profile: 'lan', clients: clientsOf('c', 5) });
@@ -56,7 +56,7 @@ test('a scenario begins with what another one says', () => {
   expect(describeParams(busy)).toEqual([{ name: 'clients', text: '5  number of clients' }]);
 });
 
-test('a scenario has the set-up of its own experiments, whatever it begins with', () => {
+test('a scenario from experiments() uses the shared setup, even if it extends another', () => {
   const setup = (): string => 'another cluster';
   const other = experiments({ params: z.object({}), setup })({ name: 'other', description: '' });
 
@@ -64,8 +64,10 @@ test('a scenario has the set-up of its own experiments, whatever it begins with'
   expect(store({ ...quiet, ...(other as object) }).setup).toBe(quiet.setup);
 });
 
-test('a default for a param that is not there is refused', () => {
+test('a default for an unknown parameter is rejected', () => {
   const defaults: object = { client: 5 };
 
-  expect(() => store({ ...quiet, defaults })).toThrow('"client" is not a parameter with a default; choose one of (');
+  expect(() => store({ ...quiet, defaults })).toThrow(
+    '"client" is not a parameter with a default; choose one of clients',
+  );
 });

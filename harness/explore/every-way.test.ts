@@ -8,7 +8,7 @@ import { makePlan } from '../run/make-plan.ts';
 import { runJob } from '../run/run-job.ts';
 import { everyWay, type RunAll, type Scope } from './every-way.ts';
 
-/** One node tells another one two things, a moment apart. */
+/** A scenario in which one node sends two messages to another in quick succession. */
 function telling(check: (told: string[], lives: number) => boolean): Scenario {
   return defineScenario({
     name: 'toy/telling',
@@ -53,7 +53,7 @@ async function reportsOf(scenario: Scenario, within: Scope): Promise<JobReport[]
   return reports;
 }
 
-/** The first way that fails, by its changes. */
+/** Returns the changes of the first variant that fails. */
 async function firstFailure(scenario: Scenario, within: Scope): Promise<string[] | undefined> {
   const failed = (await reportsOf(scenario, within)).find(
     ({ result }) => result.verdict !== 'pass',
@@ -62,7 +62,7 @@ async function firstFailure(scenario: Scenario, within: Scope): Promise<string[]
   return failed && [...overrides!.map(({ n }) => `late ${n}`), ...faults!.map(({ id }) => id)];
 }
 
-test('each way is tried once, those with the fewest changes first', async () => {
+test('each variant is tried once, those with the fewest changes first', async () => {
   const reports = await reportsOf(
     telling(() => true),
     scope,
@@ -72,7 +72,7 @@ test('each way is tried once, those with the fewest changes first', async () => 
 
   expect(counts).toEqual(counts.toSorted((a, b) => a - b));
   expect(new Set(changes.map((each) => JSON.stringify(each))).size).toBe(reports.length);
-  // On time, late or lost, each; but a link that has lost the first loses the second with it.
+  // Each message is on time, late or lost, but losing the first also cuts the link for the second.
   expect(reports).toHaveLength(7);
 });
 

@@ -19,7 +19,7 @@ const MARK = '\uFEFF';
 const windows = TEXT.replaceAll('\n', '\r\n');
 const bigEndian = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
 
-describe('one text, however it was saved', () => {
+describe('the same text is read from every encoding', () => {
   test.each([
     ['as UTF-8', Buffer.from(TEXT)],
     ['with a byte order mark', Buffer.from(MARK + TEXT)],
@@ -40,12 +40,12 @@ describe('one text, however it was saved', () => {
     expect(readText(fileOf(MARK))).toBe('');
   });
 
-  test.runIf(existsSync('/proc/self/status'))('a file that does not tell its size', () => {
+  test.runIf(existsSync('/proc/self/status'))('a file whose size is unknown', () => {
     expect(readText('/proc/self/status')).toMatch(/^Name:/);
   });
 });
 
-describe('what is no text is refused, with the line and what to do', () => {
+describe('binary input is rejected with its line and a remedy', () => {
   test.each([
     [
       'Latin 1',
@@ -72,14 +72,14 @@ describe('what is no text is refused, with the line and what to do', () => {
     expect(() => readText(file)).toThrow('too large: more than 536870888 bytes');
   });
 
-  test('a line that does not end, packed or not', () => {
+  test('an overlong line, compressed or not', () => {
     const long = Buffer.concat([Buffer.from('a\nb\n'), Buffer.alloc(34 << 20, 'x')]);
     const message = 'file: line 3 is longer than the limit of 32 MB';
     expect(() => readText(fileOf(long))).toThrow(message);
     expect(() => readText(fileOf(gzipSync(long, { level: 1 })))).toThrow(message);
   });
 
-  test('a line that does not end, before the rest of it is read', () => {
+  test('an overlong line, before the rest of it is read', () => {
     const pieces = new TextPieces('pipe');
     let added = 0;
     const addAll = (): void => {
@@ -91,7 +91,7 @@ describe('what is no text is refused, with the line and what to do', () => {
 });
 
 describe('a large file, piece by piece', () => {
-  // The second line is longer than a piece.
+  // The second line is longer than one chunk.
   const long = `[1]\n[${'"ü", '.repeat(400_000)}1]\r\n${'[2]\n'.repeat(500_000)}[3]`;
 
   test('is cut at line ends', () => {
@@ -101,7 +101,7 @@ describe('a large file, piece by piece', () => {
     expect(pieces.join('') === readText(fileOf(long))).toBe(true);
   });
 
-  test('says in which line it is no text', () => {
+  test('reports the line that is not text', () => {
     const bytes = Buffer.concat([Buffer.from(long), Buffer.from('\n\xEB', 'latin1')]);
     const read: string[] = [];
     const readAll = (): void => {

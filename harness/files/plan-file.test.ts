@@ -9,7 +9,7 @@ import { Registry } from '../define/registry.ts';
 const registry = new Registry(packs);
 const drawn = (): Plan => makePlan(registry.scenario('kv/chaos'), '3');
 
-/** The text of a plan with one change. */
+/** Returns the JSON of a plan with one change. */
 function changed(change: (plan: Record<string, unknown>) => void): string {
   const plan = structuredClone(drawn()) as unknown as Record<string, unknown>;
   change(plan);
@@ -54,13 +54,13 @@ describe('a plan that can be read', () => {
     expect(parsePlan(text, 'plan.json').clients).toEqual(clients);
   });
 
-  test('one from before there were profiles of disks: they are perfect', () => {
+  test('an older plan without a disk profile gets perfect disks', () => {
     const text = changed((plan) => delete plan['disk']);
 
     expect(parsePlan(text, 'plan.json').disk).toBe('perfect');
   });
 
-  test('one from before there was hardware: it is ideal', () => {
+  test('an older plan without a hardware profile gets ideal hardware', () => {
     const text = changed((plan) => delete plan['hardware']);
 
     expect(parsePlan(text, 'plan.json').hardware).toBe('ideal');
@@ -142,15 +142,15 @@ describe('a plan that cannot be read is refused with file, field and expected fo
     expect(parse).toThrow(message);
   });
 
-  test.each(['', '{', 'plan'])('text that is no JSON: %j', (text) => {
+  test.each(['', '{', 'plan'])('invalid JSON: %j', (text) => {
     expect(() => parsePlan(text, 'p.json')).toThrow(/^p\.json: expected JSON: /);
   });
 
-  test.each(['null', '[]', '5', '"plan"'])('JSON that is no object: %s', (text) => {
+  test.each(['null', '[]', '5', '"plan"'])('JSON that is not an object: %s', (text) => {
     expect(() => parsePlan(text, 'p.json')).toThrow(/^p\.json: not a plan: expected \{/);
   });
 
-  test('several faults at once, five at most', () => {
+  test('at most five errors are reported at once', () => {
     const text = JSON.stringify({ format: 1, kind: 'plan' });
     let message = '';
     try {
@@ -163,22 +163,22 @@ describe('a plan that cannot be read is refused with file, field and expected fo
   });
 });
 
-describe('fault actions of their own', () => {
+describe('a file of faults', () => {
   const faults = [{ id: 'c', kind: 'crash', atMs: 1, untilMs: 3, node: 'server' }];
 
-  test('an array of them', () => {
+  test('may be an array of faults', () => {
     expect(parseFaults(JSON.stringify(faults), 'f.json')).toEqual(faults);
     expect(parseFaults('[]', 'f.json')).toEqual([]);
   });
 
-  test('those of a plan', () => {
+  test('may be a plan', () => {
     expect(parseFaults(JSON.stringify(drawn()), 'p.json')).toEqual(drawn().faults);
   });
 
   test.each([
     [{ kind: 'crash' }, '[0].node: expected a node, a list of nodes, {label, is} or {select}'],
     [{ kind: 'lose' }, '[0].kind: expected one of loss, duplicate, '],
-  ])('a wrong one is named by its place: %j', (wrong, message) => {
+  ])('reports an invalid fault by its position: %j', (wrong, message) => {
     const text = JSON.stringify([{ id: 'x', atMs: 1, ...wrong }]);
 
     expect(() => parseFaults(text, 'f.json')).toThrow(`f.json: ${message}`);

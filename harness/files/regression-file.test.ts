@@ -39,11 +39,11 @@ describe('a regression file', () => {
     expect(() => parse(change)).toThrow(message);
   });
 
-  test('that is no JSON is refused', () => {
+  test('that is not JSON is rejected', () => {
     expect(() => parseRegression('{', 'old.json')).toThrow(/^old.json: expected JSON: /);
   });
 
-  test('serves where a plan does, and says what is expected of it', () => {
+  test('can be used as a plan, and provides the expected failure', () => {
     const text = JSON.stringify(regression);
 
     expect(parsePlanOrRegression(text, 'old.json')).toMatchObject({

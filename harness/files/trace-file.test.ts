@@ -14,7 +14,7 @@ describe('a trace file', () => {
     expect(read(HEADER, RECORD, message)).toEqual({ header: HEADER, records: [RECORD, message] });
   });
 
-  test('may say more in its header than this version knows', () => {
+  test('may have unknown header fields', () => {
     expect(read({ ...HEADER, comment: 'x' }).header).toEqual(HEADER);
   });
 

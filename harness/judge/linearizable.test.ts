@@ -9,7 +9,9 @@ import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
 import { linearizable, type LinearizableOptions } from './linearizable.ts';
 
-/** The order of the writes is the state: the more of them at a time, the longer the search. */
+/**
+ * A model whose state is the order of the writes, so that concurrent writes make the search long.
+ */
 const orders: Model<string, { op: string; value: string }, string> = {
   name: 'orders',
   init: () => '',
@@ -47,11 +49,11 @@ async function judged(
 }
 
 describe('the check of linearizability', () => {
-  test('a history that some order explains passes', async () => {
+  test('a linearizable history passes', async () => {
     expect((await judged('abc', 'cab')).verdict).toBe('pass');
   });
 
-  test('one that none explains is a violation: operation, event, and what led to it', async () => {
+  test('a violation reports the operation, the event and the preceding operations', async () => {
     const result = await judged('abc', 'aab');
 
     expect(result).toMatchObject({
@@ -72,7 +74,7 @@ describe('the check of linearizability', () => {
     expect(exitCodeOf(result)).toBe(1);
   });
 
-  test('of one refuted by an exact algorithm, the story is what its reason is about', async () => {
+  test('a violation from an exact algorithm lists the conflicting operations', async () => {
     const decide: (typeof orders)['decide'] = ({ operations }) => ({
       verdict: 'illegal',
       kind: 'a letter twice',
@@ -101,7 +103,7 @@ describe('the check of linearizability', () => {
     expect(exitCodeOf(result)).toBe(2);
   });
 
-  test('the scenario says how an operation is to be read', async () => {
+  test('a scenario can adjust operations before they are checked', async () => {
     const reading: LinearizableOptions<{ op: string; value: string }, string>['reading'] =
       ({ history }) =>
       (operation) =>

@@ -4,7 +4,7 @@ import { bankModel, type Step } from '../workload/transactions.ts';
 import type { FinishedRun } from './check.ts';
 import { witnessed, type Witnessed } from './witness.ts';
 
-/** A transaction of a client of its own, from one time to another. */
+/** Builds a transaction with its own client and the given call and return times. */
 function line(
   client: string,
   steps: readonly Step[],
@@ -34,5 +34,9 @@ test.each<[string, HistoryLine[], string, string | undefined]>([
   const finding = check.judge({ history } as unknown as FinishedRun, order);
 
   if (expected === undefined) expect(finding).toBeUndefined();
-  else expect(finding).toMatchObject({ message: expect.stringContaining(expected) as string });
+  else
+    expect(finding).toMatchObject({
+      kind: expect.stringContaining(expected) as string,
+      message: expect.stringContaining('the servers') as string,
+    });
 });

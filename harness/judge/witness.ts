@@ -39,7 +39,7 @@ export function witnessed<S, I, O, C>(
       for (const { client, number } of orderOf(cluster).toSorted((a, b) => a.at - b.at)) {
         const line = byClient.get(client)?.[number];
         if (line === undefined) {
-          const message = `the servers applied operation ${number} of ${client}, which it never sent`;
+          const message = `the servers applied operation ${number}, which ${client} never sent`;
           return violation(message, `${client} never asked for its ${number}th`);
         }
         if (seen.has(line)) {

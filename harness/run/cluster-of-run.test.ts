@@ -56,7 +56,7 @@ test('what setup returns is handed to selectors, invariants, run and checks', as
   expect(told).toEqual(['invariant', 'selector', 'run', 'check']);
 });
 
-test('a setup that returns a promise is told so', async () => {
+test('a setup that returns a promise is rejected', async () => {
   const scenario = defineScenario({
     name: 'adhoc',
     description: 'made for a test',

@@ -6,7 +6,7 @@ import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { runPlan, type Run } from './run-plan.ts';
 
-/** One client reads a hundred times; from the tenth on, what it reads was never written. */
+/** A scenario in which one client reads 100 times. After ten reads it sees unwritten values. */
 const reads = defineScenario({
   name: 'adhoc',
   description: 'made for a test',
@@ -28,13 +28,13 @@ const FOREIGN = { err: 'OK', value: 'never written', version: 1 };
 const run = (stopsAt?: string): Promise<Run> =>
   runPlan(reads, makePlan(reads, '1'), { host: nodeHost(), stopsAt });
 
-test('a run ends at the violation that is looked for, and at no other', async () => {
+test('a run stops early at the wanted violation, and at no other', async () => {
   const whole = await run();
   const { signature } = whole.result;
   const short = await run(signature);
 
   expect(signature).toMatch(/linearizable/);
-  // The eleventh read breaks it; the twelfth has begun in the same event.
+  // The eleventh read is the violation, and the twelfth starts in the same event.
   expect([whole.history.length, short.history.length]).toEqual([100, 12]);
   expect(short.result.signature).toBe(signature);
   expect((await run('another')).result).toEqual(whole.result);

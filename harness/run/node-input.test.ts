@@ -9,7 +9,7 @@ let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-input-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('pieces of a file that meet have every line once, wherever they meet', () => {
+test('adjacent ranges of a file return each line exactly once', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ß', '😀', '\n', ' '), maxLength: 60 });
   const cuts = fc.uniqueArray(fc.integer({ min: 1, max: 120 }), { maxLength: 6 });
   fc.assert(
@@ -20,14 +20,14 @@ test('pieces of a file that meet have every line once, wherever they meet', () =
       const pieces = edges.slice(1).map((to, i) => readInput(file, edges[i]!, to));
 
       expect(pieces.join('')).toBe(content);
-      // None but the last one of those that have something ends without its newline.
+      // Every non-empty range except the last ends with a newline.
       const whole = pieces.filter((piece) => piece !== '').slice(0, -1);
       for (const piece of whole) expect(piece).toMatch(/\n$/);
     }),
   );
 });
 
-test('a line that is longer than what is read at a time is in one piece', () => {
+test('a line that is longer than the read buffer is returned whole', () => {
   const file = join(folder, 'long');
   const line = 'x'.repeat(300_000);
   writeFileSync(file, `a\n${line}\nb\n`);
@@ -37,10 +37,10 @@ test('a line that is longer than what is read at a time is in one piece', () => 
   expect(readInput(file, 20, 999_999)).toBe('b\n');
 });
 
-test('a piece of an endless line ends where it should', () => {
+test('reading a range of an endless line stops at the end of the range', () => {
   const file = join(folder, 'endless');
   writeFileSync(file, 'a\n');
-  // It has no content: whoever reads it all reads for minutes.
+  // The file is sparse. Reading all of it would take minutes.
   truncateSync(file, 2 ** 36);
 
   expect(readInput(file, 1_000_000, 2_000_000)).toBe('');
@@ -50,7 +50,7 @@ test.each([
   ['zero', Buffer.from('ab\ncd\0\n'), 'it has a zero byte at offset 5'],
   ['latin', Buffer.from('ab\ncd\nl\u00f6we\n', 'latin1'), 'the line at byte 6 is not valid UTF-8'],
   ['cut', Buffer.from('ab\ncd\nl\u00f6').subarray(0, 8), 'the line at byte 6 is not valid UTF-8'],
-])('%s: what is no text is refused, with its place in the file', (name, bytes, why) => {
+])('%s: input that is not text is rejected with its offset', (name, bytes, why) => {
   const file = join(folder, name);
   writeFileSync(file, bytes);
 

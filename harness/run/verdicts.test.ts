@@ -15,7 +15,7 @@ import { runPlan, type Run } from './run-plan.ts';
 const NO_PARAMS = z.object({});
 type Parts = Partial<ScenarioDefinition<typeof NO_PARAMS, object>>;
 
-/** A scenario as small as can be: one node, and a client that waits. */
+/** Builds a minimal scenario with one node and a client that waits. */
 function scenarioOf(program: Program, parts: Parts = {}): Scenario {
   return defineScenario({
     name: 'adhoc',
@@ -35,7 +35,7 @@ const run = (scenario: Scenario): Promise<Run> =>
   runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost() });
 const resultOf = async (scenario: Scenario): Promise<RunResult> => (await run(scenario)).result;
 
-describe('node code that fails is a crash, with its place', () => {
+describe('an error in node code is a crash with a location', () => {
   const crashes: readonly [name: string, program: Program, expected: Partial<RunResult>][] = [
     [
       'throws at its start',
@@ -97,7 +97,7 @@ describe('node code that fails is a crash, with its place', () => {
     if (!name.includes('no error')) expect(result.stack).toContain('verdicts.test.ts');
   });
 
-  test('names the incarnation of a node that fails in its second life', async () => {
+  test('names the incarnation of a node that fails after a restart', async () => {
     const program: Program = async (env: Env) => {
       await env.sleep(1);
       if (env.incarnation === 2) throw new Error('second life');
@@ -109,7 +109,7 @@ describe('node code that fails is a crash, with its place', () => {
     expect(result).toMatchObject({ verdict: 'crash', where: 'n1#2 at 0.021000 s' });
   });
 
-  test('is told even if something that it led to has failed since', async () => {
+  test('is reported even if it caused a later failure', async () => {
     const program: Program = async (env: Env) => {
       await env.sleep(3);
       void Promise.reject(new Error('stray'));
@@ -142,19 +142,20 @@ describe('node code that fails is a crash, with its place', () => {
   });
 });
 
-describe('a run that does not come to its end is a liveness violation', () => {
-  test('nothing is left to happen', async () => {
+describe('a run that does not finish is a liveness violation', () => {
+  test('in a deadlock', async () => {
     const result = await resultOf(scenarioOf(() => {}, { run: () => new Promise(() => {}) }));
 
     expect(result).toMatchObject({
       verdict: 'violation',
       class: 'liveness',
       check: 'the run comes to an end',
-      reason: 'nothing is left to happen, and the scenario still waits; 0 operations are pending',
+      reason: expect.stringMatching(/^deadlock: .*; 0 operations are pending$/),
+      signature: expect.stringContaining(': nothing is left to happen, and the scenario still'),
     });
   });
 
-  test('it goes on for ever', async () => {
+  test('at the time limit', async () => {
     const result = await resultOf(
       scenarioOf(
         async (env) => {
@@ -167,12 +168,12 @@ describe('a run that does not come to its end is a liveness violation', () => {
     expect(result).toMatchObject({
       verdict: 'violation',
       class: 'liveness',
-      reason: 'not finished after 10000 ms of virtual time; 0 operations are pending',
+      reason: 'the run had not finished after 10000 ms of virtual time; 0 operations are pending',
       simMs: 10_000,
     });
   });
 
-  test('not while the phases last that somebody has asked for', async () => {
+  test('but not before the requested phases are over', async () => {
     const scenario = defineScenario({
       name: 'adhoc',
       description: 'made for a test',
@@ -189,14 +190,14 @@ describe('a run that does not come to its end is a liveness violation', () => {
     expect(limited.result).toMatchObject({ verdict: 'violation', simMs: 400 });
   });
 
-  test('it is given up sooner if its events are slow, and later if it may be long', () => {
+  test('the event limit is lower for slow code and higher for long runs', () => {
     const slow = { ...ours, isSlow: true };
     expect(mostEvents(ours, 600_000)).toBe(20_000_000);
     expect(mostEvents(slow, 600_000)).toBe(2_000_000);
     expect(mostEvents(slow, 3_600_000)).toBe(7_200_000);
   });
 
-  test('it says how many operations are pending', async () => {
+  test('the message counts the pending operations', async () => {
     const result = await resultOf(
       scenarioOf(() => {}, {
         setup: (t) =>
@@ -230,7 +231,7 @@ describe('a run that does not come to its end is a liveness violation', () => {
     },
   );
 
-  test('time stands still: too much happens at one instant', async () => {
+  test('too many events at one instant', async () => {
     const again = (env: Env): void => env.spawn('again', () => again(env));
     const result = await resultOf(scenarioOf(again));
 
@@ -266,7 +267,7 @@ describe('assertions of a scenario', () => {
     expect(result.stack).toBeUndefined();
   });
 
-  test('a kind says which failures are the same; the message still does, too', async () => {
+  test('the kind determines the signature, and a signature from the message still matches', async () => {
     const problem = { kind: 'votes lost', message: 'votes of n1 and n2 are lost' };
     const result = await resultOf(
       scenarioOf((env) => env.show({ votes: 0 }), {
@@ -283,7 +284,7 @@ describe('assertions of a scenario', () => {
     expect(isSameFailure({ verdict: 'crash', signature: 'votes: votes lost' }, result)).toBe(false);
   });
 
-  test('count, whatever the node in which they fail makes of what they throw', async () => {
+  test('count even if the node catches the exception', async () => {
     const result = await resultOf(
       scenarioOf(() => {}, {
         setup(t) {
@@ -291,7 +292,7 @@ describe('assertions of a scenario', () => {
             try {
               t.expect('all is well', false, () => 'it is not');
             } catch {
-              // A layer may turn it into an error of its own, or go on.
+              // A layer may wrap the exception in its own error, or ignore it.
             }
           });
           t.addClient('c0', (env) => env.sleep(50));
@@ -301,7 +302,7 @@ describe('assertions of a scenario', () => {
     expect(result).toMatchObject({ verdict: 'violation', check: 'all is well' });
   });
 
-  test('the first check that finds something is the verdict; a pass goes on', async () => {
+  test('the first failing check determines the verdict', async () => {
     const check = (name: string, found: ReturnType<Check['judge']>): Check => ({
       name,
       description: name,
@@ -352,7 +353,7 @@ test('runs wait for each other: one world at a time, and none leaks into the nex
   const worldOf = (name: string): Scenario =>
     scenarioOf(async (env) => {
       log.push(`${name} begins`);
-      // Longer than the step loop goes on before it yields to the host.
+      // Sleep through more events than the step loop runs before it yields to the host.
       for (let i = 0; i < 20_000; i++) await env.sleep(env.random.between(1, 3) / 1000);
       log.push(`${name} ends`);
     });
@@ -365,7 +366,7 @@ test('runs wait for each other: one world at a time, and none leaks into the nex
   expect(together.map(({ digest }) => digest)).toEqual(['a', 'b', 'c'].map(() => alone.digest));
 });
 
-test('after a run the listeners of the host are as before, and were not asked', async () => {
+test('a run restores the listeners of the host without calling them', async () => {
   let asked = 0;
   const listener = (): void => void asked++;
   process.on('unhandledRejection', listener);

@@ -7,7 +7,7 @@ import { minimise, type StillFails } from './minimise.ts';
 const lists = fc.uniqueArray(fc.nat(1000), { maxLength: 40 });
 const RUNS = { numRuns: 1000 };
 
-/** Fails for the whole list and, for no reason at all, for some other lists. */
+/** Returns a predicate that fails for the whole list and for some arbitrary sublists. */
 function moody(items: readonly number[], mood: number): (left: readonly number[]) => boolean {
   return (left) => left.length === items.length || hashString(`${mood} ${left.join()}`) % 4 === 0;
 }
@@ -22,7 +22,7 @@ const asked =
 const without = <T>(list: readonly T[], at: number): T[] => list.filter((_, i) => i !== at);
 
 describe('delta debugging', () => {
-  test('what is left still fails, and without any one of it no more', async () => {
+  test('the result still fails, and passes if any one item is removed', async () => {
     await fc.assert(
       fc.asyncProperty(lists, fc.nat(), async (items, mood) => {
         const fails = moody(items, mood);
@@ -35,7 +35,7 @@ describe('delta debugging', () => {
     );
   });
 
-  test('what is left stands in the order of the list', async () => {
+  test('the result keeps the order of the list', async () => {
     await fc.assert(
       fc.asyncProperty(lists, fc.nat(), async (items, mood) => {
         const left = await minimise(items, asked(moody(items, mood)));
@@ -46,7 +46,7 @@ describe('delta debugging', () => {
     );
   });
 
-  test('asks the same questions and gives the same answer every time', async () => {
+  test('is deterministic', async () => {
     await fc.assert(
       fc.asyncProperty(lists, fc.nat(), async (items, mood) => {
         const log: string[] = [];
@@ -60,7 +60,7 @@ describe('delta debugging', () => {
     );
   });
 
-  test('finds a few causes among many by a number of questions that hardly grows', async () => {
+  test('finds a few causes among many items in few trials', async () => {
     const causes = fc.uniqueArray(fc.nat(499), { maxLength: 5 });
     await fc.assert(
       fc.asyncProperty(causes, fc.integer({ min: 500, max: 5000 }), async (cause, count) => {
@@ -79,7 +79,7 @@ describe('delta debugging', () => {
     );
   });
 
-  test('of a list that fails without anything nothing is left, after one question', async () => {
+  test('returns an empty list after one trial if the empty list fails', async () => {
     const log: string[] = [];
 
     expect(
@@ -95,7 +95,7 @@ describe('delta debugging', () => {
 describe('the lowest number', () => {
   const ranges = fc.tuple(fc.nat(5000), fc.nat(5000), fc.nat(5000));
 
-  test('is the one from which on it fails, found by halving', async () => {
+  test('is the threshold of failure, found by binary search', async () => {
     await fc.assert(
       fc.asyncProperty(ranges, async (three) => {
         const [least, threshold, value] = three.toSorted((a, b) => a - b) as [
@@ -118,7 +118,7 @@ describe('the lowest number', () => {
     );
   });
 
-  test('is the number itself where nothing lower fails, or one that does', async () => {
+  test('is the original number or a lower one that fails', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(5000), fc.nat(), async (value, mood) => {
         const fails = (lower: number): boolean => hashString(`${mood} ${lower}`) % 3 === 0;

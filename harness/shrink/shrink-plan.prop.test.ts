@@ -6,7 +6,7 @@ import { VERSION } from '../define/version.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
 import type { RunPlan, TrialRun } from './trials.ts';
 
-/** A run stands for its plan here: whether it fails is read from the plan alone. */
+/** A fake failure that depends only on the plan, so that no simulation is needed. */
 type Cause = (plan: Plan) => string | undefined;
 
 const runBy =
@@ -18,7 +18,7 @@ const runBy =
     return { signature, verdict, events: log.length, fates: recordFates ? FATES : [] };
   };
 
-/** What the network did to each message of a failing run. */
+/** The fate of each message in a failing run. */
 const FATES: readonly MessageOverride[] = Array.from({ length: 60 }, (_, n) => ({
   link: 'c0>s',
   type: 'put',
@@ -58,7 +58,7 @@ const intentsOf = (plan: Plan): string[] =>
   plan.clients.flatMap(({ id, intents }) => intents.map((intent) => `${id} ${intent.op}`));
 const ids = (plan: Plan): string[] => [...plan.faults, ...plan.clients].map(({ id }) => id);
 
-/** Something of everything, chosen from what the plan has. */
+/** Generates a cause that involves a fault, a client and an operation of the plan. */
 function causeIn(plan: Plan, pick: number): Cause {
   const fault = plan.faults[pick % plan.faults.length]?.id;
   const intent = intentsOf(plan)[pick % intentsOf(plan).length];
@@ -80,7 +80,7 @@ const shrunk = async (plan: Plan, run: RunPlan, limits?: ShrinkLimits): Promise<
 };
 
 describe('the shrinker', () => {
-  test('leaves the cause and nothing else, under the ids that it had', async () => {
+  test('keeps only the cause, with its original IDs', async () => {
     await fc.assert(
       fc.asyncProperty(plans, fc.nat(), async (plan, pick) => {
         const cause = causeIn(plan, pick);
@@ -98,7 +98,7 @@ describe('the shrinker', () => {
         expect(small.params['times']).toBe(plan.params['times']);
         expect(small).toMatchObject({ ties: 'fifo', overrides: [] });
         expect(small.profile).toMatch(/steady$/);
-        // What is left is as plain as it can be.
+        // The remaining items are fully simplified.
         for (const fault of small.faults) expect([fault.atMs, fault.untilMs]).toEqual([0, 1]);
         for (const { intents } of small.clients) expect(intents[0]?.['thinkMs']).toBe(0);
         expect(before.faults).toBe(plan.faults.length);
@@ -118,14 +118,14 @@ describe('the shrinker', () => {
         expect(await shrunk(plan, runBy(causeIn(plan, pick), again))).toEqual(first);
         expect(again).toEqual(log);
         expect(log).toHaveLength(first.runs);
-        // One may be run a second time, to record its fates.
+        // One plan may be run a second time, to record the fates of its messages.
         expect(new Set(log).size).toBeGreaterThanOrEqual(log.length - 1);
       }),
       { numRuns: 200 },
     );
   });
 
-  test('uses no more runs than it may, and what it gives fails all the same', async () => {
+  test('respects the run limit and still returns a failing plan', async () => {
     await fc.assert(
       fc.asyncProperty(
         plans,
@@ -154,7 +154,7 @@ describe('the shrinker', () => {
     );
   });
 
-  test('stops when it is asked to, with what it has reached', async () => {
+  test('stops on request with the smallest plan so far', async () => {
     await fc.assert(
       fc.asyncProperty(plans, fc.nat(), fc.nat(30), async (plan, pick, after) => {
         const cause = causeIn(plan, pick);
@@ -175,12 +175,12 @@ const [example] = fc.sample(
   { numRuns: 1, seed: 7 },
 ) as [Plan];
 
-describe('of the noise', () => {
+describe('shrinking network randomness', () => {
   const isNoisy = ({ profile }: Plan): boolean => !profile.endsWith('steady');
   const drops = ({ overrides }: Plan, n: number): boolean =>
     overrides.some(({ n: m, fate }) => m === n && JSON.stringify(fate).includes('drop'));
 
-  test('the one loss that matters is left, as plain as it can be', async () => {
+  test('keeps only the one loss that matters, as a plain drop', async () => {
     const cause: Cause = (plan) => (isNoisy(plan) || drops(plan, 17) ? 'lost' : undefined);
     const { plan } = await shrunk(example, runBy(cause));
 
@@ -197,7 +197,7 @@ describe('of the noise', () => {
     expect(plan.overrides).toEqual([{ link: 'c0>s', type: 'put', n: 20, fate: { delayUs: 5000 } }]);
   });
 
-  test('a loss that may come earlier does', async () => {
+  test('moves a loss to an earlier message if possible', async () => {
     const cause: Cause = (plan) =>
       isNoisy(plan) || plan.overrides.length > 0 ? 'lost' : undefined;
     const { plan } = await shrunk(example, runBy(cause));
@@ -205,7 +205,7 @@ describe('of the noise', () => {
     expect(plan.overrides).toEqual([{ link: 'c0>s', type: 'put', n: 0, fate: 'drop' }]);
   });
 
-  test('a loss follows its intent, when those before it are taken out', async () => {
+  test('renumbers a loss when earlier operations are removed', async () => {
     const client = (count: number): ClientPlan => ({
       id: 'c0',
       settings: { patienceMs: 5 },
@@ -229,7 +229,7 @@ describe('of the noise', () => {
     expect(followed.plan.overrides).toEqual([{ ...last, n: 0 }]);
   });
 
-  test('the streams stay, where the failure does not survive without them', async () => {
+  test('keeps the random network if the failure needs it', async () => {
     const { plan } = await shrunk(
       example,
       runBy((tried) => (isNoisy(tried) ? 'only with streams' : undefined)),
@@ -239,8 +239,8 @@ describe('of the noise', () => {
     expect(plan.overrides).toEqual([]);
   });
 
-  test('the streams stay, where the runs do not suffice to reduce the overrides', async () => {
-    // Of the losses alone it does not fail, so that all sixty fates are to be reduced.
+  test('keeps the random network if the runs do not suffice to reduce the overrides', async () => {
+    // The losses alone do not cause the failure, so all sixty fates have to be reduced.
     const cause: Cause = (plan) =>
       isNoisy(plan) || plan.overrides.length > 30 ? 'many' : undefined;
     const few = { ...example, faults: [], clients: [] };
@@ -263,7 +263,7 @@ describe('a plan', () => {
     expect(plan.faults).toHaveLength(3);
   });
 
-  test('that comes to another verdict with the same words does not count either', async () => {
+  test('with the same signature but another verdict does not count as failing', async () => {
     const run: RunPlan = async ({ faults }) => {
       const verdict = faults.length > 2 ? 'violation' : 'crash';
       return { signature: 'same words', verdict, events: 1, fates: [] };
@@ -272,7 +272,7 @@ describe('a plan', () => {
     expect((await shrunk(example, run)).plan.faults).toHaveLength(3);
   });
 
-  test('that breaks the runner is no failure to shrink: the error comes out', async () => {
+  test('that crashes the runner propagates the error', async () => {
     const cause: Cause = ({ faults }) => {
       if (faults.length < 2) throw new Error('a bug of ours');
       return 'wanted';

@@ -13,7 +13,7 @@ import type { Plan } from '../define/plan.ts';
 const host = nodeHost();
 const registry = new Registry(packs);
 
-/** Servers that clients ask in turn; a call that is lost is what it calls a failure. */
+/** A scenario in which clients call servers in turn. It fails if a call is lost. */
 const pings = defineScenario({
   name: 'synthetic/pings',
   description: 'no call may be lost',
@@ -51,7 +51,7 @@ const pings = defineScenario({
 });
 
 describe('shrink, as a library', () => {
-  test('makes of noise, nodes and intents the one message that got lost', async () => {
+  test('reduces the network, nodes and operations to one lost message', async () => {
     const plan = makePlan(pings, '2');
     const shrunk = await shrink(pings, plan, { host });
 
@@ -66,7 +66,7 @@ describe('shrink, as a library', () => {
     const [override] = shrunk?.plan.overrides ?? [];
     expect(override).toMatchObject({ n: 0, fate: 'drop' });
     expect(override?.link.split('>')).toContain(client?.id);
-    // As few servers as leave the one that is asked.
+    // Only as many servers remain as are needed to include the one that is called.
     const asked = Number(String(client?.intents[0]?.['to']).slice(1));
     expect(shrunk?.plan.params).toEqual({ servers: asked + 1, other: 5 });
     const again = await runPlan(pings, shrunk?.plan as Plan, { host });
@@ -77,7 +77,7 @@ describe('shrink, as a library', () => {
     expect(again.unmatchedOverrides).toBe(0);
   });
 
-  test('has nothing to say of a plan that does not fail', async () => {
+  test('returns undefined for a plan that does not fail', async () => {
     const plan = makePlan(pings, '1', { profile: 'lab-reliable' });
 
     expect(await shrink(pings, plan, { host })).toBeUndefined();
@@ -89,7 +89,7 @@ describe('shrink, as a library', () => {
     await expect(shrink(pings, plan, { host })).rejects.toThrow(/servers/);
   });
 
-  test('counts its runs for whoever looks on', async () => {
+  test('reports its progress after each run', async () => {
     const runs: number[] = [];
     const plan = makePlan(pings, '2');
     const shrunk = await shrink(pings, plan, {
@@ -108,7 +108,7 @@ describe('shrink, as a library', () => {
 
 const moves = Array.from({ length: 9 }, () => ({ op: 'move', coins: 3 }));
 
-/** A server moves coins from one file to another: after a crash between the two some are gone. */
+/** A scenario whose server moves coins between two files. A crash in between loses coins. */
 const coins = defineScenario({
   name: 'synthetic/coins',
   description: 'no coin gets lost',
@@ -142,14 +142,14 @@ const coins = defineScenario({
   },
 });
 
-test('shrink moves a crash point to the first request, so that all others can go', async () => {
+test('shrink moves a crash point to the first request, so that the others can be removed', async () => {
   const shrunk = await shrink(coins, makePlan(coins, '1'), { host });
 
   expect(shrunk?.after).toMatchObject({ faults: 1, intents: 1 });
   expect(shrunk?.plan.clients[0]?.intents).toEqual([{ op: 'move', coins: 1 }]);
 });
 
-/** The first plan of a chaos scenario on which a specimen fails, and how it is run. */
+/** Returns the first chaos plan on which a known bug fails, and the options to run it. */
 async function failing(id: string, name: string): Promise<[Plan, Implementation]> {
   const scenario = registry.scenario(name);
   const { layers = {} } = registry.specimen(id);
@@ -162,7 +162,7 @@ async function failing(id: string, name: string): Promise<[Plan, Implementation]
   throw new Error(`${id} does not fail in ${name}`);
 }
 
-describe('a specimen of lab 2, shrunk', () => {
+describe('shrinking a known bug of lab 2', () => {
   test.each([
     ['KV1', 'kv/chaos'],
     ['KV9', 'lock/chaos'],
@@ -177,7 +177,7 @@ describe('a specimen of lab 2, shrunk', () => {
     expect(shrunk?.after.faults).toBeLessThanOrEqual(3);
     expect(shrunk?.after.overrides).toBeLessThanOrEqual(20);
     expect(shrunk?.after.intents).toBeLessThanOrEqual(20);
-    // The plan shows what is wrong with the specimen, not with the plan.
+    // The reference implementation passes, so the failure comes from the bug and not from the plan.
     const ours = await runPlan(scenario, shrunk?.plan as Plan, { host });
     expect(ours.result.verdict).toBe('pass');
   });

@@ -10,7 +10,7 @@ function change(object: object, name: string): void {
   define(object, name, { value: () => 0 });
 }
 
-/** Changes, as code under test might make them, and what undoes those that stay. */
+/** Changes that code under test might make to builtins, each with a way to undo it. */
 const CHANGES: readonly [path: string, make: () => void][] = [
   ['Array.prototype.push', () => change(Array.prototype, 'push')],
   ['Map.prototype.get', () => change(Map.prototype, 'get')],
@@ -19,11 +19,11 @@ const CHANGES: readonly [path: string, make: () => void][] = [
   ['Map.prototype.size', () => define(Map.prototype, 'size', { get: () => 7 })],
 ];
 
-describe('what everybody shares', () => {
+describe('a change of a builtin', () => {
   const before = new Builtins();
   afterEach(() => before.restore());
 
-  test.each(CHANGES)('is told by name when it changes, and put back: %s', (path, make) => {
+  test.each(CHANGES)('is reported by name and undone: %s', (path, make) => {
     make();
     const change = before.change();
     before.restore();
@@ -32,7 +32,7 @@ describe('what everybody shares', () => {
     expect(before.change()).toBeUndefined();
   });
 
-  test('is unchanged by what is new, and by how long stacks are', () => {
+  test('does not include new properties or the stack trace limit', () => {
     const limit = Error.stackTraceLimit;
     define(Array.prototype, 'last', { value: 1 });
     Error.stackTraceLimit = 3;
@@ -44,7 +44,7 @@ describe('what everybody shares', () => {
     }
   });
 
-  test('also on globalThis, where it can be asked for', () => {
+  test('does not include new globals, which can be listed separately', () => {
     Reflect.set(globalThis, 'shared', new Map());
     try {
       expect(before.change()).toBeUndefined();
@@ -55,8 +55,8 @@ describe('what everybody shares', () => {
     expect(before.newGlobals()).not.toContain('shared');
   });
 
-  test('is told of when it is frozen, but not if it was from the beginning', () => {
-    // In a realm of its own: nobody can undo it.
+  test('includes freezing, unless the object was already frozen', () => {
+    // Use a separate realm, because freezing cannot be undone.
     const realm = runInNewContext('globalThis') as typeof globalThis;
     const earlier = new Builtins(realm);
     Object.freeze(realm.DataView);

@@ -17,7 +17,7 @@ describe('a variable of a module', () => {
     ['is pushed to', 'n.push(1)'],
     ['takes a key', 'n.set(k, 1)'],
     ['loses one', 'n.byKey.delete(k)'],
-  ])('that %s is told', (_what, change) => {
+  ])('that %s is reported', (_what, change) => {
     expect(names(`var n = [];\nfunction f(i, k) {\n  ${change};\n}`)).toEqual(['n']);
   });
 
@@ -28,11 +28,11 @@ describe('a variable of a module', () => {
     ['is a part of a longer name', 'nn = 1; $n = 2; n2++'],
     ['is asked', 'return n.get(k) + n.has(k) + n.slice(1)'],
     ['is handed to an arrow', 'return (n => 1)'],
-  ])('that %s is not', (_what, use) => {
+  ])('that %s is not reported', (_what, use) => {
     expect(names(`var n = [];\nfunction f(k, o) {\n  ${use};\n}`)).toEqual([]);
   });
 
-  test('is told with its place, each of several on a line', () => {
+  test('is reported with its location, even if several share a line', () => {
     const bundle =
       'var first = 0, second, $third = {};\nlet last = 0;\nlast = $third.x = second++;';
 
@@ -43,7 +43,7 @@ describe('a variable of a module', () => {
     ]);
   });
 
-  test('inside of a function is none, nor is one that the bundler has made', () => {
+  test('does not include local variables or those that the bundler adds', () => {
     expect(names('function f() {\n  let n = 0;\n  n++;\n}')).toEqual([]);
     expect(moduleVariables('var made = 0;\nmade++;', () => undefined)).toEqual([]);
   });

@@ -259,7 +259,7 @@ function resolution(modules: UserModules, imported: Set<string>): Plugin {
               errors: [
                 {
                   text:
-                    `cannot import "${path}": simulated nodes must use their env instead of Node.js ` +
+                    `cannot import "${path}": simulated nodes must use their env, not Node.js ` +
                     'modules',
                 },
               ],

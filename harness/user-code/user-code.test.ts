@@ -24,7 +24,7 @@ const load = (name: string, text: string): Promise<UserCode> =>
 const open = (impl: string, scenario = 'kv/reliable-put'): Promise<Target> =>
   Target.open(registry, { scenario, impl, overrides: {} }, userModules);
 
-test('code that an editor has saved as UTF-16 is refused by that', async () => {
+test('a source file in UTF-16 is rejected with that reason', async () => {
   const file = join(folder, 'notepad.ts');
   writeFileSync(file, '\uFEFFexport const makeKvServer = 1;', 'utf16le');
 
@@ -72,7 +72,7 @@ describe('code that is refused before the first run', () => {
     [
       'changes what everybody shares',
       `const x = 1;\nArray.prototype.push = () => x;\nexport const makeKvServer = () => x;`,
-      /user\.ts changes Array\.prototype\.push, which all nodes share .*\(.*user\.ts:2:1\)/,
+      /user\.ts changes Array\.prototype\.push, which all nodes and the simulator share.*\(.*user\.ts:2:1\)/,
     ],
     [
       'throws while it is loaded',
@@ -93,7 +93,7 @@ describe('code that is refused before the first run', () => {
     await expect(open(folder)).rejects.toThrow(/cannot be read/);
   });
 
-  test('a file for a scenario in which nobody else can take part: it says why', async () => {
+  test('a file for a scenario that does not support --impl, with the reason', async () => {
     const impl = packageFile('examples/mapreduce-async.ts');
     const opening = Target.open(
       registry,
@@ -101,17 +101,19 @@ describe('code that is refused before the first run', () => {
       userModules,
     );
 
-    await expect(opening).rejects.toThrow(/cluster-sort does not support --impl: its racks answer for/);
+    await expect(opening).rejects.toThrow(
+      /cluster-sort does not support --impl: its racks answer for/,
+    );
   });
 
-  test('a module that is no scenario', async () => {
+  test('a module that is not a scenario', async () => {
     const scenario = fileOf('my.scenario.ts', `export default { hello: 1 };`);
     const opening = Target.open(registry, { scenario, overrides: {} }, userModules);
 
     await expect(opening).rejects.toThrow(/expected a default export made by defineScenario/);
   });
 
-  test('a scenario with a part that does not fit, by the name of that part', async () => {
+  test('a scenario with an invalid part, which is named', async () => {
     const text = `import { defineScenario } from 'faultlab/scenarios';
       const checks = [{ name: 'a', check() {} }];
       export default defineScenario({ name: 'own', description: 'none', setup() {}, checks });`;
@@ -126,7 +128,7 @@ describe('code that is refused before the first run', () => {
 describe('the identity of user code', () => {
   const text = `export const makeKvServer = () => 1;`;
 
-  test('the same text has the same hash, wherever it lies, whatever its comments say', async () => {
+  test('the hash ignores the location and the comments of a file', async () => {
     const first = await load('a.ts', text);
     const again = await load('a.ts', `// a comment\n${text}`);
     const changed = await load('a.ts', text.replace('1', '2'));
@@ -136,7 +138,7 @@ describe('the identity of user code', () => {
     expect(first.hash).toMatch(/^[0-9a-f]{12}$/);
   });
 
-  test('what it imports belongs to it', async () => {
+  test('the hash covers imported files', async () => {
     fileOf('part.ts', `export const n = 1;`);
     const before = await load('b.ts', `export { n } from './part.ts';`);
     fileOf('part.ts', `export const n = 2;`);
@@ -154,7 +156,7 @@ describe('the identity of user code', () => {
   });
 });
 
-test('faultlab means the copy that runs', async () => {
+test('importing faultlab resolves to the running copy', async () => {
   const code = await load('c.ts', `export { makeKvServer } from 'faultlab/kvsrv';`);
 
   const ours = await userModules['faultlab/kvsrv']!();
@@ -230,7 +232,7 @@ describe('a run with user code', () => {
   });
 });
 
-describe('an edit of somebody else’s code', () => {
+describe('a bug that edits a source file', () => {
   const edit = { file: 'h.ts', find: 'return 1;', replace: 'return 2;' };
   const loadEdited = (text: string): Promise<UserCode> =>
     loadUserCode(fileOf('h.ts', text), userModules, edit);
@@ -251,7 +253,7 @@ describe('an edit of somebody else’s code', () => {
       `const g = () => { return 1; };\nexport const f = () => { return 1; };`,
       /occurs 2 times/,
     ],
-  ])('is refused if its place %s', async (_what, text, message) => {
+  ])('is rejected if the text to replace %s', async (_what, text, message) => {
     await expect(loadEdited(text)).rejects.toThrow(message);
   });
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Chunks } from './chunks.ts';
 
-/** All chunks, if each takes so many ms, a seed. */
+/** Returns all chunks, given the time that one seed takes in ms. */
 function cut(seeds: readonly string[], msEach: (done: number) => number): string[][] {
   const chunks = new Chunks(seeds);
   const all: string[][] = [];
@@ -17,7 +17,7 @@ function cut(seeds: readonly string[], msEach: (done: number) => number): string
 
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, i) => String(i));
 
-test('every seed is in one chunk, in its place, whatever each takes', () =>
+test('every seed is in exactly one chunk, in order, whatever the timings', () =>
   fc.assert(
     fc.property(fc.nat(2000), fc.array(fc.nat(500), { minLength: 1 }), (count, times) => {
       const seeds = numbered(count);
@@ -27,7 +27,7 @@ test('every seed is in one chunk, in its place, whatever each takes', () =>
     }),
   ));
 
-test('the first chunk is one seed, and chunks of short runs grow until they are worth it', () => {
+test('the first chunk has one seed, and chunks of short runs grow', () => {
   const sizes = cut(numbered(200), () => 2).map((chunk) => chunk.length);
   expect(sizes).toEqual([1, 2, 4, 8, 16, 32, 50, 50, 37]);
 });
@@ -36,7 +36,7 @@ test('seeds that take long are handed out one at a time', () => {
   expect(cut(numbered(5), () => 300).map((chunk) => chunk.length)).toEqual([1, 1, 1, 1, 1]);
 });
 
-test('no seed is begun in a chunk that is not asked for', () => {
+test('seeds are consumed only when their chunk is requested', () => {
   let begun = 0;
   function* counted(): Iterable<string> {
     for (const seed of numbered(100)) {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inOrder } from './in-order.ts';
 
-/** Resolves after so many turns of the microtask queue: no clock. */
+/** Resolves after this many turns of the microtask queue, without using a clock. */
 async function turns(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await Promise.resolve();
 }
@@ -13,7 +13,7 @@ async function all<T>(results: AsyncIterable<T>): Promise<T[]> {
   return seen;
 }
 
-test('results come in the order of the items, however long each takes and whoever does it', () =>
+test('results come in the order of the items, whatever the timing', () =>
   fc.assert(
     fc.asyncProperty(
       fc.array(fc.nat(20), { maxLength: 30 }),
@@ -45,7 +45,7 @@ test('all workers have something to do', async () => {
   expect([...used].toSorted()).toEqual(['a', 'b', 'c']);
 });
 
-test('whoever stops asking gets nothing begun any more', async () => {
+test('no new work starts after the caller stops iterating', async () => {
   const begun: number[] = [];
   const found = inOrder(
     ['a', 'b'],
@@ -63,7 +63,7 @@ test('whoever stops asking gets nothing begun any more', async () => {
   expect(begun.length).toBeLessThan(10);
 });
 
-test('an error comes in its place, after the results before it', async () => {
+test('an error is thrown after the results that precede it', async () => {
   const found = inOrder(['a', 'b'], [1, 2, 3, 4], async (_, item) => {
     await turns(item === 1 ? 20 : 1);
     if (item === 2) throw new Error('no 2');

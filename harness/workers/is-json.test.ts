@@ -7,7 +7,7 @@ describe('isJson', () => {
     fc.assert(fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => isJson(value)));
   });
 
-  it('is true of no value that a copy would refuse', () => {
+  it('is false for every value that cannot be cloned', () => {
     const refuses = (value: unknown): boolean => {
       try {
         structuredClone(value);
@@ -21,7 +21,7 @@ describe('isJson', () => {
     fc.assert(fc.property(tree, (value) => !(isJson(value) && refuses(value))));
   });
 
-  it('is false of instances and of what has no end', () => {
+  it('is false for class instances and cyclic values', () => {
     const endless: { self?: unknown } = {};
     endless.self = [endless];
     expect(

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { clocksOf, LOOK_MS, systemThreadId, ThreadTime, type Clocks } from './node-thread-time.ts';
 
-/** What counts after so many looks, if the clocks go on by this much between two. */
+/** Returns the counted time after some samples, if the clocks advance by this much per sample. */
 function counted(looks: number, step: Partial<Clocks>): number {
   let look = 0;
   const time = new ThreadTime(() => {
@@ -24,7 +24,7 @@ test('a thread that runs all the time: all of it counts', () => {
   expect(counted(40, { ranMs: LOOK_MS })).toBe(40 * LOOK_MS);
 });
 
-test('a thread that waits for a processor most of the time: only what it ran counts', () => {
+test('time spent waiting for a CPU does not count', () => {
   expect(counted(40, { ranMs: 10, waitedMs: LOOK_MS - 10 })).toBe(400);
 });
 
@@ -36,7 +36,7 @@ test('a process that was stopped for an hour: hardly anything counts', () => {
   expect(counted(1, { wallMs: 3_600_000 })).toBeCloseTo(0.2 * LOOK_MS);
 });
 
-test('where the system says nothing of threads, the time of the process counts', () => {
+test('without per-thread clocks, the CPU time of the process counts', () => {
   const isRunning = { ranMs: Number.NaN, processMs: 1.2 * LOOK_MS };
   expect(counted(40, isRunning)).toBe(40 * LOOK_MS);
   const isStarved = { ranMs: Number.NaN, processMs: 10 };
@@ -47,7 +47,7 @@ test.runIf(process.platform === 'linux')('Linux says how long a thread has run',
   const id = systemThreadId();
   const before = clocksOf(id);
   let after = before;
-  // The test times out if its own work does not show.
+  // The test times out if the thread's CPU time never increases.
   while (after.ranMs - before.ranMs < 50) after = clocksOf(id);
   expect(after.wallMs - before.wallMs).toBeGreaterThan(40);
 });

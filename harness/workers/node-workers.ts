@@ -30,7 +30,7 @@ interface SeedsDone {
 }
 
 /**
- * Runs jobs in worker threads, so that the main thread can always react to Ctrl-C. If the code under
+ * Runs jobs in worker threads, so that the main thread always reacts to Ctrl-C. If the code under
  * test hangs or runs out of memory, its worker is killed. That run is reported as a crash, and the
  * next run gets a new worker.
  *

@@ -7,7 +7,7 @@ import type { VersionedClerk } from './versioned-kv.ts';
  */
 const OUTAGE_MS = 120_000;
 /** Time that the clients get to finish after the outage, in ms. */
-const RECOVERY_MS = 30_000;
+const BACK_MS = 30_000;
 const CLIENTS = ['getter', 'putter'];
 
 /**
@@ -45,12 +45,7 @@ export async function outlastOutage(
   world.begin({ id: 'outage', kind: 'cut', between: [inside, outside] });
   await t.sleep(OUTAGE_MS);
   world.lift('outage');
-  await t.expectDone(
-    'clients finish once the world has healed',
-    RECOVERY_MS,
-    t.clientsDone(),
-    () => {
-      return `a get or a put is pending ${RECOVERY_MS} ms after its client could reach all servers again`;
-    },
-  );
+  await t.expectDone('clients finish once the world has healed', BACK_MS, t.clientsDone(), () => {
+    return `a get or a put is pending ${BACK_MS} ms after its client could reach all servers again`;
+  });
 }

@@ -17,7 +17,7 @@ interface Write {
   readonly value: string;
 }
 
-/** Registers on one server, whose disk keeps each write before it is answered, or after. */
+/** Registers on one server, which persists each write either before or after it replies. */
 function registers(isSavedFirst: boolean): Scenario {
   return defineScenario({
     name: 'registers',
@@ -53,7 +53,7 @@ function registers(isSavedFirst: boolean): Scenario {
             value: writes.findLast((write) => write.key === key)?.value ?? null,
           }),
           write({ key, value }: Write) {
-            // Values are unique: this one has been written, and its answer was lost.
+            // Values are unique, so this write is a retry whose reply was lost.
             if (writes.some((write) => write.value === value)) return {};
             writes.push({ key, value });
             if (isSavedFirst) save();
@@ -85,7 +85,7 @@ function registers(isSavedFirst: boolean): Scenario {
   });
 }
 
-test('clients are drawn by their number, and not by the params that have it', () => {
+test('drawClients takes a number, and rejects a params object', () => {
   const draw = (count: unknown) => (): unknown =>
     drawClients(
       (name) => new Streams('1').stream(name),

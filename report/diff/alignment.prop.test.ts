@@ -9,7 +9,7 @@ const name = fc.constantFrom('a', 'b', 'c');
 const maybe = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined });
 
-/** Anything that a trace may hold, out of few names, so that two of them have much in common. */
+/** Generates arbitrary traces from few names, so that two traces have much in common. */
 const traces: fc.Arbitrary<Trace> = fc
   .array(
     fc.record({
@@ -55,7 +55,7 @@ test('a trace does not differ from itself', () => {
   );
 });
 
-test('a difference there is can be told, and one there is not makes the counts agree', () => {
+test('every difference can be described, and identical traces have matching counts', () => {
   fc.assert(
     fc.property(traces, traces, (a, b) => {
       const alignment = new Alignment(a, b);

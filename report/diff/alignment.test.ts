@@ -5,7 +5,9 @@ import { differenceWords } from './difference-words.ts';
 
 type Draft = Partial<TraceRecord> & Pick<TraceRecord, 'kind'>;
 
-/** Each event by number, cause, time in ms and what it is; notes go with the event before. */
+/**
+ * Builds a trace from events (number, cause, time in ms, content) and the notes that follow each.
+ */
 function traceOf(...drafts: readonly (Draft | readonly [number, number, number, Draft])[]): Trace {
   const trace = new Trace();
   let at = { event: 0, cause: 0, timeUs: 0 };
@@ -41,14 +43,14 @@ function words(a: Trace, b: Trace): [string | undefined, string | undefined] {
 }
 
 describe('two runs aligned by cause', () => {
-  test('are the same whatever their events and messages are numbered', () => {
+  test('are identical regardless of event and message numbers', () => {
     const a = traceOf([1, 0, 0, start], [2, 1, 5, message(0)]);
     const b = traceOf([3, 0, 0, start], [7, 3, 5, message(4)]);
     expect(words(a, b)).toEqual([undefined, undefined]);
     expect(new Alignment(a, b).count()).toMatchObject({ same: 2, onlyA: 0, onlyB: 0 });
   });
 
-  test('part where the same message comes at another time; the rest is no more than that', () => {
+  test('diverge if a message arrives at a different time', () => {
     const a = traceOf([1, 0, 0, start], [2, 1, 5, message(0)], [3, 2, 6, start]);
     const b = traceOf([1, 0, 0, start], [2, 1, 9, message(0)], [3, 2, 10, start]);
     expect(words(a, b)).toEqual([
@@ -58,7 +60,7 @@ describe('two runs aligned by cause', () => {
     expect(new Alignment(a, b).count()).toMatchObject({ same: 1, moved: 2 });
   });
 
-  test('part where one has an event that the other lacks, in either direction', () => {
+  test('diverge if either has an event that the other lacks', () => {
     const short = traceOf([1, 0, 0, start]);
     const long = traceOf([1, 0, 0, start], [2, 1, 5, message(0)]);
     expect(words(short, long)[0]).toBe('only in B, at 5.000 ms: n <- m put #0');
@@ -79,7 +81,7 @@ describe('two runs aligned by cause', () => {
     });
   });
 
-  test('part in what an event carries, named by its path', () => {
+  test('diverge in a payload, at a reported path', () => {
     const carrying = (term: number): Trace =>
       traceOf([1, 0, 0, start], [2, 1, 5, message(0, { from: 1, body: { term } })]);
     expect(words(carrying(3), carrying(4))[0]).toBe(
@@ -87,7 +89,7 @@ describe('two runs aligned by cause', () => {
     );
   });
 
-  test('part in what comes of an event: the first thing that one has more', () => {
+  test('diverge at the first differing effect of an event', () => {
     const lost: Draft = { kind: 'lost', label: 'get', to: 'x', n: 2 };
     const log: Draft = { kind: 'log', text: 'done' };
     const a = traceOf([1, 0, 0, start], log);
@@ -96,7 +98,7 @@ describe('two runs aligned by cause', () => {
     expect(words(b, a)[0]).toBe('n start, at 0.000 ms: only in A: -x x get #2 LOST');
   });
 
-  test('part where one instant goes on in another order', () => {
+  test('diverge if simultaneous events are in a different order', () => {
     const [one, other] = [message(0), message(0, {}, 'l')];
     const a = traceOf([1, 0, 0, start], [2, 1, 5, one], [3, 1, 5, other]);
     const b = traceOf([1, 0, 0, start], [2, 1, 5, other], [3, 1, 5, one]);
@@ -106,7 +108,7 @@ describe('two runs aligned by cause', () => {
     ]);
   });
 
-  test('what only one has explains why the rest of its instant is another', () => {
+  test('an extra event is reported instead of the reordering that it causes', () => {
     const a = traceOf([1, 0, 0, start], [2, 1, 5, message(0)]);
     const b = traceOf([1, 0, 0, start], [2, 1, 5, message(0, {}, 'l')], [3, 1, 5, message(0)]);
     expect(words(a, b)[0]).toBe('only in B, at 5.000 ms: n <- l put #0');
@@ -122,14 +124,14 @@ describe('two runs aligned by cause', () => {
     expect(words(a, later)[0]).toContain('only in A: -> m put.reply');
   });
 
-  test('of several like messages of one cause, each is matched with the one in its place', () => {
+  test('equal messages with the same cause are matched in order', () => {
     const a = traceOf([1, 0, 0, start], [2, 1, 5, message(0, 'x')], [3, 1, 6, message(1, 'y')]);
     const b = traceOf([1, 0, 0, start], [2, 1, 5, message(0, 'x')], [3, 1, 6, message(1, 'z')]);
     expect(words(a, b)[0]).toBe('n <- m put #1, at 6.000 ms: y in A, z in B');
     expect(new Alignment(a, b).count()).toMatchObject({ same: 2, changed: 1 });
   });
 
-  test('what was noted at the set-up is no cause of the rest', () => {
+  test('notes from the setup do not affect the matching', () => {
     const fault = (text: string): Draft => ({ kind: 'fault', label: 'f0', text });
     const a = traceOf(fault('crash a'), [1, 0, 0, start]);
     const b = traceOf(fault('crash b'), [1, 0, 0, start]);

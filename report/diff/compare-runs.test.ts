@@ -29,7 +29,7 @@ describe('two runs', () => {
     expect(textOf(comparison)).toMatch(/The runs are identical: \d+ events\.$/);
   });
 
-  test('in which one message is lost part at its sending', async () => {
+  test('diverge at the sending of a message that one of them loses', async () => {
     const overrides = [{ link: 'server>c2', type: 'put.reply', n: 1, fate: 'drop' }] as const;
     const comparison = compareRuns(
       one,
@@ -42,7 +42,7 @@ describe('two runs', () => {
     expect(text).toMatch(/^\+ .* server +-x c2 put\.reply #1 LOST$/m);
   });
 
-  test('in which one message is later tell it twice: when it came, and when it comes', async () => {
+  test('show a delayed message at both of its arrival times', async () => {
     const fate = { delayUs: 5000 };
     const overrides = [{ link: 'server>c2', type: 'put.reply', n: 1, fate }] as const;
     const later = await steppedRun(kvChaos, { ...one.plan, overrides }, 'later');
@@ -83,11 +83,11 @@ describe('two runs', () => {
 });
 
 describe('what differs in two plans', () => {
-  test('nothing but the name of the seed is nothing', () => {
+  test('a different seed name alone is not a difference', () => {
     expect(planChanges(one.plan, { ...one.plan, seed: 'another name' })).toEqual([]);
   });
 
-  test('faults, params, intents and the world, each in words', () => {
+  test('faults, parameters, operations and profiles are each described', () => {
     const [first, ...clients] = one.plan.clients;
     const [fault, ...faults] = one.plan.faults;
     const intents = first!.intents.toSpliced(3, 1, { op: 'get', key: 'elsewhere' });
@@ -102,7 +102,7 @@ describe('what differs in two plans', () => {
       { sort: 'world', what: 'profile', a: 'lan', b: 'wan' },
       { sort: 'param', what: 'clients', b: '9' },
       { sort: 'fault', what: fault!.id, b: undefined },
-      { sort: 'client', what: `${first!.id} intent 4`, b: 'get key=elsewhere' },
+      { sort: 'client', what: `${first!.id} operation 4`, b: 'get key=elsewhere' },
       { sort: 'client', what: clients[0]!.id, b: undefined },
     ]);
   });

@@ -15,7 +15,8 @@ export function differenceWords({ a, b }: Alignment, difference: Difference): st
     case 'only': {
       const { side, at } = difference;
       const { event } = (side === 'a' ? a : b).at(at);
-      return `only in ${side.toUpperCase()}, at ${milliseconds(event.timeUs)} ms: ${describeEvent(event)}`;
+      const time = milliseconds(event.timeUs);
+      return `only in ${side.toUpperCase()}, at ${time} ms: ${describeEvent(event)}`;
     }
     case 'time': {
       const [one, other] = [a.at(difference.a).event, b.at(difference.b).event];

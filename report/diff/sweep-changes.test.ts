@@ -13,7 +13,7 @@ const result = (seed: string, change: Partial<RunResult> = {}): RunResult =>
   }) as RunResult;
 const bad = { verdict: 'violation', check: 'c', signature: 'c: x' } as const;
 
-test('seeds are told apart by how they end, and by how they get there', () => {
+test('changed outcomes are reported separately from changed executions', () => {
   const before = ['1', '2', '3', '4', '5'].map((seed) => result(seed));
   const after = [
     result('2'),
@@ -25,18 +25,18 @@ test('seeds are told apart by how they end, and by how they get there', () => {
   const changes = sweepChanges('a/b', before, after);
 
   expect(sweepChangesText(changes, 80)).toMatchInlineSnapshot(`
-    "a/b  4 seeds compared, 1 the same
-      1 end otherwise: 4
+    "a/b  4 seeds compared, 1 identical
+      1 with a different outcome: 4
         seed 4: pass -> violation "c"
-      2 end the same, on another way: 3, 5
-      1 seeds are in the first only
-      1 seeds are in the second only
-      again    run 4"
+      2 with the same outcome but a different execution: 3, 5
+      1 seeds are only in the first sweep
+      1 seeds are only in the second sweep
+      rerun    run 4"
   `);
   expect(sweepChanges('a/b', before, before)).toMatchObject({ same: 5, ends: [], ways: [] });
 });
 
-test('the same failure at another place is another way', () => {
+test('the same failure at another event is a changed execution', () => {
   const one = result('1', { ...bad, reason: 'at 5' });
   const other = result('1', { ...bad, reason: 'at 6' });
 

@@ -136,7 +136,7 @@ function operationLines({ operations }: Comparison, width: number): string[] {
   if (first === undefined) {
     return same === 0 ? [] : [`Clients: ${operationsText(same)} with identical results.`];
   }
-  const text = `Clients: ${operationsText(same)} identical, ${changed} different. The first difference:`;
+  const text = `Clients: ${operationsText(same)} identical, ${changed} different. The first:`;
   return [...fold(text, width), ...changeLines(first, width)];
 }
 

@@ -24,13 +24,13 @@ function by<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]
   return groups;
 }
 
-/** Slices of a track follow each other in the file as in time, and none covers another. */
+/** Asserts that the slices of a track are in time order and do not overlap. */
 function checkSlices(events: readonly TraceEvent[]): void {
   const ends = new Map<string, number>();
   const covered = events.filter((event) => {
     if (event.ph !== 'X') return false;
     const { ts, dur = -1 } = event;
-    // In the arithmetic of a viewer, too.
+    // This must also hold in a viewer's floating-point arithmetic.
     const isApart = dur >= 0 && ts >= (ends.get(trackOf(event)) ?? 0);
     ends.set(trackOf(event), ts + dur);
     return !isApart;
@@ -38,7 +38,7 @@ function checkSlices(events: readonly TraceEvent[]): void {
   expect(covered).toEqual([]);
 }
 
-/** Every span begins once and ends once, later, under the same name, with all else between. */
+/** Asserts that every span starts once and ends once, with its other events in between. */
 function checkSpans(events: readonly TraceEvent[]): void {
   const spans = by(
     events.filter(({ ph }) => ph === 'b' || ph === 'n' || ph === 'e'),
@@ -54,7 +54,7 @@ function checkSpans(events: readonly TraceEvent[]): void {
   expect(broken).toEqual([]);
 }
 
-/** An arrow has two ends, each at the beginning of a slice, and does not point back in time. */
+/** Asserts that each arrow connects the starts of two slices and does not point back in time. */
 function checkArrows(events: readonly TraceEvent[]): void {
   const begins = new Set(
     events.filter(({ ph }) => ph === 'X').map((slice) => `${trackOf(slice)} ${slice.ts}`),
@@ -70,7 +70,7 @@ function checkArrows(events: readonly TraceEvent[]): void {
   expect(broken).toEqual([]);
 }
 
-/** Every track that anything is on has been named before. */
+/** Asserts that every track is named before it is used. */
 function checkNames(events: readonly TraceEvent[]): void {
   const named = new Set<number>();
   const unnamed = events.filter(({ ph, name, pid }) => {
@@ -111,7 +111,7 @@ describe.each(['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'])('of %s', (scenario
         expect(count('b', 'message')).toBe(kinds('send'));
         expect(count('b', 'operation')).toBe(run.history.length);
         expect(count('b', 'outage')).toBe(kinds('crash') + kinds('pause'));
-        // Each span of a message says what became of it.
+        // Each message span records the message's fate.
         const fates = events
           .filter(({ ph, cat }) => ph === 'e' && cat === 'message')
           .flatMap(({ args }) => String(args?.['fate']).split(', '));

@@ -8,7 +8,7 @@ import { messageOf } from '../trace/messages.ts';
 import { isEvent } from '../trace/event-groups.ts';
 import { hostName, shivizText } from './shiviz.ts';
 
-/** Of a trace only the beginning is compared pair by pair. */
+/** Only this many lines at the start of a trace are compared pairwise. */
 const MOST = 300;
 
 /** An event as ShiViz sees it. */
@@ -29,7 +29,7 @@ function parse(file: string): Line[] {
   const lines: Line[] = [];
   let end = 0;
   for (const match of log.matchAll(new RegExp(expression, 'g'))) {
-    // Nothing between two events that it would pass over in silence.
+    // There must be no text between two events, because ShiViz would silently skip it.
     if (log.slice(end, match.index).trim() !== '') throw new Error(`passed over at ${end}`);
     end = match.index + match[0].length;
     const { host = '', number = '', clock = '' } = match.groups ?? {};
@@ -39,13 +39,13 @@ function parse(file: string): Line[] {
   return lines;
 }
 
-/** What ShiViz refuses: it says these rules in its messages. */
+/** Asserts the rules that ShiViz states in its error messages. */
 function refused(lines: readonly Line[]): Line[] {
   const times = new Map<string, number>();
   return lines.filter(({ host, clock }) => {
     const before = times.get(host) ?? 0;
     times.set(host, clock[host] ?? 0);
-    // Clocks speak of hosts that there are, and of events that they have had.
+    // Clocks may refer only to existing hosts and to their existing events.
     const isKnown = Object.entries(clock).every(
       ([other, time]) => time >= 1 && time <= (times.get(other) ?? 0),
     );
@@ -55,12 +55,12 @@ function refused(lines: readonly Line[]): Line[] {
 
 const DONE_TO = ['crash', 'restart', 'pause', 'resume'];
 
-/** For each line of a trace the lines that happened before it, by what the trace says of causes. */
+/** Computes the happened-before set of each line from the causes in the trace. */
 function pastsOf(trace: Trace): { hosts: string[]; pasts: Set<number>[] } {
   const hosts: string[] = [];
   const pasts: Set<number>[] = [];
   const lastOf = new Map<string, number>();
-  /** What each event of the trace follows, itself included if it has a line. */
+  /** The lines that precede each event, including the event's own line. */
   const upTo = new Map<number, Set<number>>();
   const sentIn = new Map<string, number>();
   const add = (node: string, past: Set<number>): number => {
@@ -94,7 +94,10 @@ async function traceOf(scenario: string, seed: number): Promise<Trace> {
   return trace;
 }
 
-/** Both styles of network; crashes, pauses, held and doubled messages; a tester that reaches in. */
+/**
+ * Scenarios that cover both network styles, crashes, pauses, held and duplicated messages, and
+ * calls from the tester.
+ */
 const scenarios = ['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'];
 
 describe.each(scenarios)('of %s', (scenario) => {

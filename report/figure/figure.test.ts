@@ -48,7 +48,7 @@ test('a curve is within its tolerance if all its points are', () => {
   expect(far).toMatchObject({ isWithin: false, worst: 0.5 });
 });
 
-test('nothing is what was expected where the paper has nothing', () => {
+test('measuring 0 where the paper has 0 is no deviation', () => {
   const curves = [{ name: 'none', set: {}, tolerance: 0, points: [[1, 0]] as const }];
 
   expect(measuredCurves({ ...figure, curves }, [[0, 0, 0]])).toMatchObject([
@@ -57,8 +57,8 @@ test('nothing is what was expected where the paper has nothing', () => {
   expect(measuredCurves({ ...figure, curves }, [[1, 1, 1]])).toMatchObject([{ isWithin: false }]);
 });
 
-describe('how sure a point is', () => {
-  test('a mean lies where Student says', () => {
+describe('confidence intervals', () => {
+  test('a mean uses the t distribution', () => {
     const [{ points } = { points: [] }] = measuredCurves(figure, [[105, 110, 115], [1], [1]]);
     const [lo, hi] = points[0]!.between;
 
@@ -66,7 +66,7 @@ describe('how sure a point is', () => {
     expect([lo, hi].map(Math.round)).toEqual([98, 122]);
   });
 
-  test('a quantile lies between ranks', () => {
+  test('a quantile uses ranks', () => {
     const { vary: _, ...rest } = figure;
     const samples = Array.from({ length: 1000 }, (_value, i) => i + 1);
     const curves = [{ name: 'all', set: {}, tolerance: 0.1, points: [[50, 500]] as const }];

@@ -38,7 +38,7 @@ export function verdictOf({ curve, worst, tolerance, isWithin }: MeasuredCurve):
   return `${curve.padEnd(24)} worst deviation ${signed(worst).padStart(9)}, ${verdict} ${range}`;
 }
 
-/** Formats the overall verdict, one line per curve and, optionally, a table of each curve's points. */
+/** Formats the overall verdict, one line per curve and, optionally, each curve's points. */
 export function figureText(
   { title, axes, source }: Figure,
   curves: readonly MeasuredCurve[],

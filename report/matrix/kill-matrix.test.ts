@@ -26,8 +26,8 @@ const row = (specimen: string, ...kills: Kill[]): MatrixRow => ({
   killed: kills.some(({ found }) => found > 0),
 });
 
-describe('how a scenario kills a specimen', () => {
-  test('is the median of its ranges, and the worst of them', () => {
+describe('the statistics of one scenario and one bug', () => {
+  test('are the median and the worst of the ranges', () => {
     const hunts = [hit(3, 30), hit(1, 10, 'Log Matching'), hit(40, 400)];
 
     expect(killOf('raft/chaos-5', false, hunts)).toEqual({
@@ -43,7 +43,7 @@ describe('how a scenario kills a specimen', () => {
     });
   });
 
-  test('a range that was not hit takes more seeds than were tried, and its whole time', () => {
+  test('a range without a failure counts as more seeds than were tried', () => {
     expect(kill(3, undefined, 1)).toMatchObject({
       seeds: { median: 3, worst: null },
       wallMs: { median: 3, worst: 9 },
@@ -71,7 +71,7 @@ describe('how a scenario kills a specimen', () => {
 describe('the official tests', () => {
   const missed = { tests: 28, wallMs: 3000, falseAlarms: 0 };
 
-  test('count the passes in which one of them killed, and what that took', () => {
+  test('report the passes that caught the bug, and their cost', () => {
     const passes = [
       { test: 'TestBackup3B', check: 'agreement', tests: 12, wallMs: 500, falseAlarms: 0 },
       missed,
@@ -90,22 +90,22 @@ describe('the official tests', () => {
     });
   });
 
-  test('that miss it took a whole pass each time', () => {
+  test('report the time of a whole pass if they miss the bug', () => {
     expect(officialKillOf([missed, missed])).toMatchObject({
       ...{ killed: false, test: null, seeds: null, found: 0, wallMs: 3000 },
     });
   });
 });
 
-describe('what kills soonest', () => {
-  test('takes fewest seeds in the median, then in the worst case, then stands first', () => {
+describe('the fastest scenario', () => {
+  test('has the lowest median, then the lowest worst case, then comes first', () => {
     const [slow, even, worse] = [kill(2, 2, 2), kill(1, 1, 4), kill(1, 1, 9)];
 
     expect(soonest([slow, worse, even])).toBe(even);
     expect(soonest([kill(1), { ...kill(1), scenario: 'other' }])?.scenario).toBe('raft/chaos-5');
   });
 
-  test('is a scenario that killed in few ranges rather than none', () => {
+  test('is one that caught the bug in some ranges rather than in none', () => {
     const rare = kill(undefined, undefined, 50);
 
     expect(soonest([kill(undefined), rare])).toBe(rare);
@@ -113,12 +113,12 @@ describe('what kills soonest', () => {
   });
 });
 
-test('names stand in the order of how often they occur, and of two as often the first', () => {
+test('names are ordered by frequency, and ties keep their order', () => {
   expect(mostOften(['b', 'a', undefined, 'c', 'a', 'c'])).toEqual(['a', 'c', 'b']);
 });
 
 describe('the summary', () => {
-  test('names those that live, and says how soon the others die', () => {
+  test('lists the missed bugs, and how quickly the others are caught', () => {
     const rows = [row('A', kill(1, 1)), row('B', kill(undefined)), row('C', kill(30, 40))];
 
     expect(summariseMatrix(rows, 5, false)).toMatchObject({
@@ -131,7 +131,7 @@ describe('the summary', () => {
     });
   });
 
-  test('with views withheld counts those that were tried so', () => {
+  test('counts black-box results only for the bugs that were tried that way', () => {
     const hidden = (one: Kill): Kill => ({ ...one, view: false });
     const rows = [row('A', kill(1), hidden(kill(1))), row('B', kill(1), hidden(kill(undefined)))];
 
@@ -141,7 +141,7 @@ describe('the summary', () => {
     });
   });
 
-  test('has no figures if all live', () => {
+  test('has no seed counts if every bug is missed', () => {
     expect(summariseMatrix([row('A', kill(undefined))], 5, false)).toMatchObject({
       alive: ['A'],
       seeds: { median: null, worst: null },
@@ -149,7 +149,7 @@ describe('the summary', () => {
     });
   });
 
-  test('the exit code tells whether all are dead; of nothing at all that cannot be said', () => {
+  test('exits with 0 only if there are bugs and all are caught', () => {
     const codes = [[row('A', kill(1))], [row('A', kill(undefined))], []].map(
       (rows) => summariseMatrix(rows, 5, false).exitCode,
     );

@@ -24,15 +24,16 @@ const row: MatrixRow = {
 };
 
 describe('the matrix as text', () => {
-  // Where it runs for CI it has colours.
+  // Strip colours, which are enabled in CI.
   const table = (width: number): string =>
     stripVTControlCharacters(new MatrixTable(width, 60, ['raft/chaos-5', scenario]).add(row));
 
   test('in 80 columns names stand on lines of their own', () => {
     expect(table(80)).toMatchInlineSnapshot(`
-      "seeds and real time to the first failure: median and worst of the ranges
+      "Seeds and seconds until the first failure (median and worst over the seed
+      ranges)
           views    seeds worst       s   worst found  check
-      R13   killed  Older entries are committed by counting replicas
+      R13   caught  Older entries are committed by counting replicas
         raft/chaos-5
           shown        3     3    0.12    0.12   1/1  all servers agree once the world
                                                       has healed
@@ -40,12 +41,12 @@ describe('the matrix as text', () => {
         kvraft/snapshot-unreliable-recover-partition
           -            3     3    0.12    0.12   1/1  all servers agree once the world
                                                       has healed (false alarms: 1)
-        the official tests: missed in 3 passes (4.00 s each)
-        the course's suite in Go: never in 3 passes of six minutes"
+        official tests: missed in 3 passes (4.00 s each)
+        the course's Go tests: caught in 0 of 3 six-minute passes"
     `);
   });
 
-  test('in 160 columns a line has all', () => {
+  test('in 160 columns each scenario takes one line', () => {
     const healed =
       /^ {2}raft\/chaos-5 +shown +3 +3 +0.12 +0.12 +1\/1 {2}all servers agree .* healed$/m;
 
@@ -57,20 +58,20 @@ describe('the matrix as text', () => {
     for (const line of table(width).split('\n')) expect(line.length).toBeLessThanOrEqual(width);
   });
 
-  test('ends with what it comes to', () => {
+  test('ends with the summary', () => {
     expect(headline(summariseMatrix([row], 61_000, false))).toMatchInlineSnapshot(`
       [
         "1 of 1 bugs caught (61.0 s)",
-        "the median of them takes 3 seeds, the worst 3; in real time 0.12 s, the worst 0.12 s",
-        "with views withheld: 0 of 1",
-        "by the official tests alone: 0 of 1",
+        "seeds needed: median 3, worst 3; time needed: median 0.12 s, worst 0.12 s",
+        "caught by black-box checks alone: 0 of 1",
+        "caught by the official tests alone: 0 of 1",
         "false alarms: 1",
       ]
     `);
   });
 });
 
-test('as Markdown a scenario is a row, and bold is what the course never caught', () => {
+test('Markdown has one row per scenario, and bugs that the course missed are bold', () => {
   const rows = markdownMatrix([row], 60)
     .split('\n')
     .map((line) => line.split('|').map((cell) => cell.trim()))

@@ -37,7 +37,7 @@ describe('the data of a page', () => {
     expect(new Texts(file.section('two')).at(0)).toBe('x');
   });
 
-  test('that are cut off anywhere are refused in words', () => {
+  test('that are truncated anywhere are rejected with a message', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: page.length - 1 }), (length) => {
         expect(() => new PageFile(page.slice(0, length))).toThrow(/page is|cut off|not that of/);

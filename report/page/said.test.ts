@@ -9,7 +9,7 @@ const views = (words: Record<string, MessageWords>): View[] => [
   { kind: 'messages', words },
 ];
 
-/** `a` asks, `b` answers three events later. */
+/** A trace in which `a` sends a request and `b` replies three events later. */
 function asked(question: unknown, answer: unknown): Trace {
   const trace = new Trace();
   const note = (record: Partial<TraceRecord>): void =>
@@ -30,7 +30,7 @@ function asked(question: unknown, answer: unknown): Trace {
   return trace;
 }
 
-test('a reply is told with what it answers and what its sender shows', () => {
+test('a reply is labelled with its request and the state of its sender', () => {
   const revealed = (view: string, event: number, change: unknown): Revealed => {
     return { event, timeUs: 0, view, node: 'b', change };
   };
@@ -62,7 +62,7 @@ test('a reply is told with what it answers and what its sender shows', () => {
   ]);
 });
 
-test('words that do not fit are not said, and the reader is told', () => {
+test('a label function that fails produces a warning instead of a label', () => {
   const words: Record<string, MessageWords> = {
     ask: ({ term }: { term: number }) => `term ${term}`,
     'ask.reply': ({ entries }: { entries: string[] }) => `${entries.length} entries`,
@@ -75,7 +75,7 @@ test('words that do not fit are not said, and the reader is told', () => {
   ]);
 });
 
-test('nobody reads the bytes of programs in other languages', () => {
+test('binary payloads from other languages are not labelled', () => {
   const words = { ask: () => 'never' };
   expect(saidIn(asked('\0\u0001', 1).toColumns(), [], views(words))).toMatchObject({
     said: new Map(),

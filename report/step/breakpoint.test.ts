@@ -27,7 +27,7 @@ test.each([
   ['state a', [2, 4, 6]],
   ['state a role', [6]],
   ['state a none', []],
-  // What stepping passes over is no place to stop, unless it is asked for.
+  // Events that stepping skips are not breakpoints, unless they are named explicitly.
   ['node b', [5]],
   ['topic timer', [1, 3]],
   ['3', [3]],

@@ -17,7 +17,7 @@ const record: TraceRecord = {
   n: 2,
 };
 
-/** The overrides of a plan in which a message, whose fate was this, is changed. */
+/** Returns the overrides of a plan after changing a message that had this fate. */
 function overrides(
   change: Change,
   fate: OverrideFate,
@@ -40,7 +40,7 @@ test.each<[Change, OverrideFate, OverrideFate]>([
   expect(overrides(change, fate)).toEqual([{ ...put, fate: expected }]);
 });
 
-test('what the plan decides of this message gives way, and of no other', () => {
+test('a fork replaces the override of its own message only', () => {
   const planned = [{ ...put, fate: 'duplicate' }, other] as const;
   expect(overrides({ kind: 'drop' }, { delayUs: 1 }, planned)).toEqual([
     other,
@@ -48,7 +48,7 @@ test('what the plan decides of this message gives way, and of no other', () => {
   ]);
 });
 
-test('an event is about each message once, and about none without a number', () => {
+test('an event lists each of its messages once', () => {
   const lost: TraceRecord = { ...record, kind: 'lost' };
   const { n: _n, ...failed } = record;
   expect(messagesOf([record, lost, failed, { ...record, n: 3 }])).toEqual([

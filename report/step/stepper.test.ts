@@ -25,19 +25,19 @@ beforeEach(() => {
   });
 });
 
-/** What the last of these lines is answered with. */
+/** Executes the commands and returns the output of the last one. */
 async function tell(...lines: readonly string[]): Promise<string> {
   let told: readonly string[] = [];
   for (const line of lines) told = (await executeLine(stepper, line)) ?? ['(the end)'];
   return told.map(stripVTControlCharacters).join('\n');
 }
 
-/** The same on one line. */
+/** Returns the output of the last command as one line. */
 const tellFlat = async (...lines: readonly string[]): Promise<string> =>
   (await tell(...lines)).replace(/\s+/g, ' ');
 
 describe('stepping', () => {
-  test('goes on, back and to places; an empty line goes on', async () => {
+  test('moves forwards, backwards and to given events; an empty line steps', async () => {
     expect(await tell('')).toContain('calls get key=k1');
     expect(stepper.prompt).toBe(`1/${run.result.events}> `);
     const there = await tell('next 7', 'list');
@@ -47,7 +47,7 @@ describe('stepping', () => {
     await tell('goto end');
     expect(stepper.prompt).toBe(`${run.result.events}/${run.result.events}> `);
     expect(await tell('n')).toBe('This is the end of the run.');
-    expect(await tell('goto start', 'b')).toBe('This is the beginning of the run.');
+    expect(await tell('goto start', 'b')).toBe('This is the start of the run.');
   });
 
   test('goes to the last event at or before a moment', async () => {
@@ -59,7 +59,7 @@ describe('stepping', () => {
     expect(await tell('goto 1h').catch(String)).toContain('expected an event');
   });
 
-  test('there and back again is the same place, wherever one starts', async () => {
+  test('stepping forwards and back returns to the same event', async () => {
     for (const place of [1, 20, 100, 400]) {
       await tell(`goto ${place}`, 'next');
       const { prompt } = stepper;
@@ -88,7 +88,7 @@ describe('breakpoints', () => {
     expect(told).toContain('stopped by: break');
   });
 
-  test('each is met in its turn, and no more once it is deleted', async () => {
+  test('are hit in order, and no longer once deleted', async () => {
     await tell('break 5', 'break 9', 'c');
     expect(await tell('c')).toContain('break 9');
     expect(await tell('goto start', 'delete 1')).toBe('1: break 9');
@@ -118,7 +118,7 @@ describe('breakpoints', () => {
     ['fork', 'expected "fork drop"'],
     ['fork delay', 'expected a time'],
     ['fork delay 0ms', 'expected a time'],
-  ])('%s is told to be wrong', async (line, why) => {
+  ])('%s is rejected with a message', async (line, why) => {
     await expect(tell(line)).rejects.toThrow(why);
   });
 });
@@ -137,7 +137,7 @@ describe('the state of the nodes', () => {
 });
 
 describe('a fork', () => {
-  test('drops a message, compares, and can be gone on with and kept', async () => {
+  test('drops a message and compares, and can be continued and saved', async () => {
     const told = await tellFlat('goto 10', 'fork drop 2');
     expect(told).toContain('with put.reply #0 from server to c2 dropped');
     expect(told).toContain('only in B: -x c2 put.reply #0 LOST');
@@ -155,8 +155,10 @@ describe('a fork', () => {
   });
 
   test('asks which message where there are several', async () => {
-    await expect(tell('goto 10', 'fork drop')).rejects.toThrow(/add the number of one.*\n +1: server <- c2/);
-    await expect(tell('goto end', 'fork drop 1')).rejects.toThrow('no message from here on');
+    await expect(tell('goto 10', 'fork drop')).rejects.toThrow(
+      /add the number of one.*\n +1: server <- c2/,
+    );
+    await expect(tell('goto end', 'fork drop 1')).rejects.toThrow('no more messages');
   });
 
   test('without a message in the event takes the next one', async () => {
@@ -171,7 +173,7 @@ test('no line is wider than the page', async () => {
   expect(helpLines().filter((told) => told.length > 80)).toEqual([]);
 });
 
-test('a command may be told by its beginning, and quit ends it', async () => {
+test('a prefix selects a command, and quit ends the session', async () => {
   expect(await tell('hel')).toContain('quit');
   expect(await tell('q')).toBe('(the end)');
 });

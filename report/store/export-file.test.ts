@@ -23,7 +23,7 @@ describe('an export', () => {
     expect(readFileSync(file, 'utf8')).toBe(pieces.join(''));
   });
 
-  test('that fails leaves the file as it was, and nothing beside it', () => {
+  test('that fails leaves the old file intact and no temporary file', () => {
     const own = mkdtempSync(join(folder, 'fails-'));
     const file = join(own, 'kept');
     writeFileSync(file, 'before');

@@ -23,7 +23,7 @@ test('a lock names the process that holds it, and is gone when it is released', 
   expect(readdirSync(root)).toEqual([]);
 });
 
-test('what a killed process has left, whole or in part, is in nobody’s way', () => {
+test('a complete or partial lock file of a dead process is ignored', () => {
   const { pid } = spawnSync(process.execPath, ['--version']);
   for (const text of [`${pid} ${hostname()}`, '', '12']) {
     left(text);

@@ -8,7 +8,7 @@ let root = '';
 beforeAll(() => (root = mkdtempSync(join(tmpdir(), 'faultlab-folder-'))));
 afterAll(() => rmSync(root, { recursive: true }));
 
-test('a folder is made with those above it, and once is enough', () => {
+test('a folder is created with its parents, and creating it again is harmless', () => {
   const folder = join(root, 'a', 'b', 'c');
   makeFolder(folder);
   makeFolder(folder);
@@ -16,17 +16,17 @@ test('a folder is made with those above it, and once is enough', () => {
   expect(statSync(folder).isDirectory()).toBe(true);
 });
 
-test('what is in its place or in its way is an error', () => {
+test('a file or dangling link in the path is an error', () => {
   const file = join(root, 'file');
   writeFileSync(file, '');
   symlinkSync(join(root, 'nowhere', 'at', 'all'), join(root, 'link'));
 
   expect(() => makeFolder(file)).toThrow(/EEXIST/);
-  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR|EEXIST/); // Node 20 | Node 22+
+  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR|EEXIST/); // Node 22 and later report EEXIST.
   expect(() => makeFolder(join(root, 'link'))).toThrow(/EEXIST/);
 });
 
 test.skipIf(statSync('/proc', { throwIfNoEntry: false }) === undefined)(
-  'a folder that takes none is an error, and no loop without end',
+  'a folder that rejects mkdir is an error, not an infinite loop',
   () => expect(() => makeFolder('/proc/x/y')).toThrow(/ENOENT/),
 );

@@ -37,14 +37,14 @@ function resultOf(seed: number, change: Partial<RunResult>): RunResult {
   return { ...said, seed: `${seed}`, digest: 'aa', ...counts, ...none, repro, awaited, ...change };
 }
 
-/** Longer than what is read at a time, of characters that are cut between two pieces. */
+/** A result longer than the read buffer, with multi-byte characters that straddle two reads. */
 const RESULTS: readonly RunResult[] = [
   resultOf(1, { awaited: ['q'], reason: 'é'.repeat(1 << 20) }),
   resultOf(2, { expected: 'violation' }),
   resultOf(3, { awaited: [], reason: '€'.repeat(1 << 19) }),
 ];
 
-test('results are found again as they were, wherever the file was cut off', () => {
+test('complete results are read back wherever the file was truncated', () => {
   const file = path.join(root, 'sweep.jsonl');
   const writer = SweepWriter.create(file, HEADER);
   for (const result of RESULTS) writer.add(result);
@@ -82,7 +82,11 @@ test.each<[string, (text: string) => string]>([
 
 test.each<[string, Buffer, string]>([
   ['in UTF-16', Buffer.from(`\uFEFF${JSON.stringify(HEADER)}\n`, 'utf16le'), 'is not UTF-8 text'],
-  ['with a line without end', Buffer.alloc(34 << 20, 'x'), 'line 1 is longer than the limit of 32 MB'],
+  [
+    'with a line without end',
+    Buffer.alloc(34 << 20, 'x'),
+    'line 1 is longer than the limit of 32 MB',
+  ],
   ['with a title', Buffer.from(`Results\n${JSON.stringify(HEADER)}\n`), 'expected'],
 ])('a file %s is refused at once', (_what, bytes, why) => {
   const file = path.join(root, 'sweep.jsonl');
@@ -91,7 +95,7 @@ test.each<[string, Buffer, string]>([
   expect(() => StoredSweep.open(file)).toThrow(why);
 });
 
-test('a file that was cut off in its first line is none that was begun', () => {
+test('a file that is truncated in its first line counts as not started', () => {
   const file = path.join(root, 'sweep.jsonl');
   for (const text of ['', JSON.stringify(HEADER)]) {
     writeFileSync(file, text);

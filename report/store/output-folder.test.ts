@@ -44,7 +44,7 @@ const report: JobReport = {
   spans: [],
 };
 
-test('the last of several runs is the one that latest points to, and nothing else is left', () => {
+test('latest points to the last run, and no temporary link remains', () => {
   for (const seed of ['1', '2']) writeRun(runFolder('a/b', seed, root), report, root);
 
   expect(readlinkSync(join(root, 'latest'))).toMatch(/a.b.2$/);
@@ -65,7 +65,7 @@ test('a history of several megabytes is written line by line, and nothing is los
   expect(lines.at(-1)).toBe('');
 });
 
-test('a folder in the way of latest is said by name, and nothing is left beside it', () => {
+test('an unrelated folder named latest is reported, and no temporary link remains', () => {
   mkdirSync(join(root, 'latest', 'own'), { recursive: true });
 
   expect(() => writeRun(runFolder('a/b', '1', root), report, root)).toThrow(
@@ -83,7 +83,7 @@ test('latest is replaced if a copy has turned the link into a folder', () => {
   expect(readlinkSync(join(root, 'latest'))).toMatch(/a.b.2$/);
 });
 
-test('a seed may hold half a character', () => {
+test('a seed may contain a lone surrogate', () => {
   expect(runFolder('a/b', '\uD800x', root)).toBe(runFolder('a/b', '\uFFFDx', root));
 });
 

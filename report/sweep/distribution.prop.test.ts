@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Distribution } from './distribution.ts';
 import { median } from './summary.ts';
 
-test('a distribution tells what a list of the values would', () => {
+test('a distribution gives the same statistics as a list of its values', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -3, max: 9 })), fc.nat(4), (values, zeros) => {
       const distribution = new Distribution();

@@ -41,7 +41,7 @@ describe('exit codes', () => {
     [[3, 70, 1], 70],
     [[70, 130, 0], 130],
     [[], 0],
-  ])('of %j the one that tells most is %i', (codes, worst) => {
+  ])('the most severe of %j is %i', (codes, worst) => {
     expect(worstExitCode(codes)).toBe(worst);
     expect(worstExitCode(codes.toReversed())).toBe(worst);
   });
@@ -53,11 +53,11 @@ describe('exit codes', () => {
     ['vacuous', 2],
     ['nondeterministic', 3],
     ['pass', 1],
-  ])('a verdict of %s that nobody expected is %i', (verdict, code) => {
+  ])('an unexpected verdict of %s gives %i', (verdict, code) => {
     expect(exitCodeOfVerdict(verdict)).toBe(code);
   });
 
-  test('as expected is 0, whatever it is', () => {
+  test('any expected verdict gives 0', () => {
     expect(exitCodeOf(resultOf())).toBe(0);
     expect(exitCodeOf(resultOf({ verdict: 'violation', expected: 'violation' }))).toBe(0);
     expect(exitCodeOf(resultOf({ expected: 'violation' }))).toBe(1);
@@ -82,9 +82,9 @@ describe('the summary of a sweep', () => {
     const { activity } = summarise('adhoc', results, [], false);
     const of = (name: string): unknown => activity.find((row) => row.name === name);
 
-    expect(of('operations')).toEqual({ name: 'operations', median per run: 2, total: 12 });
-    expect(of('crashes')).toEqual({ name: 'crashes', median per run: 2, total: 6 });
-    expect(of('late')).toEqual({ name: 'late', median per run: 0, total: 6 });
+    expect(of('operations')).toEqual({ name: 'operations', median: 2, total: 12 });
+    expect(of('crashes')).toEqual({ name: 'crashes', median: 2, total: 6 });
+    expect(of('late')).toEqual({ name: 'late', median: 0, total: 6 });
   });
 
   test('medians of latencies leave out runs without the operation', () => {
@@ -210,30 +210,30 @@ describe('the summary of a sweep', () => {
     });
   });
 
-  test('simulated times add up without crumbs', () => {
+  test('simulated times add up without rounding errors', () => {
     const results = [resultOf({ simMs: 4.727 }), resultOf({ simMs: 6.143 })];
 
     expect(summarise('adhoc', results, [], false).simMs).toBe(10.87);
   });
 });
 
-describe('least medians', () => {
+describe('minimum medians', () => {
   const runs = (count: number, operations: number): RunResult[] =>
     Array.from({ length: count }, (_, i) => resultOf({ seed: String(i), operations }));
 
   test('make a sweep vacuous in which too little happened', () => {
     const summary = summarise('s', runs(20, 9), [], false, { operations: 10 });
-    expect(summary.tooLow).toEqual(['9 operations, at least 10 expected']);
+    expect(summary.tooLow).toEqual(['median of 9 operations, expected at least 10']);
     expect(summary).toMatchObject({ verdict: 'vacuous', exitCode: 2 });
   });
 
-  test('are met by as much as they say, and not asked of a few runs', () => {
+  test('are inclusive, and do not apply to small sweeps', () => {
     expect(summarise('s', runs(20, 10), [], false, { operations: 10 }).verdict).toBe('pass');
     expect(summarise('s', runs(19, 9), [], false, { operations: 10 }).verdict).toBe('pass');
   });
 
-  test('of what never happened are not met', () => {
+  test('fail for a counter that was never reported', () => {
     const summary = summarise('s', runs(20, 9), [], false, { 'under faults': 1 });
-    expect(summary.tooLow).toEqual(['0 under faults, at least 1 expected']);
+    expect(summary.tooLow).toEqual(['median of 0 under faults, expected at least 1']);
   });
 });

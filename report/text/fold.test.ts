@@ -22,7 +22,7 @@ test('no limit to the lines keeps all of a long text', () => {
   expect(lines.map((line) => line.trimStart()).join('')).toBe(text);
 });
 
-test('what would move the cursor or turn the text around is spelled out', () => {
+test('control and text-direction characters are escaped', () => {
   expect(clean('a\u001b[31mb\t\r\u202ec\ud800')).toBe('a\\u001b[31mb\\u0009\\u000d\\u202ec\\ud800');
   expect(clean('\u{e0041}')).toBe('\\U000e0041');
 });
@@ -33,7 +33,7 @@ test('wide letters take two columns', () => {
   expect(padded('long', 2)).toBe('long');
 });
 
-test('names are ordered as people do', () => {
+test('names are sorted in natural order', () => {
   const names = ['tester', 'n10', 'n2', 'c1', 'n2a', 'n', 'server', '10', '9'];
   expect(names.toSorted(byName)).toEqual([
     '9',

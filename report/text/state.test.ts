@@ -5,7 +5,7 @@ import { Trace, World, type FaultAction, type TraceRecord } from '../../sim/inde
 import { statesAt, type NodeState } from '../trace/state-at.ts';
 import { stateLines } from './state.ts';
 
-/** Records at 1 ms each, of node n. */
+/** Builds a trace of node n, with one record per ms. */
 function traceOf(...drafts: readonly (Partial<TraceRecord> & Pick<TraceRecord, 'kind'>)[]): Trace {
   const trace = new Trace();
   drafts.forEach((draft, i) => {
@@ -20,7 +20,7 @@ function stateAt(trace: Trace, ms: number, node = 'n'): NodeState | undefined {
 }
 
 describe('the state of a node', () => {
-  test('up, paused or down, and in which life', () => {
+  test('includes its status and incarnation', () => {
     const trace = traceOf(
       { kind: 'start', incarnation: 1 },
       { kind: 'pause' },
@@ -34,7 +34,7 @@ describe('the state of a node', () => {
     expect(stateAt(trace, 0)).toBeUndefined();
   });
 
-  test('what it showed in this life: the latest of each field', () => {
+  test('includes the latest value of each field in this incarnation', () => {
     const show = (payload: unknown): Partial<TraceRecord> & { kind: 'state' } => ({
       kind: 'state',
       label: 'state',
@@ -82,7 +82,7 @@ describe('the state of a node', () => {
     expect(files).toEqual(['log', 'log,tmp', 'log', 'log', 'log', 'old']);
   });
 
-  test('calls without an answer, also where handlers answer out of turn', async () => {
+  test('includes pending RPCs, even if replies come out of order', async () => {
     const trace = new Trace();
     const faults: FaultAction[] = [
       { id: 'cut', kind: 'partition', atMs: 100, groups: [['c'], ['s']] },

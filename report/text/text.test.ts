@@ -7,8 +7,8 @@ import { reproLine } from '../repro.ts';
 import { summarise } from '../sweep/tally.ts';
 import { failureBlock, runLine, seconds, sweepBlock, wrap } from './run.ts';
 
-/** Without colours, which depend on the terminal. */
-describe('the line that runs it again', () => {
+/** Strips colours, which depend on the terminal. */
+describe('the rerun command', () => {
   test('carries every choice, the version and the code', () => {
     const line = reproLine(
       {
@@ -152,13 +152,13 @@ describe('what is printed of a run', () => {
 
     expect(text).toContain('CRASH  kv/chaos  2 of 3 seeds failed');
     expect(text).toContain('median per run: 200 operations');
-    expect(text).toContain('"a crash" never, expected within 2 seeds');
-    expect(text).toContain('interrupted: this is what was done');
+    expect(text).toContain('"a crash" never reached (expected within 2 seeds)');
+    expect(text).toContain('interrupted; to continue, run the same command with --resume');
     expect(text).toContain('2 of 3 seeds failed in this way; this one has the shortest run');
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });
 
-  test('a sweep in which calls seldom found a handler does not tell their median', () => {
+  test('a sweep omits a rare counter whose median is 0', () => {
     const unknown = (count: number) => ({
       ...RESULT,
       activity: { ...RESULT.activity, unknown: count },
@@ -196,7 +196,7 @@ describe('what is printed of a run', () => {
     expect(wrap('世界 世界 a', '', 8)).toEqual(['世界', '世界 a']);
   });
 
-  test('what code under test throws cannot steer the terminal', () => {
+  test('control characters in errors from the code under test are escaped', () => {
     const reason = 'boo\u001b[2J\r\u202e';
     const stack = `${reason}\n    at f (a\u001bb.ts:1:1)`;
     const block = failureBlock({ ...FAILURE, check: 'a\u0007', reason, stack }, undefined);

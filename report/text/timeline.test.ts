@@ -38,7 +38,7 @@ describe('a timeline', () => {
     expect(timelineText(spans, 15).split('\n')[0]).toBe('  w  |1  | |456');
   });
 
-  test('shows some of many rows: those with what is rare, beside a few of the others', () => {
+  test('prefers rows with rare marks if there are too many rows', () => {
     const usual = Array.from({ length: 1700 }, (_, i) => span(`w${i}`, 'm', 0, 10 + i));
     const rare = [3, 900, 1600].map((i) => span(`w${i}`, 'x', 500, 600));
     const some = Array.from({ length: 50 }, (_, i) => span(`w${i * 30}`, 'b', 700, 800));

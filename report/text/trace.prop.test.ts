@@ -19,7 +19,7 @@ const name = fc.oneof(
 const maybe = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined });
 
-/** Anything that a trace may hold; events count up, causes lie before them. */
+/** Generates arbitrary traces in which event numbers increase and causes precede their effects. */
 const records: fc.Arbitrary<TraceRecord[]> = fc
   .array(
     fc.record({
@@ -58,7 +58,7 @@ function traceOf(all: readonly TraceRecord[]): Trace {
   return trace;
 }
 
-/** The numbers of events that lines begin with, each once. */
+/** Returns the distinct event numbers at the start of the lines. */
 function numbersOf(lines: readonly string[]): number[] {
   const numbers = lines.map(
     (line) => /^ *(\d+) +\d+\.\d{3} {2}/.exec(stripVTControlCharacters(line))?.[1],

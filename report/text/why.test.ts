@@ -8,7 +8,7 @@ import { whyLines } from './why.ts';
 
 type Draft = Partial<TraceRecord> & Pick<TraceRecord, 'kind'>;
 
-/** Events at 1 ms each; a note belongs to the event before it. */
+/** Builds a trace with one event per ms. A note belongs to the event before it. */
 function traceOf(...drafts: readonly Draft[]): Trace {
   const trace = new Trace();
   let event = 0;
@@ -27,7 +27,7 @@ const event = (number: number, cause: number, draft: Draft): Draft => ({
 
 function why(trace: Trace, number: number, isComplete = false): string[] {
   const lines = whyLines(trace, number, { width: 80, isComplete }).map(stripVTControlCharacters);
-  // Without number and time of the lines that have them.
+  // Strip the event number and the time from each line.
   return lines.slice(1).map((line) => line.replace(/^ *\d+ +\d+\.\d{3} +/, '').trim());
 }
 
@@ -119,13 +119,13 @@ describe('why', () => {
     );
     expect(why(trace, 6).map((line) => line.replace(/-+$/, '').trim())).toEqual([
       'c     -> s put #3',
-      '-- fault action clog0',
+      '-- fault clog0',
       '-- clog0 ends',
       's     <- c put #3 (was held)',
     ]);
   });
 
-  test('mentions faults that lasted meanwhile and name who takes part, once', () => {
+  test('shows each active fault that involves a node of the chain once', () => {
     const fault = (number: number, label: string, text: string): Draft[] => [
       event(number, 0, { kind: 'action', label }),
       { kind: 'fault', label, text },
@@ -174,7 +174,7 @@ describe('why', () => {
     expect(why(trace, 3)).toContain('c     * term=2');
   });
 
-  test('leaves out what lies far back, and says so', () => {
+  test('omits distant causes and says so', () => {
     const chain = Array.from({ length: 40 }, (_, i) =>
       event(i + 1, i, { kind: 'timer', node: 'c', label: 'tick' }),
     );

@@ -6,11 +6,11 @@ import { unmatchedTexts } from './unmatched.ts';
 const result = { simMs: 1000 } as RunResult;
 const plan = { overrides: [1, 2, 3, 4, 5], faults: [1, 2, 3] } as unknown as Plan;
 
-test('a plan that found all it names is not mentioned', () => {
+test('a plan whose faults all had an effect gets no warning', () => {
   expect(unmatchedTexts({ plan, result, unmatchedOverrides: 0, idleFaults: [] })).toEqual([]);
 });
 
-test('overrides and fault actions that found nothing are counted', () => {
+test('overrides and faults without effect are counted', () => {
   expect(unmatchedTexts({ plan, result, unmatchedOverrides: 3, idleFaults: ['f2'] })).toEqual([
     '3 of 5 message faults matched no message',
     '1 of 3 faults had no effect: f2',
@@ -25,7 +25,7 @@ test('of very many fault actions the first are named', () => {
   ]);
 });
 
-test('an action says why it hit nothing: its time, or the type of the messages', () => {
+test('the warning gives the likely reason: the time or the message type', () => {
   const faults = [
     { id: 'late', kind: 'crash', atMs: 2000, node: 's0' },
     { id: 'typo', kind: 'loss', atMs: 0, ppm: 1_000_000, types: ['Put', 'Get'] },

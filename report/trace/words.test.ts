@@ -6,7 +6,7 @@ import { traceLine } from '../text/trace.ts';
 import { matches, type TraceFilter } from './filter.ts';
 import { wordsOf } from './words.ts';
 
-/** Without colours, which depend on the terminal. */
+/** Strips colours, which depend on the terminal. */
 const record = (change: Partial<TraceRecord>): TraceRecord => ({
   event: 12,
   cause: 3,
@@ -87,7 +87,7 @@ describe('a message that arrives', () => {
     timeUs: n * 100_000 + afterUs,
   });
 
-  test('late, by the measure of others of its type, says so', () => {
+  test('is marked if it is slow compared with others of its type', () => {
     const messages = new Messages([
       ...[0, 1, 2, 3].flatMap((n) => [sent(n), arrives(n, 2000)]),
       sent(4),
@@ -115,18 +115,18 @@ describe('a message that arrives', () => {
   test.each<[TraceRecord['kind'], string]>([
     ['held', 'was held'],
     ['corrupted', 'damaged'],
-    ['duplicated', 'one of two'],
-  ])('after it was %s says so, and no other does', (kind, words) => {
+    ['duplicated', 'duplicated'],
+  ])('after it was %s is marked, and no other message is', (kind, words) => {
     const messages = new Messages([sent(0), { ...sent(0), kind }, sent(1)]);
     expect(wordsOf({ ...arrives(0, 1), event: 13 }, messages)).toBe(`<- a m #0 (${words})`);
     expect(wordsOf({ ...arrives(1, 1), event: 13 }, messages)).toBe('<- a m #1');
-    // The event in which it happens has a note that says so.
+    // The arrival in which it happens is not marked, because it has its own note.
     expect(wordsOf({ ...arrives(0, 1), event: 12 }, messages)).toBe('<- a m #0');
   });
 });
 
 describe('a line by itself', () => {
-  test('begins with event, time, node and life', () => {
+  test('starts with the event, time, node and incarnation', () => {
     expect(stripVTControlCharacters(traceLine(record({ kind: 'crash' })))).toBe(
       '   12 1234.567  c0#1  CRASH',
     );

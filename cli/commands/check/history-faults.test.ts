@@ -8,7 +8,7 @@ import { faultsBeside } from './history-faults.ts';
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-faults-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Operations with their stamps, and the times of those in µs. */
+/** Builds operations from their timestamps and the matching virtual times in µs. */
 const history = [
   [0, 100, 3, 300],
   [1, 200, 2, 250],
@@ -22,7 +22,7 @@ const fault = (event: number, timeUs: number, label: string, text: string): obje
 };
 
 let count = 0;
-/** A folder in which a history lies beside a trace. */
+/** Creates a folder with a history next to a trace. */
 function kept(seed: string, lines: readonly (object | string)[], name = 'history.jsonl'): string {
   const own = join(folder, String(count++));
   mkdirSync(own);
@@ -34,8 +34,8 @@ function kept(seed: string, lines: readonly (object | string)[], name = 'history
   return join(own, name);
 }
 
-describe('the faults of a run are told of the history beside its trace', () => {
-  test('between the stamps of the calls and returns around them', () => {
+describe('reading the faults of the trace next to a history', () => {
+  test('places each fault between the calls and returns around it', () => {
     const file = kept('7', [
       fault(1, 50, 'early', 'cut a > b'),
       fault(2, 125, 'f0', 'crash a'),
@@ -49,14 +49,14 @@ describe('the faults of a run are told of the history beside its trace', () => {
     ]);
   });
 
-  test('and of no other: not without a trace, without times, or by another name', () => {
+  test('finds none without a trace, without times, or for another file name', () => {
     const faults = [fault(1, 125, 'f0', 'crash a')];
     expect(faultsBeside(join(folder, 'history.jsonl'), history)).toEqual([]);
     expect(faultsBeside(kept('7', faults, 'mine.jsonl'), history)).toEqual([]);
     expect(faultsBeside(kept('7', faults), [])).toEqual([]);
   });
 
-  test('that it is of another run, or damaged, is said', () => {
+  test('rejects a trace that is damaged or belongs to another run', () => {
     expect(() => faultsBeside(kept('8', []), history)).toThrow(/of another run than the history/);
     expect(() => faultsBeside(kept('7', ['{"event":']), history)).toThrow(/trace\.ndjson/);
   });

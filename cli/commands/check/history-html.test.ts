@@ -10,7 +10,7 @@ writeFileSync(history, '');
 symlinkSync(history, join(folder, 'link.jsonl'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe('a page goes to a file of its own', () => {
+describe('the output path of the page', () => {
   test.each([
     ['a folder', '.', /is a folder; give a file name/],
     ['in a folder that is not there', 'none/page.html', /cannot be written/],
@@ -20,11 +20,11 @@ describe('a page goes to a file of its own', () => {
     expect(() => prepareHistoryHtml(join(folder, name), history)).toThrow(message);
   });
 
-  test('standard output is refused: it has the verdict', () => {
+  test('standard output is rejected, because it carries the verdict', () => {
     expect(() => prepareHistoryHtml('-', history)).toThrow(/name a file/);
   });
 
-  test('any other name is taken', () => {
+  test('any other path is accepted', () => {
     expect(() => prepareHistoryHtml(join(folder, 'page.html'), '-')).not.toThrow();
   });
 });

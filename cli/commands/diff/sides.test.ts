@@ -16,7 +16,7 @@ test('two seeds of one scenario, with the same code', () => {
   ]);
 });
 
-test('ours and other code, with one seed', () => {
+test('the reference implementation against other code, with one seed', () => {
   expect(told(['kv/chaos'], { seed: ['7'], impl: 'a.ts' })).toEqual([
     ['kv/chaos', { seed: '7' }, undefined, 'as it is'],
     ['kv/chaos', { seed: '7' }, 'a.ts', 'with a.ts'],

@@ -8,7 +8,7 @@ let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-spec-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** As npm leaves it when it has a package from there. */
+/** Creates node_modules as npm leaves it after installing a package from this source. */
 function specOf(resolved: string | undefined): string {
   const modules = join(folder, 'home', 'node_modules');
   mkdirSync(modules, { recursive: true });
@@ -18,22 +18,22 @@ function specOf(resolved: string | undefined): string {
   return ownSpec(installed, join(folder, 'home', 'my-raft'));
 }
 
-test('what came from a registry is asked for by its version', () => {
+test('a package from a registry is referenced by version', () => {
   expect(specOf('https://registry.npmjs.org/faultlab/-/faultlab-1.2.3.tgz')).toBe('^1.2.3');
   expect(specOf(undefined)).toBe('^1.2.3');
 });
 
-test('a tarball and a linked folder are where they are, seen from the new folder', () => {
+test('a tarball or linked folder is referenced by its path from the new folder', () => {
   expect(specOf('file:../packs/faultlab-1.2.3.tgz')).toBe('file:../../packs/faultlab-1.2.3.tgz');
   expect(specOf('file:faultlab.tgz')).toBe('file:../faultlab.tgz');
 });
 
-test('so is a repository, with its commit', () => {
+test('a repository is referenced by URL and commit', () => {
   const there = 'git+ssh://git@example.org/faultlab.git#0123';
   expect(specOf(there)).toBe(there);
 });
 
-test('what no npm has installed is asked for by its version, a working copy by its path', () => {
+test('without an npm record, a package is referenced by version and a working copy by path', () => {
   const at = (root: string): string =>
     ownSpec({ root, name: 'faultlab', version: '1.2.3' }, join(folder, 'mine'));
 

@@ -28,7 +28,7 @@ async function runs(
   return results;
 }
 
-/** An election, as a student might fill it in: each text of the skeleton and what it becomes. */
+/** The edits with which a student might implement elections in the skeleton. */
 const ELECTION: readonly (readonly [string, string])[] = [
   [
     '  private currentTerm = 0;\n',
@@ -116,7 +116,7 @@ function filledIn(source: string): string {
 }
 
 describe('a skeleton', () => {
-  test('of a system runs, and its mistake is found', async () => {
+  test('of a system runs, and a sweep finds its bug', async () => {
     const own = join(folder, 'my-own');
     writeSkeleton('system', own);
     const spec = {
@@ -131,7 +131,7 @@ describe('a skeleton', () => {
   });
 
   test.each(Object.keys(skeletons).filter((kind) => skeletons[kind] !== ''))(
-    'of %s loads as it is, and does nothing right yet',
+    'of %s loads unchanged, but does not pass yet',
     async (kind) => {
       const own = join(folder, kind);
       const files = writeSkeleton(kind, own);
@@ -146,7 +146,7 @@ describe('a skeleton', () => {
     },
   );
 
-  test('of raft with an election passes the tests of elections', async () => {
+  test('of raft passes the election tests once elections are implemented', async () => {
     const own = join(folder, 'elects');
     writeSkeleton('raft', own);
     const file = join(own, 'raft.ts');
@@ -164,8 +164,8 @@ describe('a skeleton', () => {
   });
 });
 
-describe('a folder that is not empty', () => {
-  test('is refused, and keeps what it has', () => {
+describe('the target folder', () => {
+  test('is rejected and left unchanged if it is not empty', () => {
     const own = join(folder, 'full');
     writeSkeleton('kv', own);
     writeFileSync(join(own, 'kv.ts'), 'mine');
@@ -177,18 +177,18 @@ describe('a folder that is not empty', () => {
     expect(readFileSync(join(own, 'kv.ts'), 'utf8')).toBe('mine');
   });
 
-  test('so is one without a name', () => {
+  test('is rejected if its name is empty', () => {
     expect(() => writeSkeleton('raft', '')).toThrow(/name a folder/);
   });
 
-  test('is named in commands as a shell takes it', () => {
+  test('is shell-quoted in the printed commands', () => {
     const own = join(folder, 'my own');
     writeSkeleton('raft', own);
 
     expect(readFileSync(join(own, 'README.md'), 'utf8')).toContain(`--impl '${own}/raft.ts' --lab`);
   });
 
-  test('so is a file', () => {
+  test('is rejected if it is a file', () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
 

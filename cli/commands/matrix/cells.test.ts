@@ -15,7 +15,7 @@ const told = (choice: Partial<MatrixChoice>): string[] =>
   });
 
 describe('the cells of a matrix', () => {
-  test('are the scenarios in which a specimen is known to show, with views and without', () => {
+  test('cover the scenarios of a bug, with and without state checks', () => {
     expect(told({ ids: ['r13', 'KV1', 'R13'] })).toEqual([
       'KV1 kv/unreliable-net null',
       'KV1 kv/chaos null',
@@ -28,14 +28,14 @@ describe('the cells of a matrix', () => {
     ]);
   });
 
-  test('without ids all specimens have some, those of one after the other', () => {
+  test('cover all bugs by default, grouped by bug', () => {
     const ids = cells({}).map(({ specimen }) => specimen.id);
     const changes = ids.filter((id, i) => id !== ids[i - 1]);
 
     expect(changes).toEqual(registry.specimens.map(({ id }) => id));
   });
 
-  test('only those of a lab, or only with one view', () => {
+  test('can be limited to one lab or one view setting', () => {
     expect(new Set(cells({ lab: '5' }).map(({ specimen }) => specimen.lab))).toEqual(new Set([5]));
     expect(told({ ids: ['R37'], view: false })).toEqual([
       'R37 raft/snapshot-overtaken false',
@@ -43,7 +43,7 @@ describe('the cells of a matrix', () => {
     ]);
   });
 
-  test('other scenarios take the place of the known ones, if they are of the same lab', () => {
+  test('can use other scenarios of the same lab', () => {
     const scenarios = ['raft/chaos-3', 'kv/chaos', 'TestBasicAgree3B'];
 
     expect(told({ ids: ['R13', 'S1'], scenarios, view: true })).toEqual([
@@ -52,7 +52,7 @@ describe('the cells of a matrix', () => {
     ]);
   });
 
-  test('official tests are judged from outside, and measure memory in one pass only', () => {
+  test('run official tests as black-box tests, and measure memory in one pass only', () => {
     const [first, second] = cells({ ids: ['KV5'], passes: 2 }).filter(
       (cell) => cell.kind === 'official',
     );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { hunt, type BugTrial } from './hunt.ts';
 
-/** A specimen that fails at these seeds, and whose unchanged code fails at those. */
+/** Fakes a bug that fails at some seeds, and correct code that fails at others. */
 function preyOf(kills: readonly number[], alarms: readonly number[] = []) {
   const ran: string[] = [];
   const prey: BugTrial = {
@@ -18,8 +18,8 @@ function preyOf(kills: readonly number[], alarms: readonly number[] = []) {
 const found = async (prey: BugTrial, most: number, ranges: number): Promise<unknown> =>
   (await hunt(prey, { most, ranges }))?.map(({ seeds, falseAlarms }) => [seeds, falseAlarms]);
 
-describe('a hunt', () => {
-  test('ends in each range with the first seed that kills, or with the most', async () => {
+describe('the search for a failing seed', () => {
+  test('stops in each range at the first failure or at the seed limit', async () => {
     const { prey, ran } = preyOf([3, 100_001]);
 
     expect(await found(prey, 4, 3)).toEqual([
@@ -30,19 +30,19 @@ describe('a hunt', () => {
     expect(ran).toEqual(['1', '2', '3', '100001', '200001', '200002', '200003', '200004']);
   });
 
-  test('goes on after a seed at which the unchanged code fails as well', async () => {
+  test('continues past a seed at which the correct code fails too', async () => {
     const { prey, ran } = preyOf([5], [1, 3]);
 
     expect(await found(prey, 9, 1)).toEqual([[5, 2]]);
     expect(ran).toEqual(['1', '2', '3', '4', '5']);
   });
 
-  test('has found nothing if the unchanged code fails whenever the specimen does', async () => {
+  test('finds nothing if the correct code fails whenever the bug does', async () => {
     expect(await found(preyOf([], [2, 4]).prey, 4, 1)).toEqual([[undefined, 2]]);
   });
 
   test.each(['ready', 'killer', 'isClean'] as const)(
-    'that is interrupted when it asks %s tells nothing',
+    'returns undefined if it is interrupted during %s',
     async (what) => {
       const { prey } = preyOf([2]);
       const cut: BugTrial = { ...prey, [what]: () => Promise.resolve(undefined) };

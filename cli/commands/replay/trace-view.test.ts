@@ -20,7 +20,7 @@ const data = (options: ViewOptions): object[] => [...viewData(trace, viewOf(opti
 const events = (options: ViewOptions): unknown[] =>
   data(options).map((item) => (item as TraceRecord).event);
 
-describe('what of a trace is asked for', () => {
+describe('selecting part of a trace', () => {
   test.each<[ViewOptions, unknown[]]>([
     [{}, [1, 2, 3]],
     [{ node: ['b'] }, [2]],
@@ -36,7 +36,7 @@ describe('what of a trace is asked for', () => {
     expect(events(options)).toEqual(expected);
   });
 
-  test('until a moment, and then the state of the nodes then', () => {
+  test('--until ends with the state of the nodes at that time', () => {
     const all = data({ until: '1.5', state: true });
     expect(all).toHaveLength(2);
     expect(all[1]).toMatchObject({
@@ -48,20 +48,20 @@ describe('what of a trace is asked for', () => {
     expect(text).toContain('Node state at 1.500 ms');
   });
 
-  test('the state is that of the event asked for', () => {
+  test('the state is shown as of the selected event', () => {
     expect(data({ why: '2', state: true }).at(-1)).toMatchObject({ kind: 'state', atMs: 2 });
     expect(data({ event: '1..3', state: true }).at(-1)).toMatchObject({ atMs: 3 });
     expect(data({ state: true }).at(-1)).toMatchObject({ atMs: 3 });
   });
 
-  test('no state where nobody asks', () => {
+  test('no state is shown by default', () => {
     for (const options of [{}, { from: '1' }, { why: '2', until: '3' }]) {
       expect([...viewLines(trace, viewOf(options), 80)].join('\n')).not.toContain('Node state at');
     }
   });
 });
 
-describe('what cannot be', () => {
+describe('invalid selections', () => {
   test.each<[ViewOptions, string]>([
     [{ from: '5', until: '4' }, '--until 4 is before --from 5'],
     [{ from: '-1' }, '--from: expected milliseconds'],

@@ -29,7 +29,7 @@ const HEADER: SweepHeader = {
 };
 const SECOND = { seeds: '3..4', shard: '2/2' };
 
-/** A part with these seeds, as it is found again. */
+/** Writes a shard with these seeds and opens it again. */
 function part(
   name: string,
   seeds: readonly number[],
@@ -55,7 +55,7 @@ function resultOf(seed: string): RunResult {
 const merge = (...parts: StoredSweep[]): ReturnType<typeof mergeSweep> =>
   mergeSweep(partsByScenario(parts)[0]!, path.join(root, 'out'), {});
 
-test('what a part has found of the whole is found of the whole', () => {
+test('a finding of one shard appears in the merged summary', () => {
   const { path: file, summary } = merge(part('b', [3, 4], SECOND), part('a', [1, 2], {}, 'seed 1'));
 
   const told = { drift: 'seed 1', verdict: 'nondeterministic', exitCode: 3, wallMs: 20, seeds: 4 };
@@ -69,7 +69,7 @@ test('what a part has found of the whole is found of the whole', () => {
   ]);
 });
 
-describe('is refused', () => {
+describe('invalid shards are rejected', () => {
   test.each<[string, () => unknown, RegExp]>([
     ...(['faultlab', 'build', 'code', 'settings'] as const).map(
       (field): [string, () => unknown, RegExp] => [

@@ -4,7 +4,7 @@ import { rangeText, seedsIn, shardRange } from '../../../harness/define/seed-ran
 import { UsageError } from '../../terminal/errors.ts';
 import { parseShard, seedsOfShard } from './shard.ts';
 
-test('the shards of a range, one after the other, are the range; none is much larger', () => {
+test('the shards of a range cover it in order and have similar sizes', () => {
   const seeds = fc.record({ first: fc.nat(1000), size: fc.integer({ min: 1, max: 200 }) });
   fc.assert(
     fc.property(seeds, fc.double({ min: 0, max: 1, noNaN: true }), ({ first, size }, share) => {
@@ -21,7 +21,7 @@ test('the shards of a range, one after the other, are the range; none is much la
   );
 });
 
-/** What Slurm sets for a task of `--array=1,5,9`, or of `--array=1-7:2`, whose step is 2. */
+/** Returns the variables that Slurm sets for a task of `--array=1,5,9` or `--array=1-7:2`. */
 function slurm(tasks: readonly number[], id: number, step = 1): Record<string, string> {
   return {
     SLURM_ARRAY_TASK_ID: String(id),
@@ -32,7 +32,7 @@ function slurm(tasks: readonly number[], id: number, step = 1): Record<string, s
   };
 }
 
-describe('which shard this is', () => {
+describe('parsing --shard', () => {
   test.each<[string, Record<string, string>, [index: number, count: number]]>([
     ['2/8', {}, [2, 8]],
     ['auto', { SLURM_ARRAY_TASK_ID: '0', SLURM_ARRAY_TASK_COUNT: '4' }, [1, 4]],
@@ -70,7 +70,7 @@ describe('which shard this is', () => {
     expect(() => parseShard(text, env)).toThrow(message);
   });
 
-  test('there must be a seed for each', () => {
+  test('every shard needs at least one seed', () => {
     const range = { prefix: '', first: 1, last: 3 };
 
     expect(rangeText(seedsOfShard(range, { index: 3, count: 3 }))).toBe('3..3');
