@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { Registry } from '../harness/define/registry.ts';
-import { wishOfPlan } from '../harness/live/wish-of-plan.ts';
+import { specOfPlan } from '../harness/live/spec-of-plan.ts';
 import { Target } from '../harness/run/node-target.ts';
 import { htmlPage } from '../report/page/node-html-page.ts';
 import { runPage } from '../report/page/run-page.ts';
@@ -46,7 +46,7 @@ async function livePageOf(scenario: string): Promise<string> {
   const target = await Target.open(registry, { scenario, overrides: {} }, {});
   const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
   const page = runPage(report, registry.viewsOf(scenario));
-  return htmlPage(scenario, page, { again: wishOfPlan(registry, report.plan) });
+  return htmlPage(scenario, page, { again: specOfPlan(registry, report.plan) });
 }
 
 /** From a click on the next seed until its picture is drawn, in ms: the median. */

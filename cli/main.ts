@@ -49,7 +49,7 @@ function program(): Command {
   root.commandsGroup('Get started:').helpCommand('help [command]', 'show the help of a command');
   root.hook('preAction', async (_root, command) => {
     const { pack } = command.opts<PackOptions>();
-    if (pack !== undefined) await (await import('./know-packs.ts')).knowPacks(pack);
+    if (pack !== undefined) await (await import('./load-packs.ts')).loadPacks(pack);
   });
   for (const command of [root, ...root.commands, ...root.commands.flatMap((c) => c.commands)]) {
     // Make commander throw instead of exiting, so that a usage error gets our exit code.

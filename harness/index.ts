@@ -13,7 +13,7 @@ export {
 export { type Bug, definePack, type PackDefinition } from './define/define-pack.ts';
 export { experiments } from './define/experiments.ts';
 export type { Lesson, LessonStep } from './live/lesson.ts';
-export type { Wish } from './live/wish.ts';
+export type { RunSpec, RunSpec as Wish } from './live/run-spec.ts';
 export type { Figure, FigureCurve, FigurePoint } from './define/figure.ts';
 export type { HistoryLine } from './define/history.ts';
 export { addFleet, fleet } from './define/fleet.ts';
@@ -38,7 +38,7 @@ export {
 } from './define/scenario.ts';
 export type { Specimen } from './define/specimen.ts';
 export type { Tester } from './define/tester.ts';
-export type { LastEntry, MessagesView, Said, Sent } from './define/view.ts';
+export type { LastEntry, MessageLabel, MessagesView, Said, Sent } from './define/view.ts';
 export { linearizable } from './judge/linearizable.ts';
 export { judgedOn } from './judge/part-of-history.ts';
 export { chaosProbes, seen, withFault } from './judge/probes.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { LessonStep, Shown } from '../harness/live/lesson.ts';
-import type { Wish } from '../harness/live/wish.ts';
+import type { RunSpec } from '../harness/live/run-spec.ts';
 import { Registry } from '../harness/define/registry.ts';
-import { runWish, type Fulfilled } from '../harness/live/run-wish.ts';
+import { executeSpec, type SpecOutcome } from '../harness/live/execute-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { Trace } from '../sim/index.ts';
 import { packs } from './catalogue.ts';
@@ -12,14 +12,14 @@ const platform = { host: nodeHost(), clockMs: () => 0 };
 
 const steps = packs.flatMap(({ lessons = [] }) =>
   lessons.flatMap(({ name, run, steps: all }) =>
-    all.map((step): [string, string, Wish, LessonStep] => {
+    all.map((step): [string, string, RunSpec, LessonStep] => {
       return [name, step.act, { ...run, ...step.change }, step];
     }),
   ),
 );
 
 /** Has a node shown some state by then? What it shows stays until it shows something else. */
-function hasShown({ report }: Fulfilled, { node, fields, byMs }: Shown): boolean {
+function hasShown({ report }: SpecOutcome, { node, fields, byMs }: Shown): boolean {
   let state: Readonly<Record<string, unknown>> = {};
   for (const record of Trace.from(report.trace)) {
     if (record.timeUs > byMs * 1000) return false;
@@ -32,7 +32,7 @@ function hasShown({ report }: Fulfilled, { node, fields, byMs }: Shown): boolean
 
 describe('what a lesson says comes true', () => {
   test.each(steps)('%s: %s', async (_lesson, _act, wish, { reason, shows = [], windowMs }) => {
-    const run = await runWish(registry, wish, 'picture', platform);
+    const run = await executeSpec(registry, wish, 'picture', platform);
     const { result } = run.report;
     const { simMs } = result;
     expect(run.remarks).toEqual([]);

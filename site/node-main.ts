@@ -5,7 +5,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Registry } from '../harness/define/registry.ts';
-import { wishOfPlan } from '../harness/live/wish-of-plan.ts';
+import { specOfPlan } from '../harness/live/spec-of-plan.ts';
 import { Target } from '../harness/run/node-target.ts';
 import { checkerPage, htmlPage } from '../report/page/node-html-page.ts';
 import { runPage } from '../report/page/run-page.ts';
@@ -20,7 +20,7 @@ async function playground(): Promise<string> {
   const registry = new Registry(packs);
   const target = await Target.open(registry, { scenario: FIRST.scenario, overrides: {} }, {});
   const report = await target.run({ from: FIRST, isTraced: true, isPictured: true });
-  const again = report.plan && wishOfPlan(registry, report.plan);
+  const again = report.plan && specOfPlan(registry, report.plan);
   const data = runPage(report, registry.viewsOf(FIRST.scenario));
   return htmlPage('Faultlab: playground', data, { again });
 }

@@ -1,6 +1,6 @@
 import type { Figure } from '../harness/define/figure.ts';
 import type { Pack } from '../harness/define/pack.ts';
-import { isSwitch } from '../harness/live/run-wish.ts';
+import { isSwitch } from '../harness/live/execute-spec.ts';
 import { html, type Markup } from '../report/page/document.ts';
 import { layout, PLAY, playing } from './layout.ts';
 

@@ -18,7 +18,11 @@ test.each<[string, Partial<Guard>, RegExp[]]>([
   ['layers with nothing wrong are told', { layers: {} }, [/^the broken layers pass every seed$/]],
   ['another check is told', { check: 'x' }, [/^broken: violation, safety, mutual exclusion, /]],
   ['another class is told', { class: 'liveness' }, [/^broken: violation, safety, /]],
-  ['other words are told', { says: /ErrVersion/ }, [/^broken: violation, .* while c\d still held it/]],
+  [
+    'other words are told',
+    { says: /ErrVersion/ },
+    [/^broken: violation, .* while c\d still held it/],
+  ],
 ])('%s', async (_title, change, said) => {
   const found = await objections(registry.scenario('lock/chaos'), { ...right, ...change });
 

@@ -230,6 +230,8 @@ describe('toBeLinearizable', () => {
   test('fails if the search is inconclusive', async () => {
     const text = await textOf(() => expect(good).toBeLinearizable(searched, { maxSteps: 0 }));
 
-    expect(text).toBe('inconclusive: the search gave up after 0 steps on 2 operations; raise maxSteps');
+    expect(text).toBe(
+      'inconclusive: the search gave up after 0 steps on 2 operations; raise maxSteps',
+    );
   });
 });

@@ -80,7 +80,9 @@ describe('a sweep in which too little happened fails', () => {
   test('since a median is below the bound of the test, however few the seeds', async () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
-    await expect(bounded).rejects.toThrow('too little happened: median of 1 done, expected at least 2');
+    await expect(bounded).rejects.toThrow(
+      'too little happened: median of 1 done, expected at least 2',
+    );
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
 
@@ -88,7 +90,9 @@ describe('a sweep in which too little happened fails', () => {
     const demanding = { ...odd, probes: [], atLeast: { done: 2 } };
     const seeds = Array.from({ length: 20 }, (_, i) => `${i}1`);
 
-    await expect(overSeeds(demanding, { seeds })).rejects.toThrow('median of 1 done, expected at least 2');
+    await expect(overSeeds(demanding, { seeds })).rejects.toThrow(
+      'median of 1 done, expected at least 2',
+    );
     await expect(overSeeds(demanding, { seeds: dull })).resolves.toBeDefined();
     await expect(overSeeds(demanding, { seeds, profile: 'lan' })).resolves.toBeDefined();
   });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
-import { runWish } from '../harness/live/run-wish.ts';
+import { executeSpec } from '../harness/live/execute-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { packs } from '../scenarios/catalogue.ts';
@@ -49,7 +49,7 @@ describePages('the worker of a page', (pages) => {
     const onNode: string[] = [];
     for (const wish of wishes) {
       // oxlint-disable-next-line no-await-in-loop -- the guards of a run are global
-      const { report } = await runWish(registry, wish, 'verdict', platform);
+      const { report } = await executeSpec(registry, wish, 'verdict', platform);
       onNode.push(report.result.digest);
     }
     const inPage = await page.evaluate(digestsOf, { code, orders });

@@ -38,7 +38,7 @@ describe('unknown names and options', () => {
   test.each([
     ['run kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
     ['sweep kv/reliable-put kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
-    ['replay kv/chos', /the nearest: kv\/chaos/],
+    ['replay kv/chos', /Similar names: kv\/chaos/],
     ['specimens show KV99', /unknown bug "KV99". Similar names: KV9/],
     ['run', /missing required argument 'scenario'/],
     ['run kv/chaos --sedd 3', /unknown option '--sedd'[^]*Did you mean --seed\?/],
@@ -72,7 +72,7 @@ describe('invalid values', () => {
     ['sweep kv/chaos --duration 5', /--duration: expected 500ms, 60s, 5m or 1h, not "5"/],
     ['run kv/chaos --impl a.ts --bug KV1', /--impl cannot be combined with --bug/],
     ['suite --lab 3A --count 0', /--count: expected a positive integer, not "0"/],
-    ['suite --lab 3A --seeds 3..1', /--seeds: 1 is before 3/],
+    ['suite --lab 3A --seeds 3..1', /--seeds: the range ends at 1, before its start 3/],
     ['suite --lab 3A --seeds 1..3 --count 2', /--seeds cannot be combined with --count/],
     ['suite --lab 2 --impl a.ts --bug KV1', /--impl cannot be combined with --bug/],
     [
@@ -82,9 +82,9 @@ describe('invalid values', () => {
     ['replay kv/chaos --from x', /--from: expected milliseconds of virtual time, or 1.2s, not "x"/],
     ['replay kv/chaos --from 5 --until 1', /--until/],
     ['replay kv/chaos --why 99999999', /--why: expected the number of an event from 1 to \d+/],
-    ['replay kv/chaos --node c9', /--node: unknown node "c9"; there are .*server/],
+    ['replay kv/chaos --node c9', /--node: unknown node "c9"; choose one of .*server/],
     ['replay .faultlab/latest --seed 3', /--seed cannot be used with a plan/],
-    ['check h.jsonl --model redis', /no model "redis"; there are versioned-kv, /],
+    ['check h.jsonl --model redis', /unknown model "redis"; choose one of versioned-kv, /],
     ['check h.jsonl --format xml', /Allowed choices are jsonl, jepsen, porcupine-kv/],
   ])('%s', async (line, message) => {
     await expectRefused(line.split(' '), message);
@@ -126,7 +126,7 @@ describe('files that cannot be used', () => {
       { faults: [{ id: 's', kind: 'pause', node: { select: 'leader' }, atMs: 1 }] },
       /faults\[0\]\.node \(s\): the scenario has no selector "leader"; available selectors: none/,
     ],
-    ['with an unknown scenario', { scenario: 'kv/chos' }, /the nearest: kv\/chaos/],
+    ['with an unknown scenario', { scenario: 'kv/chos' }, /Similar names: kv\/chaos/],
     ['with code that is not there', { code: { impl: 'no/code.ts' } }, /code\.ts: cannot be read/],
   ])('a plan %s', async (_what, change, message) => {
     await expectRefused(['replay', fileOf('p.json', planWith(change))], message);
@@ -205,7 +205,7 @@ describe('check', () => {
       history(get(0), get(1)).trimEnd().slice(0, -9),
       /line 3: not JSON: .*\(the last line, without a line end: is the file cut off\?\)/,
     ],
-    ['zero bytes', `${get(0)}\n\0\n`, /h\.jsonl: line 2: has a zero byte/],
+    ['zero bytes', `${get(0)}\n\0\n`, /h\.jsonl: line 2: contains a zero byte/],
     ['two operations of one id', history(get(0), get(0)), /line 3: id: 0 is also the id of line 2/],
   ])('refuses %s, with the line', async (_what, text, message) => {
     await expectRefused(['check', fileOf('h.jsonl', text)], message);
@@ -248,7 +248,7 @@ describe('check', () => {
     const json = await faultlab(['check', file, '--json']);
 
     expect([text.code, json.code]).toEqual([1, 1]);
-    expect(text.out).toMatch(/^violation {2}2 operations in 1 part, model versioned-kv: /i);
+    expect(text.out).toMatch(/^violation {2}2 operations in 1 partition, model versioned-kv: /i);
     expect(text.out).toContain('  This answer is impossible:\n');
     expect(text.out).toMatch(/^ +\|-\| +3 +c1 +\[10, 15\] +get\("k"\) -> "x", version 4, OK$/m);
     const culprit = { line: 3, client: 'c1', call: 10, return: 15, input: { op: 'get', key: 'k' } };
@@ -285,7 +285,7 @@ describe('check', () => {
   test('an empty history is vacuous: exit 2', async () => {
     const { code, out } = await faultlab(['check', '-']);
 
-    expect(out).toBe('vacuous  no operations: nothing to judge\n');
+    expect(out).toBe('vacuous  the history has no operations to check\n');
     expect(code).toBe(2);
   });
 

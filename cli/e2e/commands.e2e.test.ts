@@ -135,7 +135,7 @@ describe('list', () => {
     expect(code).toBe(0);
     for (const { name, test: own } of scenarios) expect(out).toContain(own ?? name);
     // A long name gets its own line, so that the description has room.
-    expect(out).toMatch(/^ {2}mapreduce\/map-parallelism\n {28}two workers run map tasks/m);
+    expect(out).toMatch(/^ {2}mapreduce\/map-parallelism\n {28}two workers .*map tasks/m);
   });
 
   test('prints one line per system by default', async () => {
@@ -469,7 +469,7 @@ describe('sweep', () => {
     const { code, out } = await faultlab('sweep lock/many-clients-reliable --bug LK5 --count 3');
 
     expect(code).toBe(1);
-    expect(out).toMatch(/3 seeds, 3 not as expected/);
+    expect(out).toMatch(/3 of 3 seeds failed/);
     expect(out).toMatch(/median per run: \d+ operations/);
     expect(out).toMatch(/probes: 1 of 1 reached/);
     expect(out).toMatch(/of 3 seeds failed in this way/);
@@ -491,7 +491,7 @@ describe('sweep', () => {
     expect(code).toBe(2);
     expect(out).toMatch(/^vacuous/);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
-      '"a put answered ErrMaybe" never, expected within 2 seeds',
+      '"a put answered ErrMaybe" never reached (expected within 2 seeds)',
     );
   });
 

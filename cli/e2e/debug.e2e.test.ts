@@ -24,7 +24,7 @@ describe('replay --step', () => {
     expect(code).toBe(0);
     expect(out).toMatch(/^0\/\d+> next 2$/m);
     expect(out).toContain('stopped by: break message put.reply');
-    expect(out).toContain('no command "sx"; there are next, back');
+    expect(out).toContain('unknown command "sx"; choose one of next, back');
     expect(out).toMatch(/^server$/m);
     expect(out).toContain('First difference:');
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
@@ -57,7 +57,10 @@ describe('diff', () => {
 
   test.each([
     ['diff kv/chaos --seed 1 --seed 2', '\u001b[1mA\u001b[22m  kv/chaos seed 1\n'],
-    ['sweep mapreduce/power-cuts --faults none --count 6', '\u001b[33m  probes: 1 of 2 hit'],
+    [
+      'sweep mapreduce/power-cuts --faults none --count 6',
+      '\u001b[33m  coverage probes: 1 of 2 reached',
+    ],
   ])('%s: colour codes are not escaped', async (line, coloured) => {
     const env = { COLUMNS: '80', NO_COLOR: '', FORCE_COLOR: '1' };
     const { out } = await start(line, { cwd, env, input: '' }).done;
@@ -77,6 +80,6 @@ describe('diff', () => {
     }
     const { code, err } = await faultlab(`diff ${folder}`);
     expect(code).toBe(64);
-    expect(err).toContain('are not of one run');
+    expect(err).toContain('belong to different runs');
   });
 });

@@ -60,8 +60,8 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
   [
     'run kv/chaos --impl builtin.ts',
     inServer('Array.prototype.at = () => undefined;'),
-    `faultlab: builtin.ts changes Array.prototype.at, which all nodes share with each other and with
-     the simulator (builtin.ts:5:5)`,
+    `faultlab: builtin.ts changes Array.prototype.at, which all nodes and the simulator share;
+     remove that change (builtin.ts:5:5)`,
   ],
   [
     'run kv/chaos --impl promise.ts',

@@ -14,7 +14,7 @@ test('explore reports how many variants passed', async () => {
   const { code, out } = await faultlab('explore raft/quiet --messages 1');
 
   expect(code).toBe(0);
-  expect(out).toMatch(/^pass {2}raft\/quiet {2}seed 1 {2}in each of 3 ways\n/);
+  expect(out).toMatch(/^pass {2}raft\/quiet {2}seed 1 {2}in all 3 variants\n/);
   expect(out).toMatch(/\n {2}messages 1 to 1 of \d+, sent until 0\.469 s; /);
 });
 
@@ -22,13 +22,15 @@ test('explore is vacuous if --after skips every message', async () => {
   const { code, out } = await faultlab('explore raft/quiet --after 100000');
 
   expect(code).toBe(2);
-  expect(out).toMatch(/^vacuous .* nothing to change after 100000 of its \d+ messages\n$/);
+  expect(out).toMatch(
+    /^vacuous .* nothing to vary: the run has \d+ messages, and --after skips 100000\n$/,
+  );
 });
 
 test('explore warns after a pass if the bug is not known to affect the scenario', async () => {
   const { err } = await faultlab('explore raft/quiet --messages 1 --bug LK1');
 
-  expect(err).toMatch(/^LK1 is not known to show in raft\/quiet; it does in lock\//);
+  expect(err).toMatch(/^Note: bug LK1 is not known to affect raft\/quiet\. It is caught by lock\//);
 });
 
 test('explore says so if a seed fails without a change', async () => {
@@ -36,7 +38,7 @@ test('explore says so if a seed fails without a change', async () => {
 
   expect(code).toBe(1);
   expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 5 /);
-  expect(out).toMatch(/it fails as it is: no message was changed\n$/);
+  expect(out).toMatch(/The run fails without any change\.\n$/);
 });
 
 test('explore names the option that is wrong', async () => {

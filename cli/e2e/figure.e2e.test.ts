@@ -21,7 +21,7 @@ test('without a name, it lists the figures', async () => {
 test.each([
   [
     'figure raft/5',
-    'no figure "raft/5"; there are lab1-mapreduce/3, lab3-raft/16, chain-replication/4, ',
+    'unknown figure "raft/5"; choose one of lab1-mapreduce/3, lab3-raft/16, chain-replication/4, ',
   ],
   ['figure chain-replication/4 --runs 0', '--runs: '],
   ['figure chain-replication/4 --svg no/such.svg', 'no/such.svg: cannot be written'],

@@ -63,7 +63,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   'hangs.ts': [
     // In one of the tests: each takes as long as the limit for such code.
     ours(`if (args[1].length > 5) args[0].spawn('x', async () => { for (;;) await null; });`),
-    /did not come back .* a loop without end \(hangs\.ts:4:\d+\)/,
+    /without returning .* a loop without end \(hangs\.ts:4:\d+\)/,
   ],
   'module.ts': [
     ours('if (made++ > 0) args[0].setTimer(50, () => {});'),

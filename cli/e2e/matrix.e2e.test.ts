@@ -58,7 +58,7 @@ describe('bugs matrix', () => {
     const { code, out } = await matrix('R27 --scenario raft/chaos-3 --most 1 --ranges 1 --no-view');
 
     expect(code).toBe(1);
-    expect(out).toMatch(/^R27 +ALIVE/m);
+    expect(out).toMatch(/^R27 +MISSED/m);
     expect(out).toMatch(/^0 of 1 bugs caught; missed: R27/m);
   });
 });

@@ -83,7 +83,7 @@ test.each([
   ['specimens show OWN1', 0, /guarantee: it is right[^]* --bug OWN1 --pack own\.ts\n/],
   ['specimens matrix --most 2 --ranges 1', 0, /1 of 1 bugs caught/],
   ['grade mine.ts --count 2', 1, /^ own\/quiet +FAIL 2\/2 seeds: 1, 2$/m],
-  ['figure own/1', 0, /^all +\+0\.0 % at most, within 10\.0 %$/m],
+  ['figure own/1', 0, /^all +worst deviation +\+0\.0 %, within 10\.0 %$/m],
 ])('%s', async (line, exit, text) => {
   const { code, out, err } = await faultlab(`${line} --pack own.ts`);
 
@@ -112,7 +112,7 @@ test.each([
     'throws.ts',
     /^faultlab: cannot load throws\.ts: it threw an error\nError: not yet\n.*throws\.ts:2:7/,
   ],
-  ['hangs.ts', /^faultlab: hangs\.ts: .*did not come back.*\n +at .*hangs\.ts:2/],
+  ['hangs.ts', /^faultlab: hangs\.ts: .*without returning.*\n +at .*hangs\.ts:2/],
   ['other.ts', /^faultlab: other\.ts: expected a default export made by definePack/],
   ['empty.ts', /^faultlab: empty\.ts: the pack: "scenarios" is empty\n$/],
   ['taken.ts', /^faultlab: taken\.ts: two specimens are called "R13"; the other is in \S+\n$/],
@@ -125,8 +125,8 @@ test.each([
 });
 
 test.each([
-  ['paxos', /^faultlab: init: "paxos" is taken by .*; try my-paxos\n$/],
-  ["it's", /^faultlab: init: "it's" cannot name a system/],
+  ['paxos', /^faultlab: init: the name "paxos" is already used by .*; try my-paxos\n$/],
+  ["it's", /^faultlab: init: "it's" is not a valid system name/],
 ])('init rejects the system name %s', async (name, message) => {
   const { code, err } = await faultlab(`init system ${name}`);
 

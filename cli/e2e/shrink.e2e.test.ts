@@ -47,7 +47,7 @@ describe('shrink', () => {
 
     expect(err).toBe('');
     expect(code).toBe(1);
-    expect(out).toMatch(/^shrunk {2}lock\/chaos {2}seed 1 {2}mutual exclusion: acquire fits/);
+    expect(out).toMatch(/^Shrunk lock\/chaos seed 1 in \d+ runs/);
     expect(out).toMatch(/^ {2}intents +36 +[1-9]$/m);
     expect(out).toMatch(/^ {2}events +\d{3} +\d\d$/m);
     expect(out).toMatch(/^ {2}\d+ runs, of at most 1000; profile \S*steady, ties fifo$/m);
@@ -73,7 +73,7 @@ describe('shrink', () => {
     const storm = await faultlab('shrink lock/chaos --bug KV9 --seed 10', home());
     const lost = await faultlab('shrink kv/unreliable-net --bug KV1 --seed 1', home());
 
-    expect(storm.out).toMatch(/^fault actions\n {2}\w+ +0-\d+ ms {2}crash server$/m);
+    expect(storm.out).toMatch(/^Remaining faults:\n {2}\w+ +0-\d+ ms {2}crash server$/m);
     expect(lost.out).toMatch(/^overrides\n {2}server>c0 +put.reply #0 {2}lost$/m);
   });
 
@@ -98,7 +98,7 @@ describe('shrink', () => {
     const json = await faultlab('shrink kv/reliable-put --json', cwd);
 
     expect(text).toMatchObject({ code: 0, err: '' });
-    expect(text.out).toContain('it does not fail: there is nothing to shrink');
+    expect(text.out).toContain('The run does not fail, so there is nothing to shrink.');
     expect(told(json)).toMatchObject({ isShrunk: false, verdict: 'pass' });
     expect(existsSync(join(cwd, '.faultlab'))).toBe(false);
   });
@@ -110,7 +110,7 @@ describe('shrink', () => {
     );
 
     expect(few.code).toBe(1);
-    expect(few.out).toContain('all 5 runs were used: --max-runs 25 may get further');
+    expect(few.out).toContain('All 5 runs were used. Try --max-runs 25');
     expect(one).toMatchObject({ runs: 1, isMinimal: false, verdict: 'violation' });
     expect(one.after).toEqual(one.before);
   });
@@ -147,7 +147,7 @@ describe('a regression', () => {
     });
     const run = await faultlab(`run ${file}`, cwd);
     expect(run).toMatchObject({ code: 1, err: '' });
-    expect(run.out).toContain('it fails as it did when it was stored');
+    expect(run.out).toContain('the same failure as when the regression was saved');
     expect(existsSync(join(cwd, '.faultlab', 'lock', 'chaos', 'lock-chaos-LK5'))).toBe(true);
     expect(await faultlab(`replay ${file}`, cwd)).toMatchObject({ code: 1, err: '' });
     expect(told(await faultlab(`shrink ${file} --json`, cwd)).isShrunk).toBe(true);
@@ -163,7 +163,7 @@ describe('a regression', () => {
 
     expect(code).toBe(0);
     expect(out).toMatch(/^pass {2}kv\/chaos/);
-    expect(out).toMatch(/stored as violation, linearizable.*does not fail like that any more/);
+    expect(out).toMatch(/The saved failure no longer occurs \(violation, linearizable/);
   });
 
   test('refers to nearby code by a relative path', async () => {
@@ -189,7 +189,7 @@ describe('a regression', () => {
     const { code, out, err } = await faultlab(`${SHRINK} --save mine`, cwd);
 
     expect({ code, out }).toEqual({ code: 64, out: '' });
-    expect(err).toContain('--save: regressions/mine.json is there already: name another');
+    expect(err).toContain('--save: regressions/mine.json already exists; choose another');
   });
 });
 
@@ -198,7 +198,7 @@ describe('runs that cannot be shrunk are rejected', () => {
     ['shrink none.json', /none.json: cannot be read/],
     ['shrink ./nothing', /no such file or folder/],
     ['shrink kv/chaos --max-runs many', /--max-runs: expected .*, not "many"/],
-    [`${SHRINK} --save ../mine`, /--save: expected a name of letters/],
+    [`${SHRINK} --save ../mine`, /--save: .* is not a valid name/],
     ['shrink kv/memory-many-clerks', /measures heap usage/],
   ])('%s', async (line, message) => {
     const { code, out, err } = await faultlab(line, home());
@@ -209,7 +209,7 @@ describe('runs that cannot be shrunk are rejected', () => {
   });
 
   test.each([
-    ['a newer regression', { kind: 'regression', format: 9 }, /format 9 is newer/],
+    ['a newer regression', { kind: 'regression', format: 9 }, /has format 9, but/],
     ['a regression without a plan', { kind: 'regression', format: 1 }, /plan: /],
     ['neither plan nor regression', { kind: 'history' }, /not a plan/],
   ])('%s', async (_what, value, message) => {

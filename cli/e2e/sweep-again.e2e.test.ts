@@ -34,7 +34,10 @@ test('--only-failed reruns the failed seeds and leaves the saved sweep unchanged
 
 test('--only-failed reports that nothing failed, or that no sweep was saved', async () => {
   const none = await run('sweep kv/chaos --only-failed', { cwd });
-  expect(none).toMatchObject({ code: 64, err: expect.stringContaining('no sweep of kv/chaos') });
+  expect(none).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('no saved sweep of kv/chaos'),
+  });
   await run('sweep kv/chaos --count 2', { cwd });
   const { code, err } = await run('sweep kv/chaos --only-failed', { cwd });
   expect([code, err]).toEqual([0, 'kv/chaos: no seed failed in the last sweep\n']);
@@ -65,5 +68,5 @@ test('--watch sweeps again when the code has changed, and ends with Ctrl-C', asy
 
 test('--watch needs a file to watch', async () => {
   const { code, err } = await run('sweep kv/chaos --watch', { cwd });
-  expect([code, err]).toEqual([64, expect.stringContaining('no file of yours')]);
+  expect([code, err]).toEqual([64, expect.stringContaining('needs a file to watch')]);
 });

@@ -51,7 +51,7 @@ test('merged shards equal the unsharded sweep', async () => {
       .split('\n')
       .filter((line) => line !== '')
       .map((line) => JSON.parse(line) as unknown);
-  expect(missing.err).toContain('seeds 14..26 are missing: of the shards 2/3');
+  expect(missing.err).toContain('seeds 14..26 are missing (shards 2/3)');
   expect([missing.code, again.code]).toEqual([64, 64]);
   expect(again.err).toContain('is there already');
   expect([merged.code, told(merged)]).toEqual([whole.code, told(whole)]);
@@ -76,7 +76,7 @@ test('a killed sweep resumes and gives the same result', async () => {
   expect(left).toBeLessThan(150);
   expect(shown).toMatchObject({ code: 130, out: expect.stringContaining('interrupted') as string });
   expect(other.code).toBe(64);
-  expect(other.err).toMatch(/cannot be resumed: its settings: none .*, here --profile lan/);
+  expect(other.err).toMatch(/cannot be resumed: it had settings: none .*, but now --profile lan/);
   expect(resumed.code).toBe(0);
   expect(kept('killed/.faultlab/kv/chaos/sweep.jsonl')).toBe(
     kept('whole/.faultlab/kv/chaos/sweep.jsonl'),
@@ -123,7 +123,7 @@ test('a sweep that cannot be resumed is reported before any other is resumed', a
   const { code, out, err } = await on('a', 'sweep lock/chaos kv/chaos --count 2 --resume');
 
   expect([code, out]).toEqual([64, '']);
-  expect(err).toContain('cannot be resumed: its range of seeds: 1..1, here 1..2');
+  expect(err).toContain('cannot be resumed: it had seed range: 1..1, but now 1..2');
   expect(kept('a/.faultlab/kv/chaos/sweep.jsonl')).toBe(before);
 });
 
@@ -137,7 +137,7 @@ test('a changed scenario file counts as a different scenario', async () => {
   const { code, err } = await on('a', 'sweep ./own.scenario.ts --count 1 --resume');
 
   expect(code).toBe(64);
-  expect(err).toMatch(/cannot be resumed: its code under test: \S+, here \S+\. Without/);
+  expect(err).toMatch(/cannot be resumed: it had code under test: \S+, but now \S+\. Omit/);
 });
 
 test('--bail stops at the n-th failure for any number of workers', async () => {
@@ -146,7 +146,7 @@ test('--bail stops at the n-th failure for any number of workers', async () => {
   const more = await on('one', `${WHOLE} --resume --bail 3`);
   const less = await on('one', `${WHOLE} --resume --bail`);
 
-  expect(one.out).toContain('ended with a failure, as --bail asks');
+  expect(one.out).toContain('stopped early because of --bail');
   expect(results(`three/${FILE}`).length).toBe(5);
   // Resuming keeps all saved results.
   expect(more.out).toContain('8 seeds, 3 not as expected');
@@ -163,7 +163,9 @@ test('reporters: dots for people, annotations for a service, and files', async (
   expect(dots.out).toMatch(/^lock\/chaos {2}1\.\.40\n\.\.V\.V\.\.V[.V]{32}\nVIOLATION/);
   expect(kept('a/out/j.xml')).toMatch(/<testsuite name="lock\/chaos" tests="40" failures="1\d"/);
   expect(kept('a/out/page.html')).toContain('mutual exclusion');
-  expect(github.out).toMatch(/\n::error title=lock\/chaos seed 5%3A mutual exclusion::key "l\d"/);
+  expect(github.out).toMatch(
+    /\n::error title=lock\/chaos seed 5%3A mutual exclusion::c\d acquired lock "l\d"/,
+  );
   expect(kept('summary.md')).toContain('| lock/chaos | VIOLATION | 40 |');
 });
 

@@ -99,7 +99,7 @@ describe('user code', () => {
     const { code, out } = await faultlab(`sweep kv/reliable-put --impl ${impl} --count 3`);
 
     expect(code).toBe(1);
-    expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}3 seeds, 3 not as expected/);
+    expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}3 of 3 seeds failed/);
     expect(out).toContain('TypeError: no such thing');
     expect(out).toMatch(/server#1 at 0\.\d{6} s/);
     expect(out).toMatch(/at put \(throws\.ts:4:\d+\)/);
@@ -213,7 +213,7 @@ describe('code that hangs', () => {
     const { code, err } = await run(line, { cwd: folder, env: SHORT_HANG });
 
     expect(err).toMatch(
-      /^faultlab: blocks\.ts: .* did not come back for 300 ms.*\n +at blocks\.ts:1:/,
+      /^faultlab: blocks\.ts: .* ran for 300 ms without returning.*\n +at blocks\.ts:1:/,
     );
     expect(code).toBe(64);
   });
@@ -222,9 +222,7 @@ describe('code that hangs', () => {
     const env = { FAULTLAB_HANG_MS: 'soon' };
     const { code, err } = await run('run kv/reliable-put', { cwd: folder, env });
 
-    expect(err).toMatch(
-      /^faultlab: FAULTLAB_HANG_MS: expected a whole number of ms.*, not "soon"$/m,
-    );
+    expect(err).toMatch(/^faultlab: FAULTLAB_HANG_MS: expected an integer .*, not "soon"$/m);
     expect(code).toBe(64);
   });
 
@@ -242,7 +240,7 @@ describe('code that hangs', () => {
 
     expect(code).toBe(1);
     expect(result).toMatchObject({ verdict: 'crash', check: 'out of memory' });
-    expect(result?.['reason']).toMatch(/has taken \d+ MB, more than 150$/);
+    expect(result?.['reason']).toMatch(/used \d+ MB of memory; the limit is 150 MB/);
     expect(result?.['where']).toMatch(/^server#1 at 0\.\d{6} s$/);
   });
 });

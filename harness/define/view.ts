@@ -114,9 +114,13 @@ export interface MessagesView {
  * Labels a message, given its content and its context ({@link Sent}). Returns a short label for the
  * message's arrow, or a {@link MessageLabel}. If it returns undefined, the message type is shown.
  */
-export type MessageWords = (content: never, sent: never) => string | Said | undefined;
+export type MessageWords = (content: never, sent: never) => string | MessageLabel | undefined;
 
-export interface Said {
+/** The earlier name of {@link MessageLabel}. */
+export type Said = MessageLabel;
+
+/** The labels of one message in the viewer. */
+export interface MessageLabel {
   /** The label on the arrow, such as `entry 5`. */
   readonly short: string;
   /**

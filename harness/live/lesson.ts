@@ -1,4 +1,4 @@
-import type { Wish } from './wish.ts';
+import type { RunSpec } from './run-spec.ts';
 
 /**
  * An interactive lesson for a reader of the paper. Each step changes a run and explains the result.
@@ -12,7 +12,7 @@ export interface Lesson {
   /** An introduction of a few sentences that poses the lesson's question. */
   readonly text: string;
   /** The run that the lesson starts from. */
-  readonly run: Wish;
+  readonly run: RunSpec;
   readonly steps: readonly LessonStep[];
 }
 
@@ -21,7 +21,7 @@ export interface LessonStep {
   /** The label of the step's button, such as `Crash s1 after its vote`. */
   readonly act: string;
   /** The change that the step makes to the run. Default: none. */
-  readonly change?: Partial<Wish>;
+  readonly change?: Partial<RunSpec>;
   /** The explanation that is shown after the step. */
   readonly say: string;
   /** The time range to display, in ms. Default: the viewer's initial range. */

@@ -267,7 +267,7 @@ describe('assertions of a scenario', () => {
     expect(result.stack).toBeUndefined();
   });
 
-  test('the kind determines the signature, and a signature from the message still matches', async () => {
+  test('the kind sets the signature, and the message still matches', async () => {
     const problem = { kind: 'votes lost', message: 'votes of n1 and n2 are lost' };
     const result = await resultOf(
       scenarioOf((env) => env.show({ votes: 0 }), {

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hashString } from '../../sim/index.ts';
-import { lowest } from './lowest.ts';
-import { minimise, type StillFails } from './minimise.ts';
+import { lowest, minimise, type StillFails } from './minimise.ts';
 
 const lists = fc.uniqueArray(fc.nat(1000), { maxLength: 40 });
 const RUNS = { numRuns: 1000 };

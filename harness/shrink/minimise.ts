@@ -42,3 +42,39 @@ async function withoutChunks<T>(
   }
   return left;
 }
+
+/** Removes as many names as possible from a list of names, or from nested lists. */
+export async function fewerNames(
+  value: unknown,
+  stillFails: (value: unknown) => Promise<boolean>,
+): Promise<unknown> {
+  if (!Array.isArray(value)) return value;
+  const list: readonly unknown[] = value;
+  if (list.every((item) => typeof item === 'string')) return await minimise(list, stillFails);
+  let fewer = list;
+  for (const [i, item] of list.entries()) {
+    const some = await fewerNames(item, (less) => stillFails(fewer.with(i, less)));
+    fewer = fewer.with(i, some);
+  }
+  return fewer;
+}
+
+/**
+ * Binary-searches for the lowest integer from `least` to `value` that still fails. If failures are
+ * not monotonic, the result is still either `value` or a number that fails.
+ */
+export async function lowest(
+  value: number,
+  least: number,
+  stillFails: (lower: number) => Promise<boolean>,
+): Promise<number> {
+  if (value <= least) return value;
+  if (await stillFails(least)) return least;
+  let [tooLow, low] = [least, value];
+  while (low - tooLow > 1) {
+    const middle = Math.floor((tooLow + low) / 2);
+    if (await stillFails(middle)) low = middle;
+    else tooLow = middle;
+  }
+  return low;
+}

@@ -1,8 +1,7 @@
 import type { ClientPlan, Json, Plan } from '../define/plan.ts';
-import { lowest } from './lowest.ts';
-import { fewerNames } from './names.ts';
+import { lowest, fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
-import { withClient, withFault, withIntent } from './with.ts';
+import { withClient, withFault, withIntent } from './edit-plan.ts';
 
 /** Moves each fault as early as possible, in whole ms, so that earlier steps can be removed. */
 export const earlierFaults: Pass = async (plan, { fails }) => {

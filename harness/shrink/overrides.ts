@@ -1,8 +1,8 @@
 import type { MessageOverride, OverrideFate } from '../../sim/index.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
-import { lowest } from './lowest.ts';
+import { lowest } from './minimise.ts';
 import type { Pass } from './passes.ts';
-import { withClient, withOverride } from './with.ts';
+import { withClient, withOverride } from './edit-plan.ts';
 
 /** Simplifies each override: prefers a plain drop, and otherwise the shortest delay in whole ms. */
 export const simplerOverrides: Pass = async (plan, { fails }) => {

@@ -142,7 +142,7 @@ const coins = defineScenario({
   },
 });
 
-test('shrink moves a crash point to the first request, so that the others can be removed', async () => {
+test('shrink moves a crash point to the first request and removes the others', async () => {
   const shrunk = await shrink(coins, makePlan(coins, '1'), { host });
 
   expect(shrunk?.after).toMatchObject({ faults: 1, intents: 1 });

@@ -1,8 +1,8 @@
 import type { FaultAction } from '../../sim/index.ts';
 import { parseFaults } from '../files/plan-file.ts';
-import { fewerNames } from './names.ts';
+import { fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
-import { withFault } from './with.ts';
+import { withFault } from './edit-plan.ts';
 
 /**
  * Removes unnecessary node names from faults, so that clients that are only named can be removed.

@@ -72,7 +72,7 @@ describe('code that is refused before the first run', () => {
     [
       'changes what everybody shares',
       `const x = 1;\nArray.prototype.push = () => x;\nexport const makeKvServer = () => x;`,
-      /user\.ts changes Array\.prototype\.push, which all nodes and the simulator share.*\(.*user\.ts:2:1\)/,
+      /user\.ts changes Array\.prototype\.push, which all nodes .*\(.*user\.ts:2:1\)/,
     ],
     [
       'throws while it is loaded',

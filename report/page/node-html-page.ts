@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { Repeatable } from '../../harness/live/wish-of-plan.ts';
+import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 import { packageFile } from '../../harness/user-code/node-user-code.ts';
 import { escaped } from '../export/xml.ts';
 

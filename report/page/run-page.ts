@@ -7,7 +7,7 @@ import { toJson } from '../export/json.ts';
 import { packNumbers, packTexts } from './packed.ts';
 import { writePage } from './page-file.ts';
 import type { RunAbout, RunParts } from './run-parts.ts';
-import { saidIn } from './said.ts';
+import { labelMessages } from './message-labels.ts';
 
 /** The trace columns that are stored as separate sections. */
 export const traceColumns: readonly (keyof NumberColumns)[] = [
@@ -40,7 +40,7 @@ export function runPage(
   const { plan, result, history, trace, spans, picture } = report;
   const { profile = '', disk = '', clocks = '', hardware = '', ties = '' } = plan ?? {};
   const { checked = [], revealed: told = [] } = picture ?? {};
-  const { said, remarks: misfits } = saidIn(trace, told, views);
+  const { said, remarks: misfits } = labelMessages(trace, told, views);
   const about: RunAbout = {
     result,
     world: { network: profile, disk, clocks, hardware, ties },

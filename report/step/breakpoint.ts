@@ -1,6 +1,5 @@
 import { topicOf, topics, type TraceRecord } from '../../sim/index.ts';
 import type { RunEvents } from './run-events.ts';
-import { StepError } from './step-error.ts';
 
 /** A condition at which `continue` stops. */
 export interface Breakpoint {
@@ -64,4 +63,12 @@ export function requireKnown(what: string, name: string, names: ReadonlySet<stri
   throw new StepError(
     `unknown ${what} "${name}"; choose one of ${[...names].toSorted().join(', ')}`,
   );
+}
+
+/** Thrown for an invalid stepper command. The message is printed and the session continues. */
+export class StepError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'StepError';
+  }
 }

@@ -2,7 +2,7 @@ import type { MessageOverride, OverrideFate, TraceRecord } from '../../sim/index
 import type { Plan } from '../../harness/define/plan.ts';
 import { groupBy } from '../lists.ts';
 import { messageOf } from '../trace/messages.ts';
-import { StepError } from './step-error.ts';
+import { StepError } from './breakpoint.ts';
 
 /** The change that a fork makes to one message. */
 export type Change =

@@ -1,6 +1,6 @@
 import type { Change } from './fork.ts';
 import { parseSpan } from './moment.ts';
-import { StepError } from './step-error.ts';
+import { StepError } from './breakpoint.ts';
 import type { Stepper } from './stepper.ts';
 
 /** One command of the interactive stepper. */

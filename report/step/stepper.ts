@@ -9,12 +9,11 @@ import { fold } from '../text/fold.ts';
 import { LineForm } from '../text/lines.ts';
 import { whyLines } from '../text/why.ts';
 import { wordsOf } from '../trace/words.ts';
-import { requireKnown, parseBreakpoint, type Breakpoint } from './breakpoint.ts';
+import { requireKnown, parseBreakpoint, type Breakpoint, StepError } from './breakpoint.ts';
 import { forkedPlan, messagesOf, type Change } from './fork.ts';
 import { inspectLines } from './inspect.ts';
 import { parseSpan } from './moment.ts';
 import { RunEvents } from './run-events.ts';
-import { StepError } from './step-error.ts';
 
 /** A run to step through. */
 export interface SteppedRun extends ComparedRun {

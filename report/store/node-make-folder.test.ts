@@ -22,7 +22,7 @@ test('a file or dangling link in the path is an error', () => {
   symlinkSync(join(root, 'nowhere', 'at', 'all'), join(root, 'link'));
 
   expect(() => makeFolder(file)).toThrow(/EEXIST/);
-  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR|EEXIST/); // Node 22 and later report EEXIST.
+  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR|EEXIST/); // EEXIST on Node 22+.
   expect(() => makeFolder(join(root, 'link'))).toThrow(/EEXIST/);
 });
 

@@ -1,5 +1,5 @@
 import type { Lesson } from '../../harness/live/lesson.ts';
-import type { Edits } from '../../harness/live/wish.ts';
+import type { Edits } from '../../harness/live/run-spec.ts';
 
 /** Returns plan edits that drop the first message of a type on a link. */
 function without(link: string, type: string): Edits {

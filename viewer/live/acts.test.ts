@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { FaultAction } from '../../sim/index.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { runWish, type Fulfilled } from '../../harness/live/run-wish.ts';
-import type { Wish } from '../../harness/live/wish.ts';
+import { executeSpec, type SpecOutcome } from '../../harness/live/execute-spec.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { runPage } from '../../report/page/run-page.ts';
@@ -16,12 +16,12 @@ import { sameUntil } from './same-until.ts';
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
 
-interface Seen extends Fulfilled {
+interface Seen extends SpecOutcome {
   readonly data: RunData;
 }
 
-async function seen(wish: Wish): Promise<Seen> {
-  const run = await runWish(registry, wish, 'picture', platform);
+async function seen(wish: RunSpec): Promise<Seen> {
+  const run = await executeSpec(registry, wish, 'picture', platform);
   return { ...run, data: new RunData(new PageFile(runPage(run.report, []))) };
 }
 
@@ -38,7 +38,7 @@ describe.each([
   ['shardkv/old-owner'],
   ['chain/chaos'],
 ])('in %s', (scenario) => {
-  const wish: Wish = { scenario, seed: '1' };
+  const wish: RunSpec = { scenario, seed: '1' };
   let base: Seen;
   beforeAll(async () => {
     base = await seen(wish);
@@ -89,7 +89,7 @@ describe.each([
 });
 
 test('a fault of the plan can be moved, and taken out; another seed has its own', async () => {
-  const wish: Wish = { scenario: 'raft/chaos-3', seed: '1' };
+  const wish: RunSpec = { scenario: 'raft/chaos-3', seed: '1' };
   const { drawn } = await seen(wish);
   const [first, ...others] = drawn.faults;
   const later = withFault(wish, { ...first!, untilMs: first!.untilMs! + 50 });

@@ -1,5 +1,5 @@
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
-import { keyOf, type Edits, type Wish } from '../../harness/live/wish.ts';
+import { keyOf, type Edits, type RunSpec } from '../../harness/live/run-spec.ts';
 
 /** What can be done to a node. */
 export const NODE_ACTS = ['crash', 'pause', 'cut off'] as const;
@@ -17,7 +17,7 @@ export interface Blow {
 }
 
 /** The run with one more fault. */
-export function struck(wish: Wish, { act, node, atMs, untilMs }: Blow): Wish {
+export function struck(wish: RunSpec, { act, node, atMs, untilMs }: Blow): RunSpec {
   const numbers = (wish.edits?.faults ?? []).map(({ id }) => Number(MINE.exec(id)?.[1] ?? 0));
   const when = { id: `mine-${Math.max(0, ...numbers) + 1}`, atMs, untilMs };
   const fault: FaultAction =
@@ -26,12 +26,12 @@ export function struck(wish: Wish, { act, node, atMs, untilMs }: Blow): Wish {
 }
 
 /** The run with a fault that is new, or in place of the one of its name. */
-export function withFault(wish: Wish, fault: FaultAction): Wish {
+export function withFault(wish: RunSpec, fault: FaultAction): RunSpec {
   const faults = (wish.edits?.faults ?? []).filter(({ id }) => id !== fault.id);
   return changed(wish, { faults: [...faults, fault] });
 }
 
-export function withoutFault(wish: Wish, id: string): Wish {
+export function withoutFault(wish: RunSpec, id: string): RunSpec {
   const { gone = [], faults = [] } = wish.edits ?? {};
   return changed(wish, {
     faults: faults.filter((fault) => fault.id !== id),
@@ -40,26 +40,26 @@ export function withoutFault(wish: Wish, id: string): Wish {
 }
 
 /** The run in which one message fares otherwise. */
-export function withMessage(wish: Wish, message: MessageOverride): Wish {
+export function withMessage(wish: RunSpec, message: MessageOverride): RunSpec {
   return changed(wish, { messages: [...withoutIt(wish, message), message] });
 }
 
 /** The run in which a message fares as it would have. */
-export function withoutMessage(wish: Wish, message: MessageOverride): Wish {
+export function withoutMessage(wish: RunSpec, message: MessageOverride): RunSpec {
   return changed(wish, { messages: withoutIt(wish, message) });
 }
 
-function withoutIt({ edits }: Wish, message: MessageOverride): readonly MessageOverride[] {
+function withoutIt({ edits }: RunSpec, message: MessageOverride): readonly MessageOverride[] {
   return (edits?.messages ?? []).filter((other) => keyOf(other) !== keyOf(message));
 }
 
 /** The same with another seed. What was changed in the faults of the first one does not fit it. */
-export function withSeed({ edits, plan: _plan, ...wish }: Wish, seed: string): Wish {
+export function withSeed({ edits, plan: _plan, ...wish }: RunSpec, seed: string): RunSpec {
   const faults = edits?.faults?.filter(({ id }) => MINE.test(id)) ?? [];
   return { ...wish, seed, ...(faults.length > 0 && { edits: { faults } }) };
 }
 
-function changed(wish: Wish, change: Edits): Wish {
+function changed(wish: RunSpec, change: Edits): RunSpec {
   const edits = Object.entries({ ...wish.edits, ...change }).filter(
     ([, list]) => (list ?? []).length > 0,
   );

@@ -1,6 +1,6 @@
 import type { FaultAction } from '../../sim/index.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
-import type { Wish } from '../../harness/live/wish.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { Store } from '../app/store.ts';
 import { RunData } from '../model/run-data.ts';
@@ -20,7 +20,7 @@ export const MANY = 60;
 /** What somebody tries out. */
 export interface LiveState {
   /** The run that is shown, or will be as soon as it is computed. */
-  readonly wish: Wish;
+  readonly wish: RunSpec;
   /** Its faults, as they were drawn and changed. */
   readonly faults: readonly FaultAction[];
   readonly isBusy: boolean;
@@ -49,13 +49,18 @@ export class Live {
   readonly app: RunApp;
   private readonly runner: Runner;
   /** What the page shows without a link. */
-  private readonly own: Wish;
+  private readonly own: RunSpec;
   /** The last run that somebody stopped at: what a change is compared with. */
   private settled: RunData;
   /** Seeds are tried until somebody wants something else. */
   private trial = 0;
 
-  constructor(app: RunApp, runner: Runner, own: Wish, shown: Pick<LiveState, 'wish' | 'faults'>) {
+  constructor(
+    app: RunApp,
+    runner: Runner,
+    own: RunSpec,
+    shown: Pick<LiveState, 'wish' | 'faults'>,
+  ) {
     this.app = app;
     this.runner = runner;
     this.own = own;
@@ -90,7 +95,7 @@ export class Live {
    * Compute a run, and show it; of several the newest.
    * @param isPassing it is one of many on the way to another: undo does not stop there
    */
-  async want(wish: Wish, isPassing: boolean = false): Promise<Pictured | undefined> {
+  async want(wish: RunSpec, isPassing: boolean = false): Promise<Pictured | undefined> {
     const answer = await this.compute(wish, isPassing);
     if (answer === undefined || isPassing) return answer;
     const link = await linkTo(answer.wish, answer.digest);
@@ -129,7 +134,7 @@ export class Live {
     if (plain !== undefined) return await this.open(plain);
     try {
       const link = await readLink(hash);
-      const answer = await this.compute((link?.wish as Wish | undefined) ?? this.own);
+      const answer = await this.compute((link?.wish as RunSpec | undefined) ?? this.own);
       const difference = link && answer && differenceOf(link, answer.digest);
       if (difference !== undefined) this.notice(difference);
     } catch (error) {
@@ -156,7 +161,7 @@ export class Live {
     await this.doStep(lesson, 0);
   }
 
-  private async compute(wish: Wish, isPassing: boolean = false): Promise<Pictured | undefined> {
+  private async compute(wish: RunSpec, isPassing: boolean = false): Promise<Pictured | undefined> {
     const before = this.state.wish;
     this.store.set({ wish, isBusy: true, aim: undefined });
     const answer = await this.runner.ask({ kind: 'picture', wish });

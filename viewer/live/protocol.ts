@@ -1,6 +1,6 @@
 import type { FaultAction } from '../../sim/index.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
-import type { Wish } from '../../harness/live/wish.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 
 /** What the page asks of its worker. */
 export type Order =
@@ -13,7 +13,7 @@ export type Order =
 /** A run that can be shown. */
 export interface Pictured {
   readonly kind: 'picture';
-  readonly wish: Wish;
+  readonly wish: RunSpec;
   /** A page file: what a page of this run holds. */
   readonly page: Uint8Array;
   readonly faults: readonly FaultAction[];

@@ -1,4 +1,4 @@
-import type { Repeatable } from '../../harness/live/wish-of-plan.ts';
+import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 import { PageError, PageFile } from '../../report/page/page-file.ts';
 import { showPage } from '../app/page.tsx';
 import { fromBase64, gunzipped } from '../load/gzip.ts';

@@ -2,8 +2,8 @@
 import './no-eval.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { VERSION } from '../../harness/define/version.ts';
-import { isSwitch, runWish } from '../../harness/live/run-wish.ts';
-import { readWish } from '../../harness/live/read-wish.ts';
+import { isSwitch, executeSpec } from '../../harness/live/execute-spec.ts';
+import { parseRunSpec } from '../../harness/live/parse-run-spec.ts';
 import type { Platform } from '../../harness/run/run-job.ts';
 import { runPage } from '../../report/page/run-page.ts';
 import { packs } from '../../scenarios/catalogue.ts';
@@ -20,8 +20,8 @@ const registry = new Registry(packs);
 
 async function obey(order: Order): Promise<Answer> {
   if (order.kind === 'catalogue') return catalogue();
-  const wish = readWish(order.wish);
-  const { report, drawn, remarks } = await runWish(registry, wish, order.kind, platform);
+  const wish = parseRunSpec(order.wish);
+  const { report, drawn, remarks } = await executeSpec(registry, wish, order.kind, platform);
   const { seed, verdict, check = '', digest } = report.result;
   if (order.kind === 'verdict') return { kind: 'verdict', seed, verdict, check, digest };
   const page = runPage(report, registry.viewsOf(wish.scenario), remarks);

@@ -1,6 +1,6 @@
 import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { wishOfPlan } from '../../harness/live/wish-of-plan.ts';
+import { specOfPlan } from '../../harness/live/spec-of-plan.ts';
 import { htmlPage, type PageExtras } from '../../report/page/node-html-page.ts';
 import { runPage } from '../../report/page/run-page.ts';
 import { Target } from '../../harness/run/node-target.ts';
@@ -27,5 +27,5 @@ export function htmlOf(report: JobReport, extras?: PageExtras): string {
 /** The same, as `view` writes it: it can run again. */
 export async function livePageOf(scenario: string, seed: string): Promise<string> {
   const report = await runOf(scenario, seed);
-  return htmlOf(report, { again: wishOfPlan(registry, report.plan!) });
+  return htmlOf(report, { again: specOfPlan(registry, report.plan!) });
 }

@@ -12,7 +12,7 @@ import { inOrder } from '../../../harness/workers/in-order.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import type { Cell } from './cells.ts';
 import type { HuntLimits } from './hunt.ts';
-import { MatrixWorker, BaselineCache } from './hunter.ts';
+import { MatrixWorker, BaselineCache } from './matrix-worker.ts';
 
 /** A matrix to compute. */
 export interface MatrixJob extends HuntLimits, PackOptions {

@@ -7,7 +7,7 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { commandNames, executeLine } from '../../../report/step/step-command.ts';
-import { StepError } from '../../../report/step/step-error.ts';
+import { StepError } from '../../../report/step/breakpoint.ts';
 import { Stepper, type SteppedRun } from '../../../report/step/stepper.ts';
 import { fold } from '../../../report/text/fold.ts';
 import { failureBlock, runLine } from '../../../report/text/run.ts';

@@ -9,7 +9,7 @@ import { sweepPath, type StoredSweep } from '../../../report/store/node-sweep-fi
 import { differencesOfParts } from '../../../report/sweep/same-sweep.ts';
 import { drifted, type SweepSummary } from '../../../report/sweep/summary.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
-import { Telling } from '../../reporters/telling.ts';
+import { SweepProgress } from '../../reporters/sweep-progress.ts';
 
 /**
  * Groups shards by scenario and sorts them by seed.
@@ -92,7 +92,7 @@ export function mergeSweep(
     const write = (line: object): void => {
       orFileError(path, () => writeFileSync(file, `${JSON.stringify(line)}\n`));
     };
-    const progress = new Telling(header, reporter);
+    const progress = new SweepProgress(header, reporter);
     write(header);
     for (const part of parts) {
       addCompleteShard(part, progress);
@@ -110,7 +110,7 @@ export function mergeSweep(
 }
 
 /** Reports the results of a shard, and throws if any of its seeds is missing. */
-function addCompleteShard(part: StoredSweep, progress: Telling): void {
+function addCompleteShard(part: StoredSweep, progress: SweepProgress): void {
   const before = progress.done;
   for (const result of part.results()) progress.add(result);
   const done = progress.done - before;
@@ -120,7 +120,7 @@ function addCompleteShard(part: StoredSweep, progress: Telling): void {
   throw new FileError(part.path, `${what}; finish that sweep with --resume, then merge`);
 }
 
-function summaryOf(parts: readonly StoredSweep[], progress: Telling): SweepSummary {
+function summaryOf(parts: readonly StoredSweep[], progress: SweepProgress): SweepSummary {
   const wallMs = parts.reduce((sum, { summary }) => sum + (summary?.wallMs ?? 0), 0);
   const whole = { ...progress.summary(false), wallMs };
   // Report only the first nondeterministic failure, as an unsharded sweep does.

@@ -8,7 +8,7 @@ import { mergeSweep, partsByScenario } from './merge.ts';
 import { reporterOf, type ReporterOptions } from '../../reporters/by-name.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { storedSweeps } from './stored-sweeps.ts';
-import { Telling } from '../../reporters/telling.ts';
+import { SweepProgress } from '../../reporters/sweep-progress.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */
 export function showReport(paths: readonly string[], options: ReporterOptions): number {
@@ -44,7 +44,7 @@ export function mergeReports(paths: readonly string[], options: MergeOptions): n
 
 /** Replays a saved sweep to a reporter as if it were running. */
 function reportStoredSweep(stored: StoredSweep, reporter: Reporter): SweepSummary {
-  const progress = new Telling(stored.header, reporter);
+  const progress = new SweepProgress(stored.header, reporter);
   for (const result of stored.results()) progress.add(result);
   // A sweep without a summary was cut off, so treat it as interrupted.
   const { wallMs, drift, isBailed, isInterrupted = true } = stored.summary ?? {};

@@ -17,7 +17,7 @@ import { failedSeeds } from './failed.ts';
 import { earlierSweep } from './resume.ts';
 import { Runs } from '../../runs.ts';
 import { sweepHeader, type SweepPart } from './header.ts';
-import { Telling } from '../../reporters/telling.ts';
+import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { takeWhile } from '../../take-while.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 
@@ -77,7 +77,7 @@ export async function sweep(
   const count = seeds?.length ?? seedCount(part.range);
   // Do not require probes or minimum activity of a few selected seeds.
   const demands = seeds === undefined ? header : { ...header, probes: [], atLeast: {} };
-  const progress = new Telling(demands, reporter, count);
+  const progress = new SweepProgress(demands, reporter, count);
   const startedMs = performance.now();
   const isBailed = (): boolean => progress.failures >= bail;
   // Count all saved results, even those past the --bail limit, so that no work is lost.

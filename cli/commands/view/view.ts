@@ -7,7 +7,7 @@ import { spelled } from '../../../report/text/run.ts';
 import { ExitCode } from '../../../report/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
 import { prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
-import { wishOfPlan } from '../../../harness/live/wish-of-plan.ts';
+import { specOfPlan } from '../../../harness/live/spec-of-plan.ts';
 import { htmlPage } from '../../../report/page/node-html-page.ts';
 import { runPage } from '../../../report/page/run-page.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
@@ -83,7 +83,7 @@ function pageOf(report: JobReport, remarks: readonly string[] = []): ViewedRun {
   const title = `${spelled(verdict)} ${scenario} seed ${seed}`;
   // A page cannot rerun a run that was recorded with different code, or one that is too long.
   const isLive = remarks.length === 0 && length <= MAX_LIVE_RECORDS && report.plan !== undefined;
-  const again = isLive ? wishOfPlan(registry, report.plan) : undefined;
+  const again = isLive ? specOfPlan(registry, report.plan) : undefined;
   return { html: htmlPage(title, runPage(report, views, remarks), { again }), report };
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
 import type { MessageWords, Revealed, Sent, View } from '../../harness/define/view.ts';
-import { saidIn } from './said.ts';
+import { labelMessages } from './message-labels.ts';
 
 const views = (words: Record<string, MessageWords>): View[] => [
   { kind: 'log', name: 'log', title: 'Log', marks: [], group: 'term' },
@@ -48,7 +48,7 @@ test('a reply is labelled with its request and the state of its sender', () => {
     revealed('keys', 4, []),
   ];
   const words = { 'ask.reply': (answer: number, sent: Sent) => JSON.stringify([answer, sent]) };
-  const { said, remarks } = saidIn(asked('why?', 42).toColumns(), told, views(words));
+  const { said, remarks } = labelMessages(asked('why?', 42).toColumns(), told, views(words));
   expect(remarks).toEqual([]);
   expect([...said.keys()]).toEqual([3]);
   expect(JSON.parse(said.get(3)!.short)).toEqual([
@@ -67,7 +67,7 @@ test('a label function that fails produces a warning instead of a label', () => 
     ask: ({ term }: { term: number }) => `term ${term}`,
     'ask.reply': ({ entries }: { entries: string[] }) => `${entries.length} entries`,
   };
-  const { said, remarks } = saidIn(asked({ t: 1 }, {}).toColumns(), [], views(words));
+  const { said, remarks } = labelMessages(asked({ t: 1 }, {}).toColumns(), [], views(words));
   expect(said.size).toBe(0);
   expect(remarks).toEqual([
     'Cannot label ask messages: "term undefined".',
@@ -77,7 +77,7 @@ test('a label function that fails produces a warning instead of a label', () => 
 
 test('binary payloads from other languages are not labelled', () => {
   const words = { ask: () => 'never' };
-  expect(saidIn(asked('\0\u0001', 1).toColumns(), [], views(words))).toMatchObject({
+  expect(labelMessages(asked('\0\u0001', 1).toColumns(), [], views(words))).toMatchObject({
     said: new Map(),
     remarks: [],
   });

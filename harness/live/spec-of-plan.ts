@@ -6,8 +6,8 @@ import type { Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import { makePlan } from '../run/make-plan.ts';
-import { isSwitch } from './run-wish.ts';
-import type { Wish } from './wish.ts';
+import { isSwitch } from './execute-spec.ts';
+import type { RunSpec } from './run-spec.ts';
 
 const CHOSEN = ['profile', 'disk', 'clocks', 'hardware'] as const;
 
@@ -16,7 +16,7 @@ const TARGETS: ReadonlySet<string> = new Set(['node', 'from', 'to', 'between']);
 
 /** A run that a page can repeat and modify. */
 export interface Repeatable {
-  readonly wish: Wish;
+  readonly wish: RunSpec;
   /** The faults as originally drawn, which may target roles such as the leader. */
   readonly faults: readonly FaultAction[];
 }
@@ -25,7 +25,7 @@ export interface Repeatable {
  * Returns the spec of a finished run. The spec holds only the seed if that reproduces the plan, and
  * otherwise the whole plan. Returns undefined if the run needs a user's code or a compiler.
  */
-export function wishOfPlan(registry: Registry, plan: Plan): Repeatable | undefined {
+export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefined {
   const { code = {}, ...rest } = plan;
   const scenario = registry.scenarios.find(({ name }) => name === plan.scenario);
   const isOther = [code.scenarioFile, code.impl, code.packs].some((part) => part !== undefined);

@@ -4,18 +4,18 @@ import { REPLY, requestOf } from '../trace/messages.ts';
 import { Shown } from '../trace/shown.ts';
 
 /** The labels of a run's messages, by the index of each message's `send` record. */
-export interface SaidInRun {
+export interface RunLabels {
   readonly said: ReadonlyMap<number, Said>;
   /** Warnings about label functions that failed on a message. */
   readonly remarks: readonly string[];
 }
 
 /** Labels every sent message with the functions of the system's `messages` view. */
-export function saidIn(
+export function labelMessages(
   columns: TraceColumns,
   revealed: readonly Revealed[],
   views: readonly View[],
-): SaidInRun {
+): RunLabels {
   const said = new Map<number, Said>();
   const misfits = new Map<string, string>();
   const words = new Map(

@@ -2,11 +2,11 @@ import { z } from 'zod';
 import { worldChoices } from '../define/world-choices.ts';
 import { faultAction } from '../files/fault-file.ts';
 import { messageOverride, planFormat } from '../files/plan-file.ts';
-import { WishError, type Wish } from './wish.ts';
+import { RunSpecError, type RunSpec } from './run-spec.ts';
 
 const choice = z.string().optional();
 
-const wish: z.ZodType<Wish> = z.strictObject({
+const schema: z.ZodType<RunSpec> = z.strictObject({
   scenario: z.string(),
   seed: z.string().min(1),
   plan: planFormat.schema.optional(),
@@ -26,9 +26,9 @@ const wish: z.ZodType<Wish> = z.strictObject({
  * Validates a run spec from an untrusted source, such as a URL.
  * @throws RunSpecError that names the invalid field
  */
-export function readWish(value: unknown): Wish {
-  const read = wish.safeParse(value);
+export function parseRunSpec(value: unknown): RunSpec {
+  const read = schema.safeParse(value);
   if (read.success) return read.data;
   const [issue] = read.error.issues;
-  throw new WishError(`${issue?.path.join('.') || 'the run'}: ${issue?.message}`);
+  throw new RunSpecError(`${issue?.path.join('.') || 'the run'}: ${issue?.message}`);
 }

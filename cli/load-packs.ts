@@ -10,7 +10,7 @@ import { Runs } from './runs.ts';
  * @throws WorkerError if a pack cannot be loaded, hangs or is invalid
  * @throws PackError if it uses a name that is taken
  */
-export async function knowPacks(names: readonly string[]): Promise<void> {
+export async function loadPacks(names: readonly string[]): Promise<void> {
   // Load each pack in a worker first, with any built-in scenario, so that a hang can be killed.
   const [{ scenarios } = { scenarios: [] }] = packs;
   // Remove the packs of an earlier command, because tests run several commands in one process.

@@ -7,7 +7,7 @@ import type { EndedSweep } from '../../report/sweep/ended-sweep.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */
-export class Telling {
+export class SweepProgress {
   done = 0;
   failures = 0;
   readonly header: SweepHeader;

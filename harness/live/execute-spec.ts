@@ -7,10 +7,10 @@ import type { Specimen } from '../define/specimen.ts';
 import type { JobReport } from '../run/job.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { runJob, type Platform } from '../run/run-job.ts';
-import { edited, WishError, type Edits, type Wish } from './wish.ts';
+import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
 
 /** The outcome of running a {@link RunSpec}. */
-export interface Fulfilled {
+export interface SpecOutcome {
   readonly report: JobReport & { readonly plan: Plan };
   /** The plan before the run, in which faults may still target roles such as the leader. */
   readonly drawn: Plan;
@@ -25,18 +25,18 @@ export type Wanted = 'picture' | 'verdict';
  * Runs a spec on any platform. Edits that no longer apply are skipped with a warning.
  * @throws RunSpecError if the spec describes no valid run
  */
-export async function runWish(
+export async function executeSpec(
   registry: Registry,
-  wish: Wish,
+  spec: RunSpec,
   wanted: Wanted,
   platform: Platform,
-): Promise<Fulfilled> {
+): Promise<SpecOutcome> {
   const remarks: string[] = [];
-  const scenario = scenarioOf(registry, wish.scenario);
-  const implementation = withSpecimen(specimenOf(registry, wish, remarks));
-  const asDrawn = planOf(scenario, wish);
+  const scenario = scenarioOf(registry, spec.scenario);
+  const implementation = withSpecimen(specimenOf(registry, spec, remarks));
+  const asDrawn = planOf(scenario, spec);
   const isSeen = wanted === 'picture';
-  const run = async (drawn: Plan): Promise<Fulfilled> => {
+  const run = async (drawn: Plan): Promise<SpecOutcome> => {
     const over = overBudget(scenario, drawn);
     const job = { isTraced: isSeen, isPictured: isSeen };
     const report = await runJob(
@@ -45,8 +45,8 @@ export async function runWish(
       job,
       platform,
     );
-    remarks.push(...(over === undefined ? [] : [over]), ...idleRemarks(drawn, wish, report));
-    const isBlamed = report.result.verdict !== 'pass' && wish.specimen === undefined;
+    remarks.push(...(over === undefined ? [] : [over]), ...idleRemarks(drawn, spec, report));
+    const isBlamed = report.result.verdict !== 'pass' && spec.specimen === undefined;
     if (scenario.test !== undefined && drawn !== asDrawn && isBlamed) {
       remarks.push(
         'This is an official test. Its assertions assume its own faults, so it may fail with ' +
@@ -55,10 +55,10 @@ export async function runWish(
     }
     return { report, drawn, remarks };
   };
-  if (wish.edits === undefined) return await run(asDrawn);
-  remarks.push(...missing(asDrawn, wish.edits));
+  if (spec.edits === undefined) return await run(asDrawn);
+  remarks.push(...missing(asDrawn, spec.edits));
   try {
-    return await run(edited(asDrawn, wish.edits));
+    return await run(edited(asDrawn, spec.edits));
   } catch (error) {
     if (!(error instanceof PlanError)) throw error;
     remarks.push(
@@ -75,10 +75,10 @@ function scenarioOf(registry: Registry, name: string): Scenario {
   } catch (error) {
     if (!(error instanceof UnknownNameError)) throw error;
     const near = error.nearest.join(', ');
-    throw new WishError(`There is no scenario "${name}". Similar names: ${near}.`);
+    throw new RunSpecError(`There is no scenario "${name}". Similar names: ${near}.`);
   }
   if (scenario.once === true) {
-    throw new WishError(`${name} measures heap usage, which is not possible in a browser.`);
+    throw new RunSpecError(`${name} measures heap usage, which is not possible in a browser.`);
   }
   return scenario;
 }
@@ -92,7 +92,7 @@ export function isSwitch({ layers }: Specimen): boolean {
 
 function specimenOf(
   registry: Registry,
-  { specimen: id }: Wish,
+  { specimen: id }: RunSpec,
   remarks: string[],
 ): Specimen | undefined {
   if (id === undefined) return undefined;
@@ -103,12 +103,12 @@ function specimenOf(
   return undefined;
 }
 
-function planOf(scenario: Scenario, { plan, seed, params = {}, world = {} }: Wish): Plan {
+function planOf(scenario: Scenario, { plan, seed, params = {}, world = {} }: RunSpec): Plan {
   if (plan !== undefined) return plan;
   try {
     return makePlan(scenario, seed, { ...world, params });
   } catch (error) {
-    throw new WishError(error instanceof Error ? error.message : String(error));
+    throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }
 }
 
@@ -136,7 +136,7 @@ function overBudget({ budget }: Scenario, { faults, params }: Plan): string | un
 /** Returns warnings for the user's faults and message changes that had no effect. */
 function idleRemarks(
   { faults }: Plan,
-  { edits }: Wish,
+  { edits }: RunSpec,
   { idleFaults, unmatchedOverrides, result }: JobReport,
 ): string[] {
   const own = new Set(edits?.faults?.map(({ id }) => id));

@@ -3,7 +3,7 @@ import type { JsonObject, Plan } from '../define/plan.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 
 /** The inputs needed to reproduce a run. The same spec gives the same run on every machine. */
-export interface Wish {
+export interface RunSpec {
   readonly scenario: string;
   readonly seed: string;
   /** The plan, if the seed alone does not produce it, as after shrinking. */
@@ -26,10 +26,10 @@ export interface Edits {
 }
 
 /** Thrown if a run spec cannot be run. The message is shown to the user. */
-export class WishError extends Error {
+export class RunSpecError extends Error {
   constructor(message: string) {
     super(message);
-    this.name = 'WishError';
+    this.name = 'RunSpecError';
   }
 }
 
