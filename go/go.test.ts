@@ -448,7 +448,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       const { info } = await open(right, 'shardkv/chaos-3');
       expect(info.remarks).toEqual([
         expect.stringMatching('^your code'),
-        expect.stringMatching('^store=single, since controllers in Go'),
+        expect.stringMatching('^using store=single, because controllers in Go'),
       ]);
       const params = { store: 'replicated' };
       expect((await open(right, 'shardkv/chaos-3', { params })).info.remarks).toHaveLength(1);

@@ -15,7 +15,7 @@ test('explore reports how many variants passed', async () => {
 
   expect(code).toBe(0);
   expect(out).toMatch(/^pass {2}raft\/quiet {2}seed 1 {2}in all 3 variants\n/);
-  expect(out).toMatch(/\n {2}messages 1 to 1 of \d+, sent until 0\.469 s; /);
+  expect(out).toMatch(/\n {2}varied messages 1 to 1 of \d+, sent by 0\.469 s; /);
 });
 
 test('explore is vacuous if --after skips every message', async () => {

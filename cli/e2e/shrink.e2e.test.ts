@@ -48,9 +48,9 @@ describe('shrink', () => {
     expect(err).toBe('');
     expect(code).toBe(1);
     expect(out).toMatch(/^Shrunk lock\/chaos seed 1 in \d+ runs/);
-    expect(out).toMatch(/^ {2}intents +36 +[1-9]$/m);
+    expect(out).toMatch(/^ {2}operations +36 +[1-9]$/m);
     expect(out).toMatch(/^ {2}events +\d{3} +\d\d$/m);
-    expect(out).toMatch(/^ {2}\d+ runs, of at most 1000; profile \S*steady, ties fifo$/m);
+    expect(out).toMatch(/\(limit: 1000\)$[^]*^ {2}network profile: \S*steady$/m);
     expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1 {2}mutual exclusion$/m);
     expect(out).toContain('npx faultlab replay .faultlab/lock/chaos/1-shrunk\n');
     expect(readdirSync(shrunk).toSorted()).toEqual([
@@ -64,7 +64,7 @@ describe('shrink', () => {
     const replay = await faultlab('replay .faultlab/latest', cwd);
     expect(replay).toMatchObject({ code: 1, err: '' });
     expect(replay.out).toContain(`digest ${digest}`);
-    for (const line of out.split('\n').filter((text) => !text.includes('again'))) {
+    for (const line of out.split('\n').filter((text) => !text.includes('rerun'))) {
       expect(line.length).toBeLessThanOrEqual(100);
     }
   });
@@ -74,7 +74,7 @@ describe('shrink', () => {
     const lost = await faultlab('shrink kv/unreliable-net --bug KV1 --seed 1', home());
 
     expect(storm.out).toMatch(/^Remaining faults:\n {2}\w+ +0-\d+ ms {2}crash server$/m);
-    expect(lost.out).toMatch(/^overrides\n {2}server>c0 +put.reply #0 {2}lost$/m);
+    expect(lost.out).toMatch(/message faults:\n {2}put.reply #0 from server to c0 is dropped$/m);
   });
 
   test('of a result folder or a plan: the same plan in, the same plan out', async () => {

@@ -113,7 +113,7 @@ describe('suite', () => {
     const { code, out, err } = await faultlab('suite --lab 3A --set also=hail');
 
     expect({ code, out }).toEqual({ code: 64, out: '' });
-    expect(err).toContain('params of raft/initial-election: also: ');
+    expect(err).toContain('invalid parameters for raft/initial-election: also: ');
   });
 
   test('judges code of a user: a pass is 0', async () => {
