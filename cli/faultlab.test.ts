@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 test.each([
   ['a clone', ['faultlab.js', 'bootstrap.mjs'], 'run "npm install" in .*faultlab-unbuilt-'],
-  ['a package', ['faultlab.js'], 'install the package again, and let its scripts run'],
+  ['a package', ['faultlab.js'], 'reinstall the package and allow its scripts to run'],
 ])('before %s is built, the command says what to do', (_what, files, remedy) => {
   const root = mkdtempSync(join(tmpdir(), 'faultlab-unbuilt-'));
   writeFileSync(join(root, 'package.json'), '{"type": "module"}');

@@ -42,7 +42,7 @@ test('--only-failed reports that nothing failed, or that no sweep was saved', as
   const { code, err } = await run('sweep kv/chaos --only-failed', { cwd });
   expect([code, err]).toEqual([0, 'kv/chaos: no seed failed in the last sweep\n']);
   const both = await run('sweep kv/chaos --only-failed --count 2', { cwd });
-  expect(both).toMatchObject({ code: 64, err: expect.stringContaining('exclude each other') });
+  expect(both).toMatchObject({ code: 64, err: expect.stringContaining('cannot be combined with') });
 });
 
 test('--watch sweeps again when the code has changed, and ends with Ctrl-C', async () => {

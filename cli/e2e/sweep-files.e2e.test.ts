@@ -53,7 +53,7 @@ test('merged shards equal the unsharded sweep', async () => {
       .map((line) => JSON.parse(line) as unknown);
   expect(missing.err).toContain('seeds 14..26 are missing (shards 2/3)');
   expect([missing.code, again.code]).toEqual([64, 64]);
-  expect(again.err).toContain('is there already');
+  expect(again.err).toContain('already exists');
   expect([merged.code, told(merged)]).toEqual([whole.code, told(whole)]);
   expect(results('merged/lock/chaos/sweep.jsonl')).toEqual(results(`all/${FILE}`));
 });
@@ -149,8 +149,8 @@ test('--bail stops at the n-th failure for any number of workers', async () => {
   expect(one.out).toContain('stopped early because of --bail');
   expect(results(`three/${FILE}`).length).toBe(5);
   // Resuming keeps all saved results.
-  expect(more.out).toContain('8 seeds, 3 not as expected');
-  expect(less.out).toContain('8 seeds, 3 not as expected');
+  expect(more.out).toContain('3 of 8 seeds failed');
+  expect(less.out).toContain('3 of 8 seeds failed');
   expect(results(`one/${FILE}`).slice(0, 5)).toEqual(results(`three/${FILE}`));
 });
 

@@ -56,7 +56,7 @@ describe('the files that a pattern matches', () => {
   test.each([
     ['none.md', /none\.md: cannot be read: no such file/],
     ['z/**/*.md', /--input: no file matches ".*z\/\*\*\/\*\.md"/],
-    ['x', /x: is no file/],
+    ['x', /x: is not a regular file/],
     ['binary', /binary: is not a text file: it has a zero byte at offset 4/],
     ['notepad', /notepad: is encoded as UTF-16; save it as UTF-8/],
   ])('%s is refused', (pattern, message) => {
@@ -104,12 +104,12 @@ describe('a folder for outputs', () => {
     expect(readFileSync(join(out, 'two'), 'utf8')).toBe('2');
     expect(readdirSync(join(out, '..'))).toEqual(['out']);
     expect(() => checkOutFolder(out)).toThrow(/is not empty/);
-    expect(() => checkOutFolder(join(folder, 'a.md'))).toThrow(/is no folder/);
+    expect(() => checkOutFolder(join(folder, 'a.md'))).toThrow(/is not a folder/);
     expect(() => checkOutFolder('')).toThrow('--out: name a folder');
   });
 
   test('is refused where no folder can be made', () => {
-    expect(() => checkOutFolder(join(folder, 'a.md', 'x', 'out'))).toThrow(/a\.md is no folder/);
+    expect(() => checkOutFolder(join(folder, 'a.md', 'x', 'out'))).toThrow(/a\.md is not a folder/);
   });
 
   test('has nothing half-written if a file cannot be written', () => {

@@ -31,14 +31,14 @@ describe('which seeds a sweep runs', () => {
   });
 
   test.each<[SeedOptions, RegExp]>([
-    [{ seeds: '6..3' }, /--seeds: 3 is before 6/],
+    [{ seeds: '6..3' }, /--seeds: the range ends at 3, before its start 6/],
     [{ seeds: 'abc' }, /--seeds: expected .*, not "abc"/],
     [{ seeds: '1,2' }, /--seeds: expected/],
     [{ seeds: '1..' }, /--seeds: expected/],
     [{ seeds: '-3..3' }, /--seeds: expected/],
     [{ seeds: '1..999999999999' }, /more than 100000000 seeds/],
-    [{ seeds: '9007199254740990..9007199254740995' }, /9007199254740995 is too large a number/],
-    [{ count: '100000001' }, /--count: 100000001 is more than 100000000/],
+    [{ seeds: '9007199254740990..9007199254740995' }, /9007199254740995 is too large; the maximum/],
+    [{ count: '100000001' }, /--count: 100000001 is too large; the maximum is 100000000/],
     [{ seeds: '1..2', count: '2' }, /--seeds cannot be combined with --count/],
     [{ count: '0' }, /--count: expected a positive integer, not "0"/],
     [{ count: '1.5' }, /--count: expected/],
@@ -92,6 +92,8 @@ describe('converting options to a target spec', () => {
   });
 
   test('--impl and --bug together are rejected', () => {
-    expect(() => targetSpec('s', { impl: 'a.ts', specimen: 'KV1' })).toThrow(/exclude each other/);
+    expect(() => targetSpec('s', { impl: 'a.ts', specimen: 'KV1' })).toThrow(
+      /cannot be combined with/,
+    );
   });
 });

@@ -35,10 +35,8 @@ export function reporterOf({ reporter: words = [], json = false }: ReporterOptio
   const printing = all.filter((word) => !word.includes('=')).map(printer);
   const writing = all.filter((word) => word.includes('=')).map(writer);
   if (printing.length > 1) {
-    throw new UsageError(
-      '--reporter: only one reporter can print, but got ' +
-        `${all.filter((word) => !word.includes('=')).join(' and ')}`,
-    );
+    const names = all.filter((word) => !word.includes('=')).join(' and ');
+    throw new UsageError(`--reporter: only one reporter can print, but got ${names}`);
   }
   return together([...(printing.length === 0 ? [defaultReporter()] : printing), ...writing]);
 }

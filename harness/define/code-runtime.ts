@@ -38,3 +38,15 @@ export function runtimeDifferences(
     })),
   ].filter((setting) => setting.first !== setting.second);
 }
+
+/** Says whose code runs as one layer of a lab. */
+export interface LayerOrigin {
+  /** The number of the lab, as in the current edition of the course. */
+  readonly lab: number;
+  /** The layer's name in messages, such as `Raft`. */
+  readonly name: string;
+  /** The layer's name in scenarios, such as `makeRaft`. */
+  readonly layer: string;
+  /** False if Faultlab's reference implementation runs in place of the user's code. */
+  readonly isUsers: boolean;
+}

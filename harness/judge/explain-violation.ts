@@ -22,7 +22,10 @@ export function explainViolation<S, I, O>(
   if (attempt === undefined) return reason;
   if (model.step === (lockModel.step as unknown)) {
     const earlier = attempt.prefix.map((index) => operations[index]!);
-    return explainLockViolation(operation.input as LockInput, stateAfter(model, earlier));
+    return explainLockViolation(
+      operation.input as LockInput,
+      stateAfter(model, earlier) as LockInput['owner'] | null,
+    );
   }
   const { clientId, input, output } = operation;
   const call = model.describeOperation?.(input, output) ?? JSON.stringify({ input, output });
@@ -33,10 +36,13 @@ export function explainViolation<S, I, O>(
   );
 }
 
-function explainLockViolation({ op, name, owner }: LockInput, holder: unknown): string {
+function explainLockViolation(
+  { op, name, owner }: LockInput,
+  holder: LockInput['owner'] | null,
+): string {
   const lock = `lock ${JSON.stringify(name)}`;
   if (holder === null) return `${owner} released ${lock}, which was not held`;
-  const other = holder === owner ? 'it' : String(holder as LockInput['owner']);
+  const other = holder === owner ? 'it' : holder;
   return op === 'acquire'
     ? `${owner} acquired ${lock} while ${other} still held it`
     : `${owner} released ${lock} while ${other} held it`;

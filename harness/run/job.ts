@@ -13,9 +13,8 @@ import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
-import type { LayerOrigin } from '../user-code/node-user-code.ts';
 import type { Picture } from './run-plan.ts';
-import type { CodeRuntime } from '../define/code-runtime.ts';
+import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 
 /** Describes what to run. It is plain data, so that it can be sent to a worker. */
 export interface TargetSpec {

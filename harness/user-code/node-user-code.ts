@@ -14,7 +14,7 @@ import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { UserCodeError } from './user-code-error.ts';
-import type { CodeRuntime } from '../define/code-runtime.ts';
+import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 
 /** A user's code, loaded as one bundle that is identified by its hash. */
 export interface UserCode {
@@ -61,17 +61,7 @@ export interface UserCode {
   rejectUnsupported?(result: RunResult): void;
 }
 
-/** Says whose code runs as one layer of a lab. */
-export interface LayerOrigin {
-  /** The number of the lab, as in the current edition of the course. */
-  readonly lab: number;
-  /** The layer's name in messages, such as `Raft`. */
-  readonly name: string;
-  /** The layer's name in scenarios, such as `makeRaft`. */
-  readonly layer: string;
-  /** False if Faultlab's reference implementation runs in place of the user's code. */
-  readonly isUsers: boolean;
-}
+export type { LayerOrigin };
 
 interface NeededParam {
   readonly param: string;

@@ -151,10 +151,8 @@ export class StoredSweep {
       const result = parse(text, number);
       const next = seeds.next().value as string | undefined;
       if (result.seed !== next) {
-        const what =
-          `line ${number}: expected ` +
-          `${next === undefined ? 'no more seeds' : `seed ${next}`}, but found seed ` +
-          `${result.seed}`;
+        const wanted = next === undefined ? 'no more seeds' : `seed ${next}`;
+        const what = `line ${number}: expected ${wanted}, but found seed ${result.seed}`;
         throw new FileError(this.path, what);
       }
       this.resultsEnd = end;

@@ -57,7 +57,7 @@ describe('reading the faults of the trace next to a history', () => {
   });
 
   test('rejects a trace that is damaged or belongs to another run', () => {
-    expect(() => faultsBeside(kept('8', []), history)).toThrow(/of another run than the history/);
+    expect(() => faultsBeside(kept('8', []), history)).toThrow(/a different run than the history/);
     expect(() => faultsBeside(kept('7', ['{"event":']), history)).toThrow(/trace\.ndjson/);
   });
 });

@@ -14,14 +14,14 @@ describe('the output path of the page', () => {
   test.each([
     ['a folder', '.', /is a folder; give a file name/],
     ['in a folder that is not there', 'none/page.html', /cannot be written/],
-    ['the history itself', 'h.jsonl', /is the history itself/],
+    ['the history itself', 'h.jsonl', /would overwrite the history/],
     ['another name of it', 'link.jsonl', /is not a regular file/],
   ])('%s is refused', (_what, name, message) => {
     expect(() => prepareHistoryHtml(join(folder, name), history)).toThrow(message);
   });
 
   test('standard output is rejected, because it carries the verdict', () => {
-    expect(() => prepareHistoryHtml('-', history)).toThrow(/name a file/);
+    expect(() => prepareHistoryHtml('-', history)).toThrow(/needs a file name/);
   });
 
   test('any other path is accepted', () => {

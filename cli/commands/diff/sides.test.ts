@@ -18,7 +18,7 @@ test('two seeds of one scenario, with the same code', () => {
 
 test('the reference implementation against other code, with one seed', () => {
   expect(told(['kv/chaos'], { seed: ['7'], impl: 'a.ts' })).toEqual([
-    ['kv/chaos', { seed: '7' }, undefined, 'as it is'],
+    ['kv/chaos', { seed: '7' }, undefined, 'original code'],
     ['kv/chaos', { seed: '7' }, 'a.ts', 'with a.ts'],
   ]);
   expect(told(['kv/chaos'], { specimen: 'KV1' })[1]).toContain('with specimen KV1');
@@ -32,11 +32,11 @@ test('two scenarios, with one seed', () => {
 });
 
 test.each<[string[], DiffOptions, string]>([
-  [['kv/chaos'], {}, 'one run is not enough'],
-  [['kv/chaos'], { seed: ['1'] }, 'one run is not enough'],
-  [['kv/chaos'], { seed: ['1', '2', '3'] }, 'two at most'],
-  [['a', 'b'], { seed: ['1', '2'] }, 'two runs are named already'],
-  [['a', 'b', 'c'], {}, '3 runs are too many'],
+  [['kv/chaos'], {}, 'nothing to compare this run with'],
+  [['kv/chaos'], { seed: ['1'] }, 'nothing to compare this run with'],
+  [['kv/chaos'], { seed: ['1', '2', '3'] }, 'at most two'],
+  [['a', 'b'], { seed: ['1', '2'] }, 'only once if two runs are named'],
+  [['a', 'b', 'c'], {}, 'cannot compare 3 runs'],
   [['./nowhere'], { seed: ['1', '2'] }, './nowhere: no such file'],
 ])('%j with %j is refused', (whats, options, why) => {
   expect(() => diffSides(whats, options)).toThrow(why);

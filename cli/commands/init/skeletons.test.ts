@@ -178,7 +178,7 @@ describe('the target folder', () => {
   });
 
   test('is rejected if its name is empty', () => {
-    expect(() => writeSkeleton('raft', '')).toThrow(/name a folder/);
+    expect(() => writeSkeleton('raft', '')).toThrow(/the folder name is empty/);
   });
 
   test('is shell-quoted in the printed commands', () => {

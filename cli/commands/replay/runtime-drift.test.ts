@@ -36,8 +36,8 @@ test('a replay that differs is nondeterminism if no recorded setting has changed
 
 test('sweep shards must have the same runtime, unless one does not record it', () => {
   expect(differencesOfParts(header(OLD), header(NEW))).toEqual([
-    'its toolchain: go1.22.1, here go1.26.0',
-    'its environment variable VERBOSE: "1", here unset',
+    'toolchain: go1.22.1, but now go1.26.0',
+    'environment variable VERBOSE: "1", but now unset',
   ]);
   expect(differencesOfParts(header(undefined), header(NEW))).toEqual([]);
 });

@@ -67,18 +67,21 @@ describe('invalid selections', () => {
     [{ from: '-1' }, '--from: expected milliseconds'],
     [{ until: 'x' }, '--until: expected milliseconds'],
     [{ until: '' }, '--until: expected milliseconds'],
-    [{ topic: ['network,nose'] }, '--topic: unknown topic "nose"; there are network, node, timer'],
-    [{ event: '0' }, '--event: expected the number of an event'],
+    [
+      { topic: ['network,nose'] },
+      '--topic: unknown topic "nose"; choose one of network, node, timer',
+    ],
+    [{ event: '0' }, '--event: expected an event number'],
     [{ event: '3..2' }, '--event: expected N or N..M'],
     [{ event: '1..2..3' }, '--event: expected N or N..M'],
-    [{ why: '1.5' }, '--why: expected the number of an event'],
+    [{ why: '1.5' }, '--why: expected an event number'],
     [{ why: '1', event: '1' }, '--why cannot be combined with --event'],
   ])('%j is refused', (options, message) => {
     expect(() => viewOf(options)).toThrow(message);
   });
 
   test.each<[ViewOptions, string]>([
-    [{ node: ['a', 'z'] }, '--node: unknown node "z"; there are a, b'],
+    [{ node: ['a', 'z'] }, '--node: unknown node "z"; choose one of a, b'],
     [{ why: '4' }, '--why: expected the number of an event from 1 to 3, not 4'],
     [{ event: '4..9' }, '--event: expected the number of an event from 1 to 3, not 4'],
   ])('%j is refused once the run is known', (options, message) => {

@@ -55,16 +55,20 @@ describe('parsing --shard', () => {
   test.each<[string, Record<string, string>, string]>([
     ['2', {}, 'expected 2/8, auto or auto/8, not "2"'],
     ['a/b', {}, 'expected 2/8'],
-    ['0/4', {}, 'there is no shard 0 of 4; they count from 1'],
+    ['0/4', {}, 'there is no shard 0 of 4; shards are numbered from 1'],
     ['5/4', {}, 'there is no shard 5 of 4'],
     ['auto', {}, 'none of SLURM_ARRAY_TASK_ID'],
-    ['auto', slurm([3], 3), 'the array has 1 task, and its numbers do not tell which one 3 is'],
-    ['auto/8', slurm([3], 3), 'or say the shard, as --shard "$SLURM_ARRAY_TASK_ID/8"'],
-    ['auto', slurm([1, 5, 9], 5), 'submit a range (--array=1-8)'],
-    ['auto', { JOB_COMPLETION_INDEX: '1' }, 'does not say of how many: say auto/8'],
+    ['auto', slurm([3], 3), 'cannot determine the position of task 3 in an array of 1 task'],
+    ['auto/8', slurm([3], 3), 'give the shard explicitly: --shard "$SLURM_ARRAY_TASK_ID/8"'],
+    ['auto', slurm([1, 5, 9], 5), 'Submit a range (--array=1-8)'],
+    [
+      'auto',
+      { JOB_COMPLETION_INDEX: '1' },
+      'does not give the number of shards; add it, as in auto/8',
+    ],
     ['auto/8', { PARALLEL_SEQ: '9' }, 'there is no shard 9 of 8'],
-    ['auto', { CI_NODE_INDEX: 'x', CI_NODE_TOTAL: '2' }, 'CI_NODE_INDEX: expected a whole number'],
-    ['auto', { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '' }, 'CI_NODE_TOTAL: expected a whole number'],
+    ['auto', { CI_NODE_INDEX: 'x', CI_NODE_TOTAL: '2' }, 'CI_NODE_INDEX: expected an integer'],
+    ['auto', { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '' }, 'CI_NODE_TOTAL: expected an integer'],
   ])('%s with %j is refused', (text, env, message) => {
     expect(() => parseShard(text, env)).toThrow(UsageError);
     expect(() => parseShard(text, env)).toThrow(message);
@@ -75,7 +79,7 @@ describe('parsing --shard', () => {
 
     expect(rangeText(seedsOfShard(range, { index: 3, count: 3 }))).toBe('3..3');
     expect(() => seedsOfShard(range, { index: 1, count: 4 })).toThrow(
-      '3 seeds cannot be shared by 4 shards',
+      'cannot split 3 seeds into 4 shards',
     );
   });
 });
