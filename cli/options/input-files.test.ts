@@ -105,7 +105,7 @@ describe('a folder for outputs', () => {
     expect(readdirSync(join(out, '..'))).toEqual(['out']);
     expect(() => checkOutFolder(out)).toThrow(/is not empty/);
     expect(() => checkOutFolder(join(folder, 'a.md'))).toThrow(/is not a folder/);
-    expect(() => checkOutFolder('')).toThrow('--out: name a folder');
+    expect(() => checkOutFolder('')).toThrow('--out: the folder name is empty');
   });
 
   test('is refused where no folder can be made', () => {
