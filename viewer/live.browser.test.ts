@@ -127,7 +127,7 @@ describePages('a page that runs worlds', (pages) => {
     const page = await opened('Try');
     const address = page.url();
     for (const [told, sent] of [
-      [`no experiment "${markup}"`, { ...wish, scenario: markup }],
+      [`no scenario "${markup}"`, { ...wish, scenario: markup }],
       ['seed: ', { ...wish, seed: 5 }],
       [`mistake ${markup} is not known`, { ...wish, specimen: markup }],
       [`fault ${markup}`, { ...wish, edits: { gone: [markup] } }],

@@ -228,7 +228,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     scenario: 'kv/long-outage',
     layers: hasty,
     check: 'clerks do not give up',
-    says: /^the putter had an answer \d+ ms before it could reach anybody$/,
+    says: /^the putter's call returned \d+ ms before it could reach any server$/,
   },
   {
     broken: 'a server that takes ErrNoKey for an empty value',

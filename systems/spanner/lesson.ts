@@ -42,7 +42,7 @@ export const commitWait: Lesson = {
         'ms, before the 118.281 ms of its own transfer. It finds 100: the money that it has ' +
         'just moved is not there.',
       windowMs: [107, 142],
-      reason: 'ended before, but comes after c0: read(k1) -> 100',
+      reason: 'returned before [c0: read(k1) -> 100] was called',
     },
   ],
 };
