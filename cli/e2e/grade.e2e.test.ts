@@ -43,7 +43,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   'text.ts': [`export const makeRaft = 'raft';\n`, /makeRaft: expected a function, got string/],
   'lacks.ts': [
     'export const makeRaft = () => ({ start() {} });\n',
-    /makeRaft must return \{start, getState, .*no getState \(lacks\.ts:1:\d+\)/,
+    /makeRaft must return \{start, getState, .*getState is missing \(lacks\.ts:1:\d+\)/,
   ],
   'throws.ts': [raftThat(`throw new Error('no room');`), /no room \(throws\.ts:3:\d+\)/],
   'no-error.ts': [
@@ -63,7 +63,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   'hangs.ts': [
     // In one of the tests: each takes as long as the limit for such code.
     ours(`if (args[1].length > 5) args[0].spawn('x', async () => { for (;;) await null; });`),
-    /without returning .* a loop without end \(hangs\.ts:4:\d+\)/,
+    /without returning.* an infinite loop \(hangs\.ts:4:\d+\)/,
   ],
   'module.ts': [
     ours('if (made++ > 0) args[0].setTimer(50, () => {});'),

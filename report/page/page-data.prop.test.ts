@@ -40,15 +40,17 @@ describe('the data of a page', () => {
   test('that are truncated anywhere are rejected with a message', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: page.length - 1 }), (length) => {
-        expect(() => new PageFile(page.slice(0, length))).toThrow(/page is|cut off|not that of/);
+        expect(() => new PageFile(page.slice(0, length))).toThrow(
+          /page is|cut off|does not contain Faultlab data/,
+        );
       }),
     );
   });
 
   test('with other bytes in a column are refused', () => {
     const bytes = packNumbers([1, 2, 3]);
-    expect(() => unpackNumbers(bytes, new Uint32Array(4))).toThrow(/shorter/);
-    expect(() => unpackNumbers(bytes, new Uint32Array(2))).toThrow(/longer/);
+    expect(() => unpackNumbers(bytes, new Uint32Array(4))).toThrow(/too short/);
+    expect(() => unpackNumbers(bytes, new Uint32Array(2))).toThrow(/too long/);
   });
 
   test('of a newer Faultlab say so', () => {

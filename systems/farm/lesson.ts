@@ -37,7 +37,7 @@ export const oneSided: Lesson = {
         'The memory of s1 is as it was, and c1 is told an old balance that others have changed. ' +
         'No lock and no version shows that: they are old, too.',
       windowMs: [400, 900],
-      reason: 'client',
+      reason: 'no order of the operations allows that result',
     },
   ],
 };

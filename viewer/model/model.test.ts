@@ -42,7 +42,7 @@ describe('the data of a page', () => {
 
   test('cut payloads that are very long, and say so', () => {
     const data = dataOf([{ payload: { text: 'x'.repeat(50_000) } }]);
-    expect(data.payloadAt(0)).toMatch(/x \.\.\. \(50011 characters in all\)$/);
+    expect(data.payloadAt(0)).toMatch(/x \.\.\. \(50011 characters in total\)$/);
   });
 });
 

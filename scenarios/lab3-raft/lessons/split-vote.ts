@@ -45,7 +45,7 @@ export const splitVote: Lesson = {
         'Nothing wrong is ever committed, but nothing is committed at all. Try some seeds: only ' +
         'luck on the network could help, and it hardly ever does.',
       windowMs: [490, 2010],
-      reason: 'they have applied: s0 0, s1 0, s2 0',
+      reason: 'They applied: s0 0, s1 0, s2 0',
     },
   ],
 };
