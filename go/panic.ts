@@ -72,7 +72,7 @@ export class GoExitError extends Error {
       own.find((line) => line.startsWith(READ_ATTEMPT)),
       explainUnsupported(own.at(-1) ?? ''),
     ];
-    const parts = [`the program parts itself with exit code ${exitCode}`, ...details];
+    const parts = [`the program ends itself with exit code ${exitCode}`, ...details];
     const isExit = cause.startsWith('exit code');
     super(isExit ? parts.filter((part) => part !== undefined && part !== '').join('; ') : cause);
     this.name = 'Error';

@@ -6,6 +6,7 @@ import { inOrder } from '../../harness/workers/in-order.ts';
 import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../harness/grade/suite.ts';
 import {
   besideStricter,
+  mayPassCourseRules,
   suiteRow,
   summariseSuite,
   type SuiteRow,
@@ -111,7 +112,7 @@ async function rowOf(
   const { summary, header } = await sweep(runs, wholeRange(range), interrupted, reporter);
   if (summary.seeds === 0) return undefined;
   const byAll = suiteRow(test, summary, results);
-  if (byAll.verdict !== 'violation' || set?.includes('rules=course') === true) return byAll;
+  if (!mayPassCourseRules(byAll) || set?.includes('rules=course') === true) return byAll;
   const ofCourse = await byCourse(runs, results, interrupted);
   if (ofCourse === undefined) return undefined;
   const { scenario, probes, atLeast } = header;
@@ -131,7 +132,7 @@ async function byCourse(
   const { options, scenario } = runs;
   const set = [...(options.set ?? []), 'rules=course'];
   const again = await Runs.next(runs, scenario, { ...options, set }, interrupted);
-  const broken = results.filter(({ verdict }) => verdict === 'violation');
+  const broken = results.filter(mayPassCourseRules);
   const judged = new Map<string, RunResult>();
   for await (const result of again.results(broken.map(({ seed }) => seed))) {
     if (result === undefined) return undefined;

@@ -159,7 +159,7 @@ test('a table in the place of what is graded is refused: nothing is lost', async
   const { code, err } = await grade(['grade', 'mine.mts', '--csv', './mine.mts']);
 
   expect(code).toBe(64);
-  expect(err).toContain('--csv: ./mine.mts is what is to be graded');
+  expect(err).toContain('--csv: ./mine.mts is one of the graded files');
   expect(readFileSync(join(folder, 'mine.mts'), 'utf8')).toBe('export const makeRaft = 1;');
 });
 

@@ -2,14 +2,14 @@ import type { GradedTest } from '../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { placeIn, type FailureKind } from './grade-rows.ts';
 
-/** What tells most of a bug comes first: where code throws, then what must never happen. */
-const TELLING: readonly string[] = ['crash', 'safety', 'performance', 'liveness'];
+/** The classes of failures, with the most informative first. A crash names its line. */
+const CLASS_ORDER: readonly string[] = ['crash', 'safety', 'performance', 'liveness'];
 
-/** Groups the failures of all tests of one file by what they are. */
+/** Groups the failures of all tests of one solution by their signature. */
 export class FailureKinds {
   private readonly kinds = new Map<string, FailureKind>();
 
-  add(test: GradedTest, result: RunResult): void {
+  add(test: GradedTest, result: RunResult, file: string): void {
     if (isAsExpected(result)) return;
     const { check = result.verdict, stack } = result;
     const signature = result.signature ?? result.verdict;
@@ -22,18 +22,18 @@ export class FailureKinds {
       count: (before?.count ?? 0) + 1,
       tests: [...tests],
       ...(isSmaller
-        ? { smallest: result, test, where: placeIn(stack) }
-        : { smallest: before.smallest, test: before.test, where: before.where }),
+        ? { smallest: result, test, file, where: placeIn(stack) }
+        : { smallest: before.smallest, test: before.test, file: before.file, where: before.where }),
     });
   }
 
-  /** The most telling ones first, and of equally telling ones the most frequent. */
+  /** Returns the kinds with the most informative first, and then by frequency. */
   sorted(): FailureKind[] {
     return [...this.kinds.values()].toSorted((a, b) => rank(a) - rank(b) || b.count - a.count);
   }
 }
 
 function rank({ smallest }: FailureKind): number {
-  const at = TELLING.indexOf(smallest.verdict === 'crash' ? 'crash' : (smallest.class ?? ''));
-  return at === -1 ? TELLING.length : at;
+  const at = CLASS_ORDER.indexOf(smallest.verdict === 'crash' ? 'crash' : (smallest.class ?? ''));
+  return at === -1 ? CLASS_ORDER.length : at;
 }

@@ -1,8 +1,8 @@
 import type { Grade } from './grade-rows.ts';
 
 /**
- * Grades as a table for a spreadsheet: a row a file, a column for each part of a lab. A file that
- * could not be loaded has its error instead.
+ * Formats grades as CSV, with one row per solution and one column per part of a lab. A solution
+ * that could not be loaded has an error and no score.
  */
 export function gradesCsv(grades: readonly Grade[]): string {
   const parts = [...new Set(grades.flatMap((grade) => grade.parts.map(({ part }) => part)))];
@@ -15,7 +15,10 @@ export function gradesCsv(grades: readonly Grade[]): string {
       const found = grade.parts.find(({ part }) => part === name);
       return found === undefined ? '' : `${found.counted} of ${found.tests}`;
     });
-    const failures = kinds.map(({ signature }) => signature).join('; ');
+    const failures = [
+      ...(grade.courseFailures ?? []),
+      ...kinds.map(({ signature }) => signature),
+    ].join('; ');
     const figures = error === undefined ? [score, counted, tests] : ['', '', ''];
     // A 0 would be taken for a grade.
     if (notJudged !== undefined) figures.splice(0, 3, 'not judged', '', '');
@@ -27,14 +30,14 @@ export function gradesCsv(grades: readonly Grade[]): string {
   return [heading, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
 }
 
-/** What a spreadsheet would take for a number or a date, such as `007` or `mar-3`, stays a text. */
+/** Escapes a name that a spreadsheet would read as a number or a date, such as `007` or `mar-3`. */
 function asName(name: string): string {
   const isNumeric = /^\d[\d .,:/()%-]*$|^\d+e\d+$/i.test(name);
   const isDate = /^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ .-]?\d+$/i.test(name);
   return isNumeric || isDate ? `'${name}` : name;
 }
 
-/** RFC 4180; what a spreadsheet would take for a formula is text. */
+/** Quotes a cell as RFC 4180 requires, and escapes text that a spreadsheet would run as a formula. */
 function cell(value: string | number): string {
   const text = String(value);
   const safe = /^[=+@\t\r-]/.test(text) ? `'${text}` : text;

@@ -6,80 +6,105 @@ import { ExitCode, exitCodeOfVerdict, worstExitCode } from '../exit-code.ts';
 import { worstVerdict, type SweepSummary } from '../sweep/summary.ts';
 import { failureOf, type SuiteFailure } from './suite-rows.ts';
 
-/** A run of a graded implementation that did not end as it should. */
+/** A run of a graded solution that did not end as expected. */
 export interface GradeFailure extends SuiteFailure {
-  /** File and line of the code under test, if that is where it happened. */
+  /** The file and line at which the solution or the tester failed, if known. */
   readonly where?: string | undefined;
+  /** Lines that help to find the cause. Set only for the first failure of a Go solution's test. */
+  readonly details?: readonly string[] | undefined;
 }
 
-/** One test of a grade: a line of `grade --json`. */
+/** The result of one test of a grade. It is one line of `grade --json`. */
 export interface GradeRow {
   readonly format: 1;
   readonly file: string;
   readonly test: string;
+  /** The name of the scenario, or `go test ./PACKAGE` for a test from the course's own files. */
   readonly scenario: string;
   readonly set: readonly string[];
   readonly lab?: number | undefined;
   readonly part: string;
   readonly isOfficial: boolean;
   readonly verdict: Verdict;
-  /** Seeds that it was to be run with, and those that it was. */
+  /** The number of seeds that were planned. */
   readonly seeds: number;
   readonly ran: number;
   readonly passed: number;
   /** The seeds that failed. */
   readonly failed: readonly string[];
   readonly failures: readonly GradeFailure[];
-  /** An official test by all rules, if it fails by them: those of the course and stricter ones. */
+  /** The result with Faultlab's stricter checks enabled. Set only if that run fails. */
   readonly stricter?: Omit<GradeRow, 'stricter'> | undefined;
-  /** What else is to be said: not run, or nothing of what it is about has happened. */
+  /** A warning, for example that the test never reached the situation that it is meant to test. */
   readonly remark?: string | undefined;
+  /** The compiler's messages, if the test could not be built. */
+  readonly compileErrors?: string | undefined;
+  /** Why Faultlab cannot run the test with this solution. The test is then not scored. */
+  readonly unsupported?: string | undefined;
+  /** Why the test was deliberately left out. The test is then not scored. */
+  readonly notRun?: string | undefined;
 }
 
-/** Failures of one kind, over all tests. */
+/** The result of a row in words. Only an official test can fail; another scenario finds a bug. */
+export type RowStatus =
+  | 'passed'
+  | 'passed with a bug found'
+  | 'failed'
+  | 'found a bug'
+  | 'inconclusive'
+  | 'not compiled'
+  | 'unsupported'
+  | 'not run';
+
+/** All failures of a grade that have the same signature. */
 export interface FailureKind {
   readonly signature: string;
   readonly check: string;
-  /** How many runs. */
+  /** The number of runs that failed in this way. */
   readonly count: number;
-  /** The tests that met it. */
+  /** The names of the tests that failed in this way. */
   readonly tests: readonly string[];
-  /** The run with the fewest events, and its test. */
+  /** The failed run with the fewest events. `test` and `file` belong to that run. */
   readonly smallest: RunResult;
   readonly test: GradedTest;
+  readonly file: string;
   readonly where?: string | undefined;
   readonly hint?: Hint | undefined;
-  /** Where the smallest plan that was found is kept. */
+  /** The folder in which the shrunk run is saved. */
   readonly folder?: string | undefined;
-  /** Fault actions of the plan before and after it was shrunk. */
+  /** The number of faults in the plan before and after shrinking. */
   readonly faults?: readonly [before: number, after: number] | undefined;
 }
 
-/** How many of some tests count. */
+/** The number of tests in a group, and how many of them count toward the score. */
 export interface Share {
   readonly counted: number;
   readonly tests: number;
 }
 
-/** What a file came to: the line of `grade --json` behind those of its tests. */
+/** The grade of one solution. In `grade --json` it follows the solution's rows. */
 export interface Grade extends Share {
   readonly format: 1;
   readonly file: string;
   readonly code?: string | undefined;
-  /** What else is known of the code: the versions of Go and of the labs. */
+  /** The Go version and the edition of the labs. */
   readonly about?: string | undefined;
-  /** Why it could not be judged, though nothing is wrong with it; then there is no score. */
+  /** Sentences that say which tests gave the verdict, and what was left out. */
+  readonly notes?: readonly string[] | undefined;
+  /** Why the solution has no score, if that is not the solution's fault. */
   readonly notJudged?: string | undefined;
-  /** Tests that count, of a hundred, rounded down: 100 = all of them. */
+  /** The percentage of tests that count, rounded down. */
   readonly score: number;
   readonly official: Share;
   readonly beyond: Share;
   readonly parts: readonly (Share & { readonly part: string })[];
   readonly verdict: Verdict;
   readonly kinds: readonly FailureKind[];
-  /** What is odd about the code, whatever the tests say. */
+  /** One line for each of the course's own tests that failed or did not compile. */
+  readonly courseFailures?: readonly string[] | undefined;
+  /** Warnings about the solution that do not belong to one test. */
   readonly remarks: readonly string[];
-  /** Why it could not be loaded; then nothing was run. */
+  /** Why the solution could not be loaded. No test has run then. */
   readonly error?: string | undefined;
   readonly runs: number;
   readonly elapsedMs: number;
@@ -87,25 +112,44 @@ export interface Grade extends Share {
   readonly exitCode: number;
 }
 
-/** @param results those that the summary sums up, in the order of their seeds */
+/** Returns the row of a test for which no seed has run. */
+export function emptyRow(file: string, test: GradedTest, seeds: number): GradeRow {
+  const { name, scenario, set, lab, part, isOfficial } = test;
+  const identity = { file, test: name, scenario, set, lab, part, isOfficial };
+  return {
+    format: 1,
+    ...identity,
+    verdict: 'unknown',
+    seeds,
+    ran: 0,
+    passed: 0,
+    failed: [],
+    failures: [],
+  };
+}
+
+/** Returns the result of a row in words. */
+export function statusOf(row: GradeRow): RowStatus {
+  const { verdict, ran, isOfficial, stricter } = row;
+  if (row.compileErrors !== undefined) return 'not compiled';
+  if (row.unsupported !== undefined) return 'unsupported';
+  if (ran === 0) return 'not run';
+  if (verdict === 'unknown' || verdict === 'vacuous') return 'inconclusive';
+  if (verdict !== 'pass') return isOfficial ? 'failed' : 'found a bug';
+  return stricter === undefined ? 'passed' : 'passed with a bug found';
+}
+
+/** @param results the runs that the summary was made from, in the order of their seeds */
 export function gradeRow(
   file: string,
-  { name, scenario, set, lab, part, isOfficial }: GradedTest,
+  test: GradedTest,
   seeds: number,
   { results, summary }: { results: readonly RunResult[]; summary: SweepSummary },
 ): GradeRow {
   const failed = results.filter((result) => !isAsExpected(result));
   return {
-    format: 1,
-    file,
-    test: name,
-    scenario,
-    set,
-    lab,
-    part,
-    isOfficial,
+    ...emptyRow(file, test, seeds),
     verdict: summary.verdict,
-    seeds,
     ran: results.length,
     passed: results.length - failed.length,
     failed: failed.map(({ seed }) => seed),
@@ -114,20 +158,20 @@ export function gradeRow(
   };
 }
 
-/** A test that was not begun, or not finished. */
+/** Returns true if a test has not failed, but some of its seeds did not run. */
 export function isOpen({ ran, seeds, failed }: GradeRow): boolean {
   return ran < seeds && failed.length === 0;
 }
 
-/** Does a test count? Only if all of its seeds pass, as in the course. */
+/** Returns true if a test counts toward the score, which requires every seed to pass. */
 export function counts({ verdict, ran, seeds }: GradeRow): boolean {
   return verdict === 'pass' && ran === seeds;
 }
 
-/** Frames of Node, of this package and of what somebody has made from a text. */
+/** Matches stack frames of Node, of Faultlab and of evaluated strings. */
 const FOREIGN = /^(?:file:|node:|evalmachine|eval at|native|<)/;
 
-/** The first place in a stack that is of whoever is graded: file, line and column. */
+/** Returns the file, line and column of the first frame that belongs to the graded code. */
 export function placeIn(stack: string | undefined): string | undefined {
   const frames = (stack ?? '').split('\n').flatMap((line) => {
     const frame = /^\s*at (?:.*? \()?(?:async )?(.*:\d+(?::\d+)?)\)?$/.exec(line)?.[1];
@@ -145,19 +189,25 @@ function remarkOn(ran: number, seeds: number, summary: SweepSummary): string | u
   return never.map(({ name, within }) => `"${name}" never, in ${within} seeds`).join('; ');
 }
 
-/** What becomes of rows and kinds of failures. */
-export interface GradeParts extends Pick<Grade, 'file' | 'code' | 'about' | 'kinds' | 'remarks'> {
+/** The inputs of {@link gradeOf}. */
+export interface GradeParts extends Pick<
+  Grade,
+  'file' | 'code' | 'about' | 'notes' | 'kinds' | 'remarks'
+> {
   readonly rows: readonly GradeRow[];
   readonly runs: number;
   readonly elapsedMs: number;
   readonly isInterrupted: boolean;
-  /** Runs of the same seed differed. */
+  /** True if two runs of the same seed differed. */
   readonly isNondeterministic: boolean;
 }
 
-/** Sum a file's tests up. One without a test that ran proves nothing. */
-export function gradeOf({ rows, isNondeterministic, ...given }: GradeParts): Grade {
-  const verdicts = rows.map(({ verdict }) => verdict);
+/** Computes the score and the verdict of a solution. A grade without any test is not a pass. */
+export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradeParts): Grade {
+  const rows = allRows.filter((row) => row.notRun === undefined && row.unsupported === undefined);
+  // Without one of its official tests, a solution's verdict is not known.
+  const missing = allRows.filter((row) => row.isOfficial && row.unsupported !== undefined);
+  const verdicts = [...rows, ...missing].map(({ verdict }) => verdict);
   const verdict: Verdict = isNondeterministic
     ? 'nondeterministic'
     : rows.length === 0
@@ -166,7 +216,12 @@ export function gradeOf({ rows, isNondeterministic, ...given }: GradeParts): Gra
   const parts = [...new Set(rows.map(({ part }) => part))];
   const all = share(rows);
   const stricter = rows.flatMap((row) => row.stricter?.verdict ?? []);
-  const codes = [verdict, ...verdicts, ...stricter].map(codeOf);
+  const compiled = [...rows, ...missing].filter((row) => row.compileErrors === undefined);
+  const overall = compiled.length < verdicts.length && !isNondeterministic ? [] : [verdict];
+  const codes = [...overall, ...compiled.map((row) => row.verdict), ...stricter].map(codeOf);
+  const exitCode = worstExitCode(given.isInterrupted ? [...codes, ExitCode.interrupted] : codes);
+  const hasOnlyCompileErrors =
+    exitCode === ExitCode.asExpected && compiled.length < verdicts.length;
   return {
     format: 1,
     ...all,
@@ -176,17 +231,24 @@ export function gradeOf({ rows, isNondeterministic, ...given }: GradeParts): Gra
     beyond: share(rows.filter(({ isOfficial }) => !isOfficial)),
     parts: parts.map((part) => ({ part, ...share(rows.filter((row) => row.part === part)) })),
     verdict,
-    exitCode: worstExitCode(given.isInterrupted ? [...codes, ExitCode.interrupted] : codes),
+    courseFailures: [...new Set(rows.flatMap(courseFailureOf))],
+    exitCode: hasOnlyCompileErrors ? ExitCode.usage : exitCode,
   };
 }
 
-/** Whoever is graded and not the same twice has failed, as one who breaks a promise. */
+function courseFailureOf({ test, scenario, failures, compileErrors }: GradeRow): string[] {
+  if (compileErrors !== undefined) return [compileErrors.split(':\n')[0]!];
+  const [first] = failures;
+  return first !== undefined && scenario.startsWith('go test ') ? [`${test}: ${first.reason}`] : [];
+}
+
+/** Nondeterminism in a graded solution is the solution's failure, so it exits like a violation. */
 function codeOf(verdict: Verdict): number {
   if (verdict === 'pass') return ExitCode.asExpected;
   return verdict === 'nondeterministic' ? ExitCode.violation : exitCodeOfVerdict(verdict);
 }
 
-/** The grade of a file that could not be loaded. */
+/** Returns the grade of a solution that could not be loaded. */
 export function unloadable(file: string, error: string): Grade {
   const nothing = { counted: 0, tests: 0 };
   return {
@@ -208,13 +270,13 @@ export function unloadable(file: string, error: string): Grade {
   };
 }
 
-/** What is said of a solution that the machine could not judge, or had no time for. */
+/** Returns the grade of a solution that was not run for a reason that is not its fault. */
 export function unjudged(file: string, why: string): Grade {
   const { error: _error, ...nothing } = unloadable(file, why);
   return { ...nothing, verdict: 'unknown', notJudged: why, exitCode: ExitCode.undecided };
 }
 
-/** Of several grades: interrupted, a failure, undecided, unloadable, all well. */
+/** Returns the first exit code that applies: interrupted, failed, inconclusive, not loaded, passed. */
 export function exitCodeOfGrades(grades: readonly Grade[]): number {
   const codes = grades.map(({ exitCode }) => exitCode);
   const ran = worstExitCode(codes.filter((code) => code !== ExitCode.usage));

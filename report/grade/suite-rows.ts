@@ -36,7 +36,7 @@ export interface SuiteRow extends SuiteFigures {
   readonly passed: number;
   readonly course?: CourseFigure | undefined;
   readonly failure?: SuiteFailure | undefined;
-  /** By all rules, if it fails by them: those of the course and stricter ones. */
+  /** The result with Faultlab's stricter checks enabled. Set only if that run fails. */
   readonly stricter?: Omit<SuiteRow, 'stricter'> | undefined;
   /** What else is wrong: too little happened, or a failure that did not repeat. */
   readonly remarks: readonly string[];
@@ -100,7 +100,15 @@ export function suiteRow(
   };
 }
 
-/** A test by the rules of the course, beside the same by all rules, which fails. */
+/**
+ * Returns true if a failure must be run again under the course's rules, to tell whether only a
+ * stricter check caused it. A crash qualifies, because the course's tests may not provoke it.
+ */
+export function mayPassCourseRules({ verdict }: { readonly verdict: Verdict }): boolean {
+  return verdict === 'violation' || verdict === 'crash';
+}
+
+/** Combines a test's result under the course's rules with its failure under the stricter ones. */
 export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow {
   const exitCode = worstExitCode([ofCourse.exitCode, stricter.exitCode]);
   return { ...ofCourse, stricter, exitCode };

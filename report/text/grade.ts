@@ -3,7 +3,13 @@ import type { SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../harness/grade/grading.ts';
 import { ExitCode } from '../exit-code.ts';
 import { cleanRunsText } from '../grade/clean-runs.ts';
-import { isOpen, type FailureKind, type Grade, type GradeRow } from '../grade/grade-rows.ts';
+import {
+  isOpen,
+  statusOf,
+  type FailureKind,
+  type Grade,
+  type GradeRow,
+} from '../grade/grade-rows.ts';
 import { quoted } from '../shell-word.ts';
 import { clean, padded } from './fold.ts';
 import { counted, inItsColour, seconds, spelled, wrap } from './run.ts';
@@ -16,14 +22,16 @@ const MOST_SEEDS = 6;
 
 /** How the score comes about, in words. */
 const FORMULA =
-  'A test counts if all of its seeds pass, an official one by the rules of the course alone. ' +
-  'Score: tests that count, of a hundred, rounded down.';
+  'The score is the percentage of tests that pass with every seed, rounded down. ' +
+  "Official tests count by the course's rules.";
 
 /** What is graded. */
 export interface GradeForm {
   readonly file: string;
   readonly tests: readonly GradedTest[];
-  readonly exported: readonly string[];
+  /** The layers that the solution exports, or its Go version and edition. */
+  readonly description: string;
+  readonly notes: readonly string[];
   readonly code: string;
   readonly range: SeedRange;
   /** Room for a line, in columns. */
@@ -36,6 +44,8 @@ export class GradeTable {
   private readonly nameWidth: number;
   private part: string | undefined;
   private isOfficial = true;
+  /** Why the previous test could not run. The same reason is not printed again. */
+  private lastProblem: string | undefined;
 
   constructor(form: GradeForm) {
     this.form = form;
@@ -44,7 +54,7 @@ export class GradeTable {
   }
 
   heading(): string {
-    const { file, tests, exported, code, range, width } = this.form;
+    const { file, tests, description, notes, code, range, width } = this.form;
     const official = tests.filter(({ isOfficial }) => isOfficial).length;
     const beyond = tests.length - official;
     const { prefix, first, last } = range;
@@ -56,10 +66,8 @@ export class GradeTable {
       official === 0 ? scenarios : `${official} official tests, and ${scenarios} beyond them`;
     const what = `${tested}; ${seeds}${more}`;
     return [
-      ...wrap(`${clean(file)} (${exported.join(', ')}; code ${code})`, '', width).map((l) =>
-        pc.bold(l),
-      ),
-      ...wrap(what, '', width),
+      ...wrap(`${clean(file)} (${description}; code ${code})`, '', width).map((l) => pc.bold(l)),
+      ...[what, ...notes].flatMap((text) => wrap(text, '', width)),
       '',
     ].join('\n');
   }
@@ -94,9 +102,17 @@ export class GradeTable {
     if (first !== undefined) {
       const { seed, check, verdict, reason, where } = first;
       const place = where === undefined ? '' : ` (${where})`;
-      const what = first.verdict === 'crash' ? (reason ?? verdict) : (check ?? verdict);
+      const what = (first.verdict === 'crash' ? reason : (check ?? reason)) ?? verdict;
       lines.push(...wrap(`seed ${seed}: ${oneLine(what)}${place}`, '   ', width));
+      const repeat =
+        check === undefined && first.details !== undefined ? [`Repeat: ${first.repro}`] : [];
+      lines.push(...[...(first.details ?? []), ...repeat].map((line) => `   ${clean(line)}`));
     }
+    const problem = row.compileErrors ?? row.unsupported ?? row.notRun;
+    if (problem !== undefined && problem !== this.lastProblem) {
+      lines.push(...problem.split('\n').map((line) => `   ${clean(line)}`));
+    }
+    this.lastProblem = problem;
     if (remark !== undefined) lines.push(...wrap(remark, '   ', width).map((l) => pc.yellow(l)));
     return lines;
   }
@@ -105,11 +121,12 @@ export class GradeTable {
 /** `pass 10 seeds`, `FAIL 3/10 seeds: 2, 5, 9`. */
 function resultText(row: Omit<GradeRow, 'stricter'>): string {
   const { verdict, ran, seeds, failed } = row;
-  if (ran === 0) return pc.yellow('not run');
+  if (ran === 0) return pc.yellow(statusOf(row));
   if (failed.length > 0) {
     const shown = failed.slice(0, MOST_SEEDS).join(', ');
     const more = failed.length > MOST_SEEDS ? ', ...' : '';
-    return `${pc.red('FAIL')} ${failed.length}/${ran} seeds: ${shown}${more}`;
+    const word = verdict === 'unknown' ? pc.yellow('inconclusive') : pc.red('FAIL');
+    return `${word} ${failed.length}/${ran} seeds: ${shown}${more}`;
   }
   if (isOpen(row)) return `${pc.yellow('open')} ${ran}/${seeds} seeds`;
   const word = inItsColour(verdict, spelled(verdict));
@@ -205,6 +222,10 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
     return `${text}${place}: ${test.name}, seed ${smallest.seed}`;
   });
   if (kinds.length > 2) told.push(`and ${kinds.length - 2} other kinds of failures`);
+  const { courseFailures = [] } = grade;
+  const others =
+    courseFailures.length > 2 ? [`and ${courseFailures.length - 2} other official tests`] : [];
+  told.unshift(...courseFailures.slice(0, 2), ...others);
   return [
     `${name}  ${String(score).padStart(5)} ${shares}`,
     ...[...told, ...remarks].flatMap((text) => wrap(text, '   ', width)),

@@ -4,7 +4,6 @@ import { isGoCode } from '../../../go/node-loader.ts';
 import { ownPacks, packs } from '../../packs.ts';
 import { layersOf } from '../../../harness/grade/grading.ts';
 import { labsAndParts, suiteOf } from '../../../harness/grade/suite.ts';
-import { seedCount } from '../../../harness/define/seed-range.ts';
 import { gradesCsv } from '../../../report/grade/grade-csv.ts';
 import { exitCodeOfGrades, unjudged, type Grade } from '../../../report/grade/grade-rows.ts';
 import { ExitCode, worstExitCode } from '../../../report/exit-code.ts';
@@ -12,10 +11,13 @@ import { prepareExport, writeExport } from '../../../report/store/node-export-fi
 import { limitPrinting } from '../../../harness/workers/node-thread.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { gradeClass } from './class/grade-class.ts';
-import { codeIn, handedIn } from './class/handed-in.ts';
+import { findSolution, listSubmissions } from './class/submissions.ts';
 import { keptFolder } from './class/kept.ts';
-import { FirstLook } from './first-look.ts';
-import { ClassTeller, FileTeller, JsonTeller } from './tellers.ts';
+import { grade } from './grade-file.ts';
+import type { GradeJob } from './job.ts';
+import { QuickReporter } from './quick-reporter.ts';
+import { ClassReporter, JsonReporter, TerminalReporter } from './reporters.ts';
+import { storedFailures } from './stored-failures.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
@@ -28,71 +30,88 @@ export interface GradeOptions extends JobsOption, PackOptions {
   readonly seeds?: string;
   readonly count?: string;
   readonly csv?: string;
+  readonly tests?: string;
   readonly json?: boolean;
   readonly onlyFailed?: boolean;
   readonly resume?: boolean;
 }
 
-/** Seeds of an official test, if nobody says how many. */
-const SEEDS = '10';
+/** The default number of seeds for an official test. */
+const DEFAULT_COUNT = '10';
 
-/** About so many runs are a grade: enough for every core. */
-const RUNS_A_SEED = 40;
+/** The graded code may print this many bytes. A grade has too many runs to show more. */
+const MAX_PRINTED_BYTES = 100_000;
 
-/** Of what graded code prints, in bytes: nobody reads more, and there are many runs. */
-const MOST_PRINTED = 100_000;
+/** The number of different failures that are shrunk for one solution, and for each of a class. */
+const MAX_SHRUNK = { one: 5, class: 2 } as const;
 
-/** Kinds of failures that are shrunk, of one file and of each of a class. */
-const SHRUNK = { one: 5, class: 2 } as const;
-
-/** `grade <file...>`: somebody's own implementations against the official tests, and beyond. */
+/** Grades one or more solutions, and returns the exit code. */
 export async function gradeCommand(
   files: readonly string[],
   options: GradeOptions,
 ): Promise<number> {
-  const { seeds, count = seeds === undefined ? SEEDS : undefined, csv, json = false } = options;
+  const {
+    seeds,
+    count = seeds === undefined ? DEFAULT_COUNT : undefined,
+    csv,
+    json = false,
+  } = options;
+  const { pack, tests, onlyFailed = false, resume: isResumed = false } = options;
   const patterns = [...files, ...(options.impl ?? [])];
-  const { pack } = options;
-  const labs = labsNamed(options.lab ?? ownPacks().map(({ name }) => name));
-  if (patterns.length === 0) {
-    const which = pack === undefined ? '' : `, with one of ${layersOf(packs, labs).join(', ')}`;
-    throw new UsageError(`grade: name a file${which}: faultlab grade my-raft.ts`);
-  }
-  const names = handedIn(patterns, csv);
-  const isFirstLook = seeds === undefined && options.count === undefined && csv === undefined;
-  const { onlyFailed = false } = options;
+  const labs = parseLabs(options.lab ?? ownPacks().map(({ name }) => name));
   const layers = layersOf(packs, labs);
-  if (names.length === 1 && isFirstLook && !json) {
-    const code = await codeIn(names[0]!, layers);
-    if (isGoCode(code)) {
-      return await new FirstLook(code, onInterrupt()).run({ labs, onlyFailed });
+  if (patterns.length === 0) {
+    const exports = pack === undefined ? '' : ` that exports one of ${layers.join(', ')}`;
+    throw new UsageError(`grade: name a file${exports}: faultlab grade my-raft.ts`);
+  }
+  const names = listSubmissions(patterns, csv);
+  const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
+  const wantsScore = json || [seeds, options.count, csv].some((value) => value !== undefined);
+  if (names.length === 1 && !wantsScore) {
+    const name = names[0]!;
+    const file = await findSolution(name, layers);
+    if (isGoCode(file)) {
+      const quick = { repeated: onlyFailed ? storedFailures(name) : [] };
+      const range = seedRange({ count: '1' });
+      return await quickGrade({ file, name, pack, labs, tests, range, jobs, maxShrunk: 0, quick });
     }
   }
   if (onlyFailed) {
-    throw new UsageError('--only-failed: only for one module in Go, without --count and the like');
+    throw new UsageError(
+      '--only-failed needs one Go solution, and cannot be combined with --count, --seeds, --csv or --json',
+    );
   }
   const range = seedRange({ seeds, count });
-  const jobs = Math.min(jobsFor(options, seedCount(range) * RUNS_A_SEED), seedCount(range));
   if (csv !== undefined) prepareCsv(csv, names);
-  limitPrinting(MOST_PRINTED);
+  limitPrinting(MAX_PRINTED_BYTES);
   const isClass = names.length > 1;
-  const shrunk = isClass ? SHRUNK.class : SHRUNK.one;
-  const teller = json ? new JsonTeller() : isClass ? new ClassTeller(names) : new FileTeller();
-  const job = { pack, labs, range, jobs, shrunk };
-  const { resume: isResumed = false } = options;
+  const maxShrunk = isClass ? MAX_SHRUNK.class : MAX_SHRUNK.one;
+  const reporter = json
+    ? new JsonReporter()
+    : isClass
+      ? new ClassReporter(names)
+      : new TerminalReporter();
+  const job = { pack, labs, tests, range, jobs, maxShrunk };
   const interrupted = onInterrupt();
-  const grades = gradeClass({ names, layers, job, isResumed }, interrupted, teller);
-  const exitCode = await tableOf(grades, names, csv);
+  const grades = gradeClass({ names, layers, job, isResumed }, interrupted, reporter);
+  const exitCode = await collectGrades(grades, names, csv);
   if (isClass && !json) {
-    print(pc.dim(`a report on each: ${keptFolder('NAME')}/report.txt`));
+    print(pc.dim(`The report for each solution is in ${keptFolder('NAME')}/report.txt`));
     if (interrupted.aborted)
-      print(pc.yellow('interrupted: the same command with --resume goes on'));
+      print(pc.yellow('Interrupted. Add --resume to the command to continue.'));
   }
   return interrupted.aborted ? worstExitCode([exitCode, ExitCode.interrupted]) : exitCode;
 }
 
-/** Grade them all, and keep the table up to date: whatever ends this, everybody is in it. */
-async function tableOf(
+async function quickGrade(job: GradeJob): Promise<number> {
+  const reporter = new QuickReporter();
+  const result = await grade(job, onInterrupt(), reporter.listen(job));
+  reporter.end(result);
+  return result.exitCode;
+}
+
+/** Rewrites the CSV file after each grade, so that it is complete even after an interrupt. */
+async function collectGrades(
   grades: AsyncIterable<Grade>,
   names: readonly string[],
   csv: string | undefined,
@@ -101,32 +120,32 @@ async function tableOf(
   for await (const grade of grades) {
     done.push(grade);
     if (csv === undefined) continue;
-    const rest = names.slice(done.length).map((name) => unjudged(name, 'not begun'));
-    // Without this mark spreadsheets take the text for one of an older encoding.
+    const rest = names.slice(done.length).map((name) => unjudged(name, 'not started'));
+    // Without a byte order mark, spreadsheets do not read the file as UTF-8.
     writeExport(csv, ['\uFEFF', gradesCsv([...done, ...rest])]);
   }
   return exitCodeOfGrades(done);
 }
 
-/** @throws UsageError if there are no tests of one of them */
-function labsNamed(labs: readonly string[]): readonly string[] {
+/** @throws UsageError if a name is not a lab, a part of a lab or a system */
+function parseLabs(labs: readonly string[]): readonly string[] {
   const systems = packs.filter(({ lab }) => lab === undefined).map(({ name }) => name);
   const there = [...labsAndParts(suiteOf(packs)), ...systems];
   return labs
     .flatMap((text) => text.split(','))
     .map((named) => {
-      const lab = there.find((one) => one.toLowerCase() === named.toLowerCase());
+      // Until 2023, the parts of Raft were called 2A to 2D.
+      const current = named.replace(/^2(?=[a-d]$)/i, '3').toLowerCase();
+      const lab = there.find((one) => one.toLowerCase() === current);
       if (lab !== undefined) return lab;
-      const isOlder = /^2[a-d]$/i.test(named);
-      const hint = isOlder ? ' (Raft was lab 2 until 2023: here it is lab 3)' : '';
-      throw new UsageError(`--lab: there is no lab ${named}${hint}; there are ${there.join(', ')}`);
+      throw new UsageError(`--lab: there is no lab ${named}; there are ${there.join(', ')}`);
     });
 }
 
-/** Before the grading, which takes its time. @throws UsageError, FileError if it cannot be there */
+/** Checks that the CSV file can be written, before any time is spent on grading. */
 function prepareCsv(csv: string, files: readonly string[]): void {
   if (files.some((file) => resolve(file) === resolve(csv))) {
-    throw new UsageError(`--csv: ${csv} is what is to be graded`);
+    throw new UsageError(`--csv: ${csv} is one of the graded files; choose another name`);
   }
   prepareExport(csv);
 }

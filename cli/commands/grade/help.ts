@@ -1,10 +1,15 @@
-/** Below the options of `grade --help`. */
+/** The text below the options of `grade --help`. */
 export const gradeHelp: string = `
-A test counts if all of its seeds pass, an official one by the rules of the course alone: what fails
-by stricter ones stands beside it. The score is the share of the tests that count, of a hundred,
-rounded down. A test whose first three seeds fail is not run with the others.
+Grading has two stages: the official tests, then Faultlab's own scenarios. For Go, the official
+tests are the test files in the solution's folder, if its edition can run on a virtual clock.
 
-Of several solutions each has a report, in .faultlab/grade. Who could not be judged has no score.
+One Go solution without --count, --seeds, --csv or --json gets a quick grade: each official test
+once, then about a minute of scenarios. Otherwise the result is a score, the percentage of tests
+that pass with every seed. An official test counts by the course's rules. If it fails only a
+stricter check of Faultlab, it is shown as passed with a bug found.
 
-Exit codes: 0 all pass, 1 an implementation fails, 2 a check could not tell, 64 a file cannot be
-loaded (and no other one fails), 130 interrupted.`;
+--lab uses the current lab names, in which Raft is lab 3. The older names 2A to 2D select Raft too.
+With several solutions, each gets a report in .faultlab/grade. One that could not be run has no score.
+
+Exit codes: 0 all tests pass, 1 a test fails or a bug is found, 2 a result is inconclusive,
+64 a solution cannot be loaded or compiled (and nothing else fails), 130 interrupted.`;

@@ -1,46 +1,58 @@
+import type { SeedRange } from '../../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
-import type { SeedRange } from '../../../harness/define/seed-range.ts';
-import type { GradeRow } from '../../../report/grade/grade-rows.ts';
-import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
+import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
+import type { GradeRow } from '../../../report/grade/grade-rows.ts';
+import type { StoredFailure } from './stored-failures.ts';
 
-/** What to grade, and how. */
+/** The inputs for grading one solution. */
 export interface GradeJob {
-  /** The code: a file, or a folder with a module in Go. */
+  /** The solution: a TypeScript file, or a folder with Go code. */
   readonly file: string;
-  /** What the user calls it: of an archive, its own name. */
+  /** The path that the user gave. It differs from `file` for an archive or an enclosing folder. */
   readonly name: string;
-  /** Systems of the user's. */
+  /** The modules that `--pack` names. */
   readonly pack: readonly string[] | undefined;
-  /** Labs, parts of labs or systems; none = the labs whose layers the file exports. */
+  /** Labs, parts of labs or systems. If empty, every lab that the solution implements is graded. */
   readonly labs: readonly string[];
-  /** Seeds of an official test; scenarios beyond may have several times as many. */
+  /** A clean copy of the course whose test files replace those of a Go solution. */
+  readonly tests?: string | undefined;
+  /** The seeds of an official test. An additional scenario may use a multiple of them. */
   readonly range: SeedRange;
-  readonly jobs: number;
-  /** How many kinds of failures are shrunk. */
-  readonly shrunk: number;
+  /** The number of runs at a time. Default: up to one per core. */
+  readonly jobs: number | undefined;
+  /** The number of different failures that are shrunk. */
+  readonly maxShrunk: number;
+  /** Set for a quick grade, which has no score and limits the time for additional scenarios. */
+  readonly quick?: QuickOptions | undefined;
 }
 
-/** Told of a grade that goes on. */
+export interface QuickOptions {
+  /** The failures that `--only-failed` repeats. If there are any, no other official test runs. */
+  readonly repeated: readonly StoredFailure[];
+}
+
+/** Receives the progress of a grade. */
 export interface GradeListener {
-  begin?(tests: readonly GradedTest[], code: CodeInfo): void;
-  result?(test: GradedTest, at: number, done: number): void;
+  /** @param notes which code and which tests run, and what is left out */
+  begin?(tests: readonly GradedTest[], code: CodeInfo, notes: readonly string[]): void;
   row?(row: GradeRow): void;
-  /** The tests are over; what is left may take its time. */
-  doing?(what: string): void;
+  /** Called with a description of each step that starts. */
+  progress?(step: string): void;
 }
 
-/** The last run that was done, for whoever wants to see it done again. */
+/** The last completed run of a scenario, which is repeated to check that it is deterministic. */
 export interface LastRun {
+  readonly file: string;
   readonly test: GradedTest;
   readonly result: RunResult;
 }
 
-/** What was not done because somebody interrupted it comes to this. */
-export function unlessClosed<T>(instead: T): (error: unknown) => T {
+/** Returns an error handler that yields `fallback` after an interrupt, and rethrows other errors. */
+export function unlessClosed<T>(fallback: T): (error: unknown) => T {
   return (error) => {
-    if (error instanceof WorkersClosed) return instead;
+    if (error instanceof WorkersClosed) return fallback;
     throw error;
   };
 }

@@ -15,7 +15,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { unloadable } from '../../../../report/grade/grade-rows.ts';
 import { tarOf, zipOf, type Packed } from '../../../testing/archives.ts';
-import { handedIn } from './handed-in.ts';
+import { listSubmissions } from './submissions.ts';
 import { KeptGrades } from './kept.ts';
 import { solutionIn } from './solution.ts';
 import { unpack } from './unpack.ts';
@@ -142,7 +142,7 @@ describe('the solution in a folder', () => {
 test('a class is files, folders and archives, without what lies beside them', () => {
   const files = { 'anna.ts': '', 'ben/raft.ts': '', 'carl.zip': '', 'grades.csv': '' };
   const place = folderOf({ ...files, '.DS_Store': '', '__MACOSX/x': '', '._anna.ts': '' });
-  const names = handedIn([`${place}/*`], join(place, 'grades.csv'));
+  const names = listSubmissions([`${place}/*`], join(place, 'grades.csv'));
 
   expect(names).toEqual(['anna.ts', 'ben', 'carl.zip'].map((name) => join(place, name)));
 });

@@ -7,25 +7,25 @@ import type { Grade } from '../../../../report/grade/grade-rows.ts';
 import { OUTPUT, prepareFolder } from '../../../../report/store/node-output-folder.ts';
 import { isBeside } from './unpack.ts';
 
-/** Where all is kept that comes of grading what somebody has handed in. */
+/** Returns the folder for a submission's report, unpacked code and saved runs. */
 export function keptFolder(name: string, root: string = OUTPUT): string {
   const path = relative('.', name);
   const isBelow = !path.startsWith('..') && !isAbsolute(path);
   return join(root, 'grade', isBelow ? path : encodeURIComponent(path));
 }
 
-/** Reports and grades of a class, for whoever reads them and for `--resume`. */
+/** Saves the report and the grade of each submission, and reads grades back for `--resume`. */
 export class KeptGrades {
   private readonly settings: string;
   private readonly root: string | undefined;
 
-  /** @param settings grades by others are not taken up again */
+  /** @param settings a grade that was saved with other settings is not reused */
   constructor(settings: object, root?: string) {
     this.settings = JSON.stringify([VERSION, settings]);
     this.root = root;
   }
 
-  /** The grade of the same solution by the same settings, if there is one. */
+  /** Returns the saved grade, if the submission and the settings have not changed since. */
   find(name: string): Grade | undefined {
     const file = join(keptFolder(name, this.root), 'grade.json');
     if (!existsSync(file)) return undefined;
@@ -33,12 +33,12 @@ export class KeptGrades {
       const kept = JSON.parse(readFileSync(file, 'utf8')) as { of: string; grade: Grade };
       return kept.of === this.identityOf(name) ? kept.grade : undefined;
     } catch {
-      // Damaged, or changed by somebody: it is graded again.
+      // The file is damaged, so the submission is graded again.
       return undefined;
     }
   }
 
-  /** @returns where the report is */
+  /** @returns the path of the report */
   keep(name: string, grade: Grade, report: readonly string[]): string {
     const folder = keptFolder(name, this.root);
     const file = join(folder, 'report.txt');
@@ -56,7 +56,7 @@ export class KeptGrades {
   }
 }
 
-/** Names, sizes and times of the files that somebody has handed in. */
+/** Lists the name, size and modification time of each file of a submission. */
 function stampsOf(path: string): string[] {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return [];

@@ -1,25 +1,26 @@
 import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isGoModule } from '../../../../go/node-loader.ts';
+import { findRoots } from '../../../../go/node-module.ts';
 import { FileError } from '../../../../harness/files/file-error.ts';
 import { isBeside } from './unpack.ts';
 
-/** Folders within each other that are looked into. */
-const MOST_DEPTH = 8;
+/** The maximum depth of nested folders that is searched. */
+const MAX_DEPTH = 8;
 
 const SOURCE = /^(?!.*\.(?:d|test|spec)\.)[^.].*\.(?:[cm]?[jt]s|go)$/i;
 
 /**
- * The solution in a folder, at any depth: the topmost module in Go, or else the file that exports
- * most of these layers.
- * @throws FileError if there is none, or several that are as good
+ * Finds the solution in a folder, at any depth: the labs in Go, or else the file that exports the
+ * most layers. If there are several copies of the labs in Go, the folder itself is returned.
+ * @throws FileError if there is no solution, or several files fit equally well
  */
 export function solutionIn(folder: string, layers: readonly string[]): string {
   const sources: string[] = [];
   let level = [folder];
-  for (let depth = 0; depth < MOST_DEPTH && level.length > 0; depth++) {
+  for (let depth = 0; depth < MAX_DEPTH && level.length > 0; depth++) {
     const modules = level.filter(isGoModule);
-    if (modules.length > 0) return only(folder, modules, 'modules in Go');
+    if (modules.length > 0) return findRoots(folder).length > 1 ? folder : modules[0]!;
     const inside = level.flatMap((place) => entriesIn(place).map((entry) => ({ place, entry })));
     const named = (isMeant: (entry: Dirent) => boolean): string[] =>
       inside
@@ -30,7 +31,7 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
   }
   const exported = new RegExp(String.raw`^export\b[^=(;]*\b(${layers.join('|')})\b`, 'gm');
   const counted = sources.map((file) => {
-    // Editors of Windows begin a file with a mark.
+    // Some Windows editors write a byte order mark.
     const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
     return { file, count: [...text.matchAll(exported)].length };
   });
@@ -38,6 +39,7 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
   const best = counted.filter(({ count }) => count === most).map(({ file }) => file);
   if (best.length > 0) return only(folder, best, 'files that export layers of labs');
   if (sources.some((file) => file.endsWith('.go'))) {
+    if (findRoots(folder).length > 0) return folder;
     throw new FileError(folder, 'holds files in Go, and no go.mod above them');
   }
   throw new FileError(

@@ -9,28 +9,28 @@ import { isBeside, unpack } from './unpack.ts';
 const ARCHIVE = /\.(?:zip|tar|tgz|tar\.gz)$/i;
 
 /**
- * What people have handed in, by the patterns of the user: files, folders and archives, each once.
- * What systems leave beside them is none of it, nor is the table of an earlier command.
+ * Expands patterns to a list of distinct files, folders and archives. Metadata such as `__MACOSX`
+ * and the CSV file of an earlier command are left out.
  * @throws as {@link filesLike} does
  */
-export function handedIn(patterns: readonly string[], table: string | undefined): string[] {
+export function listSubmissions(patterns: readonly string[], table: string | undefined): string[] {
   const isTable = (name: string): boolean =>
     table !== undefined && resolve(name) === resolve(table);
   const names = filesLike(patterns, 'grade', (folder, isLast) => isLast || isGoModule(folder));
   const meant = names.filter(
     (name) => patterns.includes(name) || !(isBeside(basename(name)) || isTable(name)),
   );
-  // A file that was named in two ways is one.
+  // Two paths may name the same file.
   const byPath = new Map(meant.toReversed().map((name) => [resolve(name), name]));
   return [...byPath.values()].toReversed();
 }
 
 /**
- * The code in what somebody has handed in: a file, or a folder that is a module in Go.
- * @param layers what a file may export
- * @throws FileError if it is refused, or there is none
+ * Returns the solution in a submission, unpacking an archive: a file, or a folder with Go code.
+ * @param layers the names that identify a TypeScript solution by its exports
+ * @throws FileError if an archive is rejected, or the submission contains no solution
  */
-export async function codeIn(name: string, layers: readonly string[]): Promise<string> {
+export async function findSolution(name: string, layers: readonly string[]): Promise<string> {
   const stat = statSync(name, { throwIfNoEntry: false });
   if (stat?.isDirectory() === true) return isInGo(name) ? name : solutionIn(name, layers);
   if (stat === undefined || !ARCHIVE.test(name)) return name;
@@ -39,7 +39,7 @@ export async function codeIn(name: string, layers: readonly string[]): Promise<s
   return solutionIn(folder, layers);
 }
 
-/** A module in Go, or a folder within one. */
+/** Returns true if the folder is a Go module, or a package within one. */
 function isInGo(folder: string): boolean {
   return isGoModule(folder) || readdirSync(folder).some((name) => name.endsWith('.go'));
 }

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { packs } from '../../packs.ts';
 import { hintOn } from '../../../harness/grade/grading.ts';
+import type { Hint } from '../../../harness/define/pack.ts';
+import type { RunResult } from '../../../harness/judge/result.ts';
 import type { FailureKind } from '../../../report/grade/grade-rows.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { keptFolder } from './class/kept.ts';
@@ -8,17 +10,17 @@ import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { Runs } from '../../runs.ts';
 import { shrinkRuns } from '../shrink/shrink-runs.ts';
 
-/** Events that may be spent on shrinking one failure: some seconds. */
-const MOST_EVENTS = 4_000_000;
+/** The budget of events for shrinking one failure. It amounts to a few seconds. */
+const MAX_EVENTS = 4_000_000;
 
-/** Runs that may be, however short they are, or long. */
+/** The minimum and maximum number of runs for shrinking one failure. */
 const RUNS = [10, 150] as const;
 
 /**
- * Give each kind of failure its hint, and keep the smallest plan that still fails like that for as
- * many of them as is asked. If interrupted, as they are.
+ * Adds a hint to each kind of failure, and shrinks and saves the first few. After an interrupt,
+ * the remaining failures are returned unshrunk.
  */
-export async function keepKinds(
+export async function shrinkFailures(
   kinds: readonly FailureKind[],
   job: GradeJob,
   interrupted: AbortSignal,
@@ -26,37 +28,47 @@ export async function keepKinds(
 ): Promise<readonly FailureKind[]> {
   const kept: FailureKind[] = kinds.map((kind) => ({
     ...kind,
-    hint: hintOn(packs, kind.test.lab, kind.check, kind.smallest),
+    hint: hintFor(kind.smallest),
   }));
-  const wanted = kept.filter(({ smallest: { digest } }) => digest !== '').slice(0, job.shrunk);
-  // The most telling one last: `latest` is what people look at.
+  const wanted = kept.filter(({ smallest: { digest } }) => digest !== '').slice(0, job.maxShrunk);
+  // Shrink the most informative failure last, so that `latest` points to it.
   for (const kind of wanted.toReversed()) {
-    listener.doing?.(`the smallest plan: ${kind.signature}`);
-    kept[kept.indexOf(kind)] = await smallest(kind, job, interrupted).catch(unlessClosed(kind));
+    listener.progress?.(`shrinking ${kind.signature}`);
+    kept[kept.indexOf(kind)] = await shrinkFailure(kind, job, interrupted).catch(
+      unlessClosed(kind),
+    );
   }
   return kept;
 }
 
-async function smallest(
+/** Returns the hint for a failed run, from the lab that its scenario belongs to. */
+export function hintFor(result: RunResult): Hint | undefined {
+  const pack = packs.find(({ scenarios }) =>
+    scenarios.some(({ name }) => name === result.scenario),
+  );
+  return hintOn(packs, pack?.lab, result.check ?? result.verdict, result);
+}
+
+async function shrinkFailure(
   kind: FailureKind,
-  { file, name, pack }: GradeJob,
+  { name, pack }: GradeJob,
   interrupted: AbortSignal,
 ): Promise<FailureKind> {
   if (interrupted.aborted) return kind;
-  const { test, smallest: failure, signature } = kind;
+  const { file, test, smallest: failure, signature } = kind;
   const { seed, events, verdict } = failure;
   const { scenario, set, schedule } = test;
   const runs = await Runs.open(scenario, { impl: file, set, schedule, pack }, interrupted);
   try {
-    // What measures the heap has nothing of that in its plan.
+    // A scenario that measures the heap has no plan to shrink.
     if (runs.info.once) return kind;
     const first = await runs.run({ from: { seed }, isTraced: false });
     if (first?.plan === undefined || first.result.signature !== signature) return kind;
     const [least, most] = RUNS;
-    const maxRuns = Math.max(least, Math.min(most, Math.floor(MOST_EVENTS / (events + 1))));
+    const maxRuns = Math.max(least, Math.min(most, Math.floor(MAX_EVENTS / (events + 1))));
     const failed = { verdict, events, signature };
     const shrunk = await shrinkRuns(runs, { plan: first.plan, failed }, maxRuns, interrupted);
-    // Of a class several solutions fail in the same scenario.
+    // Several solutions of a class can fail the same scenario, so each has its own folder.
     const folder = runFolder(runs.info.name, seed, keptFolder(name));
     const from = { plan: shrunk.plan, file: join(folder, 'plan.json') };
     const report = await runs.run({ from, isTraced: true });

@@ -3,47 +3,47 @@ import type { CodeInfo } from '../../../harness/run/job.ts';
 import type { GradeJob, LastRun } from './job.ts';
 import { Runs } from '../../runs.ts';
 
-/** Something odd about code under test that no test says. */
-export interface Oddity {
+/** State that a solution shares between nodes or runs, which no single test can detect. */
+export interface SharedState {
   readonly text: string;
-  /** The same seed came to something else. */
+  /** True if the same seed gave a different run. */
   readonly isNondeterministic: boolean;
 }
 
-/** More variables than this are no help. */
-const MOST_VARIABLES = 5;
+/** The maximum number of variables that a message names. */
+const MAX_VARIABLES = 5;
 
 /**
- * Does the last run come to the same in a fresh worker, which has run nothing before? And does it
- * if all nodes share the variables of the code's modules? Then there are none that matter.
+ * Repeats the last run in a fresh worker, and again with module variables shared by all nodes. A
+ * different result shows that the solution keeps state outside of its nodes.
  */
-export async function oddities(
-  { file, pack }: GradeJob,
+export async function findSharedState(
+  { pack }: GradeJob,
   { variables }: CodeInfo,
   last: LastRun | undefined,
   interrupted: AbortSignal,
-): Promise<readonly Oddity[]> {
+): Promise<readonly SharedState[]> {
   if (last === undefined) return [];
-  const { test, result } = last;
+  const { file, test, result } = last;
   const { set, schedule } = test;
   const options = { impl: file, set, schedule, pack };
   const runs = await Runs.open(test.scenario, options, interrupted);
-  const names = variables.slice(0, MOST_VARIABLES).map(({ name, where }) => `${name} (${where})`);
+  const names = variables.slice(0, MAX_VARIABLES).map(({ name, where }) => `${name} (${where})`);
   const more = variables.length > names.length ? ', ...' : '';
-  const found: Oddity[] = [];
+  const found: SharedState[] = [];
   try {
     const from = { seed: result.seed };
     const again = await runs.run({ from, isTraced: false, seeksGlobals: true });
     if (again === undefined) return [];
     const { newGlobals = [] } = again;
     if (newGlobals.length > 0) {
-      const which = newGlobals.slice(0, MOST_VARIABLES).map((name) => `globalThis.${name}`);
+      const which = newGlobals.slice(0, MAX_VARIABLES).map((name) => `globalThis.${name}`);
       const others = newGlobals.length > which.length ? ', ...' : '';
       found.push({
         isNondeterministic: false,
         text:
           `sets ${which.join(', ')}${others}: all nodes share it, across crashes and runs, ` +
-          'as no machines of a cluster could.',
+          'which the machines of a real cluster cannot do.',
       });
     }
     if (identityOf(again.result) !== identityOf(result)) {
@@ -51,8 +51,8 @@ export async function oddities(
       found.push({
         isNondeterministic: true,
         text:
-          `${test.name}, seed ${result.seed}, comes to something else in a fresh worker: ` +
-          `something outlives a run, be it on globalThis or in a prototype.${which}`,
+          `${test.name}, seed ${result.seed}, gives a different result in a fresh worker: ` +
+          `some state outlives a run, for example on globalThis or in a prototype.${which}`,
       });
     }
     if (names.length === 0) return found;
@@ -63,8 +63,8 @@ export async function oddities(
     found.push({
       isNondeterministic: false,
       text:
-        `keeps state in variables of a module: ${names.join(', ')}${more}. Each life of a node ` +
-        'has its own here; nodes of one process would share it.',
+        `keeps state in variables of a module: ${names.join(', ')}${more}. In Faultlab each node ` +
+        'gets its own copy, but nodes that run in one process would share them.',
     });
     return found;
   } finally {

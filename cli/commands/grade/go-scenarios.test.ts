@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import type { Edition } from '../../../go/edition.ts';
+import { gradedTests } from '../../../harness/grade/grading.ts';
+import { packs } from '../../../scenarios/catalogue.ts';
+import { currentPartName, editionPartName, scenariosForGo } from './go-scenarios.ts';
+
+function leftOut(lab: string, layers: readonly string[], edition: Edition): string[] {
+  const all = gradedTests(packs, [lab], layers);
+  const kept = scenariosForGo(all, edition).map(({ name }) => name);
+  return all.map(({ name }) => name).filter((name) => !kept.includes(name));
+}
+
+test('a controller in Go may move one shard after the other', () => {
+  const layers = ['makeRaft', 'makeRsm', 'makeShardGroup', 'makeShardCtrler', 'makeShardClerk'];
+  expect(leftOut('5B', layers, 2026)).toContain('shardkv/dead-destination');
+});
+
+test('a Raft of 2020 is not tested for snapshots', () => {
+  expect(leftOut('3', ['makeRaft'], 2020)).toContain('TestSnapshotBasic3D');
+  expect(leftOut('3', ['makeRaft'], 2021)).not.toContain('TestSnapshotBasic3D');
+});
+
+test.each([
+  [2021, '3C', '2C'],
+  [2021, '4B', '3A'],
+  [2023, '5A', '4A'],
+  [2024, '4C', '4B'],
+  [2024, '2', '2'],
+  [2025, '4A', '4A'],
+] as const)('in %d, part %s is called %s', (edition, current, own) => {
+  expect(editionPartName(current, edition)).toBe(own);
+  expect(currentPartName(own, edition)).toBe(current);
+});

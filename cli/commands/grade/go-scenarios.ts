@@ -1,0 +1,87 @@
+/** Adapts Faultlab's scenarios to a Go solution and its edition. */
+import { labNumberIn, type Edition } from '../../../go/edition.ts';
+import type { GradedTest } from '../../../harness/grade/grading.ts';
+
+/**
+ * Scenarios that do not apply to Go. They measure the JavaScript heap, crash servers that the
+ * course allows to keep their data in memory, give each worker a private disk, submit commands of
+ * types that are not registered with gob, or require shards to move in parallel.
+ */
+const NOT_FOR_GO = [
+  'mapreduce/chaos-local',
+  'raft/any-command',
+  'mapreduce/dead-worker',
+  'mapreduce/power-cuts',
+  'mapreduce/moved-outputs',
+  'kv/memory-many-clerks',
+  'kv/memory-many-clerks-2025',
+  'kv/crash-points',
+  'kvraft/memory',
+  'shardkv/half-moved',
+  'shardkv/ctrler-crash',
+  'shardkv/dead-destination',
+];
+
+/** Lab 2 keeps its data in memory, so its chaos scenarios are replaced by ones without crashes. */
+const IN_MEMORY: Readonly<Record<string, string>> = {
+  'kv/chaos': 'kv/in-memory',
+  'lock/chaos': 'lock/in-memory',
+};
+
+/** The first edition to which a test or scenario applies, if it does not apply to all. */
+const FIRST_EDITION: Readonly<Record<string, Edition>> = {
+  TestJobCount: 2021,
+  TestEarlyExit: 2021,
+  // Faultlab emulates a versioned put with appends for older editions, so their snapshots grow.
+  'kvraft/snapshot-size': 2025,
+  // These two were optional challenges.
+  'shardkv/delete-basic': 2025,
+  'shardkv/progress-join': 2025,
+  // Groups used to fetch their shards, so no controller could fail in the middle of a move.
+  'shardkv/recover-ctrler': 2025,
+  'shardkv/missed-changes': 2025,
+  TestReliableNested: 2026,
+};
+
+/** Selects the tests that apply to a Go solution of an edition, with the settings that Go needs. */
+export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): GradedTest[] {
+  return tests
+    .filter((test) => !NOT_FOR_GO.includes(test.scenario) && firstEditionOf(test) <= edition)
+    .map((test) => {
+      const schedule = test.schedule && 'switches';
+      const scenario = IN_MEMORY[test.scenario];
+      if (scenario !== undefined) return { ...test, name: scenario, scenario, schedule };
+      if (!isShardChaos(test)) return { ...test, schedule };
+      // Every client is a Go program of its own, so fewer clients keep a run affordable.
+      return { ...test, schedule, set: [...test.set, 'clients=4'] };
+    });
+}
+
+function firstEditionOf(test: GradedTest): Edition {
+  // In 2020, snapshots belonged to the key/value lab and had no fixed interface.
+  if (test.part === '3D') return 2021;
+  // Part 5C tests concurrent controllers.
+  if (test.part === '5C' && !isShardChaos(test)) return 2025;
+  return FIRST_EDITION[test.name] ?? FIRST_EDITION[test.scenario] ?? 2020;
+}
+
+function isShardChaos({ scenario }: GradedTest): boolean {
+  return scenario.startsWith('shardkv/chaos');
+}
+
+/**
+ * Converts the current name of a lab or part to the name that an edition uses. Before 2025, the
+ * key/value lab had no part for the replicated state machine, and the sharded lab had no part C.
+ */
+export function editionPartName(part: string, edition: Edition): string {
+  if (edition >= 2025) return part;
+  const renamed = { '4B': '4A', '4C': '4B', '5C': '5B' }[part] ?? part;
+  return `${labNumberIn(edition, Number.parseInt(part))}${renamed.slice(1)}`;
+}
+
+/** Converts the name that an edition uses for a part to the current name. */
+export function currentPartName(part: string, edition: Edition): string {
+  const current = ['2', '3A', '3B', '3C', '3D', '4B', '4C', '5A', '5B', '3', '4', '5'];
+  const candidates = edition < 2024 ? current.slice(1) : current;
+  return candidates.find((name) => editionPartName(name, edition) === part) ?? part;
+}

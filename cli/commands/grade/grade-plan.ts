@@ -1,0 +1,215 @@
+/** Decides which tests grade a solution, before any of them runs. */
+import { createHash } from 'node:crypto';
+import { relative } from 'node:path';
+import { isChallenge } from '../../../go/course/course-packages.ts';
+import { whyUnsupported } from '../../../go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
+import { editionName, labNumberIn, type Edition } from '../../../go/edition.ts';
+import { assignLabs, type LabCopy } from '../../../go/node-copies.ts';
+import { isGoCode } from '../../../go/node-loader.ts';
+import { aboutOf, findModules } from '../../../go/node-module.ts';
+import { gradedTests, labsOf, layersOf, type GradedTest } from '../../../harness/grade/grading.ts';
+import type { CodeInfo } from '../../../harness/run/job.ts';
+import { packs } from '../../packs.ts';
+import { inspectCode } from '../../runs.ts';
+import { UsageError } from '../../terminal/errors.ts';
+import { suiteOf } from '../test/select-tests.ts';
+import { currentPartName, editionPartName, scenariosForGo } from './go-scenarios.ts';
+import type { GradeJob } from './job.ts';
+
+/** Tests from the course's own test files, which run on the deterministic Go runtime. */
+export interface CourseStage {
+  readonly file: string;
+  readonly suite: TestSuite;
+  readonly tests: readonly CourseTest[];
+}
+
+/** Ports of the official tests, or additional scenarios, which run in the simulator. */
+export interface ScenarioStage {
+  readonly file: string;
+  readonly tests: readonly GradedTest[];
+}
+
+export interface GradePlan {
+  readonly code: CodeInfo;
+  /** The official tests of all labs come first, and then the additional scenarios. */
+  readonly stages: readonly (CourseStage | ScenarioStage)[];
+  /** Sentences that say which tests give the verdict, and what is left out. */
+  readonly notes: readonly string[];
+}
+
+/** @throws UsageError if there is nothing to grade */
+export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promise<GradePlan> {
+  if (isGoCode(job.file)) return await planGoGrade(job, interrupted);
+  const { file, labs } = job;
+  if (job.tests !== undefined)
+    throw new UsageError(`--tests is for Go, but ${file} is not Go code`);
+  const code = await inspectCode(file, interrupted);
+  const { exported } = code;
+  const tests = gradedTests(packs, labs.length > 0 ? labs : labsOf(packs, exported), exported);
+  if (tests.length > 0) return { code, stages: [{ file, tests }], notes: [] };
+  const tested = labs.length === 0 ? 'the labs' : labs.map(labTitle).join(', ');
+  throw new UsageError(
+    `${file} exports ${exported.join(', ') || 'nothing'}; ` +
+      `the tests of ${tested} need one of ${layersOf(packs, labs).join(', ')}`,
+  );
+}
+
+/** Describes a test of the course in the same way as a scenario. */
+export function asGradedTest({ name, folder, lab, part }: CourseTest): GradedTest {
+  const scenario = `go test ./${folder}`;
+  return { name, scenario, lab, part, isOfficial: true, set: [], weight: 1 };
+}
+
+async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<GradePlan> {
+  const modules = findModules(job.file);
+  const copies = assignLabs(modules);
+  const plans: GradePlan[] = [];
+  for (const copy of copies) {
+    const file = modules.length === 1 ? job.file : relative('.', copy.module.root);
+    plans.push(planCopy({ ...job, file }, copy, await inspectCode(file, interrupted)));
+  }
+  const stages = plans.flatMap((plan) => plan.stages).filter(({ tests }) => tests.length > 0);
+  if (stages.length === 0) {
+    const selected = job.labs.length > 0 ? ` for --lab ${job.labs.join(',')}` : '';
+    throw new UsageError(
+      `${job.name} has no tests${selected}: the lab is not started, or its edition has no such ` +
+        `part. Found: ${modules.map(aboutOf).join('; ')}`,
+    );
+  }
+  const isAdditional = (stage: CourseStage | ScenarioStage): boolean =>
+    !('suite' in stage) && !stage.tests[0]!.isOfficial;
+  const sources = copies.map(({ module, labs }) => {
+    const numbers = labs.map((lab) => labNumberIn(module.edition, lab));
+    return `Code for ${labList(numbers)}: ${relative('.', module.root)}`;
+  });
+  return {
+    code: combinedCode(plans.map(({ code }) => code)),
+    stages: stages.toSorted((a, b) => Number(isAdditional(a)) - Number(isAdditional(b))),
+    notes: [
+      ...(modules.length > 1 ? sources : []),
+      ...new Set(plans.flatMap(({ notes }) => notes)),
+      ...unstartedNote(job, copies),
+    ],
+  };
+}
+
+function planCopy(job: GradeJob, { module, labs }: LabCopy, code: CodeInfo): GradePlan {
+  const { file } = job;
+  const { edition } = module;
+  // Before 2024, "lab 2" can only mean Raft.
+  const named = job.labs.map((name) => (name === '2' && edition < 2024 ? '3' : name));
+  const wanted =
+    named.length === 0
+      ? labs.map(String)
+      : named.filter((name) => labs.includes(Number.parseInt(name)));
+  const suite = suiteOf(module, job.tests);
+  const unsupported = whyUnsupported(module);
+  const usable = unsupported === undefined ? suite.tests : [];
+  const selected = usable.filter((test) => {
+    const part = currentPartName(test.part, edition);
+    return wanted.includes(part) || wanted.includes(part.charAt(0));
+  });
+  const courseTests = selected.filter(
+    (test) => test.isStarted && !test.isStudentTest && !isChallenge(test.name),
+  );
+  const scenarios = scenariosForGo(gradedTests(packs, wanted, code.exported), edition);
+  const hasCourseTests = ({ lab = 0 }: GradedTest): boolean =>
+    usable.some((test) => test.lab === labNumberIn(edition, lab) && lab > 1);
+  const ports = scenarios.filter((test) => test.isOfficial && !hasCourseTests(test));
+  const usesOwnNames = usable.length > 0;
+  const rename = (test: GradedTest): GradedTest =>
+    usesOwnNames
+      ? { ...test, lab: labNumberIn(edition, test.lab!), part: editionPartName(test.part, edition) }
+      : test;
+  const [firstLab, laterLabs] = [
+    ports.filter(({ lab }) => lab === 1),
+    ports.filter(({ lab }) => lab !== 1),
+  ];
+  const noFiles = `there are no test files in ${job.tests ?? file}`;
+  const tester =
+    job.tests === undefined ? 'the test files in your folder' : `the test files in ${job.tests}`;
+  return {
+    code,
+    stages: [
+      { file, tests: firstLab },
+      { file, suite, tests: courseTests },
+      { file, tests: laterLabs.map(rename) },
+      { file, tests: scenarios.filter(({ isOfficial }) => !isOfficial).map(rename) },
+    ],
+    notes: [
+      ...noteOn(courseTests, `${tester}, on a virtual clock.`),
+      ...noteOn(firstLab, "Faultlab's ports of the course's tests."),
+      ...noteOn(
+        laterLabs.map(rename),
+        `Faultlab's ports of the course's tests, because ${unsupported ?? noFiles}.`,
+      ),
+      ...leftOutNotes(selected.filter((test) => !courseTests.includes(test))),
+      ...numberingNote(job.labs, edition, usesOwnNames),
+    ],
+  };
+}
+
+function noteOn(tests: readonly { readonly lab?: number | undefined }[], source: string): string[] {
+  if (tests.length === 0) return [];
+  return [`Official tests of ${labList(tests.map(({ lab }) => lab!))}: ${source}`];
+}
+
+function leftOutNotes(leftOut: readonly CourseTest[]): string[] {
+  const unstarted = new Set(leftOut.filter((test) => !test.isStarted).map(({ folder }) => folder));
+  const optional = leftOut.filter((test) => test.isStarted).length;
+  return [
+    ...(unstarted.size > 0 ? [`Not run, because not started: ${[...unstarted].join(', ')}.`] : []),
+    ...(optional > 0
+      ? [`Not run: challenge tests and tests of your own (${optional}). "faultlab test" runs them.`]
+      : []),
+  ];
+}
+
+/** `--lab` has always used the current lab names, which the older editions use for other parts. */
+function numberingNote(labs: readonly string[], edition: Edition, usesOwnNames: boolean): string[] {
+  const renamed = labs.filter(
+    (name) => /^[345]/.test(name) && editionPartName(name, edition) !== name,
+  );
+  if (!usesOwnNames) {
+    return edition < 2024
+      ? ['Labs and tests have their current names, in which Raft is lab 3.']
+      : [];
+  }
+  return renamed.map(
+    (name) =>
+      `--lab ${name} is a name of the current edition. In ${editionName(edition)}, it was called ` +
+      `${editionPartName(name, edition)}.`,
+  );
+}
+
+function unstartedNote({ labs }: GradeJob, copies: readonly LabCopy[]): string[] {
+  const { edition } = copies[0]!.module;
+  const all = edition < 2024 ? [1, 3, 4, 5] : [1, 2, 3, 4, 5];
+  const unstarted = all
+    .filter((lab) => labs.length === 0 || labs.some((name) => name.startsWith(String(lab))))
+    .filter((lab) => !copies.some((copy) => copy.labs.includes(lab)))
+    .map((lab) => labNumberIn(edition, lab));
+  return unstarted.length === 0 ? [] : [`Not run, because not started: ${labList(unstarted)}.`];
+}
+
+function combinedCode(codes: readonly CodeInfo[]): CodeInfo {
+  if (codes.length === 1) return codes[0]!;
+  const hashes = codes.map(({ hash }) => hash).join();
+  return {
+    hash: createHash('sha256').update(hashes).digest('hex').slice(0, 12),
+    about: codes.map(({ about }) => about).join('; '),
+    exported: [...new Set(codes.flatMap(({ exported }) => exported))],
+    variables: [],
+  };
+}
+
+function labList(labs: readonly number[]): string {
+  const distinct = [...new Set(labs)];
+  return `${distinct.length === 1 ? 'lab' : 'labs'} ${distinct.join(', ')}`;
+}
+
+/** Returns `lab 3A` for a lab, and the plain name for a system. */
+function labTitle(lab: string): string {
+  return /^\d/.test(lab) ? `lab ${lab}` : lab;
+}

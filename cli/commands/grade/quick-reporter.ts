@@ -1,0 +1,127 @@
+import pc from 'picocolors';
+import { ExitCode } from '../../../report/exit-code.ts';
+import {
+  statusOf,
+  type Grade,
+  type GradeRow,
+  type RowStatus,
+} from '../../../report/grade/grade-rows.ts';
+import { quoted } from '../../../report/shell-word.ts';
+import { clean, visible } from '../../../report/text/fold.ts';
+import { seconds, wrap } from '../../../report/text/run.ts';
+import { pageWidth, print, StatusLine } from '../../terminal/output.ts';
+import type { GradeJob, GradeListener } from './job.ts';
+import type { GradeReporter } from './reporters.ts';
+import { storeFailures } from './stored-failures.ts';
+
+const STATUS_ORDER: readonly RowStatus[] = [
+  'passed',
+  'passed with a bug found',
+  'failed',
+  'found a bug',
+  'inconclusive',
+  'not compiled',
+  'unsupported',
+  'not run',
+];
+
+const FAILURE_LABELS: Partial<Readonly<Record<RowStatus, string>>> = {
+  failed: pc.red('FAIL'),
+  'passed with a bug found': pc.magenta('BUG '),
+  'found a bug': pc.magenta('BUG '),
+  inconclusive: pc.yellow('????'),
+};
+
+/** Prints a quick grade: each failure as soon as it is found, and one line per lab and stage. */
+export class QuickReporter implements GradeReporter {
+  private readonly status = new StatusLine();
+  private readonly rows: GradeRow[] = [];
+  private readonly printedProblems = new Set<string>();
+  /** The rows of the lab and stage in progress. */
+  private group: GradeRow[] = [];
+  private groupSizes = new Map<string, number>();
+
+  listen({ name }: GradeJob): GradeListener {
+    return {
+      begin: (tests, { about }, notes) => {
+        for (const test of tests) {
+          this.groupSizes.set(titleOf(test), (this.groupSizes.get(titleOf(test)) ?? 0) + 1);
+        }
+        print(pc.bold(clean(`Grading ${name}: ${about}`)));
+        for (const note of notes) print(wrap(note, '', pageWidth()).map(pc.dim).join('\n'));
+      },
+      progress: (step) => this.status.show(step),
+      row: (row) => {
+        this.status.clear();
+        if (this.group.length > 0 && titleOf(this.group[0]!) !== titleOf(row)) this.endGroup();
+        this.rows.push(row);
+        this.group.push(row);
+        this.printProblem(row);
+        if (this.group.length === this.groupSizes.get(titleOf(row))) this.endGroup();
+      },
+    };
+  }
+
+  end(grade: Grade): void {
+    this.status.clear();
+    if (grade.error !== undefined) {
+      process.stderr.write(`faultlab: ${visible(grade.error)}\n`);
+      return;
+    }
+    if (this.group.length > 0) this.endGroup();
+    if (grade.isInterrupted) {
+      print(pc.yellow('Interrupted. The remaining tests were not run.'));
+      return;
+    }
+    const failures = this.rows.flatMap((row) => {
+      const [seed] = (row.stricter ?? row).failed;
+      return seed === undefined ? [] : [{ name: row.test, seed }];
+    });
+    storeFailures(grade.file, failures);
+    const command = `npx faultlab grade ${quoted(grade.file)}`;
+    print(`${grade.runs} runs in ${seconds(grade.elapsedMs)}.`);
+    if (failures.length > 0) print(`After a fix: ${command} --only-failed`);
+    else if (grade.exitCode === ExitCode.asExpected)
+      print(`For more seeds and a score: ${command} --count 10`);
+  }
+
+  private printProblem(row: GradeRow): void {
+    const { compileErrors, unsupported } = row;
+    const problem = compileErrors ?? unsupported;
+    if (problem !== undefined && !this.printedProblems.has(problem)) {
+      this.printedProblems.add(problem);
+      if (compileErrors === undefined)
+        print(`${pc.yellow('Unsupported')} in ${row.test}: ${visible(problem)}`);
+      else process.stderr.write(`${visible(problem)}\n`);
+    }
+    const status = statusOf(row);
+    const [failure = row.stricter?.failures[0]] = row.failures;
+    if (failure === undefined) return;
+    const { seed, reason = failure.verdict, where, repro } = failure;
+    const details = failure.details ?? row.stricter?.failures[0]?.details ?? [];
+    const note = status === 'passed with a bug found' ? " (passes by the course's rules)" : '';
+    const hasPlace = where === undefined || details.some((line) => line.includes(where));
+    print(`${FAILURE_LABELS[status]}  ${clean(row.test)}  seed ${seed}${note}`);
+    print(wrap(reason, '      ', pageWidth()).join('\n'));
+    for (const line of [...(hasPlace ? [] : [`at ${where}`]), ...details, `Repeat: ${repro}`]) {
+      print(`      ${clean(line)}`);
+    }
+  }
+
+  private endGroup(): void {
+    const { group } = this;
+    const counts = STATUS_ORDER.flatMap((status) => {
+      const rows = group.filter((row) => statusOf(row) === status);
+      const reasons = [...new Set(rows.flatMap(({ notRun }) => notRun ?? []))].join('; ');
+      return rows.length === 0 ? [] : [`${rows.length} ${status}${reasons && ` (${reasons})`}`];
+    });
+    const hasPassed = group.every((row) => statusOf(row) === 'passed');
+    const line = `${titleOf(group[0]!)}: ${counts.join(', ')}`;
+    print(hasPassed ? pc.green(line) : pc.bold(line));
+    this.group = [];
+  }
+}
+
+function titleOf({ lab, isOfficial }: Pick<GradeRow, 'lab' | 'isOfficial'>): string {
+  return `Lab ${lab}, ${isOfficial ? 'official tests' : "Faultlab's scenarios"}`;
+}

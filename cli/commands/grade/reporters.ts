@@ -1,0 +1,140 @@
+import { statusOf, type Grade } from '../../../report/grade/grade-rows.ts';
+import { clean, visible, widthOf } from '../../../report/text/fold.ts';
+import { classHeading, classLines, GradeTable } from '../../../report/text/grade.ts';
+import { seconds } from '../../../report/text/run.ts';
+import { pageWidth, print, printJson, StatusLine } from '../../terminal/output.ts';
+import type { GradeJob, GradeListener } from './job.ts';
+
+/** Prints the progress and the result of each solution that is graded. */
+export interface GradeReporter {
+  listen(job: GradeJob): GradeListener;
+  end(grade: Grade): void;
+}
+
+/** Prints one line of JSON per test, and one per solution. */
+export class JsonReporter implements GradeReporter {
+  private readonly status = new StatusLine();
+
+  listen({ name }: GradeJob): GradeListener {
+    return combined(progressListener(name, this.status), {
+      row: (row) => printJson({ ...row, status: statusOf(row) }),
+    });
+  }
+
+  end(grade: Grade): void {
+    this.status.clear();
+    printJson({ grade });
+  }
+}
+
+/** Writes the complete table and score of one solution through a function. */
+export class TableReporter implements GradeReporter {
+  private readonly write: (text: string) => void;
+  private readonly width: number;
+  private table: GradeTable | undefined;
+
+  constructor(write: (text: string) => void, width: number) {
+    this.write = write;
+    this.width = width;
+  }
+
+  listen({ name: file, range }: GradeJob): GradeListener {
+    const { width } = this;
+    return {
+      begin: (tests, { exported, about, hash: code }, notes) => {
+        const description = about ?? exported.join(', ');
+        this.table = new GradeTable({ file, tests, description, notes, code, range, width });
+        this.write(this.table.heading());
+      },
+      row: (row) => this.write(this.table!.add(row)),
+    };
+  }
+
+  end(grade: Grade): void {
+    if (grade.error !== undefined) this.write(visible(errorOf(grade)));
+    else if (grade.notJudged !== undefined) this.write(`not judged: ${visible(grade.notJudged)}`);
+    else if (this.table !== undefined) this.write(this.table.end(grade));
+  }
+}
+
+/** Prints the table of one solution on the terminal, with a status line. */
+export class TerminalReporter implements GradeReporter {
+  private readonly status = new StatusLine();
+  private readonly table = new TableReporter((text) => {
+    this.status.clear();
+    print(text);
+  }, pageWidth());
+
+  listen(job: GradeJob): GradeListener {
+    return combined(progressListener(job.name, this.status), this.table.listen(job));
+  }
+
+  end(grade: Grade): void {
+    this.status.clear();
+    if (grade.error === undefined) this.table.end(grade);
+    else process.stderr.write(`faultlab: ${visible(errorOf(grade))}\n`);
+  }
+}
+
+function errorOf({ file, error = '' }: Grade): string {
+  return error.includes(file) ? error : `${file}: ${error}`;
+}
+
+/** Prints a few lines for each solution of a class. */
+export class ClassReporter implements GradeReporter {
+  private readonly status = new StatusLine();
+  private readonly nameWidth: number;
+  private readonly startedMs = performance.now();
+  private remaining: number;
+  /** The number of solutions that this command has started, without those that it resumed. */
+  private graded = 0;
+  private hasHeading = false;
+
+  constructor(names: readonly string[]) {
+    this.nameWidth = Math.max(...names.map((name) => widthOf(clean(name))));
+    this.remaining = names.length;
+  }
+
+  listen({ name }: GradeJob): GradeListener {
+    this.graded++;
+    const estimate = this.graded === 1 ? '' : `  ${this.timeLeft()}`;
+    return progressListener(`${name}${estimate}`, this.status);
+  }
+
+  end(grade: Grade): void {
+    this.status.clear();
+    if (!this.hasHeading) print(classHeading(this.nameWidth));
+    this.hasHeading = true;
+    print(classLines(grade, this.nameWidth, pageWidth()));
+    this.remaining--;
+    // Print the estimate once, because there is no status line if stderr is not a terminal.
+    if (this.graded === 1 && this.remaining > 0 && grade.runs > 0) {
+      process.stderr.write(`${this.timeLeft()}\n`);
+    }
+  }
+
+  /** Estimates the remaining time from the mean time of the solutions so far. */
+  private timeLeft(): string {
+    const meanMs = (performance.now() - this.startedMs) / Math.max(1, this.graded - 1);
+    return `about ${seconds(meanMs * this.remaining)} for the other ${this.remaining}`;
+  }
+}
+
+/** Returns a listener that forwards every call to all of the given listeners. */
+export function combined(...listeners: readonly GradeListener[]): GradeListener {
+  return {
+    begin: (...args) => listeners.forEach((listener) => listener.begin?.(...args)),
+    row: (row) => listeners.forEach((listener) => listener.row?.(row)),
+    progress: (step) => listeners.forEach((listener) => listener.progress?.(step)),
+  };
+}
+
+function progressListener(name: string, status: StatusLine): GradeListener {
+  let total = 0;
+  let done = 0;
+  return {
+    begin: (tests) => void (total = tests.length),
+    row: () => void done++,
+    progress: (step) => status.show(`${name}  ${done} of ${total} tests done  ${step}`),
+  };
+}
