@@ -17,7 +17,7 @@ import { lab3 } from './lab3-raft/pack.ts';
 import { lab4 } from './lab4-kvraft/pack.ts';
 import { lab5 } from './lab5-shardkv/pack.ts';
 
-/** Everything that can be run by name: the labs in their order, then the other systems. */
+/** All built-in packs: the labs in course order, followed by the other systems. */
 export const packs: readonly Pack[] = [
   lab1,
   lab2,

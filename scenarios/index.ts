@@ -1,6 +1,4 @@
-/**
- * @module What can be run and how: scenario definition, the catalogue by lab, checks, runner.
- */
+/** @module The API for defining and running scenarios, with the built-in catalogue and checks. */
 export { z } from 'zod';
 export * from '../harness/index.ts';
 export { type Phases } from '../harness/define/phases.ts';

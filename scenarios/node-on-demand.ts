@@ -2,7 +2,7 @@ import type { Pack } from '../harness/define/pack.ts';
 import type { CatalogueFor } from '../harness/workers/node-worker.ts';
 import { loaders, userModules } from './node-user-modules.ts';
 
-/** The folders of the labs, by what the names of their scenarios begin with. */
+/** Maps the prefix of a scenario name to the folder of its lab. */
 const labs: Readonly<Record<string, string>> = {
   mapreduce: 'lab1-mapreduce',
   kv: 'lab2-kv',
@@ -13,14 +13,16 @@ const labs: Readonly<Record<string, string>> = {
   shardkv: 'lab5-shardkv',
 };
 
-/** The same of those systems whose scenarios are not called after their folder. */
+/** Maps the prefix of a scenario name to its folder under `systems/`, where the two differ. */
 const systems: Readonly<Record<string, string>> = {
   chain: 'chain-replication',
   craq: 'chain-replication',
   '2pc': 'two-phase-commit',
 };
 
-/** The pack that has a scenario of this name, if the name tells which it is. */
+/**
+ * Loads the pack that defines `scenario`. Returns undefined if its prefix identifies no such pack.
+ */
 export async function packWith(scenario: string): Promise<Pack | undefined> {
   const [word = ''] = scenario.split('/');
   const lab = labs[word];
@@ -31,16 +33,21 @@ export async function packWith(scenario: string): Promise<Pack | undefined> {
     const packs = Object.values(exported);
     return packs.find(({ scenarios }) => scenarios.some(({ name }) => name === scenario));
   } catch {
-    // There is no such folder. Or its pack is broken, and whoever loads all of them is told why.
+    // The folder does not exist, or its pack is broken. In the second case the error is reported
+    // when the caller falls back to loading all packs.
     return undefined;
   }
 }
 
-/** Most runs need one pack: to load all of them takes longer than a small run. */
+/**
+ * Loads only the pack that a run needs, if possible, because loading all packs takes longer than a
+ * small run.
+ */
 export const catalogueFor: CatalogueFor = async (spec) => {
   const { scenario, impl, specimen, packs } = spec ?? {};
   const own = scenario !== undefined && packs === undefined ? await packWith(scenario) : undefined;
-  // Labs 4 and 5 take layers of the labs before them, whose packs say what those must give.
+  // A user's lab 4 or 5 can include layers of earlier labs. The packs of those labs define the
+  // required exports, so the full catalogue is needed.
   const pack = impl !== undefined && (own?.lab ?? 0) > 3 ? undefined : own;
   const hasSpecimen =
     specimen === undefined ||

@@ -2,10 +2,10 @@ import { createGoLoader } from '../go/node-loader.ts';
 import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
 import { Watch } from './lab3-raft/invariants/watch.ts';
 
-/** Code under test in other languages. */
+/** Loaders for implementations that are written in other languages. */
 export const loaders: readonly CodeLoader[] = [createGoLoader((t, ids) => new Watch(t, ids))];
 
-/** What `faultlab/*` means to user code: the copy that runs. */
+/** Resolves `faultlab/*` imports in user code to the copy of Faultlab that is running. */
 export const userModules: UserModules = {
   'faultlab/sim': () => import('../sim/index.ts'),
   'faultlab/raft': () => import('../raft/index.ts'),

@@ -2,8 +2,8 @@ import type { Tester } from '../harness/define/tester.ts';
 import { hasCourseRules } from '../harness/define/rules-field.ts';
 
 /**
- * Checks of the official tests that the course's tests of the same names do not make. They do not
- * count with `rules=course`.
+ * Names of the checks that Faultlab adds to the course's tests. They are ignored with
+ * `rules=course`.
  */
 export const stricter: readonly string[] = [
   // Lab 1.
@@ -39,7 +39,10 @@ export const stricter: readonly string[] = [
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
-/** For a judge whose checks the course does not make: by its rules alone none of them counts. */
+/**
+ * Wraps a tester for a checker that the course does not have. With `rules=course`, the wrapper
+ * ignores all assertions but still records counts and probes.
+ */
 export function beyondCourse(t: Judge & Pick<Tester<unknown, unknown>, 'params'>): Judge {
   if (!hasCourseRules(t.params)) return t;
   return {

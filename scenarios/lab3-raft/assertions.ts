@@ -4,31 +4,31 @@ import { PREMISE } from '../../harness/grade/grading.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
 
-/** The building blocks of the official Raft tests, with their bounds. */
+/** The helpers and assertions of the course's Raft tests, with the same time limits. */
 export class Official {
   readonly cluster: Cluster;
-  /** What the script of a test draws: whom to crash, how many commands. */
+  /** Source of a test script's random choices, such as which server to crash. */
   readonly random: Random;
   private readonly also: Also;
   private nextStart = 0;
   private nextCommand = 0;
 
-  /** @param also what goes wrong beside the script; default: nothing */
+  /** @param also extra faults that are injected while the script runs. Defaults to none. */
   constructor(cluster: Cluster, also: Also = 'none') {
     this.cluster = cluster;
     this.also = also;
     this.random = cluster.t.world.streams.stream('script');
   }
 
-  /** A command that no other is equal to. */
+  /** Returns a new, unique command. */
   command(): number {
     return 1000 + this.nextCommand++;
   }
 
   /**
-   * A premise of a test: a right Raft keeps to it as long as nothing goes wrong but what the script
-   * says, and then it is a guarantee like any other. If more goes wrong, nothing promises it: the
-   * test cannot be carried out, and no guarantee is broken.
+   * Asserts a condition that a correct Raft guarantees only if the script's faults are the only
+   * ones. Without extra faults, a failure is an ordinary violation. With extra faults, it is
+   * reported as a failed premise: the test cannot continue, but no safety guarantee was broken.
    */
   presume(check: string, holds: boolean, message: () => string): void {
     const { t } = this.cluster;
@@ -40,7 +40,7 @@ export class Official {
     }
   }
 
-  /** One of the connected servers is the leader of the latest term, within about 5 s. */
+  /** Waits about 5 s for a connected server to become leader. Returns the latest term's leader. */
   async checkOneLeader(): Promise<number> {
     const { t } = this.cluster;
     for (let round = 0; round < 10; round++) {
@@ -67,7 +67,7 @@ export class Official {
     return -1;
   }
 
-  /** All connected servers agree on the term. */
+  /** Asserts that all connected servers are in the same term, and returns that term. */
   async checkTerms(): Promise<number> {
     let agreed: number | undefined;
     for (const i of this.cluster.connected()) {
@@ -81,7 +81,7 @@ export class Official {
     return agreed ?? 0;
   }
 
-  /** No connected server believes itself the leader. */
+  /** Asserts that no connected server claims to be the leader. */
   async checkNoLeader(): Promise<void> {
     for (const i of this.cluster.connected()) {
       const state = await this.cluster.state(i);
@@ -91,7 +91,7 @@ export class Official {
     }
   }
 
-  /** Nobody has applied an index. */
+  /** Asserts that no server has applied the entry at `index`. */
   checkNoAgreement(index: number): void {
     const applied = this.committed(index);
     this.presume('nothing is committed without a quorum', applied === 0, () => {
@@ -99,7 +99,10 @@ export class Official {
     });
   }
 
-  /** How many servers that are up have applied an index. All of them agree on what; see Service. */
+  /**
+   * Returns the number of running servers that have applied `index`. `Service` checks that they
+   * applied the same command.
+   */
   committed(index: number): number {
     const { cluster } = this;
     return [...cluster.ids.keys()].filter((i) => {
@@ -107,20 +110,20 @@ export class Official {
     }).length;
   }
 
-  /** Was this command chosen for the index? */
+  /** Returns true if `command` is the command that was applied at `index`. */
   isChosen(index: number, command: Command): boolean {
     return this.cluster.chosen.is(index, command);
   }
 
-  /** A complete agreement on a new command; see {@link one}. */
+  /** Commits a new, unique command and returns its index. See {@link one}. */
   agree(servers: number = this.cluster.size, retry: boolean = true): Promise<number> {
     return this.one(this.command(), servers, retry);
   }
 
   /**
-   * A complete agreement within 10 s: some server accepts the command, and at least `servers` apply
-   * it at its index within 2 s.
-   * @param retry try again if the first leader does not get it done
+   * Commits a command within 10 s and returns its index. After a leader accepts the command, at
+   * least `servers` servers must apply it at that index within 2 s.
+   * @param retry whether to submit the command again if the first attempt fails
    */
   async one(command: Command, servers: number, retry: boolean): Promise<number> {
     const { cluster } = this;
@@ -152,7 +155,10 @@ export class Official {
     return -1;
   }
 
-  /** Wait until `servers` have applied an index, for about 31 s. */
+  /**
+   * Waits up to about 31 s for `servers` servers to apply `index`, and returns the command as JSON.
+   * Returns undefined if a server moves to a term later than `term`.
+   */
   async wait(index: number, servers: number, term: number): Promise<string | undefined> {
     const { cluster } = this;
     let pause = 10;
@@ -171,7 +177,7 @@ export class Official {
     return cluster.chosen.commands[index];
   }
 
-  /** The index at which the first connected leader found accepts a command. */
+  /** Offers a command to each connected server until one accepts it, and returns its log index. */
   private async startAnywhere(command: Command): Promise<number | undefined> {
     const { cluster } = this;
     for (let tries = 0; tries < cluster.size; tries++) {

@@ -4,34 +4,34 @@ import type { Spoken } from './invariants/spoken.ts';
 import type { Chosen, Judge } from './service.ts';
 import { Wire } from './wire.ts';
 
-/** How often a server is asked whether it leads, in ms of its own clock. */
+/** Interval at which a server is polled for leadership, in ms of that server's clock. */
 const ASK_MS = 50;
 
 /**
- * Judges servers that show no view: by who says that it leads, as the official tests ask, by what
- * they say to each other, and by what has become of the commands that they took.
+ * Checks servers that do not expose their state through `view()`. It polls them for leadership, as
+ * the course's tests do, inspects their messages, and tracks the commands that they accepted.
  */
 export class BlackBoxJudge {
   private readonly t: Judge;
   private readonly wire: Wire;
-  /** Servers that have started, and show no view. */
+  /** The servers that have started and do not expose a view. */
   private readonly servers = new Set<string>();
-  /** The server that was seen leading, by term. */
+  /** The leader that was observed in each term. */
   private readonly leaders = new Map<number, string>();
-  /** The term that a server led when it was last asked. */
+  /** The term of each server that claimed to be leader when it was last polled. */
   private readonly leading = new Map<string, number>();
   private readonly chosen: Pick<Chosen, 'isChosen' | 'is'>;
-  /** The commands that servers have accepted for an index at which none is applied yet. */
+  /** Commands that were accepted at each index where no command has been applied yet. */
   private readonly accepted = new Map<number, Command[]>();
 
-  /** @param chosen what servers have applied */
+  /** @param chosen the commands that servers have applied, by index */
   constructor(t: Judge, chosen: Pick<Chosen, 'isChosen' | 'is'>) {
     this.t = t;
     this.wire = new Wire(t);
     this.chosen = chosen;
   }
 
-  /** A server has started: ask it from now on whether it leads. */
+  /** Registers a server that has just started, and begins polling it for leadership. */
   began(env: Env, raft: Raft): void {
     this.servers.add(env.id);
     this.wire.isBack(env.id, raft.getState().term);
@@ -42,12 +42,12 @@ export class BlackBoxJudge {
     ask();
   }
 
-  /** A server sends or receives a message; of an answer one is told who gets it. */
+  /** Checks a message that a server sent or received. For a reply, `to` is the recipient. */
   spoke(id: string, message: Spoken, to?: string): void {
     if (this.servers.has(id)) this.wire.said(id, message, to);
   }
 
-  /** The one of these servers that says it leads the latest term. */
+  /** Returns the server in `ids` that claims to be leader in the highest term. */
   leader(ids: readonly string[]): string | undefined {
     const term = (id: string): number => this.leading.get(id)!;
     const leading = ids.filter((id) => this.leading.has(id));
@@ -61,15 +61,13 @@ export class BlackBoxJudge {
     else others.push(command);
   }
 
-  /** A command is applied: others that were accepted for its index are lost. */
+  /** Records that `index` was applied. Any other command accepted at that index is lost. */
   applied(index: number): void {
     for (const command of this.accepted.get(index) ?? []) this.lostPlace(index, command);
     this.accepted.delete(index);
   }
 
-  /**
-   * An entry is lost if another command was applied at its index: it is, or will be, overwritten.
-   */
+  /** Counts a log truncation if a different command than `command` was applied at `index`. */
   private lostPlace(index: number, command: Command): void {
     if (this.chosen.is(index, command)) return;
     this.t.probe('an entry was overwritten');

@@ -6,10 +6,13 @@ import type { Cluster } from './cluster.ts';
 const ROUNDS = 20;
 const ROUND_MS = 700;
 const CLIENTS = 3;
-/** How long a client waits for its command to be committed, in steps of ms. */
+/** The successive waits of a client that polls for its command to commit, in ms. */
 const PATIENCE_MS = [10, 20, 50, 100, 200] as const;
 
-/** Servers come and go while clients start commands; whatever a client saw committed stays. */
+/**
+ * Crashes, restarts and disconnects servers while clients submit commands. Every command that a
+ * client saw committed must be in the final log.
+ */
 export async function churn(
   official: Official,
   cluster: Cluster,

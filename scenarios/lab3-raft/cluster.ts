@@ -26,10 +26,10 @@ import { Chosen, Service } from './service.ts';
 import type { Supervisor } from './supervisor.ts';
 import { watchedRaft, type Watchers } from './watched-raft.ts';
 
-/** Our implementation of lab 3. */
+/** The reference implementation of lab 3. */
 export const raftLayers: RaftLayers = { makeRaft };
 
-/** A server since its last start. */
+/** One incarnation of a server, from its start to its next crash. */
 interface Server {
   readonly id: string;
   readonly incarnation: number;
@@ -39,37 +39,37 @@ interface Server {
 }
 
 export interface ClusterOptions {
-  /** How many servers. */
+  /** Number of servers. */
   readonly servers: number;
-  /** The service takes a snapshot after every so many entries; 0, the default = never. */
+  /** Number of entries between snapshots. The default, 0, disables snapshots. */
   readonly snapshotEvery?: number | undefined;
-  /** Longest time that the service takes for one message, in ms. Default: none at all. */
+  /** Maximum time that the service takes to apply one message, in ms. Default: 0. */
   readonly applyMs?: number | undefined;
-  /** Longest time until Raft is given a snapshot of the service, in ms. Default: none at all. */
+  /** Maximum delay before the service passes a snapshot to Raft, in ms. Default: 0. */
   readonly snapshotMs?: number | undefined;
-  /** Whether to look into the servers that show a view. Default: yes. */
+  /** Whether to check the internal state of servers that expose a view. Default: true. */
   readonly view?: boolean | undefined;
-  /** Whether a server may apply again what it has applied. Default: no. */
+  /** Whether a server may apply the same entry more than once. Default: false. */
   readonly mayRepeat?: boolean | undefined;
-  /** What is demanded of servers that are looked into. Default: all. */
+  /** The set of invariants checked on servers that expose a view. Default: all. */
   readonly promises?: Promises | undefined;
   /**
-   * Where servers keep their state: through the labs' persister, the default, or on the disk by
-   * themselves, if the implementation can ({@link MakeRaft.onDisk}).
+   * The storage mode. `persister`, the default, uses the lab's persister. `disk` lets servers write
+   * to the disk directly, if the implementation supports it ({@link MakeRaft.onDisk}).
    */
   readonly storage?: 'persister' | 'disk' | undefined;
-  /** Name of a crash point after each save. Default: there is none. */
+  /** Name of a crash point that is reached after each save. By default there is none. */
   readonly savePoint?: string | undefined;
-  /** Starts servers again that end by themselves. Default: an error of a disk ends the run. */
+  /** Restarts servers that exit on their own. Without a supervisor, a disk error ends the run. */
   readonly supervisor?: Supervisor | undefined;
-  /** Labels of the nodes, by the number of their server. Default: none. */
+  /** Returns the node labels for a server index. By default nodes have no labels. */
   readonly labelsOf?: ((server: number) => Readonly<Record<string, string>>) | undefined;
 }
 
-/** For faults that aim at the leader. */
+/** Selects the current leader as the target of a fault. */
 export const leader: Selector<Pick<Cluster, 'leader'>> = (_t, cluster) => cluster.leader();
 
-/** What so many servers are called: `s0`, `s1`, ...; or `g1.s0`, `g1.s1`, ... in a group `g1`. */
+/** Returns the server ids `s0`, `s1`, ..., or `g1.s0`, `g1.s1`, ... for the group `g1`. */
 export function serverIds(servers: number, group?: string): string[] {
   const prefix = group === undefined ? '' : `${group}.`;
   return Array.from({ length: servers }, (_, i) => `${prefix}s${i}`);
@@ -80,7 +80,7 @@ export class Cluster {
   readonly t: Tester<unknown, RaftLayers>;
   readonly ids: readonly string[];
   readonly chosen: Chosen = new Chosen();
-  /** Called with each message that a server sends or receives, for scripts that listen. */
+  /** Hook for test scripts. Called with each message that a server sends or receives. */
   whenSpoken: (id: string, message: Spoken) => void = () => {};
   private readonly snapshotEvery: number;
   private readonly applyMs: number;
@@ -93,9 +93,11 @@ export class Cluster {
   private readonly watchers: Watchers;
   /** The servers that are up. */
   private readonly up = new Map<string, Server>();
-  /** The servers that a script holds down; faults hold servers down, too. */
+  /**
+   * The servers that the test script has crashed, as opposed to those crashed by planned faults.
+   */
   private readonly crashed = new Set<number>();
-  /** Ids of the faults that cut servers off. */
+  /** Id of the fault that isolates each disconnected server. */
   private readonly cuts = new Map<number, string>();
   private cutsMade = 0;
 
@@ -127,7 +129,7 @@ export class Cluster {
     return this.ids.length;
   }
 
-  /** The server, if it is up and has started. */
+  /** Returns server `i`, or undefined if it is down or has not finished starting. */
   server(i: number): Server | undefined {
     const id = this.ids[i]!;
     const server = this.up.get(id);
@@ -135,7 +137,9 @@ export class Cluster {
     return isPresent ? server : undefined;
   }
 
-  /** The leader of the latest term, by the servers' views, or else by what they say. */
+  /**
+   * Returns the leader of the latest term, according to the servers' views or else `getState()`.
+   */
   leader(): string | undefined {
     const present = [...this.ids.keys()].flatMap((i) => this.server(i) ?? []);
     const views = present.flatMap(({ id, raft }) => {
@@ -146,7 +150,7 @@ export class Cluster {
     return shown ?? this.outside.leader(present.map(({ id }) => id));
   }
 
-  /** What a server shows of itself, if it does. */
+  /** Returns a server's view of its internal state, or undefined if it exposes none. */
   viewOf(id: string): RaftView | undefined {
     return this.up.get(id)?.raft.view?.();
   }
@@ -159,7 +163,7 @@ export class Cluster {
     return [...this.ids.keys()].filter((i) => this.isConnected(i));
   }
 
-  /** Cut a server off from all others, at once. */
+  /** Immediately disconnects a server from all others. */
   disconnect(i: number): void {
     if (this.cuts.has(i)) return;
     const id = this.ids[i]!;
@@ -176,35 +180,38 @@ export class Cluster {
     this.cuts.delete(i);
   }
 
-  /** It stays down until {@link restart}, whatever faults do. */
+  /**
+   * Crashes a server. It stays down until {@link restart} is called, regardless of other faults.
+   */
   crash(i: number): void {
     if (this.crashed.has(i)) return;
     this.crashed.add(i);
     this.t.world.holdDown(this.ids[i]!);
   }
 
-  /** Start it again, unless a fault holds it down, and connect it to the others. */
+  /** Restarts a server, unless a fault keeps it down, and reconnects it to the others. */
   restart(i: number): void {
     if (this.crashed.delete(i)) this.t.world.letUp(this.ids[i]!);
     this.connect(i);
   }
 
-  /** {@link Raft.start} on a server, in an event of its own; undefined if it is down. */
+  /** Calls {@link Raft.start} on a server in a separate event. Returns undefined if it is down. */
   start(i: number, command: Command): Promise<StartResult | undefined> {
     return this.t.ask<StartResult | undefined>(this.ids[i]!, (done) => {
-      // Only in that event is it known which server answers: this one may be starting.
+      // Look up the server inside the event, because it may still be starting when `start` is
+      // called.
       const raft = this.server(i)?.raft;
       if (raft?.startInTime === undefined) done(raft?.start(command));
       else raft.startInTime(command, done);
     });
   }
 
-  /** {@link Raft.getState}, likewise. */
+  /** Calls {@link Raft.getState} on a server. Returns undefined if the server is down. */
   state(i: number): Promise<ReturnType<Raft['getState']> | undefined> {
     return this.ask(i, (raft) => raft.getState());
   }
 
-  /** Length of the longest state that a server has persisted, in bytes. */
+  /** Returns the size of the largest persisted state of any server, in bytes. */
   stateSize(): number {
     if (this.storage === 'persister') {
       return Math.max(...[...this.up.values()].map(({ persister }) => persister.stateSize()));
@@ -212,7 +219,7 @@ export class Cluster {
     return Math.max(0, ...this.ids.map((id, i) => (this.server(i) ? this.sizeOnDisk(id) : 0)));
   }
 
-  /** Of a server that keeps its state on the disk by itself, and not through the persister. */
+  /** Returns the state size of a server that writes to the disk directly, without the persister. */
   private sizeOnDisk(id: string): number {
     const { files } = this.t.world.disk(id);
     const disk = {
@@ -233,7 +240,9 @@ export class Cluster {
     return this.storage === 'disk' ? (make.onDisk ?? make) : make;
   }
 
-  /** Read a server's disk: damaged state is a failure unless a fault has damaged it. */
+  /**
+   * Runs `look`, which reads a server's disk. Damaged state fails the run unless a fault caused it.
+   */
   private undamaged<T>(id: string, look: () => T): T | undefined {
     try {
       return look();
@@ -259,7 +268,10 @@ export class Cluster {
     env.serve(raft.handlers);
   }
 
-  /** A server that may refuse a damaged disk has to be the first to read it. */
+  /**
+   * Returns a server's persister. A server that may reject a damaged disk gets a stub, because the
+   * server must be the first to read the disk.
+   */
   private persisterOf(env: Env): Persister {
     const { supervisor, storage, t } = this;
     const ownsDisk = storage === 'disk' && t.layers(env).makeRaft.onDisk !== undefined;
@@ -288,7 +300,7 @@ export class Cluster {
   }
 }
 
-/** The persister of the labs, with a crash point after each save. */
+/** Returns the lab's persister with a crash point added after each save. */
 function pointed(env: Env, point: string): Persister {
   const persister = diskPersister(env);
   return {
@@ -304,7 +316,7 @@ function pointed(env: Env, point: string): Persister {
   };
 }
 
-/** For a server that keeps its state on its disk by itself. */
+/** Returns a stub persister for a server that manages its own disk. It only reads the snapshot. */
 function untoldPersister({ disk }: Env): Persister {
   return {
     save: nothing,

@@ -1,6 +1,6 @@
 import type { CourseCatch, CourseFigure } from '../../harness/define/pack.ts';
 
-/** The run that the course shows with lab 3, of its own solution in 2025. */
+/** Durations and RPC counts from the sample test output in the course's 2025 lab 3 handout. */
 export const courseFigures: Readonly<Record<string, CourseFigure>> = {
   TestInitialElection3A: { seconds: 3.6, calls: 106 },
   TestReElection3A: { seconds: 7.6, calls: 304 },
@@ -36,8 +36,8 @@ const always = (seconds: number): CourseCatch => ({ passes: 3, caught: 3, second
 const never: CourseCatch = { passes: 3, caught: 0 };
 
 /**
- * What three passes of the course's suite of lab 3, about six minutes each, came to on bugs that
- * were put into a solution which passes; each is one of our specimens.
+ * Results of running the course's lab 3 suite three times, about six minutes each, on a passing
+ * solution with one known bug inserted. The keys are bug ids.
  */
 export const courseCatches: Readonly<Record<string, CourseCatch>> = {
   R6: always(38),

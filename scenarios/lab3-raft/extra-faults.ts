@@ -2,7 +2,7 @@ import type { FaultAction, Random } from '../../sim/index.ts';
 import type { Decisions } from '../../harness/define/plan.ts';
 import type { DrawStream } from '../../harness/define/scenario.ts';
 
-/** Faults that may come on top of those of an official test; the course has none of them. */
+/** Kinds of extra faults that can be added to a course test. The course injects none of them. */
 export const ALSO = [
   'none',
   'crash-points',
@@ -15,7 +15,7 @@ export const ALSO = [
 
 export type Also = (typeof ALSO)[number];
 
-/** For `list`. */
+/** Description of the `also` parameter, as printed by `faultlab list`. */
 export const ALSO_TEXT: string =
   'what else goes wrong while the test runs: crash-points = servers crash between two lines of ' +
   'their code; unsynced = they crash, and their disks lose or tear what was not synced; ' +
@@ -25,15 +25,15 @@ export const ALSO_TEXT: string =
 type Base = Pick<FaultAction, 'id' | 'atMs'>;
 
 interface Trouble {
-  /** There is one fault in about so much time, in ms. */
+  /** Average interval between faults, in ms. */
   readonly everyMs: number;
-  /** @param windowMs how long the test usually takes */
+  /** @param windowMs typical duration of the test */
   draw(base: Base, random: Random, servers: readonly string[], windowMs: number): FaultAction;
 }
 
 /**
- * Crashes last at most a second, cuts and pauses a second and a half: long enough for an election,
- * and short enough for a test to go on.
+ * The generator for each kind of extra fault. Crashes last at most 1 s, and cuts and pauses at most
+ * 1.5 s. That is long enough for an election, and short enough for the test to continue.
  */
 const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
   'crash-points': {
@@ -43,7 +43,7 @@ const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
       kind: 'crash-point',
       untilMs: windowMs,
       node: random.pick(servers),
-      // Servers call their env about fifty times a second.
+      // A server makes about 50 calls to its `Env` per second.
       call: random.between(1, Math.max(20, Math.floor(windowMs / 20))),
       when: random.pick(['before', 'after']),
       downMs: random.between(10, 1000),
@@ -55,7 +55,8 @@ const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
       ...base,
       kind: 'crash',
       untilMs: base.atMs + random.between(10, 1000),
-      // All servers together may lose what a single one would get back from the others.
+      // Sometimes crash all servers, because a single server could recover lost data from its
+      // peers.
       node: random.chance(1, 3) ? servers : aim(random, servers),
     }),
   },
@@ -104,15 +105,18 @@ const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
   },
 };
 
-/** Fewest faults, so that a test of a second has some, too. */
+/** Minimum number of faults, so that even a one-second test gets some. */
 const LEAST = 3;
 
-/** Half of the faults hit the leader. */
+/** Picks the target of a fault: the leader half of the time, otherwise a random server. */
 function aim(random: Random, servers: readonly string[]): string | { readonly select: string } {
   return random.chance(1, 2) ? { select: 'leader' } : random.pick(servers);
 }
 
-/** Draw faults from streams of their own. @param windowMs how long the test usually takes */
+/**
+ * Draws the extra faults, each from its own random stream.
+ * @param windowMs typical duration of the test
+ */
 export function drawAlso(
   stream: DrawStream,
   also: Also,

@@ -12,23 +12,31 @@ import {
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 
-/** §9.3: the logs of all servers differ in length, so that two of the four survivors can win. */
+/**
+ * The servers. As in §9.3, their logs differ in length, so only two of the four survivors can win
+ * an election.
+ */
 const SERVERS = fleet('s', 5);
 const [FIRST] = SERVERS as [string];
 /**
- * Fitted to all curves: of a dozen pairs that fit 150-300 ms, the one with which the others are
- * within their tolerance, too. So none of them is a prediction.
+ * Network latency and disk write time, fitted to the paper's curves. Of a dozen pairs that fit the
+ * 150-300 ms curve, this one also keeps the other curves within tolerance. No curve is therefore an
+ * independent prediction.
  */
 const ONE_WAY_US = [500, 3500] as const;
 const WRITE_US = [450, 2000] as const;
 
-/** By term: who has had a heartbeat of its leader, and when the last of three had it, in ms. */
+/**
+ * The servers that received a heartbeat in one term, and the time at which the third did, in ms.
+ */
 interface Heard {
   readonly by: Set<string>;
   atMs?: number;
 }
 
-/** Our Raft with the paper's time-outs, and with an old log that nobody brings up to date. */
+/**
+ * Returns the reference Raft with the paper's timeouts and a fixed log that is never replicated.
+ */
 function raftFor(
   env: Env,
   entries: number,
@@ -60,7 +68,8 @@ function raftFor(
         if (isCalm[0] === true) return env.id === FIRST ? 50 : 1_000_000;
         return env.random.between(from * 1000, to * 1000) / 1000;
       },
-      // To the µs; and never beyond a time-out that may be drawn meanwhile.
+      // Sleep with µs precision, and never longer than the shortest timeout that could be drawn
+      // next.
       napMs: (leftMs) => Math.max(0.001, Math.min(leftMs, from)),
       heartbeatMs: from / 2,
     },
@@ -69,7 +78,7 @@ function raftFor(
 
 const NO_PERSISTER = {} as Persister;
 
-/** How long a cluster has no leader after a crash: one trial of the paper's Figure 16. */
+/** Measures how long a cluster has no leader after a crash. Each run is one trial of Figure 16. */
 export const leaderless: Scenario = defineScenario({
   name: 'raft/leaderless',
   lab: 3,
@@ -100,7 +109,7 @@ export const leaderless: Scenario = defineScenario({
             const { term } = args;
             const one = heard.get(term) ?? { by: new Set() };
             heard.set(term, one);
-            // The new leader has no need to hear of itself.
+            // Neither the crashed leader nor the new leader receives the heartbeat.
             if (one.by.add(env.id).size === SERVERS.length - 2) one.atMs ??= t.world.now();
             return AppendEntries!(args as never);
           },
@@ -112,7 +121,7 @@ export const leaderless: Scenario = defineScenario({
   },
   async run(t, heard) {
     const { from, limitMs } = t.params;
-    // Some heartbeats, and then any moment between two of them.
+    // Wait for several heartbeats, then crash the leader at a random point between two of them.
     const random = t.world.streams.stream('crash');
     await t.sleep(5 * from + random.below(from * 500) / 1000);
     const old = Math.max(...heard.keys());
@@ -126,13 +135,13 @@ export const leaderless: Scenario = defineScenario({
   },
 });
 
-/** The less random the time-outs, the more it matters how the paper's machines were. */
+/** Wider tolerances for narrow timeout ranges, which depend more on the paper's hardware. */
 const TOLERANCE: Readonly<Record<string, FigureCurve['tolerance']>> = {
   '150-151': [0.5, 1],
   '150-155': 0.25,
 };
 
-/** Shares of the trials, in %, and by time-outs how long these were without a leader, in ms. */
+/** The percentiles of Figure 16. `PAPER` has the downtime at each, in ms, per timeout range. */
 const SHARES = [1, 5, 10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 99];
 const PAPER: Readonly<Record<string, readonly number[]>> = {
   '150-151': [
@@ -159,7 +168,7 @@ const PAPER: Readonly<Record<string, readonly number[]>> = {
   ],
 };
 
-/** Latency and disk were fitted: see {@link ONE_WAY_US}. */
+/** Reproduces Figure 16 of the Raft paper. Latency and disk were fitted; see {@link ONE_WAY_US}. */
 export const figure16: Figure = {
   name: '16',
   title: 'Time without a leader after a crash, by election time-outs',
@@ -169,8 +178,8 @@ export const figure16: Figure = {
   axes: { x: '% of the trials', y: 'ms without a leader' },
   runs: 1000,
   curves: [
-    // Only noise ends a tie, and that of the paper's machines is not known: half of the trials must
-    // take longer than 10 s.
+    // Only timing noise breaks a tie, and the noise of the paper's machines is unknown. So require
+    // only that half of the trials take longer than 10 s.
     {
       name: '150-150 ms',
       set: { from: 150, to: 150, limitMs: 60_000 },

@@ -4,12 +4,12 @@ import type { Official } from './assertions.ts';
 import type { Cluster } from './cluster.ts';
 
 /**
- * Figure 8 of the paper, by chance: leaders disappear right after they took a command, so that
- * entries of older terms lie about, which must not be committed by counting replicas (§5.4.2).
+ * Number of rounds in the randomized Figure 8 tests. Leaders fail right after accepting a command,
+ * which leaves entries of old terms that must not be committed by counting replicas (§5.4.2).
  */
 const ROUNDS = 1000;
 
-/** From this round on two thirds of the replies are late. */
+/** The round from which two thirds of the replies are delayed. */
 const REORDERING_FROM = 200;
 
 type Run = Tester<unknown, RaftLayers>;
@@ -56,7 +56,7 @@ export async function figure8Unreliable(
   await official.agree();
 }
 
-/** Start a command on every server. @returns the last leader among those that count */
+/** Submits a command to every server, and returns the last leader for which `counts` is true. */
 async function startEverywhere(
   official: Official,
   cluster: Cluster,
@@ -71,7 +71,7 @@ async function startEverywhere(
   return leader;
 }
 
-/** One pause in ten is long enough for an election. */
+/** Sleeps for a random time. One pause in ten can be long enough for an election. */
 async function pause({ random }: Official, t: Run): Promise<void> {
   await t.sleep(random.chance(1, 10) ? random.below(500) : random.below(13));
 }

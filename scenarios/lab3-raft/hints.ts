@@ -2,7 +2,7 @@ import type { Hint } from '../../harness/define/pack.ts';
 
 const BACKUP = ['TestBackup3B', 'TestFigure8Unreliable3C'];
 
-/** What broken guarantees of Raft say to those who are to find the bug. */
+/** Debugging hints that are shown when one of the Raft checks fails. */
 export const hints: readonly Hint[] = [
   {
     checks: ['Election Safety', 'one leader a term'],

@@ -14,7 +14,7 @@ export const tests3A: readonly OfficialTest[] = [
       t.expect('terms begin at 1', term >= 1, () => `the term is ${term}`);
       await t.sleep(2 * ELECTION_MS);
       const later = await official.checkTerms();
-      // The official test only warns. Without failures nothing may unseat a leader.
+      // The course's test only warns here, but a leader should not change when nothing fails.
       official.presume('a leader stays without failures', later === term, () => {
         return `the term changed from ${term} to ${later}`;
       });
@@ -51,7 +51,7 @@ export const tests3A: readonly OfficialTest[] = [
     async script(official, cluster) {
       await official.checkOneLeader();
       for (let round = 0; round < 9; round++) {
-        // They may coincide.
+        // The same server may be picked more than once.
         const cut = [0, 1, 2].map(() => official.random.below(cluster.size));
         for (const i of cut) cluster.disconnect(i);
         await official.checkOneLeader();

@@ -3,10 +3,10 @@ import type { Official } from './assertions.ts';
 import type { Cluster } from './cluster.ts';
 import { ELECTION_MS, type OfficialTest } from './official.ts';
 
-/** Size of the commands whose bytes are counted. */
+/** Size of each command in the test that counts RPC bytes. */
 const LARGE_BYTES = 5000;
 
-/** Part 3B: the log. */
+/** Part 3B: log replication. */
 export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/basic-agree',
@@ -129,7 +129,7 @@ export const tests3B: readonly OfficialTest[] = [
       await t.sleep(2 * ELECTION_MS);
       official.checkNoAgreement(2);
       for (const i of followers) cluster.connect(i);
-      // The cut majority may have chosen a leader of its own, without the entry.
+      // The disconnected majority may have elected its own leader, which lacks the entry.
       const next = await official.checkOneLeader();
       const second = await cluster.start(next, official.command());
       const isLeader = second?.isLeader === true;
@@ -209,7 +209,7 @@ function startAll(
   return Promise.all(commands.map((command) => cluster.start(leader, command)));
 }
 
-/** @returns false if the term changed meanwhile, and nothing can be said */
+/** Runs one attempt of the concurrent-starts test. Returns false if a term change voided it. */
 async function startConcurrently(official: Official, cluster: Cluster): Promise<boolean> {
   const { size } = cluster;
   const leader = await official.checkOneLeader();
@@ -235,7 +235,7 @@ async function startConcurrently(official: Official, cluster: Cluster): Promise<
       },
     );
   }
-  // Wherever they are, the course is content.
+  // This check is stricter than the course's test, which accepts the commands at any index.
   const inOrder = started.toSorted((x, y) => x.index - y.index);
   const areNext = inOrder.every(({ index }, i) => index === first.index + 1 + i);
   const areOwn = texts.every((text, i) => text === String(commands[i]));
@@ -262,7 +262,7 @@ function expectText(
   });
 }
 
-/** Commands that pile up where nobody can commit them. */
+/** Number of commands in each batch of the backup test. */
 const PILE = 50;
 
 async function backUp(official: Official, cluster: Cluster, t: Cluster['t']): Promise<void> {
@@ -271,7 +271,7 @@ async function backUp(official: Official, cluster: Cluster, t: Cluster['t']): Pr
     for (let i = 0; i < PILE; i++) await cluster.start(leader, official.command());
   };
   await official.agree();
-  // A leader and one follower, with many commands that will not be committed.
+  // Give a leader with only one follower many commands, which it cannot commit.
   const first = await official.checkOneLeader();
   const place = (offset: number): number => (first + offset) % size;
   for (const offset of [2, 3, 4]) cluster.disconnect(place(offset));
@@ -280,13 +280,13 @@ async function backUp(official: Official, cluster: Cluster, t: Cluster['t']): Pr
   for (const offset of [0, 1]) cluster.disconnect(place(offset));
   for (const offset of [2, 3, 4]) cluster.connect(place(offset));
   for (let i = 0; i < PILE; i++) await official.agree(3);
-  // Now another leader with one follower, and many more that will not be committed.
+  // Give a second leader with only one follower many more commands that cannot commit.
   const second = await official.checkOneLeader();
   const spare = second === place(2) ? place(3) : place(2);
   cluster.disconnect(spare);
   await pile(second);
   await t.sleep(500);
-  // The first leader with its follower and the spare one, who knows only half of the truth.
+  // Connect the first leader, its follower, and the spare server, which has the committed entries.
   for (let i = 0; i < size; i++) cluster.disconnect(i);
   for (const i of [place(0), place(1), spare]) cluster.connect(i);
   for (let i = 0; i < PILE; i++) await official.agree(3);
@@ -312,14 +312,14 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     const started = await startAll(cluster, { leader, commands });
     if (started.some((each) => each?.term !== first.term)) continue;
     const areTaken = started.every((each) => each!.isLeader);
-    // The course tries again.
+    // This check is stricter than the course's test, which just retries.
     official.presume('a leader takes every command', areTaken, () => {
       return `s${leader} leads term ${first.term} and rejected start()`;
     });
     if (!areTaken) continue;
     for (const [i, each] of started.entries()) expectStarted(official, each, first.index + 1 + i);
     let isDone = true;
-    // The last one may still be on its way.
+    // Do not wait for the last command, which may still be in flight.
     for (const [i, command] of commands.slice(0, iterations).entries()) {
       const index = first.index + 1 + i;
       const text = await official.wait(index, cluster.size, first.term);

@@ -4,7 +4,7 @@ import type { Official } from './assertions.ts';
 import type { Cluster } from './cluster.ts';
 import { SNAPSHOT_EVERY, type OfficialTest } from './official.ts';
 
-/** Largest persisted state with snapshots every ten entries, in bytes. */
+/** Maximum size of the persisted state with a snapshot every ten entries, in bytes. */
 const STATE_MAX_BYTES = 2000;
 
 type Trouble = 'none' | 'disconnect' | 'crash';
@@ -135,7 +135,7 @@ async function throughSnapshots(
   }
 }
 
-/** Enough for a snapshot, perhaps: 5 to 14. */
+/** Returns a number of commands from 5 to 14, which may be enough to trigger a snapshot. */
 function someCommands({ random }: Official): number {
   return SNAPSHOT_EVERY / 2 + random.below(SNAPSHOT_EVERY);
 }

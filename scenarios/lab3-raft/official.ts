@@ -10,9 +10,9 @@ import { Cluster, leader, raftLayers, serverIds } from './cluster.ts';
 import { courseFigures } from './course-figures.ts';
 import { stricter } from '../stricter.ts';
 
-/** What an official test needs, and what it does. */
+/** The setup and script of one of the course's tests. */
 export interface OfficialTest {
-  /** `raft/basic-agree`. */
+  /** The scenario name, such as `raft/basic-agree`. */
   readonly name: string;
   readonly test: string;
   readonly description: string;
@@ -22,13 +22,15 @@ export interface OfficialTest {
   script(official: Official, cluster: Cluster, t: Tester<unknown, RaftLayers>): Promise<void>;
 }
 
-/** An election time-out of most solutions, in ms: how long the tests wait for things to settle. */
+/** Time that the tests allow for an election, in ms. It covers the timeouts of most solutions. */
 export const ELECTION_MS: number = 1000;
 
 /** Snapshots are taken after each index i with (i + 1) mod 10 = 0. */
 export const SNAPSHOT_EVERY: number = 10;
 
-/** The scenario of an official Raft test. All of them have long delays on. */
+/**
+ * Builds the scenario for one of the course's Raft tests. Long network delays are always enabled.
+ */
 export function officialScenario({
   name,
   test,
@@ -38,7 +40,7 @@ export function officialScenario({
   snapshots = false,
   script,
 }: OfficialTest): Scenario {
-  // Runs take about as long here as the course's own.
+  // Estimate the run's duration from the course's sample output.
   const usualMs = 1000 * courseFigures[test]!.seconds;
   return defineScenario({
     name,
@@ -58,12 +60,12 @@ export function officialScenario({
     }),
     setup(t) {
       const snapshotEvery = snapshots ? SNAPSHOT_EVERY : undefined;
-      // What goes through the labs' persister is synced when it returns.
+      // The lab's persister syncs every save, so losing unsynced data requires direct disk storage.
       const { also } = t.params;
       const isCourse = hasCourseRules(t.params);
       const view = t.params.view && !isCourse;
       const storage = also === 'unsynced' ? 'disk' : 'persister';
-      // Only in the tests of snapshots the course's service counts what it is given.
+      // The course's service rejects repeated entries only in the snapshot tests.
       const mayRepeat = isCourse && !snapshots;
       return new Cluster(t, { servers, snapshotEvery, storage, view, mayRepeat });
     },

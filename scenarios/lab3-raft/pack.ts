@@ -45,7 +45,7 @@ import { raftViews } from './views.ts';
 
 const official = [...tests3A, ...tests3B, ...tests3C, ...tests3D].map(officialScenario);
 
-/** In the official style, what the official tests leave out. */
+/** Scripted tests for cases that the course's tests do not cover. */
 const scripted = [
   anyCommand,
   busyService,
@@ -99,8 +99,8 @@ export const lab3: Pack = {
   lessons: [votesAreKept, splitVote, figure8],
   views: raftViews,
   courseFigures,
-  // By the part after which a Raft can pass: elections need no log, a log no persistence, and
-  // persistence no snapshots.
+  // The extra scenarios, each with the earliest lab part after which a solution can pass it. For
+  // example, election tests need no log, and replication tests need no persistence.
   beyond: [
     { scenario: 'raft/forgotten-entry', part: '3C' },
     { scenario: 'raft/late-replies', part: '3B' },

@@ -8,8 +8,8 @@ import { Cluster, leader, raftLayers } from './cluster.ts';
 import { promisesField } from './scripted.ts';
 
 /**
- * Nothing fails but what somebody adds: for lessons, and for readers who want to try something. All
- * that Raft promises is watched; nothing more is demanded.
+ * A scenario without built-in faults, for lessons and for users who add their own. It checks Raft's
+ * guarantees and nothing else.
  */
 export const quiet: Scenario = defineScenario({
   name: 'raft/quiet',
@@ -24,7 +24,8 @@ export const quiet: Scenario = defineScenario({
     applyMs: settableMs(0, 0, 'longest time of the service for one entry'),
     pumpMs: settableMs(0, 0, 'longest pause between commands to all who believe to lead; 0 = none'),
     view: viewField,
-    // What comes of a mistake teaches more than that it was made.
+    // Check only Figure 3 by default, because a bug's consequence teaches more than its first
+    // symptom.
     promises: promisesField.default('figure 3'),
     ...phaseFields,
     warmUpMs: settableMs(0, 0, 'time before the first fault'),

@@ -13,33 +13,35 @@ interface Params {
   readonly promises: Promises;
 }
 
-/** The param of what is demanded of servers that are looked into. */
+/** The parameter that selects which invariants are checked on servers that expose a view. */
 export const promisesField: z.ZodDefault<z.ZodEnum<{ [K in Promises]: K }>> = z
   .enum(promises)
   .default('all')
   .describe('what servers are held to: all that the paper says, or its figure 3 alone');
 
-/** A test in the style of the official ones, of something that these leave out. */
+/** A test in the style of the course's tests, for a case that they do not cover. */
 export interface ScriptedTest {
   readonly name: string;
   readonly description: string;
   readonly servers: number;
-  /** Least medians of activity: what it brings about, without which a pass means nothing. */
+  /** Minimum median of each activity counter. It verifies that the test reaches its target case. */
   readonly atLeast: Readonly<Record<string, number>>;
-  /** The service takes a snapshot after every so many entries; absent = never. */
+  /** Number of entries between snapshots. If unset, the service takes no snapshots. */
   readonly snapshotEvery?: number;
-  /** Longest time that the service takes for one message, in ms. Default: none at all. */
+  /** Maximum time that the service takes to apply one message, in ms. Default: 0. */
   readonly applyMs?: number;
-  /** Longest time until Raft is given a snapshot of the service, in ms. Default: none at all. */
+  /** Maximum delay before the service passes a snapshot to Raft, in ms. Default: 0. */
   readonly snapshotMs?: number;
-  /** Name of a crash point after each save. Default: there is none. */
+  /** Name of a crash point that is reached after each save. By default there is none. */
   readonly savePoint?: string;
-  /** Default: the reliable network of the labs, and nothing else. */
+  /** Draws the plan. The default is the labs' reliable network without faults. */
   plan?(stream: DrawStream): Partial<Decisions>;
   script(official: Official, cluster: Cluster, t: Tester<unknown, RaftLayers>): Promise<void>;
 }
 
-/** Its scenario; long delays are on, as in the official ones. */
+/**
+ * Builds the scenario for a scripted test. Long delays are on by default, as in the course's tests.
+ */
 export function scriptedScenario({
   name,
   description,

@@ -1,4 +1,4 @@
-/** By which seeds of which scenarios the specimens of the labs are caught. */
+/** The registry used to test that scenarios catch the labs' known bugs. */
 import { expect } from 'vitest';
 import { packs } from '../catalogue.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
@@ -9,12 +9,14 @@ import { userModules } from '../node-catalogue.ts';
 import { Target } from '../../harness/run/node-target.ts';
 
 export const registry: Registry = new Registry(packs);
-/** Those of the labs; other systems prove theirs in their own folders. */
+/** The known bugs of the labs. Other systems test their known bugs in their own folders. */
 export const specimens: readonly Specimen[] = registry.specimens.filter(
   ({ lab }) => lab !== undefined,
 );
 
-/** Within how many seeds a specimen is caught, by which checks, and the first seed to try. */
+/**
+ * The number of seeds needed to catch a bug, the check that must fail, and the first seed to try.
+ */
 type Caught = readonly [within: number, check: RegExp, seed?: number];
 
 export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> = {
@@ -265,7 +267,7 @@ export const open = (
 ): Promise<Target> =>
   Target.open(registry, { scenario, specimen, overrides: { params } }, userModules);
 
-/** A specimen, and a scenario that catches it. */
+/** A known bug and a scenario that catches it. */
 export interface Row {
   readonly id: string;
   readonly specimen: Specimen;
@@ -276,11 +278,14 @@ export const rows: readonly Row[] = specimens.flatMap((specimen) =>
   specimen.scenarios.map((scenario) => ({ specimen, scenario, id: specimen.id })),
 );
 
-/** The specimen is caught as {@link CAUGHT} says, and the right code passes the same plan. */
+/**
+ * Asserts that the bug is caught as listed in {@link CAUGHT}, and that the reference implementation
+ * passes the same plan.
+ */
 export async function expectCaught({ id, specimen, scenario }: Row): Promise<void> {
   const [within, check, known = 1] = CAUGHT[id]![scenario]!;
   const wrong = await open(scenario, id);
-  // Seeds may have changed their meaning since: then the others are tried, too.
+  // A change to the plan generator can invalidate the recorded seed, so try the other seeds too.
   const others = Array.from({ length: within }, (_, i) => i + 1).filter((seed) => seed !== known);
   for (const seed of [known, ...others]) {
     const { plan, result } = await wrong.run({ from: { seed: String(seed) }, isTraced: false });

@@ -6,7 +6,7 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';
 import { registry } from './caught.ts';
 
-/** They measure the heap, and take long. */
+/** Scenarios that are excluded because they measure the heap and are slow. */
 const MEASURED = ['kv/memory-many-clerks', 'kv/memory-many-clerks-2025', 'raft/hour'];
 
 /** The scenarios whose plans can be run twice in a test. */
@@ -15,8 +15,8 @@ export const planned: readonly string[] = registry.scenarios
   .filter((name) => !MEASURED.includes(name));
 
 /**
- * A run comes from the text of its plan alone, without the generator.
- * @param maxSimMs how much of it is looked at. Default: all
+ * Asserts that a run can be reproduced from its serialized plan, without the plan generator.
+ * @param maxSimMs limit on simulated time. Defaults to the scenario's own limit.
  */
 export async function expectCompletePlan(name: string, maxSimMs?: number): Promise<void> {
   const own = registry.scenario(name);
@@ -28,7 +28,7 @@ export async function expectCompletePlan(name: string, maxSimMs?: number): Promi
       throw new Error('the generator was asked');
     },
   };
-  // Not even the seed it came from decides anything: a plan only carries it as a name.
+  // The seed in a plan is only a label, so replacing it must not change the run.
   const stored = { ...parsePlan(JSON.stringify(plan), 'plan.json'), seed: 'forgotten' };
 
   const original = await runPlan(scenario, plan, { host: nodeHost() });

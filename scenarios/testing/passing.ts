@@ -1,4 +1,4 @@
-/** Scenarios of the labs over a few seeds, and what must have happened in them. */
+/** Test helpers that run a lab scenario on a few seeds and check its results and activity. */
 import { expect } from 'vitest';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
@@ -10,21 +10,23 @@ import { resultOfOurs } from '../../testing/first-failure.ts';
 import { userModules } from '../node-catalogue.ts';
 import { registry } from './caught.ts';
 
-/** Names of activity, and how much there must be of it in all runs together. */
+/** The minimum total of each activity counter, summed over all runs. */
 export type Least = Readonly<Record<string, number>>;
 
-/** What is run of a scenario. */
+/** Selects the seeds, implementation and parameters with which a scenario is run. */
 export interface Runs {
-  /** Seeds, or how many from 1 on. */
+  /** A list of seeds, or a number n for the seeds 1 to n. */
   readonly seeds: number | readonly string[];
-  /** File of an implementation. Default: our code. */
+  /** Path of the implementation to test. Defaults to the reference implementation. */
   readonly impl?: string | undefined;
   readonly params?: JsonObject | undefined;
 }
 
 const known = new Map<string, Promise<RunResult[]>>();
 
-/** What a scenario comes to. The same is run once, however many tests ask for it. */
+/**
+ * Runs a scenario and returns the results. Results are cached, so tests can share the same runs.
+ */
 export function results(scenario: string, runs: Runs): Promise<RunResult[]> {
   const key = JSON.stringify([scenario, runs]);
   const done = known.get(key) ?? run(scenario, runs);
@@ -51,7 +53,10 @@ async function run(name: string, { seeds, impl, params = {} }: Runs): Promise<Ru
   return done;
 }
 
-/** All of them pass, and enough has happened in total: without it a pass means little. */
+/**
+ * Asserts that all runs passed and reached the activity in `least`. A pass with little activity
+ * would prove little.
+ */
 export function expectPass(
   scenario: string,
   done: readonly RunResult[],

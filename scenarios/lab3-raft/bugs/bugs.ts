@@ -6,7 +6,7 @@ import { persistence } from './persistence.ts';
 import { replication } from './replication.ts';
 import { snapshots } from './snapshots.ts';
 
-/** The bugs of lab 3, each seen in somebody's solution, or left in by its tests. */
+/** The known bugs of lab 3. Each was seen in a real solution or is missed by the course's tests. */
 export const lab3Specimens: readonly Specimen[] = [
   ...elections,
   ...replication,

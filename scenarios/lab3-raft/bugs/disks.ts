@@ -2,7 +2,7 @@ import { diskStorage, persisterStorage, seal, type StateDisk } from '../../../ra
 import { type Content, DiskError } from '../../../sim/index.ts';
 import { type Entry, withPort, type Wrong } from './parts.ts';
 
-/** Storage on the disk of the server, some of whose calls are others. */
+/** Returns a Raft whose disk storage has some of its operations replaced by `change`. */
 const withDisk = (change: (disk: StateDisk) => Partial<StateDisk>): Wrong =>
   withPort({
     storageOnDisk: ({ disk }) => {
@@ -19,7 +19,7 @@ const withDisk = (change: (disk: StateDisk) => Partial<StateDisk>): Wrong =>
     },
   });
 
-/** The flush that follows a write, or a rename, does nothing. */
+/** Returns a Raft that skips the flush after each write, or after each rename. */
 const withoutFlushAfter = (call: 'write' | 'rename'): Wrong =>
   withDisk((disk) => {
     let isSkipped = false;
@@ -40,7 +40,7 @@ const withoutFlushAfter = (call: 'write' | 'rename'): Wrong =>
     };
   });
 
-/** What may go wrong between a server and its disk, when it keeps its state there by itself. */
+/** Known bugs in servers that manage their own disk storage. */
 export const disks: readonly Entry[] = [
   {
     id: 'R61',
@@ -188,7 +188,10 @@ function passedOver(write: () => void): void {
   }
 }
 
-/** What a file holds with checksums that fit it, if it can be read without them at all. */
+/**
+ * Recomputes the checksums in a file, which hides corruption. Returns the content unchanged if it
+ * cannot be parsed.
+ */
 function believed<C>(file: string, content: C): C | string {
   if (typeof content !== 'string') return content;
   try {
@@ -202,7 +205,7 @@ function believed<C>(file: string, content: C): C | string {
   }
 }
 
-/** The records of a state, one a line, each with a checksum that fits. */
+/** Recomputes the checksum of each record in a state, which has one record per line. */
 function refitted(state: string): string {
   return state.replace(/.+/g, (line) => seal(JSON.stringify(JSON.parse(unsealed(line)))));
 }

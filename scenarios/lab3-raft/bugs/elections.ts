@@ -1,7 +1,7 @@
 import { raftRules } from '../../../raft/index.ts';
 import { type Entry, withPort, withRule } from './parts.ts';
 
-/** Leader election (§5.2, §5.4.1). */
+/** Known bugs in leader election (§5.2, §5.4.1). */
 export const elections: readonly Entry[] = [
   {
     id: 'R1',

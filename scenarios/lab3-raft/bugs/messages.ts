@@ -7,7 +7,7 @@ import {
 } from '../../../raft/index.ts';
 import { type Entry, withPort } from './parts.ts';
 
-/** A Raft whose requests wait for each other. */
+/** A Raft that sends only one request at a time and queues the others. */
 const serially: MakeRaft = (...args) => {
   const waiting: (() => void)[] = [];
   const call: RaftPorts['call'] = (env, peer, method, request, done) => {
@@ -26,7 +26,7 @@ const serially: MakeRaft = (...args) => {
 
 function nothing(): void {}
 
-/** How often and in which order requests are sent. */
+/** Known bugs in how often, and in which order, requests are sent. */
 export const messages: readonly Entry[] = [
   {
     id: 'R43',

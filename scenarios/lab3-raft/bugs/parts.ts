@@ -8,21 +8,21 @@ import {
 } from '../../../raft/index.ts';
 import type { Specimen } from '../../../harness/define/specimen.ts';
 
-/** A specimen of lab 3. */
+/** A known bug of lab 3, without the lab number. */
 export type Entry = Omit<Specimen, 'lab'>;
 
-/** Which seam of our Raft is replaced, and the layers that come of it. */
+/** A buggy Raft: the kind of extension point that was replaced, and the resulting layers. */
 export interface Wrong extends Pick<Entry, 'seam'> {
   readonly layers: Partial<RaftLayers>;
 }
 
-/** Our Raft with one rule replaced. */
+/** Returns the reference Raft with one protocol rule replaced. */
 export const withRule = (rule: Partial<RaftRules>): Wrong => ({
   seam: 'rule',
   layers: { makeRaft: raftOf({ rules: { ...raftRules, ...rule }, ports: raftPorts }) },
 });
 
-/** Our Raft with one port replaced. */
+/** Returns the reference Raft with one port (an I/O or timing function) replaced. */
 export const withPort = (port: Partial<RaftPorts>): Wrong => ({
   seam: 'port',
   layers: { makeRaft: raftOf({ rules: raftRules, ports: { ...raftPorts, ...port } }) },

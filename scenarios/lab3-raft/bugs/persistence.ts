@@ -2,7 +2,7 @@ import { type Entry, withPort } from './parts.ts';
 
 function nothing(): void {}
 
-/** What must survive a crash (Figure 2, persistent state). */
+/** Known bugs in the state that must survive a crash (Figure 2, persistent state). */
 export const persistence: readonly Entry[] = [
   {
     id: 'R2',

@@ -1,7 +1,7 @@
 import { raftRules } from '../../../raft/index.ts';
 import { type Entry, withPort, withRule } from './parts.ts';
 
-/** Log replication and commitment (§5.3, §5.4.2). */
+/** Known bugs in log replication and commitment (§5.3, §5.4.2). */
 export const replication: readonly Entry[] = [
   {
     id: 'R10',
@@ -47,7 +47,8 @@ export const replication: readonly Entry[] = [
       leaderCommitIndex(state) {
         const { progress, me, log, currentTerm } = state;
         const matched = progress.map(({ matchIndex }) => matchIndex);
-        // Our code counts what a leader has itself once it has an entry of its term.
+        // The reference Raft tracks the leader's own match index only once it has an entry of its
+        // term.
         let own = matched[me] ?? 0;
         if (own === 0) for (own = log.lastIndex; own > 0 && log.term(own) === currentTerm;) own--;
         matched[me] = own;

@@ -1,7 +1,7 @@
 import { persisterStorage } from '../../../raft/index.ts';
 import { type Entry, withPort, withRule } from './parts.ts';
 
-/** Log compaction (§7). */
+/** Known bugs in log compaction (§7). */
 export const snapshots: readonly Entry[] = [
   {
     id: 'R12',

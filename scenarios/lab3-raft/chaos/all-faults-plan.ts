@@ -28,10 +28,10 @@ export function zoneOf(server: number): (typeof ZONES)[number] {
   return ZONES[server % ZONES.length]!;
 }
 
-/** Disks on which a crash takes away what was not synced. */
+/** Disk models in which a crash can lose data that was not synced. */
 const DISKS = ['lossy', 'torn', 'torn-4096', 'reordered'] as const;
 
-/** Half of the runs are on machines whose work takes time. */
+/** Hardware profiles to draw from. Half of the runs use machines on which work takes time. */
 const HARDWARE = ['ideal', 'ideal', 'server', 'cluster-2004'] as const;
 
 export interface EverythingParams extends Phases {
@@ -75,13 +75,16 @@ export const everythingFields: typeof phaseFields & {
     .describe('where servers keep their state: persister, disk (with fsync), or one of them drawn'),
 };
 
-/** A run can bear anything and still end, as long as a majority keeps its data. */
+/**
+ * Returns the fault budget. Any fault may hit all servers, except that disk damage is limited so
+ * that the run can still finish. Safety-only runs have no such limit.
+ */
 export function budgetOf({ servers, damaged, safetyOnly }: EverythingParams): FaultBudget {
   const nodes = serverIds(servers);
   return { nodes, most: servers, damaged: safetyOnly ? servers : damaged };
 }
 
-/** Where servers keep their state in a run: as the params say, or drawn. */
+/** Returns the storage mode of a run, chosen at random if the `storage` parameter is `drawn`. */
 export function storageOf({
   params,
   world,
@@ -92,7 +95,7 @@ export function storageOf({
     : storage;
 }
 
-/** Draw a world in which anything may be wrong, each part of it from a stream of its own. */
+/** Draws the network, disks, clocks, hardware and faults of a run from separate random streams. */
 export function drawEverything(
   stream: DrawStream,
   params: EverythingParams,
@@ -113,7 +116,7 @@ function drawFaults(stream: DrawStream, params: EverythingParams): FaultAction[]
   const drawn = stream('who draws').pick(['swarm', 'swarm', 'jepsen', 'vopr'] as const);
   const actions = SOURCES[faults === 'drawn' ? drawn : faults](stream, params);
   const kept = actions.filter(({ id, kind }) => {
-    // Some faults come with a crash that makes them show.
+    // Some faults are paired with a crash that exposes them. Keep that crash with its fault.
     const part = id.startsWith('slow disk') ? 'disk-slow' : id.split(' ')[0];
     return only === 'all' || kind === only || part === only;
   });
@@ -178,7 +181,7 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
   },
 };
 
-/** Faults of disks, and how many at most. */
+/** The maximum number of disk faults of each kind. */
 const DISK_KINDS: Readonly<Record<DiskRecipe, number>> = {
   'disk-slow': 3,
   'disk-error': 3,
@@ -188,7 +191,7 @@ const DISK_KINDS: Readonly<Record<DiskRecipe, number>> = {
   'stale-read': 2,
 };
 
-/** Each kind takes part in half of the runs. */
+/** Draws disk faults. Each kind is enabled in half of the runs. */
 function drawSomeDiskFaults(
   stream: DrawStream,
   servers: readonly string[],

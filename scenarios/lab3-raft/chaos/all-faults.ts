@@ -19,7 +19,7 @@ import {
 } from './all-faults-plan.ts';
 import { Supervisor } from '../supervisor.ts';
 
-/** Does a fault hit a whole zone, and nothing else? */
+/** Returns true if the fault is an outage of a whole zone. */
 function isOutage({ id }: FaultAction): boolean {
   return id.startsWith('outage');
 }
@@ -30,7 +30,7 @@ const REFUSED: Probe = {
   when: ({ faults }) => faults.some(({ kind }) => damagesDisks(kind)),
 };
 
-/** What a sweep under all faults of the world must have seen. */
+/** Events that must occur during a sweep with all fault kinds enabled. */
 export const everythingProbes: readonly Probe[] = [
   { name: 'a server crashed', within: 5, when: withFault('crash'), seen: seen.crash },
   {
@@ -49,24 +49,27 @@ export const everythingProbes: readonly Probe[] = [
   { name: 'an entry was overwritten', within: 20 },
 ];
 
-/** Networks that lose so much that their loss is a fault like others. */
+/** Network profiles that lose so many messages that they count as a fault. */
 const FAULTY = ['vopr', 'jepsen'];
 
-/** Let the network heal with all else: to be called when a run begins, and not awaited. */
+/**
+ * Switches to a reliable network when the fault phase ends. Call this at the start of a run,
+ * without awaiting it.
+ */
 export async function healNetwork(t: Tester<Phases, unknown>): Promise<void> {
   const { warmUpMs, chaosMs, safetyOnly } = t.params;
   await t.sleep(warmUpMs + chaosMs);
   if (!safetyOnly && FAULTY.includes(t.plan.profile)) t.world.network.setProfile('lan');
 }
 
-/** What differs between these scenarios. */
+/** The settings that differ between the scenarios in this file. */
 type Variant = Pick<Scenario, 'name' | 'description' | 'atLeast' | 'probes'> & {
   readonly faults: EverythingParams['faults'];
-  /** Entries between snapshots. */
+  /** Number of log entries between snapshots. */
   readonly snapshotEvery?: number;
 };
 
-/** A cluster in a world that is wrong in any way, within what a right Raft can bear. */
+/** Defines a scenario with any combination of faults that a correct Raft can tolerate. */
 function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scenario {
   return defineScenario({
     ...variant,
@@ -130,7 +133,10 @@ export const everything: Scenario = underFaults({
   probes: everythingProbes,
 });
 
-/** No rule of Raft is safe by a clock, and none of ours is live by a time of day. */
+/**
+ * Tests with wrong clocks. Raft's safety never depends on clocks, and the reference implementation
+ * does not need wall-clock time to make progress.
+ */
 export const wrongClocks: Scenario = underFaults({
   name: 'raft/wrong-clocks',
   description: 'clocks are minutes off, run a fifth too fast or slow, and are set again and again',
@@ -143,7 +149,7 @@ export const staleDisk: Scenario = underFaults({
   name: 'raft/stale-disk',
   description: 'a disk keeps whole states from before, which no checksum can tell from later ones',
   faults: 'stale',
-  // Soon after one another, so that the forgotten snapshot may have no entries after it.
+  // Take frequent snapshots, so that a snapshot lost by the disk may have no entries after it.
   snapshotEvery: 3,
   atLeast: { operations: 80, crashes: 1, leaders: 1 },
   probes: [REFUSED],

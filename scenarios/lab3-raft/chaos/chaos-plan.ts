@@ -6,7 +6,7 @@ import type { DrawStream } from '../../../harness/define/scenario.ts';
 import { drawClients } from '../../../harness/workload/clients.ts';
 import { serverIds } from '../cluster.ts';
 
-/** Networks on which a right Raft makes progress once all is well. */
+/** Network profiles on which a correct Raft makes progress once the faults end. */
 const PROFILES = [
   'lab-unreliable-long-delays',
   'lab-long-reordering-long-delays',
@@ -14,13 +14,13 @@ const PROFILES = [
   'vopr',
 ] as const;
 
-/** Disks to draw from: with `disk` only such as lose what was not synced. */
+/** Disk models for each storage mode. The `disk` mode uses only models that lose unsynced data. */
 export const DISKS = {
   persister: ['perfect', 'lossy', 'torn', 'reordered'],
   disk: ['lossy', 'torn', 'reordered'],
 } as const;
 
-/** Where servers keep their state. */
+/** The storage mode: whether servers use the lab's persister or write to the disk directly. */
 export type Storage = keyof typeof DISKS;
 
 export interface ChaosParams extends Phases {
@@ -31,7 +31,7 @@ export interface ChaosParams extends Phases {
   readonly thinkMs: number;
 }
 
-/** Faults of the leader, a few or all the time. */
+/** Faults that target the current leader. Their number varies from none to 25 per run. */
 export const leaderFaults: AimedFaults = {
   name: 'leader',
   node: { select: 'leader' },
@@ -42,7 +42,7 @@ export const leaderFaults: AimedFaults = {
   kindDrawn: 'first',
 };
 
-/** Draw a chaos plan: network, disks, faults and clients, each from streams of its own. */
+/** Draws the network, disks, faults and clients of a chaos plan from separate random streams. */
 export function drawRaftChaos(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   return {
     ...drawWorld(stream, { profiles: PROFILES, disks: DISKS[params.storage] }),
@@ -51,7 +51,7 @@ export function drawRaftChaos(stream: DrawStream, params: ChaosParams): Partial<
   };
 }
 
-/** The commands of each client, with the pauses between them. */
+/** Draws each client's commands and the pauses between them. */
 export function drawAppends(
   stream: DrawStream,
   params: Pick<ChaosParams, 'clients' | 'operations' | 'thinkMs'>,
@@ -64,7 +64,7 @@ export function drawAppends(
   );
 }
 
-/** Faults of servers and of the links between them, and what is aimed at the leader. */
+/** Draws server faults, link faults and faults that target the leader. */
 export function drawServerFaults(
   stream: DrawStream,
   params: Pick<ChaosParams, 'servers' | 'storage' | 'warmUpMs' | 'chaosMs'>,
@@ -75,7 +75,7 @@ export function drawServerFaults(
   return [...drawn, ...slow];
 }
 
-/** Some fsyncs take so long that a server falls behind; often it crashes before they end. */
+/** Draws periods of slow fsyncs that make a server fall behind. Most include a crash. */
 function slowDisks(
   random: Random,
   servers: readonly string[],

@@ -24,14 +24,14 @@ export interface RunParams extends Omit<ChaosParams, 'storage'> {
 
 type Run = Tester<RunParams, RaftLayers>;
 
-/** Awaited of servers whose service takes snapshots. */
+/** Requires that a snapshot is installed during the sweep, if snapshots are enabled. */
 export const snapshotInstalled: Probe = {
   name: 'a snapshot was installed',
   within: 20,
   when: ({ params }) => params['snapshotEvery'] !== 0,
 };
 
-/** How often a client looks whether its command was applied, and how long at most, in ms. */
+/** Polling interval and timeout of a client that waits for its command to be applied, in ms. */
 const POLL_MS = 10;
 const PATIENCE_MS = 4000;
 const LOOK_FOR_LEADER_MS = 50;
@@ -40,7 +40,7 @@ export const logIsLinearizable: Check = linearizable(logModel, {
   description: 'commands that were started and applied are those of one log, in real time',
 });
 
-/** All faults at once on so many servers. */
+/** Defines a chaos scenario that combines all faults on a cluster of `servers` servers. */
 export function raftChaos(servers: number, storage: Storage = 'persister'): Scenario {
   const who = `${servers} servers${storage === 'disk' ? ' with disks' : ''}`;
   return defineScenario({
@@ -84,11 +84,14 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
 interface Part {
   /** Ids of the servers that must agree in the end. Default: all. */
   readonly remaining?: () => readonly string[];
-  /** The clients that start commands. Default: all. */
+  /** The clients that submit commands. Default: all. */
   readonly workers?: readonly ClientPlan[];
 }
 
-/** Clients work through all phases; then the servers must agree. */
+/**
+ * Runs the clients through the warm-up, fault and recovery phases, then checks that the servers
+ * agree.
+ */
 export async function throughChaos(
   t: Run,
   cluster: Cluster,
@@ -116,13 +119,13 @@ export async function throughChaos(
   });
 }
 
-/** What each server has applied, for messages. */
+/** Formats the last applied index of each server for failure messages. */
 export function appliedText(cluster: Cluster): string {
   const { ids } = cluster;
   return ids.map((id, i) => `${id} ${cluster.server(i)?.service.lastApplied}`).join(', ');
 }
 
-/** Start the commands of a client, until half of the time to converge is over. */
+/** Submits a client's commands, and stops halfway through the recovery phase at the latest. */
 async function carryOut(t: Run, cluster: Cluster, client: ClientPlan): Promise<void> {
   const { warmUpMs, chaosMs, convergeMs } = t.params;
   const endMs = warmUpMs + chaosMs + convergeMs / 2;
@@ -135,8 +138,8 @@ async function carryOut(t: Run, cluster: Cluster, client: ClientPlan): Promise<v
 }
 
 /**
- * While the faults last, start commands on all servers, and do not wait for them. Leaders that are
- * deposed without knowing it take them, too: such entries are what Figure 8 is about.
+ * Submits commands to all servers during the fault phase, without waiting for results. Deposed
+ * leaders accept them too, which creates the uncommitted entries of the paper's Figure 8.
  */
 async function pump(t: Run, cluster: Cluster): Promise<void> {
   const { warmUpMs, chaosMs, pumpMs } = t.params;
@@ -150,7 +153,7 @@ async function pump(t: Run, cluster: Cluster): Promise<void> {
   }
 }
 
-/** Start a command on a server, leader or not, and do not ask what becomes of it. */
+/** Submits a command to a server, leader or not, without waiting for it to commit. */
 export async function startUnasked(
   cluster: Cluster,
   by: string,
@@ -165,7 +168,7 @@ export async function startUnasked(
   });
 }
 
-/** Start a command on the leader, and wait until it is applied, or another one at its index. */
+/** Submits a command to the leader, and waits until some command is applied at its index. */
 async function append(
   cluster: Cluster,
   value: string,
@@ -175,7 +178,7 @@ async function append(
     for (const i of cluster.ids.keys()) {
       const isUp = cluster.server(i) !== undefined;
       const started = await cluster.start(i, value);
-      // It crashed over it, and may have the command on its disk.
+      // The server crashed during the call and may have persisted the command.
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader !== true) continue;
       const { index } = started;
@@ -191,8 +194,8 @@ async function append(
 }
 
 /**
- * Start one more command, which every server has to apply; and another one if that takes long: a
- * new leader commits entries of earlier terms only with one of its own (§5.4.2).
+ * Submits a final command and waits for every server to apply it. Retries after a timeout, because
+ * a new leader commits entries of earlier terms only along with one of its own (§5.4.2).
  */
 export async function agreeOnAll(
   cluster: Cluster,

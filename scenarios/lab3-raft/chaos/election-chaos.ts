@@ -6,7 +6,7 @@ import { defineScenario, type Scenario } from '../../../harness/define/scenario.
 import { viewField } from '../../../harness/define/view-field.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 
-/** Everything that hits messages, clocks and time; no crash, since nothing has to be kept yet. */
+/** Network, clock and pause faults. There are no crashes, because lab 3A has no persistence. */
 const KINDS: Kinds = {
   pause: 4,
   halves: 3,
@@ -24,7 +24,7 @@ const KINDS: Kinds = {
   clock: 3,
 };
 
-/** The leader is cut off, or stands still. */
+/** Faults that disconnect or pause the leader. */
 const LEADER: AimedFaults = {
   name: 'leader',
   node: { select: 'leader' },
@@ -36,7 +36,7 @@ const LEADER: AimedFaults = {
 
 const POLL_MS = 50;
 
-/** For a Raft without a log (lab 3A). */
+/** A chaos scenario that tests only elections, so it needs no log replication (lab 3A). */
 export const electionChaos: Scenario = defineScenario({
   name: 'raft/election-chaos',
   lab: 3,
@@ -73,7 +73,7 @@ export const electionChaos: Scenario = defineScenario({
   },
 });
 
-/** Does one server lead, with all others in its term? */
+/** Returns true if exactly one server is leader and all servers are in its term. */
 async function isLed(cluster: Cluster): Promise<boolean> {
   const states = await Promise.all(cluster.ids.map((_, i) => cluster.state(i)));
   const terms = new Set(states.map((state) => state?.term));

@@ -3,35 +3,36 @@ import { startUnasked } from './chaos.ts';
 import type { Cluster } from '../cluster.ts';
 import { ADVERSARY, type Round } from './shifting-majority-plan.ts';
 
-/** How often servers are asked whether they lead, and how long at most, in ms. */
+/** Polling interval and timeout when looking for the leader, in ms. */
 const ASK_MS = 5;
 const PATIENCE_MS = 2000;
 
-/** Servers that crash come back after so long, in ms: before anybody asks for a vote. */
+/** Downtime of a crashed server, in ms. It is short enough that no election starts meanwhile. */
 const DOWN_MS = 1;
 
 type WithoutId<F> = F extends FaultNow ? Omit<F, 'id'> : never;
 
 /**
- * Raft rests on any two majorities sharing a server. This adversary lets only a bare majority talk,
- * moves on to another one that shares a single server with it, and crashes that server in between;
- * it chooses which followers get the last commands, and brings deposed leaders back. Like the
- * official tests it finds the leader by asking the servers.
+ * An adversary that attacks the overlap between majorities, on which Raft's safety rests. It
+ * connects only a bare majority, switches to another majority that shares a single server with the
+ * first, and crashes that server in between. It also chooses which followers receive the last
+ * commands, and reconnects deposed leaders. Like the course's tests, it finds the leader by
+ * polling.
  */
 export class MajorityShifter {
   private readonly t: Cluster['t'];
   private readonly cluster: Cluster;
   private readonly endMs: number;
-  /** Ids of the faults of the present round. */
+  /** Ids of the faults that are active in the current round. */
   private inForce: string[] = [];
   private begun = 0;
   private commands = 0;
   private majority: readonly number[] = [];
   private leader: number | undefined = undefined;
-  /** The leader before this one. */
+  /** The previous leader. */
   private deposed: number | undefined = undefined;
 
-  /** @param endMs when it has to leave the cluster alone, in ms of virtual time */
+  /** @param endMs the virtual time at which the adversary must stop, in ms */
   constructor(cluster: Cluster, endMs: number) {
     this.t = cluster.t;
     this.cluster = cluster;
@@ -70,14 +71,14 @@ export class MajorityShifter {
     await this.sleep(round.afterMs);
   }
 
-  /** The servers that can talk to each other in a round; see {@link Round.move}. */
+  /** Returns the servers that can communicate in the next round. See {@link Round.move}. */
   private next({ move, order }: Round): readonly number[] {
     const { leader, deposed, majority } = this;
     const all = order.filter((i) => i < this.cluster.size);
     if (move === 'all') return all;
     const others = all.filter((i) => !majority.includes(i));
     const followers = all.filter((i) => majority.includes(i) && i !== leader);
-    // A leader that stays gathers one server around it that has not heard of it yet.
+    // If the leader stays, its new majority includes one server from outside the previous majority.
     const [guest, ...rest] = others.filter((i) => i !== deposed);
     const around = guest === undefined ? all : [guest, ...followers, ...rest];
     const wanted = move === 'around' ? around : [...others, ...followers];
@@ -86,7 +87,7 @@ export class MajorityShifter {
     return chosen.slice(0, (this.cluster.size >> 1) + 1);
   }
 
-  /** Only these servers can talk to each other; the others are cut off, or down. */
+  /** Connects only `servers` to each other. All other servers are disconnected or crashed. */
   private isolate(servers: readonly number[], { others, lateMs }: Round): void {
     const { ids } = this.cluster;
     for (const id of this.inForce) this.t.world.lift(id);
@@ -95,7 +96,7 @@ export class MajorityShifter {
     const out = [...ids.keys()].filter((i) => !servers.includes(i));
     const groups = [named(servers), ...out.map((i) => named([i]))];
     if (out.length > 0) this.begin({ kind: 'partition', groups });
-    // A leader that was down comes back as a follower, and could do no harm.
+    // Do not crash the last two leaders, because they would restart as harmless followers.
     const down = named(out.filter((i) => i !== this.leader && i !== this.deposed));
     if (down.length > 0 && others === 'down') this.begin({ kind: 'crash', node: down });
     if (lateMs > 0) this.begin({ kind: 'delay', between: [ids, ids], extraMs: [0, lateMs] });
@@ -111,15 +112,13 @@ export class MajorityShifter {
 
   private begin(fault: WithoutId<FaultNow>): string {
     const id = `${ADVERSARY} ${++this.begun}: ${fault.kind}`;
-    // Once the world has healed nothing may go wrong any more.
+    // No fault may start after the fault phase has ended.
     if (!this.isOver) this.t.world.begin({ id, ...fault });
     this.inForce.push(id);
     return id;
   }
 
-  /**
-   * The leader of the latest term among those who can talk, once one of them says that it leads.
-   */
+  /** Waits for a leader in the current majority, and returns the one with the highest term. */
   private async findLeader(): Promise<number | undefined> {
     for (let waited = 0; waited < PATIENCE_MS && !this.isOver; waited += ASK_MS) {
       let latest: { readonly i: number; readonly term: number } | undefined;

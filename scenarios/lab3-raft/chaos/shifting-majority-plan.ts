@@ -3,15 +3,16 @@ import type { Random } from '../../../sim/index.ts';
 import type { ClientPlan } from '../../../harness/define/plan.ts';
 import type { DrawStream } from '../../../harness/define/scenario.ts';
 
-/** In a plan the adversary is a client, and each round one of its intents. */
+/** The adversary's client id. A plan stores it as a client with one intent per round. */
 export const ADVERSARY = 'adversary';
 
 /**
- * Which servers can talk to each other in a round:
- * - `all`: all of them. In the other rounds it is a bare majority:
- * - `apart`: without the leader, and sharing a single server with the majority before.
- * - `around`: with the leader, and other followers than before.
- * - `back`: with the leader before this one, and without this one.
+ * The ways to choose the servers that can communicate in a round. Every move except `all` selects a
+ * bare majority.
+ * - `all`: every server.
+ * - `apart`: excludes the leader, and shares a single server with the previous majority.
+ * - `around`: includes the leader, with different followers than before.
+ * - `back`: includes the previous leader, and excludes the current one.
  */
 export const MOVES = ['all', 'apart', 'around', 'back'] as const;
 
@@ -32,32 +33,32 @@ export const round: z.ZodType<Round> = z.strictObject({
 export interface Round {
   readonly op: 'round';
   readonly move: (typeof MOVES)[number];
-  /** Servers in the order in which they are chosen, where there is a choice. */
+  /** Order of preference among the servers when the majority is chosen. */
   readonly order: number[];
-  /** Servers that were in the majority before crash, but its leader, and restart at once. */
+  /** If true, servers shared with the previous majority, except its leader, crash and restart. */
   readonly crashes: boolean;
-  /** What happens to all other servers. The last two leaders are never down. */
+  /** The fault for servers outside the majority. The last two leaders are never crashed. */
   readonly others: 'cut off' | 'down';
-  /** Longest delay of a message, in ms; 0 = none. */
+  /** Maximum extra delay of a message, in ms. 0 disables delays. */
   readonly lateMs: number;
-  /** How many commands the leader is given. */
+  /** Number of commands submitted to the leader. */
   readonly commands: number;
-  /** From one of them to the next, in ms. */
+  /** Interval between commands, in ms. */
   readonly paceMs: number;
-  /** How many followers get them: with few they are not committed. */
+  /** Number of followers that receive the commands. With too few, the commands cannot commit. */
   readonly audience: number;
-  /** Pauses before the commands, and after them, in ms. */
+  /** Pauses before and after the commands, in ms. */
   readonly beforeMs: number;
   readonly afterMs: number;
 }
 
-/** Rounds take longer, since most wait for an election: more are drawn than a run needs. */
+/** Round length assumed when drawing rounds. Most rounds take longer, so a run never runs out. */
 const SHORTEST_MS = 100;
 
-/** How likely things are in the rounds of a run; drawn for each run, so that seeds differ. */
+/** The probabilities used for the rounds of one run. They are drawn per run to vary the seeds. */
 interface Mood {
   readonly moves: readonly Round['move'][];
-  /** The moves come in their order, again and again; otherwise any comes at any time. */
+  /** If true, the moves repeat in order. Otherwise each round picks a random move. */
   readonly isInTurn: boolean;
   readonly crashes: number;
   readonly down: number;
@@ -89,7 +90,7 @@ function drawMood(random: Random): Mood {
   };
 }
 
-/** All rounds of a run, each from a stream of its own, so that removing one changes no other. */
+/** Draws the rounds of a run. Each has its own random stream, so removing one changes no other. */
 export function drawRounds(stream: DrawStream, servers: number, chaosMs: number): ClientPlan {
   const mood = drawMood(stream('mood'));
   const ids = Array.from({ length: servers }, (_, i) => i);

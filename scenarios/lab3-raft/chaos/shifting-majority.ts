@@ -11,10 +11,10 @@ import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 
-/** Networks that lose little: the adversary needs its elections. */
+/** Network profiles with little loss, because the adversary needs elections to succeed. */
 const PROFILES = ['lab-reliable-long-delays', 'lan'] as const;
 
-/** A cluster of so many servers in the hands of an {@link MajorityShifter}. */
+/** Defines a scenario in which a {@link MajorityShifter} attacks a cluster of `servers` servers. */
 export function raftHunt(servers: number): Scenario {
   return defineScenario({
     name: `raft/hunt-${servers}`,

@@ -10,18 +10,20 @@ import { SteadyLoad } from './steady-load.ts';
 import { mostAllowed, usageOf, type Usage } from './resource-bounds.ts';
 
 const MINUTE_MS = 60_000;
-/** How long after the last disturbance all servers may take to agree, in ms. */
+/** Time allowed for all servers to agree after the last fault, in ms. */
 const CONVERGE_MS = 30_000;
-/** Not a part of a second, or every look might meet the same moment between snapshots. */
+/**
+ * Sampling interval. It does not divide a second, so samples do not align with the snapshot cycle.
+ */
 const LOOK_MS = 730;
 
-/** Heap growth is measured from this part of the run on: by then all code is compiled. */
+/** Heap growth is measured after the first 1/n of the run, when all code has been compiled. */
 const WARM_UP_PARTS = 4;
-/** Shorter runs say nothing about the heap. */
+/** Minimum run length for the heap check. Shorter runs give no meaningful measurement. */
 const LEAST_MINUTES_OF_HEAP = 10;
 /**
- * What a run may keep of one operation, in bytes: its line in the history, the command at its
- * index, and what the invariants keep of that index.
+ * Heap allowed per operation, in bytes. It covers the history line, the applied command, and the
+ * data that the invariants store for its index.
  */
 const HEAP_BYTES_PER_OPERATION = 800;
 
@@ -34,14 +36,14 @@ const params = z.object({
 
 type Run = Tester<z.output<typeof params>, RaftLayers>;
 
-/** Logs, disks and the simulator itself stay small, however long a cluster works. */
+/** Checks that the logs, the disks and the simulator's memory stay bounded during a long run. */
 export const hour: Scenario = defineScenario({
   name: 'raft/hour',
   lab: 3,
   description: 'a cluster works for an hour, with snapshots: neither logs nor disks nor heap grow',
   params,
   layers: raftLayers,
-  // What it measures does not depend on the seed.
+  // The measurements do not depend on the seed, so one run is enough.
   once: true,
   maxSimMs: 40_000_000,
   checks: [logIsLinearizable],
@@ -73,7 +75,7 @@ export const hour: Scenario = defineScenario({
   },
 });
 
-/** Check the bounds every now and then. @returns the most that was seen of each */
+/** Periodically checks resource usage against the bounds, and returns the peak of each resource. */
 async function lookOn(t: Run, cluster: Cluster, untilMs: number): Promise<Usage> {
   const allowed = mostAllowed(t.params, t.plan.disk === 'perfect');
   const most = { ...allowed };
@@ -100,7 +102,7 @@ interface Heap {
 }
 
 function heapOf(t: Run): Heap {
-  // What is measured must not change the course of the run.
+  // The heap measurement must not affect the course of the run.
   const bytes = t.params.minutes < LEAST_MINUTES_OF_HEAP ? undefined : t.heapBytes();
   return { bytes, operations: t.history.lines.length };
 }

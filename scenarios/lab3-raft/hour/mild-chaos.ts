@@ -1,11 +1,11 @@
 import type { FaultAction, Random } from '../../../sim/index.ts';
 import type { DrawStream } from '../../../harness/define/scenario.ts';
 
-/** A server, or the one that leads by then. */
+/** The target of a fault: a server id, or a selector for the current leader. */
 type Aim = string | { readonly select: string };
 
 interface Disturbance {
-  /** Shortest and longest, in ms. */
+  /** Minimum and maximum duration, in ms. */
   readonly lastsMs: readonly [least: number, most: number];
   action(random: Random, aim: Aim, ids: readonly string[]): Body;
 }
@@ -17,8 +17,9 @@ type Body = FaultAction extends infer A
   : never;
 
 /**
- * Each leaves a majority that can elect a leader. A one-way cut is short: a leader that can send
- * but not receive commits nothing, and is not deposed as long as its heartbeats arrive (§5.2).
+ * Faults that always leave a majority able to elect a leader. One-way cuts are short, because a
+ * leader that can send but not receive commits nothing, yet its heartbeats keep it in office
+ * (§5.2).
  */
 const DISTURBANCES: readonly Disturbance[] = [
   { lastsMs: [100, 15_000], action: (_random, node) => ({ kind: 'crash', node }) },
@@ -47,10 +48,10 @@ const DISTURBANCES: readonly Disturbance[] = [
   },
 ];
 
-/** Time without faults between two disturbances, in ms. */
+/** Range of the fault-free interval between two faults, in ms. */
 const CALM_MS = [4000, 20_000] as const;
 
-/** One disturbance after the other, all over by the end. */
+/** Draws a sequence of faults that do not overlap and that all end before `untilMs`. */
 export function drawMildChaos(
   stream: DrawStream,
   ids: readonly string[],

@@ -1,19 +1,19 @@
 import type { Cluster } from '../cluster.ts';
 
-/** What a cluster uses at one moment: of things that each server has, the largest. */
+/** A cluster's resource usage at one moment. Per-server values are the maximum over all servers. */
 export interface Usage {
-  /** Entries after the snapshot; 0 of a server that shows no view. */
+  /** Number of entries after the snapshot. 0 for a server that exposes no view. */
   'log entries': number;
   /** Length of the state that Raft has persisted. */
   'persisted bytes': number;
   'files on a disk': number;
-  /** What all of a disk's files hold together. */
+  /** Total size of all files on one disk. */
   'bytes on a disk': number;
-  /** Messages, timers and everything else that is yet to come. */
+  /** Number of pending messages, timers and other simulator events. */
   'events in the queue': number;
 }
 
-/** Settings that bounds depend on. */
+/** The scenario parameters on which the bounds depend. */
 interface Settings {
   readonly servers: number;
   readonly operationsPerSecond: number;
@@ -21,24 +21,27 @@ interface Settings {
 }
 
 /**
- * For so long commands may pile up in a log, in s: until clients leave a leader that is cut off.
+ * Time for which commands can pile up in a disconnected leader's log before clients move on, in s.
  */
 const BACKLOG_S = 4;
-/** A record of one entry with a command of some bytes, and its checksum. */
+/** Size of the record for one entry, including a short command and the checksum. */
 const BYTES_PER_ENTRY = 60;
-/** The same as a file with another checksum, or as a line of the one that holds the whole state. */
+/** Size of one entry on disk, either as its own checksummed file or as a line of the state file. */
 const DISK_BYTES_PER_ENTRY = 100;
-/** What else is persisted: the snapshot, votes, terms. */
+/** Allowance for the rest of the persisted state: the snapshot, votes and terms. */
 const BYTES_BESIDES = 2000;
 const FILES_BESIDES = 50;
 /**
- * The removal of files that a snapshot has replaced is not synced, so a crash can bring them back
- * until the next snapshot: as many as `sim/disk/` keeps changes. On a perfect disk there are none.
+ * Allowance for deleted files that reappear. Deleting the files that a snapshot replaced is not
+ * synced, so a crash can restore them until the next snapshot. The value is the number of changes
+ * that `sim/disk/` retains. It does not apply to a perfect disk.
  */
 const FILES_BROUGHT_BACK = 4096;
 const EVENTS_BESIDES = 2000;
 
-/** What a cluster may use: bounds that depend on its settings, never on its age. */
+/**
+ * Returns the resource limits. They depend on the settings, never on how long the cluster has run.
+ */
 export function mostAllowed(
   { servers, operationsPerSecond, snapshotEvery }: Settings,
   isDiskPerfect: boolean,
@@ -54,7 +57,7 @@ export function mostAllowed(
   };
 }
 
-/** What a cluster uses now. */
+/** Returns the cluster's current resource usage. */
 export function usageOf(cluster: Cluster): Usage {
   const { world } = cluster.t;
   const servers = cluster.ids.flatMap((_, i) => cluster.server(i) ?? []);

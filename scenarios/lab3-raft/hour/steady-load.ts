@@ -4,9 +4,9 @@ import type { Cluster } from '../cluster.ts';
 
 type Answer = { readonly index: number } | typeof NO_ANSWER | typeof NO_EFFECT;
 
-/** A command that was started, and is neither applied nor lost yet. */
+/** A submitted command that has been neither applied nor lost yet. */
 interface Waiting {
-  /** The leader that took it. */
+  /** The leader that accepted the command. */
   readonly server: number;
   readonly index: number;
   /** The command as JSON. */
@@ -15,21 +15,21 @@ interface Waiting {
   readonly settle: (answer: Answer) => void;
 }
 
-/** How long a client waits before it turns to another server, in ms. */
+/** Time that a client waits before it tries another server, in ms. */
 const PATIENCE_MS = 1000;
 
 /**
- * Starts commands at a steady rate, without waiting for those before. Commands in flight are looked
- * through at each new one, so that waiting costs no events.
+ * Submits commands at a steady rate, without waiting for earlier ones. Pending commands are checked
+ * whenever a new one is submitted, so waiting needs no extra simulator events.
  */
 export class SteadyLoad {
   private readonly cluster: Cluster;
   private readonly t: Cluster['t'];
   private waiting: Waiting[] = [];
-  /** Clients without a command in flight: each has one at a time. */
+  /** Ids of the idle clients. A client has at most one command in flight. */
   private readonly idle: string[] = [];
   private clients = 0;
-  /** The server that probably leads. */
+  /** Index of the server that is assumed to be the leader. */
   private leader = 0;
 
   constructor(cluster: Cluster) {
@@ -37,7 +37,7 @@ export class SteadyLoad {
     this.t = cluster.t;
   }
 
-  /** Start commands `everyMs` until a time is reached, and wait for the last of them. */
+  /** Submits a command every `everyMs` until `untilMs`, then waits for the pending ones. */
   async run(everyMs: number, untilMs: number): Promise<void> {
     const { t } = this;
     for (let n = 0; t.world.now() < untilMs; n++) {
@@ -63,7 +63,7 @@ export class SteadyLoad {
       const server = this.leader;
       const isUp = cluster.server(server) !== undefined;
       const started: StartResult | undefined = await cluster.start(server, value);
-      // It crashed, and may have the command on its disk.
+      // The server crashed during the call and may have persisted the command.
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader === true) {
         const { index } = started;
@@ -77,7 +77,7 @@ export class SteadyLoad {
     return NO_EFFECT;
   }
 
-  /** Answer the commands that are applied, lost or too old. */
+  /** Resolves the pending commands that were applied, were lost or timed out. */
   private settle(): void {
     const { commands } = this.cluster.chosen;
     const now = this.t.world.now();
@@ -85,7 +85,7 @@ export class SteadyLoad {
     for (const waiting of this.waiting) {
       const { server, index, text, untilMs, settle } = waiting;
       const chosen = commands[index];
-      // With another command at its index it will never be committed.
+      // If a different command was applied at this index, the pending one can never commit.
       if (chosen !== undefined) settle(chosen === text ? { index } : NO_EFFECT);
       else if (now < untilMs) still.push(waiting);
       else {
@@ -96,7 +96,7 @@ export class SteadyLoad {
     this.waiting = still;
   }
 
-  /** Turn to the next server, unless another client has already done so. */
+  /** Moves on to the next server, unless another client has already done so. */
   private turnFrom(server: number): void {
     if (this.leader === server) this.leader = (server + 1) % this.cluster.size;
   }

@@ -2,12 +2,12 @@ import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
 
 /**
- * "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
- * log[N].term == currentTerm: set commitIndex = N" (Figure 2, leaders; §5.3, §5.4.2): what a leader
- * commits is on a majority of servers indeed, and ends with an entry of its own term.
+ * Checks that an index committed by a leader is stored on a majority and belongs to the leader's
+ * term: "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
+ * log[N].term == currentTerm: set commitIndex = N" (Figure 2, leaders; §5.3, §5.4.2).
  */
 export function commitRule(size: number): RaftInvariant {
-  /** Every server since its last start. */
+  /** The latest incarnation of each server. */
   const all = new Map<string, ObservedServer>();
   return {
     name: 'Commit Rule',
@@ -15,7 +15,7 @@ export function commitRule(size: number): RaftInvariant {
       if (before === undefined) all.set(server.id, server);
       const { role, commitIndex, currentTerm, log } = view;
       const isAdvanced = before !== undefined && commitIndex > before.commitIndex;
-      // As a follower it learns what others have committed.
+      // Only check leaders. A follower just copies the leader's commit index.
       if (role !== 'leader' || !isAdvanced || before.role !== 'leader') return undefined;
       if (before.currentTerm !== currentTerm) return undefined;
       const term = log.term(commitIndex);

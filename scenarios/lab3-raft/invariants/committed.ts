@@ -1,10 +1,10 @@
 import type { ObservedServer } from './observed-server.ts';
 
-/** What any server has committed so far. */
+/** The committed log, combined from the commits of all servers. */
 export class Committed {
-  // By index, from 0: the hash of the log up to there, and the term and id of the server that was
-  // first to commit it. Three arrays take less memory than objects, and long runs have many
-  // entries.
+  // For each log index, from 0: the hash of the log up to that index, and the term and id of the
+  // first server to commit it. Three arrays use less memory than objects, which matters in long
+  // runs.
   private readonly hashes: number[] = [0];
   private readonly terms: number[] = [0];
   private readonly ids: string[] = [''];
@@ -18,12 +18,15 @@ export class Committed {
     return this.hashes[index] ?? 0;
   }
 
-  /** A term in which an index was committed for sure. Its entry may be older (§5.4.2). */
+  /** Returns a term by which `index` was certainly committed. The entry may be older (§5.4.2). */
   term(index: number): number {
     return this.terms[index] ?? 0;
   }
 
-  /** Compare what a server has committed, up to an index, with what others have. */
+  /**
+   * Compares a server's log up to `upTo` with the committed log, and records new commits. Returns a
+   * description of the conflict, or undefined if there is none.
+   */
   disagreement(server: ObservedServer, upTo: number): string | undefined {
     const { hashes, terms, ids } = this;
     const { currentTerm: term, log } = server.view;

@@ -3,31 +3,32 @@ import type { ObservedServer } from './observed-server.ts';
 import type { MessageInvariant } from './message-invariant.ts';
 import { isPositive, termOf, type Spoken } from './spoken.ts';
 
-/** What a server has told others, and so must find again after a crash. */
+/** State that a server has sent to its peers and must therefore recover after a crash. */
 interface Promised {
   term: number;
-  /** Its vote in that term; undefined = none. */
+  /** The server's vote in `term`, or undefined if it has not voted. */
   vote: number | undefined;
-  /** The entries that it has acknowledged: up to an index, with the hash of the log there. */
+  /** The highest log index that the server has acknowledged. `hash` is the log's hash up to it. */
   index: number;
   hash: number;
 }
 
 /**
- * Persisted state is never behind what was promised to others: "before responding to RPCs" (Figure
- * 2) the term, the vote and the log are durable. Looked at whenever a server comes back.
+ * Checks that the term, vote and log are durable "before responding to RPCs" (Figure 2). After each
+ * restart, the recovered state must include everything that the server's messages promised.
  */
 export class DurablePromises implements MessageInvariant {
   readonly name = 'Durable Promises';
   private readonly promised = new Map<string, Promised>();
-  /**
-   * The last AppendEntries, and the hash of the receiver's log after it, up to its entries' end.
-   */
+  /** The last AppendEntries request, and the hash of the receiver's log up to its last entry. */
   private last: { readonly args: object; readonly hash: number } | undefined = undefined;
-  /** The same of requests that are answered later; most are answered at once. */
+  /** Log hashes for earlier AppendEntries requests that are still waiting for their reply. */
   private readonly taken = new WeakMap<object, number>();
 
-  /** A message promises what it says, and no more: the server may be ahead of it when it leaves. */
+  /**
+   * Records what a message promises. Only its content counts, since the server may be further
+   * ahead.
+   */
   spoke(server: ObservedServer, message: Spoken): undefined {
     const { method, args, reply, isOwn } = message;
     if (method === 'AppendEntries') this.acknowledged(server, message);
@@ -41,14 +42,14 @@ export class DurablePromises implements MessageInvariant {
     if (method === 'RequestVote') this.voted(promised, args, reply);
   }
 
-  /** Entries were removed because a newer leader has others. */
+  /** Drops a server's promise to keep entries that a newer leader has overwritten. */
   truncated({ id }: ObservedServer, from: number): void {
     const promised = this.of(id);
     if (from > promised.index) return;
     promised.index = 0;
   }
 
-  /** What a server lacks after a restart, in a sentence; undefined = nothing. */
+  /** Describes the promised state that a restarted server has lost. Returns undefined if none. */
   missing(server: ObservedServer): string | undefined {
     const { id, view } = server;
     const { term, vote, index, hash } = this.of(id);
@@ -67,14 +68,14 @@ export class DurablePromises implements MessageInvariant {
 
   private acknowledged(server: ObservedServer, { args, reply, isOwn }: Spoken): void {
     const { prevLogIndex, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
-    // Messages of a user's Raft may look different.
+    // A user's Raft may use different message fields.
     if (typeof prevLogIndex !== 'number' || !Array.isArray(entries)) return;
     const index = prevLogIndex + entries.length;
     const hash = server.hash(index);
     if (hash === undefined) return;
     if (!isOwn && reply === undefined) this.took(args as object, hash);
     if (!isOwn || !isPositive(reply, 'success')) return;
-    // A newer leader may have replaced them before the answer left.
+    // A newer leader may have replaced the entries before the reply was sent.
     const promised = this.of(server.id);
     const isStill = this.hashAfter(args as object) === hash;
     if (isStill && index > promised.index) {

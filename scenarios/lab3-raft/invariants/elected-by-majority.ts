@@ -3,8 +3,9 @@ import type { RaftInvariant } from './invariant.ts';
 import type { Spoken } from './spoken.ts';
 
 /**
- * "A candidate wins an election if it receives votes from a majority of the servers in the full
- * cluster for the same term" (§5.2): votes of that very term, and no others.
+ * Checks that a leader got a majority of the votes in its own term: "A candidate wins an election
+ * if it receives votes from a majority of the servers in the full cluster for the same term"
+ * (§5.2).
  */
 export class ElectedByMajority implements RaftInvariant {
   readonly name = 'Elected by a Majority';
@@ -12,8 +13,8 @@ export class ElectedByMajority implements RaftInvariant {
   /** The voters, by term and candidate. */
   private readonly votes = new Map<string, Set<string>>();
   /**
-   * False if a message about votes has other fields than ours: then this invariant says nothing.
-   * Undefined = there was none.
+   * False if a RequestVote message had unrecognized fields, which disables this invariant.
+   * Undefined until the first such RPC is seen.
    */
   private isUnderstood: boolean | undefined = undefined;
 
@@ -21,12 +22,12 @@ export class ElectedByMajority implements RaftInvariant {
     this.ids = ids;
   }
 
-  /** To be told of a message before it is sent. */
+  /** Records the vote in a message. Must be called before the message is sent. */
   spoke(id: string, { method, args, reply, isOwn }: Spoken): void {
     if (method !== 'RequestVote' || !isOwn) return;
     const { term, candidateId = -1 } = (args ?? {}) as Partial<RequestVoteArgs>;
     const isRequest = reply === undefined;
-    // A request is the candidate's vote for itself.
+    // A vote request counts as the candidate's vote for itself.
     const { voteGranted = isRequest || undefined } = (reply ?? {}) as Partial<RequestVoteReply>;
     const isNamed = isRequest ? this.ids[candidateId] === id : candidateId in this.ids;
     if (typeof term !== 'number' || !isNamed || typeof voteGranted !== 'boolean') {

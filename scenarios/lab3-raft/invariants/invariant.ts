@@ -1,12 +1,14 @@
 import type { Look, ObservedServer } from './observed-server.ts';
 
-/** A property of all servers together, watched over one run (Figure 3 of the paper, and more). */
+/**
+ * A cluster-wide property that is checked throughout a run, such as those in Figure 3 of the paper.
+ */
 export interface RaftInvariant {
   readonly name: string;
   /**
-   * A server has changed.
-   * @param servers the last life of each that ever was, up or not
-   * @returns what is wrong, in a sentence; undefined = nothing
+   * Checks the invariant after a server's state has changed.
+   * @param servers the latest incarnation of every server, including those that are down
+   * @returns a description of the violation, or undefined if the invariant holds
    */
   look(look: Look, servers: ReadonlyMap<string, ObservedServer>): string | undefined;
 }

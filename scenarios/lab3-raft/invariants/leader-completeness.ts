@@ -2,7 +2,7 @@ import type { Committed } from './committed.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
 
-/** How far the log of a leader has been compared with what is committed. */
+/** The index up to which a leader's log has been compared with the committed log in one term. */
 interface Compared {
   readonly term: number;
   readonly index: number;
@@ -23,7 +23,7 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
     const before = compared.get(id);
     const from = before?.term === term ? before.index : 0;
     compared.set(id, { term, index: committed.index });
-    // It needs only what was committed in earlier terms.
+    // A leader only needs the entries that were committed in earlier terms.
     let index = committed.index;
     while (index > from && committed.term(index) >= term) index--;
     if (index <= Math.max(from, log.snapshotIndex)) return undefined;
@@ -34,7 +34,7 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
   return {
     name: 'Leader Completeness',
     look({ server }, servers) {
-      // A commit may become known after the next leader was elected.
+      // Check all leaders, because a commit may be observed after the next leader was elected.
       if (committed.index === lastCommitted) return lacking(server);
       lastCommitted = committed.index;
       for (const leader of servers.values()) {

@@ -1,13 +1,13 @@
 import type { RaftInvariant } from './invariant.ts';
 
-/** An entry that a server has had. */
+/** A log entry that was observed on some server. */
 interface Known {
   readonly term: number;
-  /** Hash of the log up to it. */
+  /** Hash of the log up to and including this entry. */
   readonly hash: number;
-  /** The server that had it first. */
+  /** The first server on which the entry was observed. */
   readonly id: string;
-  /** An entry of another term at the same index; mostly there is none. */
+  /** An entry with the same index but a different term. Usually undefined. */
   readonly next: Known | undefined;
 }
 
@@ -16,7 +16,7 @@ interface Known {
  * entries up through the given index" (§5.3).
  */
 export function logMatching(): RaftInvariant {
-  /** By index: one entry of each term that was seen there. */
+  /** For each index, a linked list with one entry for each term observed at that index. */
   const known: (Known | undefined)[] = [];
   return {
     name: 'Log Matching',
@@ -24,7 +24,7 @@ export function logMatching(): RaftInvariant {
       const { log } = view;
       const { snapshotIndex, snapshotTerm } = log;
       if (snapshotIndex !== before?.snapshotIndex && log.isSnapshotTermUnknown !== true) {
-        // What a snapshot says of its last entry is compared like any entry (§7).
+        // Check the snapshot's last included term like the term of any other entry (§7).
         const hash = server.hash(snapshotIndex);
         let entry = known[snapshotIndex];
         while (entry !== undefined && entry.hash !== hash) entry = entry.next;

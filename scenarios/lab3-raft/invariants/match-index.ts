@@ -4,14 +4,14 @@ import type { MessageInvariant } from './message-invariant.ts';
 import type { Spoken } from './spoken.ts';
 
 /**
- * "matchIndex[]: for each server, index of highest log entry known to be replicated on server"
- * (Figure 2, leaders): it is never more than the server has. Checked when a leader gets a reply, if
- * it shows its matchIndex.
+ * Checks that a leader's matchIndex never exceeds what the follower has stored: "for each server,
+ * index of highest log entry known to be replicated on server" (Figure 2, leaders). The check runs
+ * when a leader that exposes its matchIndex receives a reply.
  */
 export class MatchIndex implements RaftInvariant, MessageInvariant {
   readonly name = 'Match Index';
   private readonly ids: readonly string[];
-  /** Every server since its last start, by its place. */
+  /** The latest incarnation of each server, by server index. */
   private readonly all: (ObservedServer | undefined)[] = [];
 
   constructor(ids: readonly string[]) {
@@ -29,7 +29,7 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
     for (let i = 0; i < this.all.length; i++) {
       const index = matchIndex[i] ?? 0;
       const server = this.all[i];
-      // What happened in the event of a crash is not seen.
+      // Skip crashed servers, because changes made in the event that crashed them are not observed.
       if (server?.isUp() !== true || holds(server, leader, index)) continue;
       const who = `${leader.id}, leader of term ${currentTerm},`;
       return `${who} takes ${server.id} to have its log up to index ${index}, which it has not`;
@@ -40,10 +40,10 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
 
 function holds(server: ObservedServer, leader: ObservedServer, index: number): boolean {
   const { currentTerm, log } = server.view;
-  // In a newer term another leader may have changed its log.
+  // If the server is in a newer term, another leader may have changed its log.
   if (index === 0 || currentTerm > leader.view.currentTerm) return true;
   if (index > leader.view.log.lastIndex || index > log.lastIndex) return false;
   const own = leader.hash(index);
-  // What a snapshot covers is committed, and so the same everywhere.
+  // Entries covered by a snapshot are committed, so they are identical on all servers.
   return own === undefined || index <= log.snapshotIndex || server.hash(index) === own;
 }

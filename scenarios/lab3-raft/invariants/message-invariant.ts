@@ -1,9 +1,9 @@
 import type { ObservedServer } from './observed-server.ts';
 import type { Spoken } from './spoken.ts';
 
-/** A property of a server and its messages. */
+/** A property that is checked for each message that a server sends or receives. */
 export interface MessageInvariant {
   readonly name: string;
-  /** @returns what is wrong, in a sentence; undefined = nothing */
+  /** Returns a description of the violation, or undefined if the invariant holds. */
   spoke(server: ObservedServer, message: Spoken): string | undefined;
 }

@@ -1,6 +1,9 @@
 import type { RaftInvariant } from './invariant.ts';
 
-/** Within a life, terms and indices only grow, and a vote stays as long as its term (Figure 2). */
+/**
+ * Checks that terms and indices never decrease between restarts, and that a vote does not change
+ * within a term (Figure 2).
+ */
 export function monotone(): RaftInvariant {
   return {
     name: 'Monotone State',

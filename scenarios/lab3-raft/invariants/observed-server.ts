@@ -2,24 +2,24 @@ import type { Command, LogView, RaftView } from '../../../raft/index.ts';
 import { pack } from '../../../sim/index.ts';
 import type { Spoken } from './spoken.ts';
 
-/** The state of a server when it was last looked at. */
+/** A copy of a server's state at its last inspection. */
 export type Seen = Readonly<
   Pick<RaftView, 'role' | 'currentTerm' | 'votedFor' | 'commitIndex' | 'lastApplied'> &
     Pick<LogView, 'snapshotIndex' | 'lastIndex' | 'truncations'>
 >;
 
-/** What is known of logs up to an index. */
+/** Provides the hash of the log up to a given index. */
 interface KnownHashes {
   hash(index: number): number;
 }
 
-/** A server that has changed. */
+/** An observed change in a server's state. */
 export interface Look {
   readonly server: ObservedServer;
   readonly view: RaftView;
-  /** Undefined when the server has just started. */
+  /** The previous state. Undefined if the server has just started. */
   readonly before: Seen | undefined;
-  /** Entries from this index on may be new; above `lastIndex` if none are. */
+  /** The first index whose entry may be new. Greater than `lastIndex` if no entry is new. */
   readonly newFrom: number;
 }
 
@@ -29,15 +29,15 @@ interface Start extends Pick<ObservedServer, 'id' | 'view' | 'isUp'> {
 }
 
 /**
- * A server from its start to its crash, with a hash for each index of its log: two logs with the
- * same hash at an index are the same up to it.
+ * Tracks one incarnation of a server, with a running hash for each log index. Two logs with the
+ * same hash at an index are identical up to that index.
  */
 export class ObservedServer {
   readonly id: string;
   readonly view: RaftView;
-  /** False once it has crashed. What happened in the event of the crash is not seen. */
+  /** Returns false after a crash. Changes made in the event that crashed are not observed. */
   readonly isUp: () => boolean;
-  /** What it has sent and received since it was last looked at. */
+  /** The messages that the server has sent and received since its last inspection. */
   readonly spoken: Spoken[] = [];
   private seen: Seen | undefined = undefined;
   private readonly hashes = new Map<number, number>();
@@ -49,14 +49,14 @@ export class ObservedServer {
     this.hashes.set(view.log.snapshotIndex, hashOfSnapshot);
   }
 
-  /** The hash of the log up to an index; undefined if it is not there. */
+  /** Returns the hash of the log up to `index`, or undefined if the log does not contain it. */
   hash(index: number): number | undefined {
     return index > this.view.log.lastIndex ? undefined : this.hashes.get(index);
   }
 
   /**
-   * Look at the server again; undefined if nothing has changed.
-   * @param committed for a snapshot that came from elsewhere
+   * Inspects the server and returns the change, or undefined if nothing has changed.
+   * @param committed supplies the hash for a snapshot that was received from another server
    */
   look(committed: KnownHashes): Look | undefined {
     const { seen: before, view } = this;
@@ -68,8 +68,8 @@ export class ObservedServer {
   }
 
   /**
-   * The lowest index from which entries were removed since the last look; undefined = none were.
-   * Also after a crash, since the event of the crash is not looked at.
+   * Returns the lowest index that may have been truncated since the last inspection, or undefined
+   * if there was no truncation. Also works after a crash, whose last event is not inspected.
    */
   cutFrom(): number | undefined {
     const { seen, view } = this;
@@ -85,7 +85,7 @@ export class ObservedServer {
       snapshotIndex > before.snapshotIndex &&
       this.hashes.get(snapshotIndex) !== committed.hash(snapshotIndex);
     if (isForeign) {
-      // The snapshot is not one of this log: what follows it is new.
+      // The snapshot came from another server, so treat all entries after it as new.
       this.hashes.set(snapshotIndex, committed.hash(snapshotIndex));
       return snapshotIndex + 1;
     }
@@ -93,7 +93,9 @@ export class ObservedServer {
     return this.firstUnstable(before);
   }
 
-  /** Committed entries are not looked at again if the last of them is still there. */
+  /**
+   * Returns the first index to recheck. Committed entries are skipped if the last one is intact.
+   */
   private firstUnstable(before: Seen): number {
     const { log, commitIndex } = this.view;
     const stable = Math.min(before.commitIndex, commitIndex);
@@ -116,16 +118,17 @@ export class ObservedServer {
       hash = chained(hash, log.term(index) ?? 0, log.command(index));
       hashes.set(index, hash);
     }
-    // A snapshot has replaced these.
+    // Drop the hashes of entries that a snapshot has replaced.
     const kept = this.seen?.snapshotIndex ?? log.snapshotIndex;
     for (let index = kept; index < log.snapshotIndex; index++) hashes.delete(index);
-    // And these were removed: a snapshot up to there would pass for one of this log.
+    // Drop the hashes of truncated entries, or a received snapshot could be mistaken for a local
+    // one.
     const held = this.seen?.lastIndex ?? log.lastIndex;
     for (let index = log.lastIndex + 1; index <= held; index++) hashes.delete(index);
   }
 }
 
-/** The hash of a log, from the hash before its last entry, and that entry. */
+/** Extends the log hash `before` with one more entry. */
 function chained(before: number, term: number, command: Command): number {
   let hash = Math.imul(before ^ pack(command).hash, 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 15) ^ term, 0x85ebca6b);

@@ -2,9 +2,9 @@
 export interface Spoken {
   readonly method: string;
   readonly args: unknown;
-  /** Undefined for a request. */
+  /** The reply, or undefined if the message is a request. */
   readonly reply: unknown;
-  /** True if the server has sent it. */
+  /** True if the server sent the message, false if it received it. */
   readonly isOwn: boolean;
 }
 

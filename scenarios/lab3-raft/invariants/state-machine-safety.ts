@@ -3,8 +3,8 @@ import type { RaftInvariant } from './invariant.ts';
 
 /**
  * "If a server has applied a log entry at a given index to its state machine, no other server will
- * ever apply a different log entry for the same index" (§5.4.3); looked at when it is committed,
- * and again when entries were removed, which may be among those.
+ * ever apply a different log entry for the same index" (§5.4.3). Checked when an entry is
+ * committed, and again after a truncation, which might have removed committed entries.
  */
 export function stateMachineSafety(committed: Committed): RaftInvariant {
   return {

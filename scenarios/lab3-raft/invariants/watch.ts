@@ -19,7 +19,7 @@ import type { Spoken } from './spoken.ts';
 import { stateMachineSafety } from './state-machine-safety.ts';
 import { termAdoption } from './term-adoption.ts';
 
-/** What is demanded: all that the paper says, or the five properties of its Figure 3 alone. */
+/** The sets of invariants to choose from: all, or only the five in Figure 3 of the paper. */
 export const promises = ['all', 'figure 3'] as const;
 export type Promises = (typeof promises)[number];
 
@@ -31,7 +31,7 @@ const FIGURE_3: ReadonlySet<string> = new Set([
   'State Machine Safety',
 ]);
 
-/** Those that hold whatever the logs are. */
+/** The invariants that involve only terms and votes, and so can be checked without the logs. */
 const OF_TERMS: ReadonlySet<string> = new Set([
   'Election Safety',
   'Elected by a Majority',
@@ -40,10 +40,10 @@ const OF_TERMS: ReadonlySet<string> = new Set([
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe' | 'reveal' | 'world'>;
 
-/** Longest text of a command in a picture of a log. */
+/** Maximum length of a command in the viewer's log diagram. */
 const COMMAND_ROOM = 80;
 
-/** Watches the servers of a run that show their state, and holds the invariants against them. */
+/** Checks the Raft invariants on all servers that expose their state through a view. */
 export class Watch {
   /**
    * False once a view's log is unreliable, or entries were committed and discarded before they
@@ -60,7 +60,7 @@ export class Watch {
   private readonly ofMessages: readonly MessageInvariant[];
   private readonly demanded: Promises;
 
-  /** @param ids the servers, in the order in which they name each other */
+  /** @param ids the server ids, in the order of the servers' peer indices */
   constructor(t: Judge, ids: readonly string[], demanded: Promises = 'all') {
     this.t = t;
     this.demanded = demanded;
@@ -74,7 +74,7 @@ export class Watch {
       matchIndex,
       leaderAppendOnly(),
       logMatching(),
-      // Before Leader Completeness, which asks what is committed.
+      // Must precede Leader Completeness, which reads the commits that this invariant records.
       stateMachineSafety(this.committed),
       leaderCompleteness(this.committed),
       commitRule(ids.length),
@@ -82,11 +82,11 @@ export class Watch {
     ];
   }
 
-  /** A server has started: from now on it is looked at after each of its events. */
+  /** Registers a server that has just started. It is then inspected after each of its events. */
   began(id: string, view: RaftView): void {
     const machine = this.t.world.machine(id);
     const { life } = machine;
-    // Entries may have been removed in the event of the crash.
+    // The previous incarnation may have truncated its log in the event in which it crashed.
     const former = this.servers.get(id);
     const cutFrom = former?.cutFrom();
     if (former !== undefined && cutFrom !== undefined) this.promises.truncated(former, cutFrom);
@@ -101,15 +101,16 @@ export class Watch {
     const missing = this.promises.missing(server);
     if (missing !== undefined) this.broken(this.promises.name, missing);
     this.t.world.observe(id, () => this.look(server));
-    // A server alone commits what it has not saved yet, and may crash before that.
+    // Skip single-server clusters, which can commit an entry and then crash before saving it.
     if (this.ids.length > 1) view.beforeCuts?.(() => this.look(server));
   }
 
-  /** A server sends or receives a message in the present event. */
+  /** Records a message that a server sent or received in the current event. */
   spoke(id: string, message: Spoken): void {
     const server = this.servers.get(id);
     if (server === undefined) return;
-    // At once: a vote counts even if its sender crashes in this event, and is not looked at again.
+    // Count votes immediately, because the sender may crash in this event and not be inspected
+    // again.
     this.elected.spoke(id, message);
     server.spoken.push(message);
   }
@@ -131,11 +132,12 @@ export class Watch {
       }
     }
     if (look !== undefined) this.judge(look);
-    // This runs after every event, and to set the length would give up the array's room each time.
+    // This runs after every event. Setting the length to 0 would free the array's storage each
+    // time.
     while (spoken.length > 0) spoken.pop();
   }
 
-  /** Were entries removed from the end of a log? Counts it. */
+  /** Returns true if the log was truncated since `before`, and counts the truncations. */
   private isOverwritten({ log }: RaftView, before: Seen | undefined): boolean {
     if (before === undefined || log.truncations === before.truncations) return false;
     this.t.probe('an entry was overwritten');
@@ -143,7 +145,9 @@ export class Watch {
     return true;
   }
 
-  /** Of a service that nobody else can look into. */
+  /**
+   * Counts a snapshot that was taken or installed, for a service that cannot be observed directly.
+   */
   private countSnapshot({ spoken }: ObservedServer): void {
     const isSent = spoken.some(
       ({ method, reply, isOwn }) => !isOwn && reply === undefined && /snapshot/i.test(method),
@@ -172,7 +176,7 @@ export class Watch {
     this.t.expect(name, false, () => problem);
   }
 
-  /** For replays and the viewer. */
+  /** Publishes a server's state for replays and the viewer. */
   private show({ server, view, before, newFrom }: Look): void {
     const { role, currentTerm: term, votedFor, commitIndex, lastApplied, log } = view;
     const { lastIndex, snapshotIndex } = log;
@@ -190,7 +194,7 @@ export class Watch {
   }
 }
 
-/** The entries of a log from an index on, for the viewer. */
+/** Returns the log entries from `newFrom` onward, formatted for the viewer. */
 function logChange({ log }: RaftView, newFrom: number): LogChange {
   const from = Math.max(newFrom, log.snapshotIndex + 1);
   const entries = Array.from({ length: Math.max(0, log.lastIndex - from + 1) }, (_, i) => {

@@ -2,7 +2,9 @@ import type { Lesson } from '../../../harness/live/lesson.ts';
 
 const nodes = ['s0', 's1', 's2'];
 
-/** The paper's S1 is s4 here, S2 is s0, S3 is s1, S4 is s3, and S5 is s2. */
+/**
+ * The lesson on Figure 8. The paper's servers S1 to S5 are s4, s0, s1, s3 and s2, in that order.
+ */
 export const figure8: Lesson = {
   name: 'figure-8',
   title: 'Figure 8: on a majority, and still lost',
@@ -11,7 +13,7 @@ export const figure8: Lesson = {
     'A leader commits an entry once it is on a majority of the servers. Section 5.4.2 makes an ' +
     'exception of entries from earlier terms. Here is the run of Figure 8: what would go wrong ' +
     'without the exception?',
-  // Held to Figure 3 alone, so that what comes of a mistake is seen rather than the mistake.
+  // Check only Figure 3, so that the run continues until the bug's consequence is visible.
   run: { scenario: 'raft/figure-8-by-hand', seed: '1', params: { promises: 'figure 3' } },
   steps: [
     {

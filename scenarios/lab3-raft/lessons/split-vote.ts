@@ -1,7 +1,7 @@
 import type { MessageOverride } from '../../../sim/index.ts';
 import type { Lesson } from '../../../harness/live/lesson.ts';
 
-/** The first requests of the two servers that ask first take 300 ms. */
+/** Delays the first vote requests of the first two candidates by 300 ms. */
 const slow = ['s0>s1', 's0>s2', 's2>s0', 's2>s1'].map((link): MessageOverride => {
   return { link, type: 'RequestVote', n: 0, fate: { delayUs: 300_000 } };
 });

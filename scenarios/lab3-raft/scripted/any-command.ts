@@ -1,9 +1,9 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Among them what counts as false, and the same command twice. */
+/** The commands to replicate, including falsy values and a duplicate. */
 const COMMANDS = [0, '', false, null, 'a', 'a', [], {}];
 
-/** Commands are the service's business: Raft looks at none of them. */
+/** Checks that Raft treats commands as opaque values. */
 export const anyCommand: ScriptedTest = {
   name: 'raft/any-command',
   description: 'servers agree on commands of any kind, and still have them after a restart',

@@ -1,13 +1,13 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Commands of each of the two logs, one of which is wrong. */
+/** Number of commands in each of the two conflicting logs. */
 const PILE = 1500;
 
 /**
- * The official `TestBackup3B` has 50 wrong entries and no latency, so that one entry at a time is
- * fast enough. Here are 1,500, and a round trip takes 14 ms on average: at one index a round trip
- * that is far more than the 10 s of an agreement, at one term a round trip (§5.3) a fraction of a
- * second.
+ * Checks that a leader backs up quickly over a conflicting log. The course's `TestBackup3B` has 50
+ * conflicting entries and no latency, so backing up one entry at a time passes. This test has 1,500
+ * entries and a mean round trip of 14 ms. One index per round trip then far exceeds the 10 s limit,
+ * while one term per round trip (§5.3) takes a fraction of a second.
  */
 export const backupUnreliable: ScriptedTest = {
   name: 'raft/backup-unreliable',
@@ -21,7 +21,7 @@ export const backupUnreliable: ScriptedTest = {
       for (let i = 0; i < PILE; i++) await cluster.start(leader, official.command());
     };
     await official.agree();
-    // A leader and one follower, with commands that the others never get.
+    // Give the leader and one follower commands that the other servers never receive.
     const first = await official.checkOneLeader();
     const place = (offset: number): number => (first + offset) % size;
     const wrong = [place(0), place(1)];
@@ -30,12 +30,12 @@ export const backupUnreliable: ScriptedTest = {
     await pile(first);
     await t.sleep(1000);
     for (const i of wrong) cluster.disconnect(i);
-    // The others have commands of their own, which are committed.
+    // Let the other three servers commit different commands.
     for (const i of others) cluster.connect(i);
     const second = await official.checkOneLeader();
     await pile(second);
     await official.agree(others.length);
-    // One of them will lead, whose first guess is that all logs are as long as its own.
+    // The next leader starts by assuming that every log is as long as its own.
     cluster.disconnect(second);
     for (const i of wrong) cluster.connect(i);
     await official.checkOneLeader();

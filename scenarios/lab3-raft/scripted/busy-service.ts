@@ -1,15 +1,15 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Longest time that the service takes for one command, in ms: many heartbeats. */
+/** Maximum time that the service takes for one command, in ms. It spans many heartbeats. */
 const APPLY_MS = 3000;
 const COMMANDS = 5;
-/** How long commands are applied, in ms; and how often somebody looks who leads. */
+/** Duration of the test, and the interval at which leadership is polled, in ms. */
 const SPAN_MS = 10_000;
 const LOOK_MS = 500;
 
 /**
- * Who holds a lock while the service takes a command sends no heartbeats meanwhile, and answers
- * nobody.
+ * Catches implementations that hold a lock while the service applies a command, and so stop sending
+ * heartbeats and replies.
  */
 export const busyService: ScriptedTest = {
   name: 'raft/busy-service',

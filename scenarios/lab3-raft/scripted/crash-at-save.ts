@@ -5,15 +5,15 @@ import type { ScriptedTest } from '../scripted.ts';
 const SERVERS = 3;
 const COMMANDS = 60;
 const SAVED = 'saved';
-/** Crashes of each server, one in each life, after one of its first saves. */
+/** Number of crashes per server. Each incarnation crashes after one of its first `SAVES` saves. */
 const CRASHES = 5;
 const SAVES = 25;
-/** Long enough for the others to drop from their logs what it has missed. */
+/** Downtime, in ms. It is long enough for the other servers to compact the missed entries. */
 const DOWN_MS = [50, 500] as const;
 
 /**
- * Servers crash right after a save. What belongs together, such as a snapshot and the log without
- * its entries, must not take two of them.
+ * Crashes servers right after a save. State that must change atomically, such as a snapshot and the
+ * trimmed log, has to be written in a single save.
  */
 export const crashAtSave: ScriptedTest = {
   name: 'raft/crash-at-save',

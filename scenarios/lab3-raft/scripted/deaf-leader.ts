@@ -1,8 +1,8 @@
 import type { ScriptedTest } from '../scripted.ts';
 
 /**
- * A deposed leader that gets no requests still learns of the new term: from the replies to its
- * heartbeats. "If RPC request or response contains term T > currentTerm: ... convert to
+ * Checks that a deposed leader that receives no requests learns the new term from the replies to
+ * its heartbeats. "If RPC request or response contains term T > currentTerm: ... convert to
  * follower" (Figure 2).
  */
 export const deafLeader: ScriptedTest = {
@@ -16,7 +16,7 @@ export const deafLeader: ScriptedTest = {
     const old = await official.checkOneLeader();
     cluster.disconnect(old);
     await official.agree(size - 1);
-    // On the labs' network this cuts requests only: replies come back as their requests went.
+    // On the labs' network this blocks only requests. A reply uses the link of its request.
     t.world.begin({ id: 'deaf', kind: 'cut', to: ids[old]! });
     cluster.connect(old);
     await t.sleep(1000);
