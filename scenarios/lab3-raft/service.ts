@@ -4,9 +4,9 @@ import type { Tester } from '../../harness/define/tester.ts';
 
 export type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
-/** What the first server applied at each index: all others must apply the same. */
+/** Records the first command applied at each index. All other servers must apply the same one. */
 export class Chosen {
-  /** The commands by index, as text; the first index is 1. */
+  /** The commands as JSON, by log index. The first real index is 1. */
   readonly commands: string[] = [''];
   /** A hash of all commands up to each index. */
   readonly hashes: string[] = ['0'];
@@ -19,7 +19,10 @@ export class Chosen {
     return this.commands[index] === textOf(command);
   }
 
-  /** Record or compare the command at an index; undefined = it agrees. */
+  /**
+   * Records the command at `index`, or compares it with the recorded one. Returns a description of
+   * the mismatch, or undefined if there is none.
+   */
   disagreement(server: string, index: number, command: Command): string | undefined {
     const text = textOf(command);
     if (this.isChosen(index)) {
@@ -35,12 +38,12 @@ export class Chosen {
   }
 }
 
-/** A command as text, to compare it. */
+/** Serializes a command to JSON for comparison. */
 export function textOf(command: Command): string {
   return JSON.stringify(command) ?? 'nothing';
 }
 
-/** Text as messages quote it. */
+/** Truncates a string to 30 characters for use in a failure message. */
 export function shorten(text: string): string {
   return text.length <= 30 ? text : `${text.slice(0, 30)}...`;
 }
@@ -57,8 +60,8 @@ interface ServiceOptions {
 }
 
 /**
- * The service on a server, until that crashes: it checks what Raft applies, like the applier of the
- * official tester. Its snapshots hold a hash of what was applied.
+ * The test service of one server incarnation. Like the applier in the course's tester, it checks
+ * the entries that Raft applies. Its snapshots contain a hash of all applied commands.
  */
 export class Service {
   lastApplied = 0;
@@ -104,7 +107,7 @@ export class Service {
 
   private takeSnapshot({ index, snapshot }: ApplyMessage & { readonly kind: 'snapshot' }): void {
     const { t, id, lastApplied } = this;
-    // One of what was applied last changes nothing: a server may deliver its own when it comes up.
+    // Allow a snapshot at the last applied index, since a restarted server may deliver its own.
     t.expect('apply order', index >= lastApplied, () => {
       return `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`;
     });

@@ -2,18 +2,18 @@ import { DamagedState } from '../../raft/index.ts';
 import { damagesDisks, DiskError, nodesOf, type NodeOptions } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-/** How often it looks whether a server is to be started again, in ms. */
+/** Interval at which the supervisor checks for servers to restart, in ms. */
 const LOOK_MS = 10;
 /** How long a server stays down after its disk has failed, in ms. */
 const DOWN_MS = [20, 1000] as const;
 
 /**
- * Starts servers again that have ended because their disk failed. One that refuses to start from a
- * damaged state stays down: without that state it would break what it has promised to others.
+ * Restarts servers that exited because of a disk error. A server that rejects its damaged state
+ * stays down, because without that state it would break its promises to its peers.
  */
 export class Supervisor {
   private readonly t: Tester<unknown, unknown>;
-  /** Until when servers are down, in ms. */
+  /** The restart time of each server that is waiting, in ms. */
   private readonly waiting = new Map<string, number>();
   private readonly refused = new Set<string>();
 
@@ -21,7 +21,7 @@ export class Supervisor {
     this.t = t;
   }
 
-  /** Options of the node of a server that this supervisor looks after. */
+  /** Returns the node options that put a server under this supervisor. */
   settingsOf(id: string): Pick<NodeOptions, 'exitsOn' | 'onExit'> {
     return {
       exitsOn: (error) =>
@@ -30,7 +30,7 @@ export class Supervisor {
     };
   }
 
-  /** Has a fault damaged its disk? Otherwise it must find what it has written. */
+  /** Returns true if a fault damaged the server's disk, which entitles it to refuse to start. */
   mayRefuse(id: string): boolean {
     return this.t.world.faultsStarted.some(
       (action) =>
@@ -38,12 +38,12 @@ export class Supervisor {
     );
   }
 
-  /** Those of these servers that are not down for good. */
+  /** Returns the servers in `ids` that have not refused to start. */
   notRefused(ids: readonly string[]): string[] {
     return ids.filter((id) => !this.refused.has(id));
   }
 
-  /** Start servers again until the run ends: to be called once, and not awaited. */
+  /** Restarts servers until the run ends. Call this once, without awaiting it. */
   async watch(): Promise<never> {
     const { t, waiting } = this;
     for (;;) {
@@ -58,7 +58,7 @@ export class Supervisor {
 
   private hasExited(id: string, error: unknown): void {
     const { t } = this;
-    // Or the end of another fault would start it.
+    // Hold the server down, or it would restart when another fault ends.
     t.world.holdDown(id);
     if (error instanceof DamagedState) {
       this.refused.add(id);

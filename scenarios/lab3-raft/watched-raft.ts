@@ -5,17 +5,19 @@ import type { Watch } from './invariants/watch.ts';
 import type { BlackBoxJudge } from './black-box.ts';
 
 export interface Watchers {
-  /** Gets all messages, and looks into servers that show a view. */
+  /** Receives all messages, and checks the invariants on servers that expose a view. */
   readonly watch: Watch;
-  /** Judges servers that show none. Default: they are not judged. */
+  /** Checks servers that expose no view. If unset, those servers are not checked. */
   readonly outside?: BlackBoxJudge | undefined;
-  /** Told of every message that a server sends or receives. */
+  /** Called with every message that a server sends or receives. */
   readonly heard?: ((id: string, message: Spoken) => void) | undefined;
-  /** Whether to look into servers that show a view; otherwise they show none. Default: yes. */
+  /** Whether to use the servers' views. If false, all servers are black boxes. Default: true. */
   readonly looksInside?: boolean | undefined;
 }
 
-/** The same Raft, watched; it answers only the servers of its cluster. */
+/**
+ * Wraps a Raft so that `watchers` observe it. The wrapper only serves RPCs from its own cluster.
+ */
 export function watchedRaft(
   make: MakeRaft,
   { watch, outside, heard, looksInside = true }: Watchers,
@@ -36,7 +38,7 @@ export function watchedRaft(
       if (view === undefined && result.isLeader) outside?.started(result.index, command);
       return result;
     };
-    // Not a spread: a user's Raft may be a class.
+    // Copy the methods one by one. A spread would miss them if the user's Raft is a class instance.
     return {
       start: (command) => started(command, answered('start', raft.start(command), STARTED)),
       ...(raft.startInTime && {
@@ -55,7 +57,10 @@ export function watchedRaft(
 const STATE = { term: 'number', isLeader: 'boolean' };
 const STARTED = { index: 'number', ...STATE };
 
-/** @throws TypeError if a user's Raft answers something else, such as a promise */
+/**
+ * Returns `answer`, the result of a user's Raft method, if its fields have the given types.
+ * @throws TypeError if they do not, for example because the method returned a promise
+ */
 function answered<T>(method: string, answer: T, types: Readonly<Record<string, string>>): T {
   const given: unknown = answer;
   for (const key in types) {
@@ -67,7 +72,7 @@ function answered<T>(method: string, answer: T, types: Readonly<Record<string, s
   return answer;
 }
 
-/** @throws TypeError naming what a user's Raft lacks */
+/** Returns `raft` after validating it. Throws a TypeError that names any missing member. */
 function complete(raft: Raft): Raft {
   const given: unknown = raft;
   const lacks = ['start', 'getState', 'snapshot'].find(
@@ -81,7 +86,7 @@ function complete(raft: Raft): Raft {
   );
 }
 
-/** Takes what a server says or hears; `to` is who gets an answer. */
+/** Callback for each message that a server sends or receives. `to` is the recipient of a reply. */
 type Hear = (message: Spoken, to?: string) => void;
 
 function overheardPeer(hear: Hear, peer: Peer): Peer {
@@ -106,8 +111,9 @@ function overheardPeer(hear: Hear, peer: Peer): Peer {
 }
 
 /**
- * The same handlers, watched; requests from outside the cluster are unknown to them. A service on
- * top may hand on requests without their sender.
+ * Wraps the RPC handlers so that `hear` sees each request and reply. Requests from outside the
+ * cluster are treated as unknown methods. Requests without a sender are accepted, because a service
+ * on top of Raft may forward them that way.
  * @param ids all servers of the cluster
  */
 function overheardHandlers(hear: Hear, ids: readonly string[], raft: Raft): Raft['handlers'] {

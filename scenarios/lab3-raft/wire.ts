@@ -1,21 +1,21 @@
 import { isPositive, termOf, type Spoken } from './invariants/spoken.ts';
 import type { Judge } from './service.ts';
 
-/** What a server has answered, in all of its lives. */
+/** The highest term in a server's replies, and its vote in that term, across all restarts. */
 interface Answered {
   term: number;
-  /** Who got its vote in that term; undefined = nobody. */
+  /** The candidate that the server voted for in `term`, or undefined if it has not voted. */
   vote: string | undefined;
 }
 
 /**
- * Judges servers by what they say to each other. That shows at once what two leaders or a lost
- * entry show later, or never: a vote that is given twice, a term that is forgotten in a crash.
- * Only messages with the names and fields of the paper are understood.
+ * Checks servers by inspecting their messages. This immediately reveals a double vote or a term
+ * lost in a crash, which might otherwise cause a visible failure much later or never. Only messages
+ * with the paper's method and field names are recognized.
  */
 export class Wire {
   private readonly t: Judge;
-  /** Who has sent entries or heartbeats, by term. */
+  /** The server that sent AppendEntries requests in each term. */
   private readonly leaders = new Map<number, string>();
   private readonly answered = new Map<string, Answered>();
 
@@ -23,7 +23,7 @@ export class Wire {
     this.t = t;
   }
 
-  /** @param to who is answered */
+  /** Checks a message of server `id`. For a reply, `to` is the recipient. */
   said(id: string, message: Spoken, to: string | undefined): void {
     const { method, reply, isOwn } = message;
     const term = termOf(message);
@@ -37,10 +37,10 @@ export class Wire {
     if (isVote && to !== undefined) this.votes(id, term, to);
   }
 
-  /** A server has started, and says in which term it is: what it has answered must still hold. */
+  /** Checks that a restarted server's term is at least the highest term in its earlier replies. */
   isBack(id: string, term: number): void {
     const before = this.of(id).term;
-    // Some cannot tell at once.
+    // Allow term 0, because some implementations do not know their term right after starting.
     this.t.expect('terms only grow', term === 0 || term >= before, () => {
       return `${id} is back in term ${term}; it has answered in term ${before} before it crashed`;
     });
@@ -61,7 +61,7 @@ export class Wire {
 
   private votes(id: string, term: number, candidate: string): void {
     const answered = this.of(id);
-    // An answer may have taken its time.
+    // Ignore a delayed reply from an earlier term.
     if (term < answered.term) return;
     const { vote = candidate } = answered;
     Object.assign(answered, { term, vote });

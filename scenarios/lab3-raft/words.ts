@@ -7,7 +7,7 @@ import type {
   RequestVoteReply,
 } from '../../raft/index.ts';
 
-/** What a Raft server shows. */
+/** The state of a Raft server that message descriptions can refer to. */
 interface Server {
   readonly vote?: string;
   readonly log?: LastEntry;
@@ -16,7 +16,7 @@ interface Server {
 type ToVote = Sent<RequestVoteArgs, Server>;
 type ToAppend = Sent<AppendEntriesArgs, Server>;
 
-/** What Raft servers say to each other. */
+/** Human-readable descriptions of Raft's messages for the viewer. */
 export const raftWords: MessagesView = {
   kind: 'messages',
   words: {
@@ -42,7 +42,7 @@ export const raftWords: MessagesView = {
   },
 };
 
-/** §5.4.1: the later last term is more up-to-date; of equal ones the longer log. */
+/** Explains a granted vote by comparing the logs as in §5.4.1: by last term, then by length. */
 function whyYes({ request, sender: { log } }: ToVote): string {
   if (log === undefined) return '';
   const ahead = request.lastLogTerm - log.group || request.lastLogIndex - log.index;

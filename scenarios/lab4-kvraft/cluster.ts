@@ -14,7 +14,7 @@ import { recordedClerk } from '../../harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
 import { Replicas, type ReplicasOptions } from './replicas.ts';
 
-/** Our implementation of lab 4. */
+/** The reference implementation of lab 4. */
 export const replicatedKvLayers: ReplicatedKvLayers = {
   makeRaft,
   makeRsm,
@@ -26,7 +26,7 @@ export const replicatedKvLayers: ReplicatedKvLayers = {
 /** The servers of the replicated key/value service. */
 export type KvReplicas = Replicas<ReplicatedKvServer>;
 
-/** Add so many servers, which take snapshots at `maxRaftState` bytes; -1 = never. */
+/** Adds the key/value servers. They snapshot at `maxRaftState` bytes, or never if it is -1. */
 export function addKvServers(
   t: Tester<unknown, ReplicatedKvLayers>,
   options: Omit<ReplicasOptions<ReplicatedKvServer>, 'isSynchronous' | 'boot'>,
@@ -40,8 +40,8 @@ export function addKvServers(
 }
 
 /**
- * A clerk of the implementation under test, whose requests are watched.
- * @param servers ids of all servers, in their order
+ * Creates a clerk of the implementation under test, with a guard that checks its requests.
+ * @param servers ids of all servers, in order
  */
 export function addClerk(
   t: Tester<unknown, ReplicatedKvLayers>,
@@ -54,7 +54,7 @@ export function addClerk(
   return guard.clerk(t.layers(env).makeReplicatedKvClerk(env, peers, options));
 }
 
-/** The same, recorded for the linearizability check. */
+/** Like {@link addClerk}, but also records the clerk's operations for the linearizability check. */
 export function addRecordedClerk(
   t: Tester<unknown, ReplicatedKvLayers>,
   env: Env,

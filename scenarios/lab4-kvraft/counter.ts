@@ -1,12 +1,12 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-/** What a counter can be asked to do. A `dec` must never be carried out. */
+/** A request to the counter. Tests send `dec` only to a minority, so it must never be applied. */
 export interface CounterRequest {
   readonly op: 'inc' | 'dec' | 'null';
 }
 
-/** The service of the official tests of 4A: an `inc` answers the value that it has led to. */
+/** The counter service of the course's 4A tests. An `inc` returns the new value. */
 export class Counter implements StateMachine {
   value = 0;
   private readonly t: Pick<Tester<unknown, unknown>, 'expect'>;

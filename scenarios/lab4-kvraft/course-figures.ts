@@ -1,12 +1,12 @@
 import type { CourseFigure } from '../../harness/define/pack.ts';
 
-/** The run that the course shows with lab 4, of its own solution in 2025. */
+/** Durations and RPC counts from the sample test output in the course's 2025 lab 4 handout. */
 export const courseFigures: Readonly<Record<string, CourseFigure>> = {
   TestBasic4B: { seconds: 3.2, calls: 1041 },
   TestSpeed4B: { seconds: 15.9, calls: 3169 },
   TestConcurrent4B: { seconds: 3.9, calls: 3247 },
   TestUnreliable4B: { seconds: 5.3, calls: 1035 },
-  // In three parts: 2.9, 1.6 and 1.3 s.
+  // The sum of the test's three parts: 2.9, 1.6 and 1.3 s.
   TestOnePartition4B: { seconds: 5.8, calls: 324 },
   TestManyPartitionsOneClient4B: { seconds: 6.2, calls: 958 },
   TestManyPartitionsManyClients4B: { seconds: 6.8, calls: 3096 },

@@ -1,7 +1,7 @@
 import type { Tester } from '../../harness/define/tester.ts';
 import type { Booted, Replicas } from './replicas.ts';
 
-/** Tells the clients of a round when it is over. */
+/** A shared flag that signals the end of a round to its clients. */
 export interface Stage {
   isOver: boolean;
 }
@@ -11,22 +11,23 @@ export interface Troubles {
   readonly crashes: boolean;
 }
 
-/** Clients work undisturbed before anything goes wrong, in ms. */
+/** Fault-free time at the start of a round, in ms. */
 const QUIET_MS = 1000;
-/** How long the servers are split again and again, in ms. */
+/** Length of the phase of repeated partitions, in ms. */
 const PARTITIONS_MS = 3000;
-/** Time between two splits, in ms. */
+/** Time between two partitions, in ms. */
 const SPLIT_MS = [1000, 1200] as const;
-/** Time to recover once the network has healed, and once the servers are up again, in ms. */
+/** Recovery time after a partition heals or the servers restart, in ms. */
 const RECOVERY_MS = 1000;
 const DOWN_MS = 1000;
-/** How long a single server is down, and all are up before the next one, in ms. */
+/** Downtime of each server in a rolling restart, and the pause before the next one, in ms. */
 const ONE_DOWN_MS = 300;
 const ALL_UP_MS = 100;
 
 /**
- * The course of a round: quiet; random partitions, and recovery; one server after the other
- * restarts, which clients can work through; all servers down, and recovery.
+ * Runs the phases of a round: no faults, random partitions, a rolling restart during which clients
+ * can still progress, and a crash of all servers. Partitions and crashes are each followed by time
+ * to recover.
  * @param between called at the end of every phase
  */
 export async function throughTroubles<B extends Booted>(
@@ -56,8 +57,8 @@ export async function throughTroubles<B extends Booted>(
 }
 
 /**
- * The same as the course has it: the servers are split until clients, which begin nothing new, are
- * done; then all of them restart.
+ * The course's version of {@link throughTroubles}. The servers are partitioned until the clients
+ * finish their outstanding operations, and then all servers restart.
  */
 export async function troublesAtTheEnd<B extends Booted>(
   t: Pick<Tester<unknown, unknown>, 'sleep' | 'world'>,
@@ -92,7 +93,7 @@ async function restartInTurn<B extends Booted>(
   }
 }
 
-/** Split the servers into two sides, each by a coin. */
+/** Randomly assigns each server to one side of a partition, and waits for about a second. */
 async function splitForAWhile<B extends Booted>(
   t: Pick<Tester<unknown, unknown>, 'sleep' | 'world'>,
   replicas: Replicas<B>,

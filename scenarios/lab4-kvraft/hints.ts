@@ -2,7 +2,7 @@ import type { Hint } from '../../harness/define/pack.ts';
 
 const PERSIST = ['TestPersistPartitionUnreliableLinearizable4B'];
 
-/** What broken guarantees of a replicated service say to those who are to find the bug. */
+/** Debugging hints that are shown when a check of the replicated service fails. */
 export const hints: readonly Hint[] = [
   {
     checks: [

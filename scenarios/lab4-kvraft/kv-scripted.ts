@@ -11,18 +11,18 @@ import { stricter } from '../stricter.ts';
 
 type KvTester = Tester<unknown, ReplicatedKvLayers>;
 
-/** What a script works with. */
+/** The context that is passed to a test script. */
 export interface ScriptRun {
   readonly t: KvTester;
   readonly replicas: KvReplicas;
-  /** Another client; it reaches all servers, unless a partition says otherwise. */
+  /** Adds a client, which can reach all servers unless a partition includes it. */
   addClient(id: string): ScriptedClient;
 }
 
 export interface ScriptedTest {
-  /** `kvraft/speed`. */
+  /** The scenario name, such as `kvraft/speed`. */
   readonly name: string;
-  /** The official test it is; absent = none. */
+  /** Name of the corresponding course test, if there is one. */
   readonly test?: string;
   readonly description: string;
   readonly servers: number;
@@ -31,7 +31,7 @@ export interface ScriptedTest {
   script(run: ScriptRun): Promise<void>;
 }
 
-/** A test like those of 4B and 4C, whose clients do what its script says. */
+/** Builds a scenario in the style of the 4B and 4C tests, with clients driven by a script. */
 export function scriptedScenario(row: ScriptedTest): Scenario {
   const { name, test, description, isUnreliable = false, script } = row;
   return defineScenario({

@@ -22,7 +22,7 @@ import { keysView } from '../lab2-kv/views.ts';
 import { kvWords } from '../lab2-kv/words.ts';
 import { raftViews } from '../lab3-raft/views.ts';
 
-/** Beyond the official tests. */
+/** The scenarios that have no counterpart among the course's tests. */
 const others: readonly Scenario[] = [
   kvRaftAnyVersion,
   kvRaftLongOutage,

@@ -11,7 +11,7 @@ type Judge = Pick<
   'expect' | 'count' | 'probe' | 'reveal' | 'world' | 'params'
 >;
 
-/** Judges the Raft servers below a service as lab 3 does, with or without a view. */
+/** Applies the checks of lab 3 to the Raft servers underneath a service, with or without a view. */
 export class RaftJudge {
   private readonly t: Judge;
   private readonly outside: BlackBoxJudge;
@@ -19,7 +19,7 @@ export class RaftJudge {
   private readonly handedOver = new HandedOver();
 
   /**
-   * @param ids the servers, in the order in which they name each other
+   * @param ids the server ids, in the order of the servers' peer indices
    * @param looksInside see {@link Watchers.looksInside}
    */
   constructor(t: Judge, ids: readonly string[], looksInside: boolean = true) {
@@ -28,12 +28,12 @@ export class RaftJudge {
     this.watchers = { watch: new Watch(t, ids), outside: this.outside, looksInside };
   }
 
-  /** The same layer, judged. */
+  /** Wraps a Raft factory so that the servers it creates are checked. */
   judged(make: MakeRaft): MakeRaft {
     const watched = watchedRaft(make, this.watchers);
     const judged: MakeRaft = (env, peers, me, persister, apply) => {
       const life: { raft?: Raft } = {};
-      // After a snapshot any index may be the first.
+      // After a restart from a snapshot, the first applied index is not known.
       const last = persister.readSnapshot() === undefined ? 0 : undefined;
       const judgedApply = this.judgedApply(env.id, last, apply);
       life.raft = watched(env, peers, me, persister, (message, taken) =>
@@ -44,17 +44,19 @@ export class RaftJudge {
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
   }
 
-  /** The leader of the latest term, by the servers' views, or else by what they say. */
+  /**
+   * Returns the leader of the latest term, according to the servers' views or else `getState()`.
+   */
   leader(present: readonly string[]): string | undefined {
     const termOf = (fields: ReadonlyMap<string, unknown>): number =>
       fields.get('role') === 'leader' ? (fields.get('term') as number) : -1;
     const views = [...this.t.world.shown].map(([id, fields]) => ({ id, term: termOf(fields) }));
-    // There may be other clusters in the same world.
+    // Filter by `present`, because the simulation may contain other Raft clusters.
     const leaders = views.filter(({ id, term }) => term >= 0 && present.includes(id));
     return leaders.toSorted((a, b) => b.term - a.term)[0]?.id ?? this.outside.leader(present);
   }
 
-  /** Checks what one server applies from its start on, like the official tester's applier. */
+  /** Wraps `apply` to check the order and agreement of entries, like the course's test applier. */
   private judgedApply(id: string, before: number | undefined, apply: Apply): Apply {
     const { handedOver, outside } = this;
     const t = beyondCourse(this.t);
@@ -81,7 +83,7 @@ export class RaftJudge {
   }
 }
 
-/** The command that the first server applied at each index. */
+/** Records the first command that was applied at each index. */
 class HandedOver {
   private readonly commands = new Map<number, string>();
 
@@ -93,7 +95,7 @@ class HandedOver {
     return this.commands.get(index) === textOf(command);
   }
 
-  /** @returns the first command of that index, as text */
+  /** Records `command` if it is the first at `index`. Returns the first command there, as JSON. */
   add(index: number, command: Command): string {
     const first = this.commands.get(index) ?? textOf(command);
     this.commands.set(index, first);

@@ -24,33 +24,31 @@ export type ServerHost = RsmHost & { readonly makeRsm: MakeRsm };
 export interface ReplicasOptions<B extends Booted> {
   /** Names the servers `<group>.s0`, `<group>.s1`, ...; default: `s0`, `s1`, ... */
   readonly group?: string | undefined;
-  /** How many servers. */
+  /** Number of servers. */
   readonly servers: number;
   /** See {@link RsmHost.maxRaftState}. */
   readonly maxRaftState: number;
-  /** Are all of its layers synchronous? */
+  /** True if the service that `boot` creates is synchronous. */
   readonly isSynchronous: boolean;
   /** Where servers keep Raft's state; see `ClusterOptions.storage` of lab 3. */
   readonly storage?: 'persister' | 'disk' | undefined;
-  /** Starts servers again that end by themselves. Default: nothing does. */
+  /** Restarts servers that exit on their own. By default they are not restarted. */
   readonly supervisor?: Supervisor | undefined;
-  /** Labels of the nodes, by the number of their server. Default: none. */
+  /** Returns the node labels for a server index. By default nodes have no labels. */
   readonly labelsOf?: ((server: number) => Readonly<Record<string, string>>) | undefined;
-  /** Whether to look into Raft, and into the state machines on it. Default: yes. */
+  /** Whether to check the internal state of Raft and of the state machines. Default: true. */
   readonly view?: boolean | undefined;
   boot(env: Env, host: ServerHost): B;
 }
 
-/** A server since its last start. */
+/** One incarnation of a server, from its start to its next crash. */
 interface Up<B> {
   readonly incarnation: number;
   readonly booted: B;
   readonly persister: Persister;
 }
 
-/**
- * The servers of a replicated service, or of one group of several, with Raft and answers judged.
- */
+/** The servers of one replicated service or shard group, with checks on Raft and on the replies. */
 export class Replicas<B extends Booted> {
   readonly t: Tester<unknown, RaftLayers & RsmLayers>;
   readonly ids: readonly string[];
@@ -86,12 +84,12 @@ export class Replicas<B extends Booted> {
     return this.ids.length;
   }
 
-  /** What runs on a server; undefined while it is down. */
+  /** Returns the service on server `i`, or undefined while the server is down. */
   server(i: number): B | undefined {
     return this.present(i)?.booted;
   }
 
-  /** Call into a server, in an event of its own; undefined if it is down, or crashes meanwhile. */
+  /** Runs `work` on a server in a separate event. Returns undefined if it is down or crashes. */
   enter<T>(i: number, work: (server: B) => T): Promise<T | undefined> {
     return this.t.enter(this.ids[i]!, () => {
       const server = this.server(i);
@@ -99,7 +97,9 @@ export class Replicas<B extends Booted> {
     });
   }
 
-  /** The same for work that takes time; see {@link Tester.ask}. */
+  /**
+   * Like {@link enter}, for work that completes later through a callback. See {@link Tester.ask}.
+   */
   ask<T>(i: number, work: (server: B, done: (answer: T) => void) => void): Promise<T | undefined> {
     return this.t.ask<T | undefined>(this.ids[i]!, (done) => {
       const server = this.server(i);
@@ -108,7 +108,7 @@ export class Replicas<B extends Booted> {
     });
   }
 
-  /** Place of the leader of the latest term, as the servers say when they are asked. */
+  /** Polls the servers and returns the index of the leader with the highest term. */
   async leader(among: readonly number[] = [...this.ids.keys()]): Promise<number | undefined> {
     let latest: { readonly i: number; readonly term: number } | undefined;
     for (const i of among) {
@@ -119,14 +119,14 @@ export class Replicas<B extends Booted> {
     return latest?.i;
   }
 
-  /** Id of the leader, as far as it is known without asking. */
+  /** Returns the id of the last observed leader, without polling the servers. */
   knownLeader(): string | undefined {
     return this.rafts.leader(this.ids.filter((_, i) => this.present(i) !== undefined));
   }
 
   /**
-   * Servers of different groups cannot talk to each other.
-   * @param clients by group: clients that reach its servers only; all others reach all servers
+   * Partitions the servers into `groups`, replacing any earlier partition.
+   * @param clients for each group, the clients confined to it. Other clients reach all servers.
    */
   partition(
     groups: readonly (readonly number[])[],
@@ -142,13 +142,13 @@ export class Replicas<B extends Booted> {
     this.partitionId = id;
   }
 
-  /** End a partition. */
+  /** Ends the current partition, if there is one. */
   heal(): void {
     if (this.partitionId !== undefined) this.t.world.lift(this.partitionId);
     this.partitionId = undefined;
   }
 
-  /** Crash servers at once; default: all. They stay down until they are started again. */
+  /** Crashes the given servers, by default all. They stay down until {@link startAgain}. */
   shutDown(which: readonly number[] = [...this.ids.keys()]): void {
     this.startAgain();
     const id = `${this.prefix}crash #${++this.crashes}`;
@@ -157,30 +157,30 @@ export class Replicas<B extends Booted> {
     this.crashId = id;
   }
 
-  /** Start those that were shut down, from their disks. */
+  /** Restarts the servers that were shut down. They recover from their disks. */
   startAgain(): void {
     if (this.crashId !== undefined) this.t.world.lift(this.crashId);
     this.crashId = undefined;
   }
 
-  /** All servers crash, and start again at once. */
+  /** Crashes all servers and restarts them immediately. */
   restart(): void {
     this.shutDown();
     this.startAgain();
   }
 
-  /** Length of the longest Raft state that a server has persisted, in bytes. */
+  /** Returns the size of the largest persisted Raft state of any server, in bytes. */
   stateSize(): number {
     return Math.max(...[...this.up.values()].map(({ persister }) => persister.stateSize()));
   }
 
-  /** Length of the longest snapshot; 0 = there is none. */
+  /** Returns the size of the largest snapshot, or 0 if there is none. */
   snapshotSize(): number {
     const sizes = [...this.up.values()].map(({ persister }) => persister.readSnapshot()?.length);
     return Math.max(...sizes.map((size) => size ?? 0));
   }
 
-  /** Bytes of Raft state and snapshots of all servers that are up, together. */
+  /** Returns the total size of the Raft state and snapshots of all running servers, in bytes. */
   totalSize(): number {
     return this.ids.reduce((sum, _, i) => {
       const persister = this.present(i)?.persister;
@@ -189,9 +189,7 @@ export class Replicas<B extends Booted> {
     }, 0);
   }
 
-  /**
-   * What these servers differ in: how far they have come, or their state; undefined = in nothing.
-   */
+  /** Describes how the servers differ in progress or state. Returns undefined if they agree. */
   async difference(ids: readonly string[] = this.ids): Promise<string | undefined> {
     const { answers, t } = this;
     const behind = ids.filter((id) => !answers.hasAll(id));
@@ -202,7 +200,10 @@ export class Replicas<B extends Booted> {
     return other < 0 ? undefined : `${ids[0]} and ${ids[other]} are in different states`;
   }
 
-  /** For a Raft that keeps its state on the disk by itself: its size is that of its files. */
+  /**
+   * Wraps the persister of a Raft that manages its own disk, so that `stateSize` sums its log
+   * files.
+   */
   private besideDisk(id: string, persister: Persister): Persister {
     const { files } = this.t.world.disk(id);
     const stateSize = (): number => {
@@ -238,7 +239,7 @@ export class Replicas<B extends Booted> {
   }
 }
 
-/** Does a file hold entries alone? The others hold the snapshot, too. */
+/** Returns true if the file holds only log entries. Raft's other files also hold the snapshot. */
 function isAddition(file: string): boolean {
   return /^raft\/\d+$/.test(file);
 }

@@ -10,23 +10,23 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { Counter, type CounterRequest } from './counter.ts';
 import { type Booted, Replicas } from './replicas.ts';
 
-/** Our implementation of 4A, and of what is below it. */
+/** The reference implementation of Raft and of the replicated state machine (4A). */
 export const rsmLayers: RaftLayers & RsmLayers = { makeRaft, makeRsm };
 
-/** A server of 4A: the replicated state machine alone, called by the tester. */
+/** A 4A server: only the replicated state machine, which the tester calls directly. */
 interface RsmServer extends Booted {
   readonly rsm: Rsm;
   readonly counter: Counter;
 }
 
-/** How long a request may take that servers can carry out, in ms. */
+/** Timeout for a request that a majority is able to apply, in ms. */
 const REQUEST_MS = 10_000;
-/** Pause after all servers were asked in vain, in ms. */
+/** Pause after a request has failed on every server, in ms. */
 const ROUND_PAUSE_MS = 50;
 
 type RsmTester = Tester<unknown, RaftLayers & RsmLayers>;
 
-/** The building blocks of the official tests of 4A, with their bounds. */
+/** The helpers and assertions of the course's 4A tests, with the same time limits. */
 export class RsmCluster {
   readonly t: RsmTester;
   readonly replicas: Replicas<RsmServer>;
@@ -52,7 +52,7 @@ export class RsmCluster {
     return this.replicas.size;
   }
 
-  /** {@link Rsm.submit} on one server; undefined if it is down, or crashes before it answers. */
+  /** Calls {@link Rsm.submit} on server `i`. Returns undefined if it is down or crashes first. */
   submit(i: number, op: CounterRequest['op']): Promise<SubmitResult | undefined> {
     return this.replicas.ask<SubmitResult>(i, ({ rsm }, done) => {
       if (rsm.propose === undefined) void rsm.submit({ op }).then(done);
@@ -60,7 +60,10 @@ export class RsmCluster {
     });
   }
 
-  /** Have the leader carry out a request within 10 s. @param among the servers that are asked */
+  /**
+   * Submits a request until a leader applies it, and returns the result. Fails after 10 s.
+   * @param among the servers to try
+   */
   async one(op: CounterRequest['op'], among?: readonly number[]): Promise<unknown> {
     const { t } = this;
     const outcome: { answer?: SubmitResult | undefined } = {};
@@ -74,12 +77,12 @@ export class RsmCluster {
     return answer?.err === 'OK' ? answer.result : undefined;
   }
 
-  /** An `inc`, and the value that it has led to. */
+  /** Increments the counter and returns its new value. */
   async inc(among?: readonly number[]): Promise<number> {
     return ((await this.one('inc', among)) as { readonly value: number }).value;
   }
 
-  /** So many replicas have come to a value, within about 20 s. */
+  /** Asserts that at least `servers` replicas reach `value` within about 20 s. */
   async checkCounter(value: number, servers: number): Promise<void> {
     const { t } = this;
     let pause = 10;
@@ -96,7 +99,7 @@ export class RsmCluster {
     });
   }
 
-  /** The leader, once there is one. */
+  /** Waits for a leader and returns its index. */
   async someLeader(): Promise<number> {
     await this.one('null');
     return (await this.replicas.leader()) ?? this.leader;
@@ -110,7 +113,7 @@ export class RsmCluster {
     return this.replicas.server(i)?.counter.value;
   }
 
-  /** Ask one server after the other; undefined if none has done it in time. */
+  /** Tries the servers in turn. Returns undefined if none applies the request in time. */
   private async tryAll(
     op: CounterRequest['op'],
     among: readonly number[] = [...this.replicas.ids.keys()],

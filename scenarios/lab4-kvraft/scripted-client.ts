@@ -3,7 +3,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
 import { addRecordedClerk } from './cluster.ts';
 
-/** A client whose operations a script calls, one by one. */
+/** A client whose operations are issued one at a time by a test script. */
 export class ScriptedClient extends ScriptedNode<KvClerk> {
   private readonly judge: Pick<Tester<unknown, unknown>, 'expect'>;
   /** Versions of keys, as this client last saw them. */
@@ -15,14 +15,14 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     this.judge = t;
   }
 
-  /** The value of a key. */
+  /** Returns the value of a key and remembers its version. */
   async get(key: string): Promise<string> {
     const reply = await this.ask((clerk) => clerk.get(key));
     this.versions.set(key, reply.version);
     return reply.value;
   }
 
-  /** Put at the version last seen. @returns what the clerk says */
+  /** Puts a value at the version last seen, and returns the clerk's result. */
   async put(key: string, value: string): Promise<string> {
     const version = this.versions.get(key) ?? 0;
     const outcome = await this.ask((clerk) => clerk.put(key, value, version));
@@ -30,14 +30,14 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     return outcome;
   }
 
-  /** Put at newer and newer versions, until the value is there. */
+  /** Retries a put with refreshed versions until the key holds `value`. */
   async putAtLeastOnce(key: string, value: string): Promise<void> {
     while ((await this.put(key, value)) !== 'OK') {
       if ((await this.get(key)) === value) return;
     }
   }
 
-  /** A key holds a value. */
+  /** Asserts that a get of `key` returns `value`. */
   async check(key: string, value: string): Promise<void> {
     const got = await this.get(key);
     this.judge.expect('a get answers what was put', got === value, () => {

@@ -15,24 +15,26 @@ type Judge = Pick<
   'expect' | 'expectInTime' | 'expectWithin' | 'count' | 'probe' | 'reveal'
 >;
 
-/** The first server that carried out the request at an index, and what it answered. */
+/** The first server that applied the request at an index, with the request and result as JSON. */
 interface First {
   readonly node: string;
   readonly request: string;
   readonly answer: string;
 }
 
-/** A state machine since the last start of its server. */
+/** The state machine of a server's current incarnation. */
 interface Present {
   readonly machine: StateMachine;
-  /** Index of the last request, 0 at first; undefined = none since a snapshot. */
+  /**
+   * Index of the last applied request, initially 0. Undefined right after a snapshot is restored.
+   */
   last: number | undefined;
 }
 
-/** A snapshot comes too early while Raft's state is smaller than this part of its bound. */
+/** A snapshot is premature if Raft's state is smaller than the threshold divided by this factor. */
 const EARLY = 4;
 
-/** All replicas must answer as the first one did at the same index. */
+/** Checks that all replicas apply the same request and return the same result at each index. */
 export class StateMachineJudge {
   private readonly t: Judge;
   private readonly firsts: First[] = [];
@@ -42,7 +44,7 @@ export class StateMachineJudge {
     this.t = t;
   }
 
-  /** The same layer, with every state machine judged. */
+  /** Wraps a replicated state machine factory so that every state machine is checked. */
   judged(make: MakeRsm): MakeRsm {
     const judged: MakeRsm = (env, host, machine) => {
       const life = { isUp: false };
@@ -53,18 +55,18 @@ export class StateMachineJudge {
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
   }
 
-  /** Has a server carried out all requests, or got them by a snapshot? */
+  /** Returns true if a server has applied all requests or has just restored a snapshot. */
   hasAll(node: string): boolean {
     const last = this.present.get(node)?.last;
     return last === undefined || last === Math.max(0, this.firsts.length - 1);
   }
 
-  /** The state of a service, as a snapshot; to be called in an event of its server. */
+  /** Returns a snapshot of a server's state machine. Must be called in an event of that server. */
   stateOf(node: string): string | undefined {
     return this.present.get(node)?.machine.snapshot();
   }
 
-  /** A request must be answered with what was carried out for it. */
+  /** Wraps `rsm` to check that each OK reply names an index at which that request was applied. */
   private judgedRsm(node: string, rsm: Rsm): Rsm {
     const judge = (request: unknown, result: SubmitResult): SubmitResult => {
       if (result.err !== 'OK') return result;
@@ -76,7 +78,7 @@ export class StateMachineJudge {
       });
       return result;
     };
-    // Not a spread: a user's Rsm may be a class.
+    // Copy the methods one by one. A spread would miss them if the user's Rsm is a class instance.
     return {
       submit: async (request) => judge(request, await rsm.submit(request)),
       ...(rsm.propose && {
@@ -112,7 +114,7 @@ export class StateMachineJudge {
         this.catchUp(node, present, index);
         present.last = index;
         const answer = carryOut(checked, node, index, request);
-        // A client takes no answer for a lost reply, and asks again for ever.
+        // A client would mistake an undefined result for a lost reply and retry forever.
         this.t.expectInTime(
           'a request that is carried out is answered',
           answer !== undefined,
@@ -138,7 +140,7 @@ export class StateMachineJudge {
       restore: (snapshot) => {
         present.last = undefined;
         machine.restore(snapshot);
-        // At its start a server restores its own.
+        // Do not count the server's own snapshot, which it restores at startup.
         if (!life.isUp) return;
         this.t.count('snapshots installed');
         this.t.probe('a snapshot was installed');
@@ -147,7 +149,7 @@ export class StateMachineJudge {
     };
   }
 
-  /** After a snapshot the picture of a machine needs all that was carried out before. */
+  /** After a snapshot is restored, rebuilds the viewer's key table from all earlier requests. */
   private catchUp(node: string, { last }: Present, index: number): void {
     if (last !== undefined) return;
     this.t.reveal('keys', node, () => {
@@ -163,7 +165,7 @@ export class StateMachineJudge {
   }
 
   private compare(node: string, index: number, request: unknown, answer: unknown): void {
-    // No rows would mean that there are no keys.
+    // Only report writes, because an empty list of rows would clear the viewer's key table.
     if (isWrite(request, answer)) this.t.reveal('keys', node, () => rowsOf(request, answer));
     const mine: First = { node, request: textOf(request), answer: textOf(answer) };
     const first = (this.firsts[index] ??= mine);
@@ -189,7 +191,7 @@ function rowsOf(request: unknown, answer: unknown): RowChange[] {
   return [{ row: String(key), cells: { value: String(value), version: version + 1 } }];
 }
 
-/** An answer that cannot be sent fails here, where the request is still known. */
+/** Wraps `machine` so that an unserializable result throws while its request is still known. */
 function travelling(machine: StateMachine): StateMachine {
   const doOp: StateMachine['doOp'] = (request, index) => {
     const answer = machine.doOp(request, index);
@@ -203,14 +205,14 @@ function textOf(value: unknown): string {
   return JSON.stringify(value) ?? 'nothing';
 }
 
-/** Longest text that a message quotes. */
+/** Maximum length of a string quoted in a failure message. */
 const BRIEF = 100;
 
 function brief(text: string): string {
   return text.length <= BRIEF ? text : `${text.slice(0, BRIEF)}...`;
 }
 
-/** Two texts, quoted from just before the place where they differ. */
+/** Returns excerpts of two strings that start shortly before their first difference. */
 function apart(one: string, other: string): readonly [string, string] {
   let same = 0;
   while (same < one.length && one[same] === other[same]) same++;

@@ -5,19 +5,26 @@ import type { ScriptedTest } from '../scripted.ts';
 
 const CRASHES = 20;
 
-/** Terms that a crash may take. Right ones take one or two, of which the second is a split vote. */
+/**
+ * Maximum average number of terms per leader crash. A correct Raft needs one, or two after a split
+ * vote.
+ */
 const TERMS_MAX = 5;
 
-/** Shorter than any election time-out of the labs, where a heartbeat comes every 100 ms. */
+/**
+ * A vote request this soon after voting is premature, in ms. Any valid election timeout is longer,
+ * since the labs send a heartbeat every 100 ms.
+ */
 const AT_ONCE_MS = 40;
 
-/** How often something may look like a mistake and be none. */
+/** Number of premature vote requests that are tolerated, because a few can occur by chance. */
 const CHANCE = 2;
 
 /**
- * A follower asks for votes "if election timeout elapses without receiving AppendEntries RPC from
- * current leader or granting vote to candidate" (Figure 2). One whose timer goes on after it has
- * voted deposes the leader that it has just elected, whenever the first heartbeat takes its time.
+ * Checks that granting a vote resets the election timer. A follower starts an election "if election
+ * timeout elapses without receiving AppendEntries RPC from current leader or granting vote to
+ * candidate" (Figure 2). Without the reset, a voter deposes the leader that it just elected
+ * whenever the first heartbeat is slow.
  */
 export const failovers: ScriptedTest = {
   name: 'raft/failovers',
@@ -59,9 +66,9 @@ function expectFollower(cluster: Cluster, id: string, { args, reply, isOwn }: Sp
   });
 }
 
-/** Looks for servers that ask for votes right after they have given theirs to another one. */
+/** Detects servers that request votes right after voting for another server. */
 class Voters {
-  /** What they did, each time. */
+  /** A description of each premature vote request. */
   readonly hasty: string[] = [];
   private readonly cluster: Cluster;
   /** The last vote of each server. */
@@ -90,7 +97,9 @@ class Voters {
     }
   }
 
-  /** By its view, since not everybody's answers can be read. */
+  /**
+   * Returns true if the server has voted for a peer. Also uses the view, since reply formats vary.
+   */
   private hasVoted(id: string, { reply }: Spoken): boolean {
     const vote = this.cluster.viewOf(id)?.votedFor;
     return isPositive(reply, 'voteGranted') || (vote !== undefined && `s${vote}` !== id);

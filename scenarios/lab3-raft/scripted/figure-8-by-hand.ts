@@ -1,6 +1,8 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Figure 8 of the paper, step by step; the official test of that name comes to it by chance. */
+/**
+ * Replays the paper's Figure 8 step by step. The course's test reaches that state only by chance.
+ */
 export const figure8ByHand: ScriptedTest = {
   name: 'raft/figure-8-by-hand',
   description: 'an entry of an older term is on a majority, and still overwritten: Figure 8',
@@ -9,7 +11,7 @@ export const figure8ByHand: ScriptedTest = {
   async script(official, cluster, t) {
     const { size } = cluster;
     await official.agree();
-    // (a) S1 leads, and brings a command to S2 only.
+    // (a) S1 is leader and replicates a command to S2 only.
     const s1 = await official.checkOneLeader();
     const place = (offset: number): number => (s1 + offset) % size;
     const s2 = place(1);
@@ -17,19 +19,19 @@ export const figure8ByHand: ScriptedTest = {
     for (const i of rest) cluster.disconnect(i);
     await cluster.start(s1, official.command());
     await t.sleep(200);
-    // (b) S1 is gone; S5 is elected by two others, and takes a command that the others never get.
+    // (b) S1 is cut off. S3 and S4 elect S5, which accepts a command that no other server receives.
     for (const i of [s1, s2]) cluster.disconnect(i);
     for (const i of rest) cluster.connect(i);
     const s5 = await official.checkOneLeader();
     const [s3, s4] = rest.filter((i) => i !== s5);
     for (const i of [s3!, s4!, s5]) cluster.disconnect(i);
     await cluster.start(s5, official.command());
-    // (c) S5 is gone; S1 (or S2, which has the same log) is elected, and brings the first command
-    // to S3: it is on a majority, and not committed.
+    // (c) S5 is cut off. S1 (or S2, which has the same log) is elected and replicates the first
+    // command to S3. The command is now on a majority, but it is not committed.
     for (const i of [s1, s2, s3!]) cluster.connect(i);
     await official.checkOneLeader();
     await t.sleep(500);
-    // (d) S1 is gone; S5 is elected by S3 and S4, and overwrites that command with its own.
+    // (d) S1 is cut off. S3 and S4 elect S5, which overwrites the first command with its own.
     for (const i of [s1, s2]) cluster.disconnect(i);
     for (const i of [s4!, s5]) cluster.connect(i);
     await official.agree(3);

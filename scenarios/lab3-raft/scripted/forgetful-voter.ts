@@ -2,12 +2,12 @@ import type { ScriptedTest } from '../scripted.ts';
 
 type Script = Parameters<ScriptedTest['script']>;
 
-/** A fast clock, so that the server that comes back asks for votes before all others. */
+/** Speeds up the restarted server's clock, so that it is the first to request votes. */
 const DRIFT_PPM = 500_000;
 
 /**
- * A server votes, crashes, and is asked by another candidate for its vote in the same term. It must
- * refuse: votedFor is on stable storage "before responding to RPCs" (Figure 2).
+ * A server votes, crashes, and then gets a request from another candidate in the same term. It must
+ * reject the request, because votedFor is persisted "before responding to RPCs" (Figure 2).
  */
 export const forgetfulVoter: ScriptedTest = {
   name: 'raft/forgetful-voter',
@@ -20,7 +20,7 @@ export const forgetfulVoter: ScriptedTest = {
   },
 };
 
-/** With an empty log there is a vote to remember all the same. */
+/** A variant of `forgetfulVoter` that checks that votes are persisted while the log is empty. */
 export const firstVotes: ScriptedTest = {
   ...forgetfulVoter,
   name: 'raft/first-votes',
@@ -31,12 +31,12 @@ export const firstVotes: ScriptedTest = {
 async function voteAgain(...[official, cluster, t]: Script): Promise<void> {
   const { size, ids } = cluster;
   const first = await official.checkOneLeader();
-  // One server stays behind, at the term that it has on its disk.
+  // Keep one server down, so that it stays in the old term.
   const behind = (first + 1) % size;
   cluster.crash(behind);
   cluster.crash(first);
   cluster.restart(first);
-  // One of the other two is elected, by the vote of the other.
+  // One of the two remaining servers is elected with the other's vote.
   const leader = await official.checkOneLeader();
   const voter = 3 - behind - leader;
   cluster.disconnect(leader);

@@ -3,8 +3,8 @@ import type { ScriptedTest } from '../scripted.ts';
 const IN_VAIN = 3;
 
 /**
- * An entry takes the place of others on a follower, which is needed for its majority, and crashes.
- * What it has acknowledged must be there afterwards, and not what was there before.
+ * A follower overwrites entries with one that commits only thanks to its acknowledgement, and then
+ * crashes. After the restart it must have the new entry, not the overwritten ones.
  */
 export const forgottenEntry: ScriptedTest = {
   name: 'raft/forgotten-entry',

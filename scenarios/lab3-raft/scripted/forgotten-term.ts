@@ -1,9 +1,9 @@
 import type { ScriptedTest } from '../scripted.ts';
 
 /**
- * A server takes an entry from the leader of a new term, without having voted in it, and crashes.
- * After its restart the leader of the old term sends it entries, which it must refuse: with the new
- * term forgotten it would overwrite what is committed (Figure 2: currentTerm is persistent).
+ * Checks that currentTerm is persisted (Figure 2). A server accepts an entry in a new term without
+ * having voted in it, and crashes. After the restart it must reject entries from the old leader. If
+ * it had forgotten the new term, it would overwrite a committed entry.
  */
 export const forgottenTerm: ScriptedTest = {
   name: 'raft/forgotten-term',
@@ -16,7 +16,7 @@ export const forgottenTerm: ScriptedTest = {
     const old = await official.checkOneLeader();
     const place = (offset: number): number => (old + offset) % size;
     const witness = place(1);
-    // The old leader goes on by itself, with a command; the witness is not there.
+    // Isolate the old leader and give it a command while the witness is down.
     cluster.disconnect(old);
     cluster.crash(witness);
     await cluster.start(old, official.command());
@@ -25,7 +25,7 @@ export const forgottenTerm: ScriptedTest = {
     cluster.disconnect(absent!);
     cluster.restart(witness);
     await official.agree(3);
-    // After a restart the witness can talk to the old leader alone.
+    // Restart the witness so that it can reach only the old leader.
     cluster.crash(witness);
     for (const i of [young, helper!]) cluster.disconnect(i);
     cluster.connect(old);

@@ -1,9 +1,9 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Long enough for elections on both sides, in ms. */
+/** Duration of the partition, in ms. It is long enough for elections on both sides. */
 const SPAN_MS = 3000;
 
-/** Half of an even number is no majority: neither half may elect, and neither may commit. */
+/** Checks that exactly half of the servers can neither elect a leader nor commit. */
 export const halves: ScriptedTest = {
   name: 'raft/halves',
   description: 'four servers are split into halves, and neither of them makes any progress',

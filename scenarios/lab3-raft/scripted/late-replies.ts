@@ -1,15 +1,15 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Commands that are lost with the first term of the leader; more than will follow. */
+/** Number of commands lost with the leader's first term. It exceeds the number submitted later. */
 const LOST = 20;
 
-/** Clocks go wrong so that the first leader asks for votes before all others, and wins again. */
+/** Skews the clocks so that the first leader times out before the others and is re-elected. */
 const DRIFT_PPM = 500_000;
 
 /**
- * A leader is deposed and elected again, and then gets the answers to what it sent before. The
- * entries that they acknowledge have been overwritten: they say nothing of its new term, in which
- * it must not commit without a majority (Figure 2, "matchIndex: reinitialized after election").
+ * A leader is deposed and re-elected, and then receives replies from its earlier term. The entries
+ * that they acknowledge have been overwritten, so the replies must not count toward a majority
+ * (Figure 2, "matchIndex: reinitialized after election").
  */
 export const lateReplies: ScriptedTest = {
   name: 'raft/late-replies',
@@ -23,7 +23,7 @@ export const lateReplies: ScriptedTest = {
     const place = (offset: number): number => (first + offset) % size;
     const follower = place(1);
     const others = [place(2), place(3), place(4)];
-    // The follower takes the commands, and its answers are held up.
+    // The follower accepts the commands, but its replies are held back.
     t.world.begin({ id: 'answers', kind: 'clog', from: ids[follower]!, to: ids[first]! });
     for (const i of others) cluster.disconnect(i);
     for (let i = 0; i < LOST; i++) await cluster.start(first, official.command());
@@ -43,7 +43,7 @@ export const lateReplies: ScriptedTest = {
     t.count('elected again');
     t.world.lift('answers');
     await t.sleep(5);
-    // With one follower that has not acknowledged anything before it cannot commit.
+    // Leave the leader with one follower. It can only commit now if it counts the stale replies.
     const partner = others.find((i) => i !== second)!;
     for (const i of ids.keys()) if (i !== first && i !== partner) cluster.disconnect(i);
     const started = await cluster.start(first, official.command());

@@ -1,15 +1,15 @@
 import type { Cluster } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Clocks go wrong so that one server asks for votes before all others. */
+/** Skews the clocks so that one chosen server is the first to request votes. */
 const DRIFT_PPM = 500_000;
 
 const POLL_MS = 5;
 const PATIENCE_MS = 5000;
 
 /**
- * A candidate gets the votes of one election during the next one, which another server has won.
- * They do not count: it takes "votes from a majority ... for the same term" (§5.2).
+ * A candidate receives votes from one election during the next, which another server has won. It
+ * must ignore them, because winning takes "votes from a majority ... for the same term" (§5.2).
  */
 export const lateVotes: ScriptedTest = {
   name: 'raft/late-votes',
@@ -30,8 +30,7 @@ export const lateVotes: ScriptedTest = {
     cluster.crash(gone);
     const states = () => Promise.all(voters.map((i) => cluster.state(i)));
     await until(cluster, async () => (await states()).some((state) => (state?.term ?? 0) > before));
-    // They have voted, and the votes are on the way. From now on the candidate reaches none of
-    // them.
+    // The votes are now in flight. Cut the candidate off from the voters.
     for (const id of ['ahead', 'behind']) t.world.lift(id);
     t.world.begin({ id: 'requests', kind: 'clog', from: to, to: from });
     t.world.begin({ id: 'deaf', kind: 'cut', from, to });

@@ -1,14 +1,14 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** More entries than a request takes where that has a bound: usual ones are 64, 100 and 256. */
+/** Number of entries that all logs share. It exceeds the usual batch limits of 64, 100 and 256. */
 const SHARED = 300;
 const LOST = 20;
 const AT_ONCE = 10;
 
 /**
- * A leader that backs up to the beginning of a long term first sends entries that the follower has,
- * with a commit index far beyond them. What the follower has there is not committed: "set
- * commitIndex = min(leaderCommit, index of last new entry)" (Figure 2).
+ * A leader that backs up to the start of a long term first sends entries that the follower already
+ * has, with a commit index far beyond them. The follower must not commit its own later entries:
+ * "set commitIndex = min(leaderCommit, index of last new entry)" (Figure 2).
  */
 export const longLogs: ScriptedTest = {
   name: 'raft/long-logs',
@@ -30,7 +30,7 @@ export const longLogs: ScriptedTest = {
     const second = await official.checkOneLeader();
     await start(second, LOST / 2);
     await official.agree(2);
-    // The third leader does not know where the logs part.
+    // Force a third leader, which does not know where the logs diverge.
     cluster.disconnect(second);
     cluster.connect(first);
     await official.agree(2);

@@ -4,14 +4,14 @@ import { isPositive, termOf } from '../invariants/spoken.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const TERMS = 12;
-/** How long calls are counted, in ms. */
+/** Length of the window in which RPCs are counted, in ms. */
 const SPAN_MS = 3000;
-/** By then every call to a server that was cut off has failed, in ms. */
+/** Time after which every RPC to a disconnected server has failed, in ms. */
 const SETTLE_MS = 8000;
 
 /**
- * What a leader begins has to end with its term. A loop that sends heartbeats whenever its server
- * leads is there twice after the second election, and no answer is wrong.
+ * Checks that a leader's background tasks end with its term. For example, a heartbeat loop that
+ * only checks "am I leader?" runs twice after a re-election, which no safety check would notice.
  */
 export const manyTerms: ScriptedTest = {
   name: 'raft/many-terms',
@@ -37,20 +37,21 @@ export const manyTerms: ScriptedTest = {
 };
 
 /**
- * "Reply false if term < currentTerm" (Figure 2, both RPCs). A deposed leader has not voted in the
- * term that it comes back to, and all logs are alike: only its term speaks against an old request.
+ * Checks "Reply false if term < currentTerm" (Figure 2, both RPCs). A deposed leader has not voted
+ * in the new term and all logs are equal, so the term is its only reason to reject an old request.
  */
 export const oldRequests: ScriptedTest = {
   name: 'raft/old-requests',
   description: 'requests for votes and heartbeats arrive again some terms later, and are refused',
   servers: 3,
   atLeast: { leaders: TERMS },
-  // On the networks of the lab nothing arrives twice.
+  // Use `lan`, because the lab's network profiles never duplicate messages.
   plan: () => ({ profile: 'lan' }),
   async script(official, cluster, t) {
     const { ids } = cluster;
     const terms = new Map<string, number>();
-    // Judged as they arrive: an answer may take its time.
+    // Mark requests as stale when they arrive, because the term may change before the reply is
+    // sent.
     const old = new Map<unknown, string>();
     cluster.whenSpoken = (id, message) => {
       const { method, args, reply, isOwn } = message;
@@ -71,7 +72,7 @@ export const oldRequests: ScriptedTest = {
   },
 };
 
-/** Without a crash, which would end all that it has begun. */
+/** Forces an election by disconnecting the leader. A crash would also stop any leaked tasks. */
 async function deposeLeader(official: Official, cluster: Cluster): Promise<void> {
   const leader = await official.checkOneLeader();
   cluster.disconnect(leader);

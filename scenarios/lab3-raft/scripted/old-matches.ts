@@ -7,8 +7,8 @@ const PATIENCE_MS = 5000;
 const DRIFT_PPM = 500_000;
 
 /**
- * "Reinitialized after election" (Figure 2): what followers had in a former term of a leader may be
- * gone from their logs when it leads again, and makes no majority.
+ * Checks that matchIndex is "reinitialized after election" (Figure 2). Entries that followers
+ * stored in a leader's earlier term may since have been overwritten, so they must not count.
  */
 export const oldMatches: ScriptedTest = {
   name: 'raft/old-matches',
@@ -42,7 +42,8 @@ export const oldMatches: ScriptedTest = {
     const leader = await official.checkOneLeader();
     if (leader !== old) cluster.disconnect(leader);
     if ((await until([old])) === old) t.count('leads again');
-    // It and one other are left: with the copies of before there would be three.
+    // Leave the leader with one follower. A stale matchIndex would make that look like three
+    // servers.
     const third = others.find((i) => i !== leader);
     for (const i of ids.keys()) if (i !== old && i !== third) cluster.disconnect(i);
     const started = await cluster.start(old, official.command());

@@ -1,13 +1,15 @@
 import type { ScriptedTest } from '../scripted.ts';
 
 const SNAPSHOT_EVERY = 5;
-/** Longer than a call to a server that was down takes to fail, in ms. */
+/**
+ * Time allowed to catch up, in ms. It exceeds the time that an RPC to a dead server takes to fail.
+ */
 const PATIENCE_MS = 10_000;
 const POLL_MS = 50;
 
 /**
- * Other tests go on with a command, which wakes whoever applies. Here none follows, and in one of
- * the rounds the leader's snapshot is all that the follower lacks.
+ * Checks that a follower applies a snapshot even if no command follows it. In other tests, the next
+ * command wakes the applier. In one round here, the snapshot is all that the follower lacks.
  */
 export const onlySnapshot: ScriptedTest = {
   name: 'raft/only-snapshot',

@@ -1,17 +1,18 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Longest time that the service takes for one entry, in ms of its clock. */
+/** Maximum time that the service takes to apply one entry, in ms of its server's clock. */
 const APPLY_MS = 20;
 
-/** The clock of one server is slow, those of the others are fast: its service falls behind. */
+/** Slows one server's clock and speeds up the others, so that its service falls behind. */
 const DRIFT_PPM = 500_000;
 
 const FIRST = 60;
 const SECOND = 30;
 
 /**
- * The service of a follower is far behind when a snapshot of the leader's comes. Until it gets to
- * that, it takes snapshots of its own, of what the log no longer holds: they must be ignored.
+ * A follower's service is far behind when the leader's snapshot arrives. Before it gets to that
+ * snapshot, the service takes its own at indices that the log no longer holds. Raft must ignore
+ * them.
  */
 export const slowService: ScriptedTest = {
   name: 'raft/slow-service',

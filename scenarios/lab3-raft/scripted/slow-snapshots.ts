@@ -2,15 +2,17 @@ import type { ScriptedTest } from '../scripted.ts';
 
 const ROUNDS = 15;
 const SNAPSHOT_EVERY = 8;
-/** Longest time that a service takes to write its snapshot, in ms. */
+/** Maximum time that a service takes to write a snapshot, in ms. */
 const SNAPSHOT_MS = 200;
-/** Delay of the follower's answers, in ms: until then the leader does not know what it has. */
+/**
+ * Delay of the follower's replies, in ms. It keeps the leader's view of the follower out of date.
+ */
 const LATE_MS = 300;
 
 /**
- * Services write their snapshots in the background, so that Raft gets them when more was applied.
- * A follower whose answers are late is sent the leader's, which is older than what it has applied:
- * taken, it would undo the rest.
+ * Services write snapshots in the background, so each is out of date when Raft gets it. A follower
+ * with delayed replies is sent a snapshot that is older than its applied state. It must not install
+ * that snapshot, which would undo later entries.
  */
 export const slowSnapshots: ScriptedTest = {
   name: 'raft/slow-snapshots',
@@ -33,7 +35,7 @@ export const slowSnapshots: ScriptedTest = {
       for (let n = 1; n < SNAPSHOT_EVERY; n++) await cluster.start(leader, official.command());
       await official.agree();
       await t.sleep(SNAPSHOT_MS);
-      // It has to be sent now, before the answers are there.
+      // Make the leader send the snapshot now, before the follower's replies arrive.
       await official.agree();
       await t.sleep(2 * LATE_MS);
     }

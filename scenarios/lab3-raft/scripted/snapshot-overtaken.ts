@@ -2,17 +2,17 @@ import type { ScriptedTest } from '../scripted.ts';
 
 const SNAPSHOT_EVERY = 10;
 
-/** Delay of the follower's answers, in ms: the time of some dozens of commands. */
+/** Delay of the follower's replies, in ms. Dozens of commands are submitted in that time. */
 const LATE_MS = [300, 600] as const;
 
-/** One command in so many ms, for so many of them. */
+/** Interval between commands, in ms. */
 const PACE_MS = 10;
 const COMMANDS = 200;
 
 /**
- * A follower is sent a snapshot, and while its answer is on the way the leader takes another one.
- * If the leader counts the answer for the new one, the follower never gets the entries between the
- * two.
+ * The leader takes a new snapshot while the reply to an earlier InstallSnapshot is in flight. If it
+ * treats that reply as acknowledging the new snapshot, the follower never gets the entries between
+ * the two.
  */
 export const snapshotOvertaken: ScriptedTest = {
   name: 'raft/snapshot-overtaken',
@@ -29,7 +29,7 @@ export const snapshotOvertaken: ScriptedTest = {
     t.world.begin({ id: 'late', kind: 'delay', from: ids[follower]!, extraMs: LATE_MS });
     cluster.connect(follower);
     let index = 0;
-    // The last command does not make a snapshot, nor do those that follow.
+    // Stop just after a snapshot, so that the remaining commands do not trigger another one.
     for (let i = 0; i < COMMANDS || index % SNAPSHOT_EVERY !== 1; i++) {
       for (const at of ids.keys()) {
         const started = await cluster.start(at, official.command());

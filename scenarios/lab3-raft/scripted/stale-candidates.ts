@@ -4,19 +4,19 @@ import type { ScriptedTest } from '../scripted.ts';
 
 const SERVERS = 5;
 
-/** When the servers that were left behind come back, and two of the others crash, in ms. */
+/** Time at which the two stale servers are reconnected and two others crash, in ms. */
 const TURN_MS = 8000;
 
-/** As fast as a clock may run: their election time-outs take two thirds of the time. */
+/** The maximum clock drift. It shortens the stale servers' election timeouts to two thirds. */
 const DRIFT_PPM = 500_000;
 
-/** Commands that the servers left behind have not seen. */
+/** Number of commands that the stale servers miss. */
 const COMMANDS = 5;
 
 /**
- * Of three servers that are up, two have stale logs and fast clocks: they ask for votes again and
- * again, and cannot win. The third has all committed entries, and gets to ask for votes only if its
- * election timer restarts when it grants a vote, and not with every request (Figure 2, followers).
+ * Two of the three running servers have stale logs and fast clocks, so they keep starting elections
+ * that they cannot win. The third can only become a candidate if it resets its election timer when
+ * it grants a vote, and not on every request (Figure 2, followers).
  */
 export const staleCandidates: ScriptedTest = {
   name: 'raft/stale-candidates',

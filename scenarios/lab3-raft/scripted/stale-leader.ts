@@ -1,8 +1,8 @@
 import type { ScriptedTest } from '../scripted.ts';
 
 /**
- * A deposed leader reaches the others, and hears nothing: it goes on sending its heartbeats. They
- * are not those of a "current leader" (Figure 2), and keep nobody from asking for votes.
+ * A deposed leader can send but not receive, so it keeps sending heartbeats. They are not from the
+ * "current leader" (Figure 2), so they must not reset any election timer.
  */
 export const staleLeader: ScriptedTest = {
   name: 'raft/stale-leader',
@@ -16,7 +16,7 @@ export const staleLeader: ScriptedTest = {
     cluster.disconnect(old);
     await official.agree(size - 1);
     const next = await official.checkOneLeader();
-    // Holds replies, too: on the labs' network they come back if their request went through.
+    // Use a clog to hold back replies too. On the labs' network, a cut would block only requests.
     t.world.begin({ id: 'deaf', kind: 'clog', from: ids, to: ids[old]! });
     cluster.connect(old);
     cluster.crash(next);

@@ -1,18 +1,17 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** How long nothing happens. */
+/** Length of the idle period. */
 const QUIET_MS = 20_000;
-/** How long calls are counted. */
+/** Length of the window in which RPCs are counted. */
 const SPAN_MS = 5000;
 const COMMANDS = 20;
 const POLL_MS = 1;
-/** The longest time for an agreement: a heartbeat may have to carry it. */
+/** Timeout for one command to commit. It allows for waiting until the next heartbeat. */
 const PATIENCE_MS = 2000;
 
 /**
- * What a cluster does while nothing changes does not change either: one leader, its heartbeats, how
- * long a command takes. A server that is down for good is called like any other, and neither keeps
- * the others waiting nor is it called more and more often.
+ * Checks that the leader, the heartbeat rate and the commit latency stay stable over time. A
+ * permanently dead server must neither slow down the others nor attract more and more RPCs.
  */
 export const steady: ScriptedTest = {
   name: 'raft/steady',
@@ -37,7 +36,7 @@ export const steady: ScriptedTest = {
       if (isApplied()) t.count('commands');
       return t.world.now() - startedAt;
     };
-    /** Median time of an agreement, in ms. */
+    /** Measures the median commit latency, in ms. */
     const pace = async (): Promise<number> => {
       const times: number[] = [];
       for (let i = 0; i < COMMANDS; i++) times.push(await agreed());

@@ -3,7 +3,7 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import type { Scenario } from '../../../harness/define/scenario.ts';
 import { clientIntents, faultActions, plans } from '../../../testing/index.ts';
 
-/** Faults from the first election on, while clients and the pump start commands. */
+/** Length of the fault phase. It begins with the first election, while commands are submitted. */
 const CHAOS_MS = 2000;
 const params = fc.constant({
   servers: 3,
@@ -13,11 +13,13 @@ const params = fc.constant({
   pumpMs: 100,
 });
 
-/** Plans of `raft/chaos-3` whose faults, clients and network fast-check makes up. */
+/**
+ * Returns a fast-check generator of `raft/chaos-3` plans with random faults, clients and network.
+ */
 export function raftPlans(scenario: Scenario): fc.Arbitrary<Plan> {
   return plans(scenario, {
     params,
-    // Clients are the tester's own: nothing can hit them.
+    // Only servers are fault targets, because the clients run inside the tester.
     faults: faultActions({ nodes: ['s0', 's1', 's2'], untilMs: CHAOS_MS, most: 8 }),
     clients: clientIntents(fc.record({ op: fc.constant('append'), thinkMs: fc.nat(300) }), {
       clients: 2,

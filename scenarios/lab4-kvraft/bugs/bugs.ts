@@ -4,5 +4,5 @@ import { edits } from './edits.ts';
 import { machines } from './machines.ts';
 import { replies } from './replies.ts';
 
-/** The bugs of lab 4, each seen in somebody's solution, or left in by its tests. */
+/** The known bugs of lab 4. Each was seen in a real solution or is missed by the course's tests. */
 export const bugs: readonly Bug[] = [...replies, ...machines, ...clerks, ...edits];

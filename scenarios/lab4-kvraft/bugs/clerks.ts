@@ -1,7 +1,7 @@
 import type { Bug } from '../../../harness/define/define-pack.ts';
 import { withClerkPort, withClerkRule } from './parts.ts';
 
-/** The clerk: whom it asks, how often, and what it makes of no answer. */
+/** Known bugs in the clerk: server selection, retries and the handling of lost replies. */
 export const clerks: readonly Bug[] = [
   {
     id: 'K19',

@@ -1,14 +1,14 @@
 import type { Bug } from '../../../harness/define/define-pack.ts';
 import type { Edit } from '../../../harness/define/specimen.ts';
 
-/** One change of the independent implementation of lab 4. */
+/** Defines a bug as a source edit to the independent lab 4 example, `examples/kvraft-async.ts`. */
 function edited(find: string, replace: string): { readonly edit: Edit } {
   return { edit: { file: 'examples/kvraft-async.ts', find, replace } };
 }
 
 const SCENARIOS = ['kvraft/chaos-3'];
 
-/** Bugs of tasks that share a mutex: they need an implementation that has tasks and a mutex. */
+/** Known bugs in tasks that share a mutex. They are edits to an implementation that uses both. */
 export const edits: readonly Bug[] = [
   {
     id: 'K5',

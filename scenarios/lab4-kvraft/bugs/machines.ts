@@ -13,10 +13,10 @@ import type { Rsm, StateMachine } from '../../../raft/index.ts';
 import type { Env } from '../../../sim/index.ts';
 import { withRsmPort, withRsmRule, withServerPort } from './parts.ts';
 
-/** Keys live so long without a write, in ms. */
+/** Time after its last write at which a key expires, in ms. */
 const LIFETIME_MS = 500;
 
-/** A machine that forgets keys, by the clock of its server. */
+/** A state machine that expires keys by its server's local clock. */
 function forgetful(env: Env): StateMachine {
   const machine = kvMachine(kvMachineRules);
   const writtenAt = new Map<string, number>();
@@ -35,7 +35,7 @@ function forgetful(env: Env): StateMachine {
 const withClock: MakeReplicatedKvServer = (env, host) =>
   replicatedKvServer({ ...replicatedServerPorts, machine: () => forgetful(env) })(env, host);
 
-/** A machine that remembers what it has read until it is written: also where a snapshot writes. */
+/** A state machine with a read cache that puts invalidate but restoring a snapshot does not. */
 function cached(): StateMachine {
   const machine = kvMachine(kvMachineRules);
   const cache = new Map<string, unknown>();
@@ -52,14 +52,14 @@ function cached(): StateMachine {
   };
 }
 
-/** What this server has applied, whatever the others have done since. */
+/** Reads a key from this server's own state, which may be stale. */
 function readLocally(rsm: Rsm, key: string): GetReply {
   let answer: unknown;
   rsm.readAt!(0, key, (found) => (answer = found));
   return answer as GetReply;
 }
 
-/** The state machine, its snapshots, and what is answered without it. */
+/** Known bugs in the state machine, in its snapshots, and in replies that bypass the log. */
 export const machines: readonly Bug[] = [
   {
     id: 'K11',
@@ -127,7 +127,7 @@ export const machines: readonly Bug[] = [
             JSON.stringify([...entries].map(([key, { value }]) => [key, value, 1])),
         }),
     }),
-    // The port is there to replace a rule of the machine.
+    // This bug uses the port only to replace a rule of the state machine.
   },
   {
     id: 'K35',

@@ -2,7 +2,7 @@ import type { Bug } from '../../../harness/define/define-pack.ts';
 import { rsmRules } from '../../../raft/index.ts';
 import { withRsmPort, withRsmRule } from './parts.ts';
 
-/** Who is told what, and when: the layer between Raft and those who wait. */
+/** Known bugs in matching Raft's applied entries to the requests that wait for them. */
 export const replies: readonly Bug[] = [
   {
     id: 'K1',

@@ -16,7 +16,7 @@ import { addKvClients, addServers, chaosFields, finishAndAgree } from './chaos-r
 import { chaosIsLinearizable } from './chaos.ts';
 import { replicatedKvLayers } from '../cluster.ts';
 
-/** A replicated service under everything that the world has, within what a right one can bear. */
+/** Runs the replicated service under any combination of faults that a correct one can tolerate. */
 export const kvEverything: Scenario = defineScenario({
   name: 'kvraft/everything-5',
   description: 'gets and puts on 5 servers under all faults of network, disks and clocks',

@@ -11,15 +11,15 @@ import { throughTroubles } from '../fault-round.ts';
 /** The key to which all clients append. */
 const KEY = 'k';
 
-/** Append or read, by a coin, until the run is over. */
+/** A client's intent: randomly append or read until the run is over. */
 const intent: z.ZodType<{ op: 'append-or-get'; thinkMs: number }> = z.strictObject({
   op: z.literal('append-or-get'),
   thinkMs: z.int().min(0),
 });
 
 /**
- * The idea of the tests of 2024: half of the operations are appends, which are here a get and a put
- * at its version. Each client's appends must all be there, once, and in the client's order.
+ * Modelled on the course's 2024 tests. Half of the operations are appends, implemented as a get
+ * followed by a versioned put. Each client's appends must all appear exactly once and in order.
  */
 export const kvAppends: Scenario = defineScenario({
   name: 'kvraft/appends',
@@ -72,7 +72,7 @@ export const kvAppends: Scenario = defineScenario({
   },
 });
 
-/** By client: how many tokens it has appended, each once. */
+/** The number of tokens that each client has appended. */
 type Appended = Map<string, number>;
 type Judge = Pick<Tester<unknown, ReplicatedKvLayers>, 'expect' | 'count'>;
 
@@ -91,7 +91,7 @@ async function appendOrGet(t: Judge, env: Env, clerk: KvClerk, appended: Appende
   });
 }
 
-/** Try until it is in. Only after an ErrMaybe may it be there without an OK. */
+/** Retries until `token` is appended. It may appear without an OK only after an ErrMaybe. */
 async function append(t: Judge, clerk: KvClerk, token: string): Promise<void> {
   let isMaybe = false;
   for (;;) {

@@ -8,8 +8,9 @@ import { serverIds } from '../../lab3-raft/cluster.ts';
 import { DISKS, leaderFaults } from '../../lab3-raft/chaos/chaos-plan.ts';
 
 /**
- * Networks that deliver no request twice: a copy of a put would be refused, and that refusal could
- * overtake the answer to the original (see lab 2). Between servers faults do deliver twice.
+ * Network profiles that never duplicate requests. A duplicate put would be rejected, and the
+ * rejection could overtake the reply to the original (see lab 2). Faults can still duplicate
+ * messages between servers.
  */
 export const PROFILES = [
   'lan',
@@ -20,16 +21,16 @@ export const PROFILES = [
   'lab-unreliable-long-delays',
 ] as const;
 
-/** Settings that decide what is drawn. */
+/** The parameters on which a chaos plan depends. */
 export interface ChaosParams extends Phases {
   readonly servers: number;
   readonly clients: number;
 }
 
 /**
- * Draw a chaos plan: all that servers meet in lab 3, faults of clients, and a follower that is left
- * behind; each from streams of its own.
- * @param intents draws what one client means to do, from that client's stream
+ * Draws a chaos plan with the server faults of lab 3, client faults, and a lagging follower. Each
+ * part has its own random stream.
+ * @param intents draws one client's operations from that client's stream
  */
 export function drawReplicatedChaos(
   stream: DrawStream,
@@ -56,7 +57,7 @@ export function drawReplicatedChaos(
   };
 }
 
-/** One server is cut off from the others for long, and has to catch up by a snapshot. */
+/** In half of the runs, isolates one server for so long that it must catch up from a snapshot. */
 function drawLag(random: Random, { servers, warmUpMs, chaosMs }: ChaosParams): FaultAction[] {
   const lagging = random.below(servers);
   const atMs = warmUpMs + random.below(Math.ceil(chaosMs / 2));

@@ -22,7 +22,7 @@ export interface RunParams extends ChaosParams {
 
 type Run = Tester<RunParams, ReplicatedKvLayers>;
 
-/** The fields of their schema. */
+/** The schema fields for the parameters that the chaos scenarios share. */
 export const chaosFields: typeof phaseFields & { maxRaftState: z.ZodDefault<z.ZodInt> } = {
   ...phaseFields,
   warmUpMs: settableMs(0, 800, 'time before the first fault'),
@@ -34,10 +34,10 @@ export const chaosFields: typeof phaseFields & { maxRaftState: z.ZodDefault<z.Zo
     .describe('bytes of Raft state at which a snapshot is due; -1 = never, 0 = drawn'),
 };
 
-/** A snapshot every few requests, or every few dozen; or none at all. */
+/** Snapshot thresholds to draw from: never, every few requests, or every few dozen requests. */
 const MAX_RAFT_STATE = [-1, 500, 500, 1000, 2000, 8000];
 
-/** The size at which snapshots are due in a run: as the params say, or drawn. */
+/** Returns a run's snapshot threshold in bytes, chosen at random if the parameter is 0. */
 export function maxRaftStateOf({
   params,
   world,
@@ -46,14 +46,17 @@ export function maxRaftStateOf({
   return params.maxRaftState === 0 ? drawn : params.maxRaftState;
 }
 
-/** What a sweep of a chaos scenario must have seen. */
+/** Events that must occur during a sweep of a chaos scenario. */
 export const chaosProbes: readonly Probe[] = [
   { name: 'a server crashed', within: 10, when: withFault('crash'), seen: seen.crash },
   { name: 'an entry was overwritten', within: 20 },
   { name: 'a snapshot was installed', within: 20 },
 ];
 
-/** Add the servers of a run. @param more what else they are to be like */
+/**
+ * Adds the servers of a run.
+ * @param more additional server options
+ */
 export function addServers(
   t: Run,
   more: Partial<Parameters<typeof addKvServers>[1]> = {},
@@ -61,42 +64,48 @@ export function addServers(
   return addKvServers(t, { ...more, servers: t.params.servers, maxRaftState: maxRaftStateOf(t) });
 }
 
-/** Add the clients of the plan: they get and put until {@link isOver}. */
+/** Adds the plan's clients, which issue gets and puts until {@link isOver}. */
 export function addKvClients(t: Run, { ids }: KvReplicas): void {
   for (const client of t.clients) {
     addKvClient(t, client, (env, own) => addRecordedClerk(t, env, ids, own), isOver(t));
   }
 }
 
-/** How long clients go on after the world has healed, in ms. */
+/** How long clients continue after the faults end, in ms. */
 const AFTERWARDS_MS = 1000;
 
-/** Tells clients when to stop: their plans are long enough for the fastest network. */
+/**
+ * Returns the clients' stop condition. Their plans have enough operations for the fastest network,
+ * so they stop by time.
+ */
 export function isOver({ params, world }: Tester<RunParams, unknown>): () => boolean {
   const { warmUpMs, chaosMs } = params;
   return () => world.now() >= warmUpMs + chaosMs + AFTERWARDS_MS;
 }
 
-/** For faults that aim at the leader. */
+/** Selects the current leader as the target of a fault. */
 export const leader: Selector<KvReplicas> = (_t, replicas) => replicas.knownLeader();
 
-/** How often to look whether all servers are in the same state, in ms; and before reading again. */
+/**
+ * Interval between comparisons of the servers' states, in ms. After `LOOKS` of them, the keys are
+ * read again.
+ */
 const LOOK_MS = 50;
 const LOOKS = 20;
 
-/** What has to hold in the end, where it is not what is usual. */
+/** Overrides for the final checks of a run. */
 interface End {
-  /** The keys that there may be, once the clients are done. Default: those of the history. */
+  /** Returns the keys to read after the clients finish. Default: the keys in the history. */
   readonly keys?: () => readonly string[];
-  /** Makes the clerk that reads them once more. Default: one whose operations are recorded. */
+  /** Creates the clerk for those final reads. Default: a clerk whose operations are recorded. */
   readonly addClerk?: typeof addRecordedClerk;
   /** Ids of the servers that must agree. Default: all. */
   readonly remaining?: () => readonly string[];
 }
 
 /**
- * Chaos first: only safety counts. Then the world heals, all clients must come to their end, and
- * all servers to the same request and state.
+ * Runs the fault phase, in which only safety is checked. After the faults end, all clients must
+ * finish, and all servers must apply every request and reach the same state.
  */
 export async function finishAndAgree(
   t: Run,

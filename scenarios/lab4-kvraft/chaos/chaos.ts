@@ -23,14 +23,13 @@ import {
 import { replicatedKvLayers } from '../cluster.ts';
 
 /**
- * ErrMaybe is read strictly: the put was carried out or refused before its clerk returned, however
- * late requests arrive. A clerk that does not give up has been told of a refusal, so the key had
- * another version; clients put at versions that the key has or had, so it was a later one, at which
- * no other attempt can write any more.
+ * The linearizability check for chaos runs. It interprets ErrMaybe strictly: the put was applied or
+ * rejected before the clerk returned, however late its requests arrive. This is sound because a
+ * clerk that does not give up returns ErrMaybe only after a rejection. Clients only use current or
+ * past versions, so the key had a later version, and no other attempt can still succeed.
  *
- * Two cases say nothing of whether the put was carried out: a clerk that gave up, and a network
- * that delivers requests twice, where the refusal of the copy may come before the answer to the
- * put.
+ * The outcome of the put is left open in two cases: when the clerk can give up, and when the
+ * network duplicates requests, so that the copy's rejection may overtake the original's reply.
  */
 export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
   name: 'linearizable',
@@ -52,10 +51,10 @@ function withoutRefusal(operation: VersionedKvOperation): VersionedKvOperation {
   return { ...operation, output: { ...output, err: 'ErrMaybe' } };
 }
 
-/** One hot key, a few, or many. */
+/** Key counts to draw from: one hot key, a few keys, or many. */
 const KEYS = [1, 3, 30];
 
-/** Free chaos on a key/value service of so many servers. */
+/** Defines a scenario with random faults on a key/value service of `servers` servers. */
 export function kvRaftChaos(servers: number): Scenario {
   return defineScenario({
     name: `kvraft/chaos-${servers}`,

@@ -18,7 +18,7 @@ import {
 } from './chaos-run.ts';
 import { addClerk, replicatedKvLayers } from '../cluster.ts';
 
-/** The locks of lab 2, kept by a replicated service: leaders change while they are held. */
+/** Runs the locks of lab 2 on the replicated service, with leader changes while locks are held. */
 export const replicatedLockChaos: Scenario = defineScenario({
   name: 'kvraft/lock-chaos',
   isChaos: true,

@@ -15,34 +15,34 @@ import { stricter } from '../../stricter.ts';
 
 /** A row of the matrix of official tests of 4B and 4C. */
 export interface GenericTest {
-  /** `kvraft/persist-concurrent`. */
+  /** The scenario name, such as `kvraft/persist-concurrent`. */
   readonly name: string;
   readonly test: string;
   readonly description: string;
   readonly clients: number;
   readonly servers: number;
   readonly isUnreliable?: boolean;
-  /** All servers crash and restart in each round. */
+  /** If true, all servers crash and restart in each round. */
   readonly crashes?: boolean;
-  /** Servers are split at random again and again in each round. */
+  /** If true, the servers are repeatedly partitioned at random in each round. */
   readonly partitions?: boolean;
   readonly maxRaftState: number;
-  /** How many keys the clients choose from at random; 1 = all use the same one. */
+  /** Number of keys from which clients pick at random. Default: 1. */
   readonly keys?: number;
 }
 
 const ROUNDS = 3;
 
-/** How long clients begin new operations in a round of the course, in ms. */
+/** How long clients start new operations in each round under the course's rules, in ms. */
 const CLIENTS_MS = 1000;
 
 /**
- * Longest pause of a client between two puts, for each of the clients, in ms: some hundred
- * operations a second in all, however many clients there are.
+ * Maximum pause between a client's puts, in ms. It is multiplied by the number of clients, so that
+ * the total load stays at around a hundred operations per second.
  */
 const THINK_MS = 30;
 
-/** Put and get in turn, on keys drawn from so many, until the round is over. */
+/** A client's intent: alternate puts and gets on one of `keys` random keys until the round ends. */
 const intent: z.ZodType<{ op: 'put-then-get'; keys: number; thinkMs: number }> = z.strictObject({
   op: z.literal('put-then-get'),
   keys: z.int().min(1),
@@ -52,8 +52,8 @@ const intent: z.ZodType<{ op: 'put-then-get'; keys: number; thinkMs: number }> =
 type KvTester = Tester<unknown, ReplicatedKvLayers>;
 
 /**
- * GenericTest: in each of three rounds clients put and get; partitions come and go meanwhile, and
- * all servers crash. By the course's rules clients are told to stop before either begins.
+ * Builds the scenario for the course's GenericTest. In each of three rounds, clients put and get
+ * during partitions and crashes. With `rules=course`, clients are stopped before the faults begin.
  */
 export function genericScenario(row: GenericTest): Scenario {
   const { name, test, description, clients, isUnreliable = false, keys = 1 } = row;
@@ -106,7 +106,7 @@ async function goRound(
   await checkVersions(t, replicas, { round, isQuiet });
 }
 
-/** A client of one round, with a clerk of its own. */
+/** Adds a client for one round, with its own clerk. */
 function addWorker(
   t: KvTester,
   { ids }: KvReplicas,

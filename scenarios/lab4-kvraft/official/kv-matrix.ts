@@ -1,6 +1,6 @@
 import type { GenericTest } from './kv-generic.ts';
 
-/** Snapshots of the tests of 4C are taken at so many bytes. */
+/** The snapshot threshold of the 4C tests, in bytes. */
 export const SMALL_STATE = 1000;
 
 const one = { clients: 1, servers: 5, maxRaftState: -1 };

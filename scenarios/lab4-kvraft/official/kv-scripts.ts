@@ -3,16 +3,18 @@ import { SMALL_STATE } from './kv-matrix.ts';
 import type { ScriptedTest, ScriptRun } from '../kv-scripted.ts';
 import { checkSizes } from './size-check.ts';
 
-/** Puts of the speed tests, and what each may take on average: a third of a heartbeat, in ms. */
+/**
+ * Number of puts in the speed tests. `PUT_MS`, a third of a heartbeat, limits their mean latency.
+ */
 const SPEED_PUTS = 1000;
 const PUT_MS = 100 / 3;
 
-/** A minority is given so long to do what it must not, in ms. */
+/** How long the test watches for a minority to make progress, which it must not, in ms. */
 const MINORITY_MS = 1000;
-/** What a minority was asked is answered so soon after the network has healed, in ms. */
+/** Deadline for the minority's pending requests after the partition heals, in ms. */
 const COMPLETION_MS = 3000;
 
-/** Length of the values of the keys by which one server lags: no log of 8 kB holds them all. */
+/** Length of the values that the lagging server misses. Together they exceed an 8 kB log. */
 const LONG_VALUE = 200;
 const LAGGING_KEYS = 50;
 
@@ -80,7 +82,7 @@ export const speed4C: ScriptedTest = {
 
 async function speed({ t, addClient }: ScriptRun): Promise<void> {
   const client = addClient('c0');
-  // From here on there is a leader.
+  // Wait for a leader before starting the clock.
   await client.get('k');
   const begun = t.world.now();
   for (let i = 0; i < SPEED_PUTS; i++) {
@@ -155,13 +157,13 @@ async function snapshotRpc({ t, replicas, addClient }: ScriptRun): Promise<void>
   await client.putAtLeastOnce('b', 'B');
   checkSizes(t, replicas, SMALL_STATE);
 
-  // Now nothing goes without the server that lags.
+  // Make the lagging server part of the only majority.
   replicas.partition([[0, 2], [1]], [['c0']]);
   await client.putAtLeastOnce('c', 'C');
   await client.putAtLeastOnce('d', 'D');
 
-  // And now nobody but that server can lead: the other one lacks what was put last. The course lets
-  // any server answer.
+  // Now only the lagging server can be elected, because its peer lacks the latest puts. The
+  // course's test skips this partition and lets any server reply.
   if (!hasCourseRules(t.params)) replicas.partition([[1, 2], [0]], [['c0']]);
   for (const key of ['a', 'b', 'c', 'd']) await client.check(key, key.toUpperCase());
   for (let key = 0; key < LAGGING_KEYS; key++) await client.check(String(key), valueOf(key));

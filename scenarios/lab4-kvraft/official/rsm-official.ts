@@ -10,18 +10,20 @@ import { stricter } from '../../stricter.ts';
 type Script = (cluster: RsmCluster, t: Tester<unknown, unknown>) => Promise<void>;
 
 const INCS = 100;
-/** Requests that are under way at once. */
+/** Number of concurrent requests. */
 const MANY = 100;
 
-/** How long servers are down, and how soon after a shutdown all requests have returned, in ms. */
+/** Downtime of the servers, and the deadline for all requests to return after a shutdown, in ms. */
 const DOWN_MS = 1000;
 const SHUTDOWN_MS = 11_000;
 
-/** Size at which snapshots are taken in the test of them, and what is allowed, in bytes. */
+/** The threshold of the snapshot test, and the maximum size of the persisted state, in bytes. */
 const MAX_RAFT_STATE = 1000;
 const STATE_MAX_BYTES = 2 * MAX_RAFT_STATE;
 
-/** An official test of the replicated state machine: three servers, a reliable network. */
+/**
+ * Builds a course test of the replicated state machine, on three servers and a reliable network.
+ */
 function rsmScenario(
   name: string,
   test: string,
@@ -61,7 +63,7 @@ export const tests4A: readonly Scenario[] = [
     async (cluster, t) => {
       const count = 50;
       const values = await Promise.all(Array.from({ length: count }, () => cluster.inc()));
-      // The official test looks at the counter only.
+      // This check is stricter than the course's test, which only checks the counter.
       t.expect('every request has an answer of its own', new Set(values).size === count, () => {
         return `${count} incs answered ${values.toSorted((a, b) => a - b).join(' ')}`;
       });
@@ -117,7 +119,7 @@ export const tests4A: readonly Scenario[] = [
   ),
 ];
 
-/** The test of 4C that needs no more than 4A. */
+/** The one 4C test that needs only the replicated state machine of 4A. */
 export const snapshot4C: Scenario = rsmScenario(
   'rsm/snapshot',
   'TestSnapshot4C',
@@ -151,7 +153,7 @@ async function incs(cluster: RsmCluster): Promise<void> {
   await cluster.checkCounter(INCS, cluster.size);
 }
 
-/** Many requests, a restart of all servers, and one more. */
+/** Submits many requests, restarts all servers, and checks that the counter continues correctly. */
 async function replay(cluster: RsmCluster, t: Tester<unknown, unknown>): Promise<void> {
   await incs(cluster);
   cluster.replicas.shutDown();
@@ -208,15 +210,15 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   t.count('requests given up', answers.length);
   await cluster.checkCounter(value, size);
   if (hasCourseRules(t.params)) return;
-  // Had a dec survived in some log, this would have committed it.
+  // If a `dec` had survived in some log, this request would commit it.
   await expectInc(cluster, value + 1);
   await cluster.checkCounter(value + 1, size);
 }
 
 /**
- * Many requests, and as many again just before all servers go down: these are under way. A request
- * that dies with its server has returned; whoever made it tries again when the servers are back,
- * and is answered.
+ * Submits a batch of requests, then a second batch that is still in flight when all servers shut
+ * down. A request whose server crashes counts as returned. Its client retries after the restart and
+ * must then get a reply.
  */
 async function shutDownUnderRequests(
   cluster: RsmCluster,
@@ -237,7 +239,7 @@ async function shutDownUnderRequests(
   const clients = wave();
   await t.sleep(20);
   clients.push(...wave());
-  // Less than any message takes.
+  // Wait less than any message takes, so that the second batch is still in flight.
   await t.sleep(0.09);
   t.count('under way at the shutdown', waiting);
   replicas.shutDown();
@@ -250,7 +252,10 @@ async function shutDownUnderRequests(
   }));
 }
 
-/** The course asks once, whether or not there is a leader, and leaves the servers down. */
+/**
+ * The course's shutdown test. It submits each request once, even without a leader, and does not
+ * restart the servers.
+ */
 async function shutDownByCourse(cluster: RsmCluster, t: Tester<unknown, unknown>): Promise<void> {
   let waiting = MANY;
   const requests = Array.from({ length: MANY }, async (_, i) => {

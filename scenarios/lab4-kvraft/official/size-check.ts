@@ -2,10 +2,10 @@ import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import type { KvReplicas } from '../cluster.ts';
 
-/** Raft's state may grow to so many times the size at which snapshots are taken. */
+/** The maximum size of Raft's state, as a multiple of the snapshot threshold. */
 const STATE_FACTOR = 8;
 
-/** Snapshots keep Raft's state small; and there are none if none are asked for. */
+/** Checks that snapshots bound Raft's state, and that none are taken if they are disabled. */
 export function checkSizes(
   t: Pick<Tester<unknown, ReplicatedKvLayers>, 'expect' | 'expectWithin'>,
   replicas: Pick<KvReplicas, 'stateSize' | 'snapshotSize'>,

@@ -6,16 +6,16 @@ import { hasCourseRules } from '../../../harness/define/rules-field.ts';
 import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
 import { addRecordedClerk, type KvReplicas } from '../cluster.ts';
 
-/** How many puts of a key were answered OK, and ErrMaybe. */
+/** The number of puts to one key that returned OK, and that returned ErrMaybe. */
 interface Puts {
   ok: number;
   maybe: number;
 }
 
 /**
- * Read all keys, by a client of its own. The version of a key counts the puts that were carried
- * out: all that said OK, and those among the ErrMaybe that were.
- * @param isQuiet nothing went wrong, so that every put is known
+ * Reads all keys with a new client and checks their versions. A key's version counts the applied
+ * puts, which are all that returned OK and some that returned ErrMaybe.
+ * @param isQuiet true if there were no faults, so the version must equal the number of OKs
  */
 export async function checkVersions(
   t: Tester<unknown, ReplicatedKvLayers>,
@@ -29,7 +29,7 @@ export async function checkVersions(
   for (const [key, { ok, maybe }] of puts) {
     const { version } = answers.get(key)!;
     const most = isQuiet ? ok : ok + maybe;
-    // If anything has gone wrong, the course asks only for the upper bound.
+    // After faults, the course's test checks only the upper bound.
     const least = isQuiet || !hasCourseRules(t.params) ? ok : 0;
     t.expect('the version counts the puts', version >= least && version <= most, () => {
       const said = `${ok} puts said OK and ${maybe} ErrMaybe`;

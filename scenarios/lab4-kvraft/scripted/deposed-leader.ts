@@ -3,26 +3,32 @@ import { defineScenario, type Scenario } from '../../../harness/define/scenario.
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 
 const ROUNDS = 4;
-/** Long enough for all that was sent to be answered, in ms. */
+/** Pause that lets all in-flight requests get their replies, in ms. */
 const QUIET_MS = 30;
-/** For so long a leader still sends to others, whose replies are lost, in ms. */
+/** How long the leader can still send while all messages to it are lost, in ms. */
 const DEAF_MS = 20;
-/** For so long an old leader reaches only a follower, in ms: a heartbeat or two. */
+/**
+ * How long the old leader is connected to just one follower, in ms. It covers a heartbeat or two.
+ */
 const MEETING_MS = 200;
-/** A request is answered so soon after its leader has learnt that it is deposed, in ms. */
+/** Deadline for a deposed leader to reply to its pending requests once the network heals, in ms. */
 const ANSWER_MS = 2000;
 
 interface GivenUp {
   readonly name: string;
   readonly description: string;
   readonly maxRaftState: number;
-  /** Requests that others carry out before the old leader is back. */
+  /** Number of requests that the other servers apply before the old leader is reconnected. */
   readonly meanwhile: number;
-  /** It learns of the new term from a follower, before it learns what was committed. */
+  /**
+   * If true, the old leader learns the new term from a follower before it learns what committed.
+   */
   readonly isToldByOthers: boolean;
 }
 
-/** A leader is deposed with a request under way that its successor carries out. */
+/**
+ * Builds a scenario in which a leader is deposed with a pending request that its successor commits.
+ */
 function givenUp(row: GivenUp): Scenario {
   const { name, description, maxRaftState } = row;
   return defineScenario({
@@ -54,17 +60,20 @@ export const rsmGivenUp: readonly Scenario[] = [
   }),
 ];
 
-/** So many requests are under way each time, so that some of them have the same index. */
+/** Number of concurrent requests per batch, so that the two batches share some log indices. */
 const AT_ONCE = 3;
-/** Another leader's entries arrive in so long, in ms. */
+/** Time allowed for the new leader's entries to reach the old leader, in ms. */
 const CATCH_UP_MS = 200;
-/** Longer than an election takes, in ms. */
+/** Timeout for an election, in ms. */
 const ELECTION_MS = 5000;
 const POLL_MS = 5;
 const FASTER = { kind: 'clock', driftPpm: 500_000 } as const;
 const SLOWER = { kind: 'clock', driftPpm: -500_000 } as const;
 
-/** Entries that were replaced make room, and a server that leads again uses their indices. */
+/**
+ * A re-elected leader submits new requests at the same indices as its overwritten ones. It must not
+ * confuse the two.
+ */
 export const rsmIndexAgain: Scenario = defineScenario({
   name: 'rsm/index-again',
   description: 'a leader that is back starts requests at the indices of those that it has lost',
@@ -107,7 +116,7 @@ async function leadAgain(cluster: RsmCluster, round: number): Promise<void> {
   });
 }
 
-/** Whoever leads of them, once somebody does. */
+/** Waits for one of `among` to become leader and returns it. Returns the first one on timeout. */
 async function leaderAmong({ t, replicas }: RsmCluster, among: readonly number[]): Promise<number> {
   const untilMs = t.world.now() + ELECTION_MS;
   let leader: number | undefined;
@@ -151,14 +160,18 @@ async function goRound(
   });
 }
 
-/** The counter, once a later request is done: no earlier one can still change it. */
+/**
+ * Commits a no-op, so that no earlier request is still pending, and returns the counter's value.
+ */
 async function counted(cluster: RsmCluster): Promise<number> {
   const { replicas } = cluster;
   await cluster.one('null');
   return Math.max(...replicas.ids.map((_, i) => replicas.server(i)?.counter.value ?? 0));
 }
 
-/** The old leader learns of the new term from a follower, which cannot tell what is committed. */
+/**
+ * Lets the old leader learn the new term from a follower, which does not send it the commit index.
+ */
 async function tellByOthers(
   { t, replicas }: RsmCluster,
   old: number,

@@ -2,10 +2,13 @@ import type { Scenario } from '../../../harness/define/scenario.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 const ROUNDS = 3;
-/** Long enough for all to be applied everywhere, in ms. */
+/** Pause that lets all servers apply all entries, in ms. */
 const QUIET_MS = 500;
 
-/** After a restart of all servers the new leader has everything in its log, and applied nothing. */
+/**
+ * Tests the first request after a full restart, when the leader has a complete log but has not
+ * applied any of it.
+ */
 export const kvRestarts: Scenario = scriptedScenario({
   name: 'kvraft/first-after-restart',
   description: 'the first get and the first put after a restart see all that was answered before',

@@ -4,19 +4,21 @@ import { defineScenario, type Scenario } from '../../../harness/define/scenario.
 import type { Tester } from '../../../harness/define/tester.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
 
-/** Puts between two measurements, and so many before the first. */
+/** Number of puts in the warm-up and between two heap measurements. */
 const PUTS = 2000;
-/** The heap moves for reasons of its own; what is left of each request grows in every round. */
+/**
+ * Number of measurements. The smallest counts, because noise varies but a leak shows every time.
+ */
 const ROUNDS = 3;
 /**
- * What judges the run keeps some 100 bytes of each request; an entry in a map of one server takes
- * hundreds.
+ * Heap growth allowed per put. The checks themselves retain about 100 bytes per request, while a
+ * leaked map entry on a server takes several hundred.
  */
 const MOST_BYTES = 250;
 
 /**
- * Finds what a request leaves in the memory of servers, say in a map of those who wait for an
- * answer. Snapshots bound the log, so that nothing has to grow.
+ * Detects per-request memory leaks on the servers, for example in a map of waiting requests.
+ * Snapshots bound the log, so a correct server's memory does not grow.
  */
 export const kvMemory: Scenario = defineScenario({
   name: 'kvraft/memory',
@@ -37,7 +39,7 @@ export const kvMemory: Scenario = defineScenario({
         const before = t.heapBytes();
         await put(clerk, round * PUTS);
         const after = t.heapBytes();
-        // What is measured must not change the course of the run.
+        // The run must take the same course whether or not the heap can be measured.
         if (before === undefined || after === undefined) continue;
         t.probe('the heap was measured');
         least = Math.min(least, Math.max(0, (after - before) / PUTS));

@@ -2,12 +2,12 @@ import type { Scenario } from '../../../harness/define/scenario.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 const ROUNDS = 4;
-/** For so long the reader goes on after the put is answered, in ms. */
+/** How long the reader continues after the put has returned, in ms. */
 const READING_MS = 200;
 
 /**
- * A leader is cut off with a client that goes on reading, while another client puts through its
- * successor: whoever answers reads without asking the others, if only for a while, is out of date.
+ * Isolates the leader with a reading client, while another client writes through the new leader. A
+ * leader that serves reads without contacting a majority, even briefly, returns stale values.
  */
 export const kvOldLeader: Scenario = scriptedScenario({
   name: 'kvraft/old-leader',
@@ -20,7 +20,7 @@ export const kvOldLeader: Scenario = scriptedScenario({
     const all = [...replicas.ids.keys()];
     for (let round = 0; round < ROUNDS; round++) {
       await writer.putAtLeastOnce('x', `${round}`);
-      // So its clerk knows who leads.
+      // Read once, so that the reader's clerk knows the current leader.
       await reader.get('x');
       const old = await replicas.leader();
       if (old === undefined) continue;

@@ -3,24 +3,26 @@ import { addClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 /**
- * So many, with such pauses, that some request is under way nearly always; no more, since the log
- * to save grows with each put.
+ * Just enough clients to keep a request in flight nearly all the time. More would slow the test,
+ * because each put lengthens the log that is saved.
  */
 const CLIENTS = 10;
 const THINK_MS = 3;
-/** Until all clients know the leader, in ms. */
+/** Time allowed for all clients to find the leader, in ms. */
 const WARM_UP_MS = 100;
-/** So many puts are measured; by number, so that a new leader in between hardly shows. */
+/**
+ * Number of puts per measurement. Using a count, not a duration, limits the effect of an election.
+ */
 const MEASURED = 100;
-/** How long goes by before it is measured again, in ms. */
+/** Time between the two measurements, in ms. */
 const BETWEEN_MS = 500;
 const POLL_MS = 5;
-/** A request may cause so many times the events in the end that it caused at first. */
+/** Maximum ratio of events per put in the second measurement to those in the first. */
 const MOST_GROWTH = 1.5;
 
 /**
- * Finds what a request leaves behind: say a task that goes on looking whether its server still
- * leads. No answer is wrong, and only a long run gets slow.
+ * Detects work that outlives its request, such as a task that keeps polling for leadership. Such a
+ * leak causes no wrong replies and only slows down long runs.
  */
 export const kvSteadyLoad: Scenario = scriptedScenario({
   name: 'kvraft/steady-load',
