@@ -3,15 +3,15 @@ import { shardOf, type ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
 /**
- * Data of an acknowledged put must be on at least one group at all times. Reading it in the end is
- * not enough: a controller that did not crash may have brought it back from its memory.
+ * Checks that at least one group holds the data of every acknowledged put at all times. A final
+ * read would not be enough, because a controller could restore lost data from its own memory.
  */
 export class Acknowledged {
   private readonly t: Pick<Tester<unknown, unknown>, 'expect'>;
-  /** By shard: the last acknowledged version of each key. */
+  /** For each shard, the last acknowledged version of each key. */
   private readonly versions: readonly Map<string, Version>[];
 
-  /** @param shards how many there are */
+  /** @param shards number of shards */
   constructor(t: Pick<Tester<unknown, unknown>, 'expect'>, shards: number) {
     this.t = t;
     this.versions = Array.from({ length: shards }, () => new Map<string, Version>());
@@ -23,9 +23,9 @@ export class Acknowledged {
   }
 
   /**
-   * Check a shard after a change that may have lost data.
-   * @param holders the shard at all groups that may have it; without entries nothing is said
-   * @param what names the change
+   * Checks a shard after a change that may have lost data.
+   * @param holders the shard's copies in all groups. The check is skipped if one hides its entries.
+   * @param what describes the change for the failure message
    */
   judge(shard: number, holders: readonly ShardView[], what: () => string): void {
     if (holders.some(({ entries }) => entries === undefined)) return;

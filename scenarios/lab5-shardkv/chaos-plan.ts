@@ -20,7 +20,7 @@ export interface ChaosParams extends Phases {
   readonly thinkMs: number;
 }
 
-/** Faults of servers, and how many at most. */
+/** The maximum number of server faults of each kind. */
 const KINDS: Kinds = {
   crash: 4,
   'rolling-restart': 1,
@@ -39,17 +39,17 @@ const KINDS: Kinds = {
   clock: 2,
 };
 
-/** Changes of each controller: more than there is time for. */
+/** Number of changes drawn per controller. It is more than a run has time for. */
 const CHANGES = 100;
 
-/** Names of the controllers of a plan; all its other clients get and put. */
+/** Id prefix of the controllers among a plan's clients. All other clients issue gets and puts. */
 const CTRLER = 'ctrl';
 
 export function isCtrler({ id }: Pick<ClientPlan, 'id'>): boolean {
   return id.startsWith(CTRLER);
 }
 
-/** Draw network, faults, clients and controllers, each from streams of its own. */
+/** Draws the network, faults, clients and controllers of a plan from separate random streams. */
 export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   const { groups, servers: size } = params;
   const ofGroups = Array.from({ length: groups }, (_, i) => serverIds(size, `g${i + 1}`));
@@ -77,7 +77,7 @@ export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial
   };
 }
 
-/** A group joins or leaves, whichever it can; or a shard is moved by hand. */
+/** Draws a controller's changes. Each either toggles a group's membership or moves one shard. */
 function drawChanges(random: Random, { groups }: ChaosParams): Intent[] {
   const restMs = random.pick([5, 50, 300]);
   return Array.from({ length: CHANGES }, (): Intent => {
@@ -89,15 +89,15 @@ function drawChanges(random: Random, { groups }: ChaosParams): Intent[] {
   });
 }
 
-/** Name of the selector of a group's leader. */
+/** Returns the name of the fault selector for a group's leader. */
 export function leaderOf(gid: number): string {
   return `leader of group ${gid}`;
 }
 
-/** Name of the selector of the leader of the store of configurations. */
+/** Name of the fault selector for the leader of the configuration store. */
 export const STORE_LEADER = 'leader of the store';
 
-/** Controllers crash, at any time and after any of their steps, and are cut off; all come back. */
+/** Temporary faults for one controller: crashes at any time or step, pauses and disconnections. */
 function ctrlerFaults(node: string, servers: readonly string[]): AimedFaults {
   return {
     name: `${node} fault `,
@@ -118,7 +118,7 @@ function clusterFaults({ groups }: ChaosParams, servers: readonly string[]): Aim
   };
   return [
     {
-      // Shards survive this only on disk.
+      // Crash a whole group, so that its shards survive only if they were persisted.
       name: 'group down ',
       node: { oneOf: gids.map((gid) => servers.filter((id) => id.startsWith(`g${gid}.`))) },
       counts: [0, 1, 2, 4],
@@ -136,7 +136,7 @@ function clusterFaults({ groups }: ChaosParams, servers: readonly string[]): Aim
     },
     {
       ...leaders,
-      // Plans do not know how many servers the store has.
+      // Use a selector, because the number of store servers is not known when the plan is drawn.
       name: 'store leader ',
       node: { select: STORE_LEADER },
       counts: [0, 2, 5],
@@ -145,7 +145,7 @@ function clusterFaults({ groups }: ChaosParams, servers: readonly string[]): Aim
   ];
 }
 
-/** Clients lose requests and replies, are held up, and pause. */
+/** Faults for clients: lost requests and replies, delays and pauses. */
 function clientFaults(clients: readonly ClientPlan[], servers: readonly string[]): AimedFaults {
   return {
     name: 'client ',

@@ -20,10 +20,10 @@ import { type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 import { steps } from './ctrler-steps.ts';
 
-/** The node that makes the first configuration, and sees that nothing is left half-done. */
+/** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';
 
-/** How long clients and controllers go on after the world has healed, in ms. */
+/** How long clients and controllers continue after the faults end, in ms. */
 const AFTERWARDS_MS = 500;
 
 const DRAWN_STORES = ['single', 'single', 'replicated'] as const;
@@ -42,7 +42,7 @@ interface Stage {
   readonly changes: Changes;
 }
 
-/** Free chaos on so many groups. */
+/** Defines a scenario with random faults on a sharded service of `groups` groups. */
 export function shardChaos(groups: number): Scenario {
   return defineScenario({
     name: `shardkv/chaos-${groups}`,
@@ -102,7 +102,7 @@ export function shardChaos(groups: number): Scenario {
   });
 }
 
-/** Selectors of the leaders of all groups, and of the store of configurations. */
+/** Returns fault selectors for the leader of each group and of the configuration store. */
 function leadersOf(groups: number): Readonly<Record<string, Selector<Stage>>> {
   const selectors: Record<string, Selector<Stage>> = {
     [STORE_LEADER]: (_t, { cluster }) => cluster.storeLeader(),
@@ -135,7 +135,7 @@ function prepare(t: Run): Stage {
   return stage;
 }
 
-/** Chaos first: only safety counts. Then the world heals, and all must come to one end. */
+/** Runs the fault phase, in which only safety is checked, and then requires convergence. */
 async function finish(t: Run, { cluster, changes }: Stage): Promise<void> {
   const progress = { lacks: '' };
   const isDone = await throughPhases(t, () => comeToRest(cluster, changes, progress));

@@ -37,12 +37,12 @@ import { Ownership } from './ownership.ts';
 import type { StepsUnderWay } from './ctrler-steps.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 
-/** The layers of lab 5, and those that keep the configurations. */
+/** The layers of lab 5, plus those of labs 2 and 4 that store the configurations. */
 export type Lab5Layers = ShardLayers &
   Pick<KvLayers, 'makeKvServer' | 'makeKvClerk'> &
   Pick<ReplicatedKvLayers, 'makeReplicatedKvServer' | 'makeReplicatedKvClerk'>;
 
-/** Our implementation of lab 5. */
+/** The reference implementation of lab 5. */
 export const shardLayers: Lab5Layers = {
   makeRaft,
   makeRsm,
@@ -59,35 +59,37 @@ export const shardLayers: Lab5Layers = {
 /** The group that owns all shards at first. */
 export const FIRST_GID: Gid = 1;
 
-/** Servers of a group. */
+/** Default number of servers in a group. */
 export const GROUP_SIZE = 3;
 
-/** The servers that keep the configurations: in the lab there is one. */
+/** Name prefix of the configuration store's servers. In the course's lab there is only one. */
 const STORE = 'store';
 export const STORE_SERVER: string = `${STORE}.s0`;
 
-/** Where configurations can be: on the server of lab 2, or on those of lab 4. */
+/** The kinds of configuration store: the single server of lab 2, or the replicated one of lab 4. */
 export const STORES = ['single', 'replicated'] as const;
 
 export interface ClusterOptions {
   /** See {@link RsmHost.maxRaftState}. Default: small, so that groups restart from snapshots. */
   readonly maxRaftState?: number;
-  /** Default: {@link SHARDS}. */
+  /** Number of shards. Default: {@link SHARDS}. */
   readonly shards?: number;
-  /** Groups at first. Default: one. */
+  /** Initial number of groups. Default: 1. */
   readonly groups?: number;
-  /** Servers of each group. Default: {@link GROUP_SIZE}. */
+  /** Number of servers in each group. Default: {@link GROUP_SIZE}. */
   readonly servers?: number;
-  /** Where configurations are: on the one server of lab 2, or on the three of lab 4. */
+  /**
+   * The configuration store: the single server of lab 2 (the default), or three servers of lab 4.
+   */
   readonly store?: (typeof STORES)[number];
-  /** Whether to look at the shards of groups that show them. Default: yes. */
+  /** Whether to check the shard state of groups that expose a view. Default: true. */
   readonly view?: boolean;
-  /** Whether to look into Raft and the state machines of groups. Default: yes. */
+  /** Whether to check the groups' Raft and state machine internals. Default: true. */
   readonly looksBelow?: boolean;
 }
 
 const USUAL: Required<ClusterOptions> = {
-  // A few dozen small requests.
+  // Enough for a few dozen small requests.
   maxRaftState: 2000,
   shards: SHARDS,
   groups: 1,
@@ -97,9 +99,9 @@ const USUAL: Required<ClusterOptions> = {
   looksBelow: true,
 };
 
-/** A change that was asked for, and what was answered. */
+/** A requested configuration change and its result. */
 export interface Attempt {
-  /** What was asked for, or what a service that chooses by itself has made of it. */
+  /** The requested configuration, or the actual one if the service chooses shard owners itself. */
   readonly config: ShardConfig;
   readonly result: ChangeResult;
 }
@@ -107,7 +109,10 @@ export interface Attempt {
 /** The servers of a group. */
 export type GroupReplicas = Replicas<ShardGroup>;
 
-/** Groups, the store of configurations, and the clerks of both; ownership of shards is judged. */
+/**
+ * A sharded service under test: its groups, configuration store and clerks, with checks on shard
+ * ownership.
+ */
 export class ShardCluster {
   readonly t: Tester<unknown, Lab5Layers>;
   readonly shards: number;
@@ -118,7 +123,7 @@ export class ShardCluster {
   private readonly acknowledged: Acknowledged;
   private readonly options: Required<ClusterOptions>;
   private readonly store: readonly string[];
-  /** Undefined = one server of lab 2. */
+  /** The servers of the replicated store. Undefined if the store is a single lab 2 server. */
   private readonly replicas: Replicas<Booted> | undefined;
 
   constructor(t: Tester<unknown, Lab5Layers>, options: ClusterOptions = {}) {
@@ -142,8 +147,8 @@ export class ShardCluster {
   }
 
   /**
-   * Start the servers of a group. All but the first one have no shards yet.
-   * @param name what their names begin with. Default: `g1`, `g2`, ...
+   * Starts the servers of a group. Only the first group starts with any shards.
+   * @param name prefix of the server ids. Default: `g1`, `g2`, ...
    */
   addGroup(gid: Gid, name: string = `g${gid}`): void {
     const { t, ownership, shards, store } = this;
@@ -169,41 +174,41 @@ export class ShardCluster {
     this.groups.set(gid, group);
   }
 
-  /** The servers of a group that has left end for good, and others get its gid. */
+  /** Permanently shuts down a group that has left, and starts new servers under the same gid. */
   replaceGroup(gid: Gid): void {
     const { ids } = this.group(gid);
     this.group(gid).shutDown();
     this.ownership.forget(gid);
-    // `g2.s0` was of the first group of this gid, `g2+.s0` of the second one.
+    // Append `+` to keep ids unique. For example, `g2+.s0` replaces `g2.s0`.
     this.addGroup(gid, `${ids[0]!.split('.')[0]!}+`);
   }
 
-  /** @throws Error if there is no such group */
+  /** Returns the servers of group `gid`. Throws if there is no such group. */
   group(gid: Gid): GroupReplicas {
     const group = this.groups.get(gid);
     if (group === undefined) throw new Error(`there is no group ${gid}`);
     return group;
   }
 
-  /** Servers of groups, as a configuration names them. */
+  /** Returns the server ids of the given groups, in the format of `ShardConfig.groups`. */
   serversOf(...gids: readonly Gid[]): ShardConfig['groups'] {
     return Object.fromEntries(gids.map((gid) => [gid, this.group(gid).ids]));
   }
 
-  /** The first group owns all shards. */
+  /** Returns the initial configuration, in which the first group owns all shards. */
   firstConfig(): ShardConfig {
     const shards = Array.from({ length: this.shards }, () => FIRST_GID);
     return { num: FIRST_NUM, shards, groups: this.serversOf(FIRST_GID) };
   }
 
-  /** The leader of the store; undefined = there is none. */
+  /** Returns the id of the configuration store's leader, or undefined if it has none. */
   storeLeader(): string | undefined {
     return this.replicas === undefined ? STORE_SERVER : this.replicas.knownLeader();
   }
 
   /**
-   * A controller of the implementation under test.
-   * @param underWay watches what it asks groups for
+   * Creates a controller of the implementation under test.
+   * @param underWay tracks the controller's pending requests to groups
    */
   ctrler(env: Env, underWay?: StepsUnderWay): ShardCtrler {
     const { makeShardCtrler: make, makeGroupClerk: makeGroup } = this.t.layers(env);
@@ -215,7 +220,7 @@ export class ShardCluster {
     return make.needsFirstConfig === true ? this.firstConfigGate.ctrler(env, ctrler) : ctrler;
   }
 
-  /** A clerk of the implementation under test, recorded, and whose requests are watched. */
+  /** Creates a clerk of the implementation under test. Its requests are checked and recorded. */
   clerk(env: Env, options: ClerkOptions = {}): KvClerk {
     const guard = new ClerkGuard(this.t, env);
     const { makeShardClerk: make, makeGroupClerk: makeGroup } = this.t.layers(env);
@@ -231,8 +236,8 @@ export class ShardCluster {
   }
 
   /**
-   * Ask every group something: a new leader commits entries of earlier terms only with one of its
-   * own (Raft §5.4.2), and clients ask nothing of groups without shards.
+   * Sends a get to every group. A new leader commits entries of earlier terms only along with one
+   * of its own (Raft §5.4.2), and clients never contact groups that have no shards.
    */
   async askAll(env: Env): Promise<void> {
     const { makeGroupClerk: make } = this.t.layers(env);
@@ -242,12 +247,12 @@ export class ShardCluster {
     }
   }
 
-  /** Does a service choose who owns what? See {@link MakeShardCtrler}. */
+  /** True if the implementation assigns shards to groups itself. See {@link MakeShardCtrler}. */
   get choosesOwners(): boolean {
     return this.t.declaredLayers().makeShardCtrler.choosesOwners === true;
   }
 
-  /** Let a controller make a change. */
+  /** Asks a controller to change to `config`, and returns the outcome. */
   async change(ctrler: ShardCtrler, config: ShardConfig): Promise<Attempt> {
     const result = await ctrler.changeConfigTo(config);
     const isAsked = result.err !== 'OK' || !this.choosesOwners;

@@ -3,15 +3,15 @@ import { keysOf, readBack } from '../../harness/workload/keyed.ts';
 import type { ShardCluster } from './cluster.ts';
 import type { Changes } from './random-ctrler.ts';
 
-/** How often to look whether all have come to their end, in ms; and before reading again. */
+/** Interval between convergence checks, in ms. After `LOOKS` checks, the keys are read again. */
 const LOOK_MS = 50;
 const LOOKS = 20;
 
 /**
- * Wait until clients and controllers have come to their end, nothing is left half-done, every shard
- * is where it belongs, and nowhere else, and the servers of each group are alike. All keys are read
- * again.
- * @param progress gets what is missing, for the message if it takes too long
+ * Waits for the cluster to converge. All clients and controllers must finish, no change may be
+ * pending, each shard must be held only by its owner, and the servers of each group must agree.
+ * Also reads all keys again.
+ * @param progress updated with the unmet condition, for the timeout message
  */
 export async function comeToRest(
   cluster: ShardCluster,
@@ -40,7 +40,7 @@ export async function comeToRest(
   }
 }
 
-/** The configuration in force once a node of its own has finished what was begun. */
+/** Lets a new controller finish any pending change, and returns the resulting configuration. */
 async function settled(cluster: ShardCluster): Promise<ShardConfig> {
   const configs: ShardConfig[] = [];
   cluster.t.addClient('settler', async (env) => {
@@ -52,7 +52,9 @@ async function settled(cluster: ShardCluster): Promise<ShardConfig> {
   return configs[0]!;
 }
 
-/** A shard that its owner does not serve; undefined = there is none, or groups do not show. */
+/**
+ * Describes a shard that its owner does not serve. Undefined if none, or if no group has a view.
+ */
 function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): string | undefined {
   if (ownership.isBlind) return undefined;
   for (const [shard, gid] of shards.entries()) {
@@ -62,13 +64,13 @@ function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): string
   return undefined;
 }
 
-/** Every shard is served by its owner, as far as groups show what they serve. */
+/** Asserts that every shard is served by its owner. Does nothing if no group exposes a view. */
 export function expectServed(cluster: ShardCluster, config: ShardConfig): void {
   const problem = misplaced(cluster, config);
   cluster.t.expect('whoever owns a shard serves it', problem === undefined, () => problem!);
 }
 
-/** A shard that a group keeps although it has gone; undefined = none, or groups do not show. */
+/** Describes a moved shard that its old group still holds. Undefined if no view shows one. */
 export function leftOver({ ownership, shards }: ShardCluster): string | undefined {
   for (let shard = 0; shard < shards; shard++) {
     const gid = ownership.frozenAt(shard);

@@ -1,6 +1,6 @@
 import type { CourseFigure } from '../../harness/define/pack.ts';
 
-/** The run that the course shows with lab 5, of its own solution in 2025. */
+/** Durations and RPC counts from the sample test output in the course's 2025 lab 5 handout. */
 export const courseFigures: Readonly<Record<string, CourseFigure>> = {
   TestInitQuery5A: { seconds: 0, calls: 3 },
   TestStaticOneShardGroup5A: { seconds: 5.1, calls: 792 },

@@ -3,10 +3,10 @@ import { type Gid, gidsOf } from '../../shardkv/index.ts';
 import type { Attempt } from './cluster.ts';
 import { type ScriptedClient, ScriptedCtrler, type ScriptRun } from './scripted.ts';
 
-/** Another controller has finished what the first one left in so long, in ms. */
+/** Time allowed for a new controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 10_000;
 
-/** So long the first one has for its harm in the course, in ms. */
+/** How long the course's test lets the reconnected controller run, in ms. */
 const BACK_MS = 1000;
 
 /** A controller that was cut off while a group joined. */
@@ -17,8 +17,9 @@ export interface CutOffJoin {
 }
 
 /**
- * Another controller finishes the join, and lets the group leave again; the course does not. Then
- * the first one is back, and goes on where it was: it must leave the world as it is.
+ * A new controller finishes the interrupted join and, unless `rules=course`, removes the group
+ * again. The old controller is then reconnected and resumes its stale change, which must have no
+ * effect.
  */
 export async function comesBackTooLate(
   run: ScriptRun,
@@ -41,7 +42,7 @@ export async function comesBackTooLate(
     await t.sleep(BACK_MS);
     return await client.checkAll();
   }
-  // The shards move away from where it remembers them.
+  // Move the shards again, so that the old controller's view of them is out of date.
   await fresh.leave(gid);
   old.reconnect();
   const { result } = await work;

@@ -4,16 +4,16 @@ import type { GroupClerk } from '../../shardkv/index.ts';
 export const steps = ['freezing', 'installing', 'deleting'] as const;
 export type Step = (typeof steps)[number];
 
-/** Requests without an answer, of a controller since its last start. */
+/** Tracks the pending requests that one incarnation of a controller has sent to groups. */
 export class StepsUnderWay {
   private readonly counts: Record<Step, number> = { freezing: 0, installing: 0, deleting: 0 };
 
-  /** The steps under way; there may be several, since shards move at the same time. */
+  /** The steps in progress. There may be several, because shards can move concurrently. */
   get now(): readonly Step[] {
     return steps.filter((step) => this.counts[step] > 0);
   }
 
-  /** The same clerk, watched. */
+  /** Wraps a group clerk so that its freeze, install and delete requests are tracked. */
   watched(own: GroupClerk): GroupClerk {
     const during = async <T>(step: Step, request: Promise<T>): Promise<T> => {
       this.counts[step]++;

@@ -1,14 +1,14 @@
 import { type Gid, ownerOf } from '../../shardkv/index.ts';
 import { keys, ScriptedClient, type ScriptedCtrler, type ScriptRun } from './scripted.ts';
 
-/** Gets that can be answered are answered in so long, in ms; those of a dead group hang longer. */
+/** Deadline for gets to running groups while one group is down, in ms. */
 const WINDOW_MS = 2000;
-/** And when the group is back, so soon. */
+/** Deadline for the remaining gets after the group restarts, in ms. */
 const BACK_MS = 2000;
 
 /**
- * With a group down, gets of its shards hang, and all others are answered right; when it is back,
- * the former are answered, too. The course is content if some get hangs.
+ * Shuts down a group and checks that gets of its shards block while all others succeed. After the
+ * group restarts, the blocked gets must succeed too. The course only requires that some get blocks.
  */
 export async function checkWithout(
   run: ScriptRun,

@@ -3,7 +3,7 @@ import type { Hint } from '../../harness/define/pack.ts';
 const RECOVERY = ['TestRecoverCtrler5B', 'TestPartitionControllerJoin5C'];
 const CLERKS = ['TestManyConcurrentClerkReliable5A', 'TestManyConcurrentClerkUnreliable5A'];
 
-/** What broken guarantees of a sharded service say to those who are to find the bug. */
+/** Debugging hints that are shown when a check of the sharded service fails. */
 export const hints: readonly Hint[] = [
   {
     checks: ['one owner a shard and configuration'],

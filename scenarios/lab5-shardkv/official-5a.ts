@@ -20,15 +20,15 @@ const DOWN_MS = 200;
 
 const MANY_GROUPS = 8;
 
-/** Figures of the test of deletion: raft state, length of values, gets after the move. */
+/** Settings of the deletion test: snapshot threshold, value length, and gets after the move. */
 const DELETE_STATE = 10_000;
 const DELETE_LENGTH = 1000;
 const DELETE_GETS = 300;
 
 const PROGRESS_MS = 2000;
-/** Groups that join first, and stay. */
+/** Number of groups that join at the start of a progress test and never leave. */
 const STANDING_GROUPS = 4;
-/** Gets of shards that do not move, and the time for them, in ms. */
+/** Number of gets of unmoved shards that must complete within `JOIN_MS`. */
 const JOIN_GETS = 100;
 const JOIN_MS = 4000;
 
@@ -217,7 +217,7 @@ async function deleteBasic(run: ScriptRun): Promise<void> {
     });
   };
   checkSizes();
-  // The course restarts nobody.
+  // The course's test does not restart the groups.
   if (hasCourseRules(t.params)) return;
   for (const group of groups) {
     group.shutDown();
@@ -232,7 +232,7 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   const { ctrler, client } = await begin(run);
   await joinInTurn(run, ctrler, addGroups(run, STANDING_GROUPS));
   const configs = [await ctrler.query()];
-  // What comes and goes has the highest number each time, so that the same shards move.
+  // The temporary group always has the highest gid, so the same shards move each time.
   const passing = { [cluster.groups.size + 1]: [] };
   for (let round = 0; round < 2; round++) {
     configs.push(joined(configs.at(-1)!, passing));

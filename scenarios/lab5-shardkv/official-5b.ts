@@ -4,9 +4,9 @@ import { FIRST_GID } from './cluster.ts';
 import { addGroup, begin, type ScriptedTest, type ScriptRun, TEST_MS } from './scripted.ts';
 import { cutOffInAChange } from './partitioned-ctrler.ts';
 
-/** A change that needs a dead group does not end in so long, in ms. */
+/** How long a change that needs a dead group is observed to stay blocked, in ms. */
 const STUCK_MS = 1000;
-/** And it ends so soon after the group is back, in ms. */
+/** Deadline for the change to finish after the group restarts, in ms. */
 const BACK_MS = 2000;
 
 const ROUNDS = 5;
@@ -19,7 +19,7 @@ export const tests5B: readonly ScriptedTest[] = [
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gid = addGroup(run);
-      // Here the course looks 2 ns later.
+      // The course's test waits only 2 ns here.
       const stuckMs = hasCourseRules(run.t.params) ? 0 : STUCK_MS;
       await waitsFor(run, FIRST_GID, () => ctrler.join(gid), stuckMs);
       await client.checkAll();
@@ -42,7 +42,7 @@ export const tests5B: readonly ScriptedTest[] = [
   },
 ];
 
-/** Shards come from a group that is down, or go there. */
+/** Checks that `change` blocks while group `gid` is down, and finishes after the group restarts. */
 async function waitsFor(
   { t, cluster }: ScriptRun,
   gid: Gid,

@@ -19,15 +19,15 @@ import {
 import { comesBackTooLate } from './ctrler-comes-back.ts';
 import { startWorkers } from './workers.ts';
 
-/** Controllers at once, and for how long, in ms. */
+/** Number of concurrent controllers. They run for `CONCURRENT_MS`. */
 const CTRLERS = 4;
 const CONCURRENT_MS = 2000;
 
-/** Clerks work for so long, and pause at most so long for each of them, in ms. */
+/** How long the clerks run, in ms. `THINK_MS` times the number of clerks is their maximum pause. */
 const CLERKS_MS = 60_000;
 const THINK_MS = 20;
 
-/** A controller is given so long to get stuck, in ms. */
+/** Time allowed for a controller to block on a dead group, in ms. */
 const STUCK_MS = 1000;
 
 export const tests5C: readonly ScriptedTest[] = [
@@ -98,7 +98,7 @@ async function concurrent(run: ScriptRun): Promise<void> {
   const attempts: Attempt[] = [];
   const work = Array.from({ length: CTRLERS }, async (_, i) => {
     for (let round = 0; t.world.now() < until; round++) {
-      // Each controller is new, and does not know whether another one is at work.
+      // Use a new controller each round, which does not know whether another one is active.
       const own = new ScriptedCtrler(run, `ctrler${i}.${round}`);
       if (await own.recover()) t.count('recoveries');
       await tryJoinAndLeave(run, own, addGroup(run), (attempt) => {
@@ -113,9 +113,10 @@ async function concurrent(run: ScriptRun): Promise<void> {
 }
 
 /**
- * Every number belongs to one change, whose controller was told OK (or ErrMaybe); and the last one
- * is in force. The official tests ask neither for that nor for any number of changes: in 60 seeds
- * the median is 6 on the reliable network, and 4 on the other one.
+ * Checks that each configuration number belongs to exactly one change that returned OK or ErrMaybe,
+ * and that the last change is in effect. The course's tests require neither this nor a minimum
+ * number of changes. Over 60 seeds, the median is 6 changes on the reliable network and 4 on the
+ * unreliable one.
  */
 async function checkNoneLost(
   { t }: ScriptRun,

@@ -5,27 +5,27 @@ import type { Acknowledged } from './acknowledged-puts.ts';
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect'>;
 
-/** Called once for every change of a shard at a group. */
+/** Callback that is called once whenever a shard's state changes in a group. */
 type Told = (gid: Gid, shard: number, now: ShardView, before: ShardView | undefined) => void;
 
-/** A group, as its server that is farthest in the log shows it. */
+/** The state of a group, taken from the server that has applied the most entries. */
 interface Group {
   lastIndex: number;
   view: GroupView | undefined;
-  /** The shards at their last change. */
+  /** The status and configuration number of each shard, as of its last change. */
   readonly shards: ShardView[];
 }
 
 /**
- * Judges which group owns which shard. All servers of a group carry out the same log, so each
- * change is judged when the first of them carries it out. Groups that show no view are not judged.
+ * Checks shard ownership across groups. All servers of a group apply the same log, so each change
+ * is checked when the first server applies it. Groups that expose no view are not checked.
  */
 export class Ownership {
   private readonly t: Judge;
   private readonly acknowledged: Acknowledged;
   private readonly told: Told;
   private readonly groups = new Map<Gid, Group>();
-  /** By shard and configuration number: the group that served it. */
+  /** The group that served each shard in each configuration, keyed by `<shard>@<num>`. */
   private readonly owners = new Map<string, Gid>();
 
   constructor(t: Judge, acknowledged: Acknowledged, told: Told = () => {}) {
@@ -34,19 +34,22 @@ export class Ownership {
     this.told = told;
   }
 
-  /** The same layer, with every state machine watched. @param view of the machine's server */
+  /**
+   * Wraps a replicated state machine factory so that shard changes are checked.
+   * @param view returns the view of the server that runs the state machine
+   */
   judged(gid: Gid, make: MakeRsm, view: () => GroupView | undefined): MakeRsm {
     const judged: MakeRsm = (env, host, machine) =>
       make(env, host, this.watched(gid, env.id, machine, view));
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
   }
 
-  /** True if no group shows its shards. */
+  /** True if no group exposes its shards through a view. */
   get isBlind(): boolean {
     return [...this.groups.values()].every(({ shards }) => shards.length === 0);
   }
 
-  /** The group that serves a shard; undefined = none, while it moves. */
+  /** Returns the group that serves a shard, or undefined if none does, such as during a move. */
   servedBy(shard: number): Gid | undefined {
     for (const [gid, { shards }] of this.groups) {
       if (shards[shard]?.status === 'serving') return gid;
@@ -54,7 +57,7 @@ export class Ownership {
     return undefined;
   }
 
-  /** A group that has frozen a shard and not deleted it yet. */
+  /** Returns a group that has frozen the shard and not yet deleted it, if there is one. */
   frozenAt(shard: number): Gid | undefined {
     for (const [gid, { shards }] of this.groups) {
       if (shards[shard]?.status === 'frozen') return gid;
@@ -62,7 +65,7 @@ export class Ownership {
     return undefined;
   }
 
-  /** A gid belongs to other servers from now on. */
+  /** Discards the state of a group whose gid is about to be reused by new servers. */
   forget(gid: Gid): void {
     this.groups.delete(gid);
   }
@@ -73,7 +76,7 @@ export class Ownership {
     machine: StateMachine,
     view: () => GroupView | undefined,
   ): StateMachine {
-    // How many changes of the view were seen; undefined after a start or a snapshot.
+    // The view's change count at the last check. Undefined after a start or a snapshot restore.
     let seen: number | undefined = undefined;
     const { read } = machine;
     return {
@@ -126,7 +129,7 @@ export class Ownership {
     }
   }
 
-  /** After a start or a snapshot a server must have all that its group has. */
+  /** Checks that a server lost no acknowledged write in a restart or a snapshot restore. */
   private takesOver(node: string, view: GroupView): void {
     for (const [shard, own] of view.shards.entries()) {
       if (own.status === 'absent') continue;
@@ -134,16 +137,19 @@ export class Ownership {
     }
   }
 
-  /** The group that serves a shard must have all acknowledged writes; else one of the holders. */
+  /**
+   * Checks that the serving group has all acknowledged writes. If `own` is not being served, any
+   * group that holds the shard may have them.
+   */
   private keeps(shard: number, own: ShardView, what: () => string): void {
     const holders = own.status === 'serving' ? [own] : this.holders(shard);
     this.acknowledged.judge(shard, holders, what);
   }
 
-  /** The shard at groups that serve it or have frozen it. */
+  /** Returns the shard's copies in all groups that serve it or have frozen it. */
   private holders(shard: number): ShardView[] {
     const holders: ShardView[] = [];
-    // A loop, for speed: there may be a hundred groups, and thousands of moves.
+    // A plain loop is used for speed, since there may be a hundred groups and thousands of moves.
     for (const { view } of this.groups.values()) {
       const own = view?.shards[shard];
       if (own !== undefined && own.status !== 'absent') holders.push(own);

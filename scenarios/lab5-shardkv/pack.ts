@@ -16,7 +16,7 @@ import { shardViews } from './views.ts';
 
 const scripted = [...tests5A, ...tests5B, ...tests5C, ...experiments].map(scriptedScenario);
 
-/** What a controller asks of a group. */
+/** The RPCs that a controller sends to a group to move a shard. */
 const MOVES = ['freezeShard', 'installShard', 'deleteShard'];
 
 /** Lab 5: shards that move between groups. */

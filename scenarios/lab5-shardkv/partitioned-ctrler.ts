@@ -11,25 +11,25 @@ import {
   tryJoinAndLeave,
 } from './scripted.ts';
 
-/** A controller works so long before the group goes down, in ms. */
+/** How long the controller runs before the group is shut down, in ms. */
 const WORK_MS = [1000, 1400] as const;
-/** So long the group is down, and the controller stuck, in ms. */
+/** How long the group stays down and blocks the controller, in ms. */
 const DOWN_MS = 1000;
-/** A new controller has finished what the old one left in so long, in ms. */
+/** Time allowed for a new controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 10_000;
 
 /** The time that the course gives a reconnected controller, in ms. */
 const RECONNECT_MS = 100;
 
-/** A controller that was cut off, with its work unfinished. */
+/** A controller that was disconnected in the middle of a change. */
 export interface CutOff {
-  /** It hears and is heard again. Resolves when it has finished what it was at, and stopped. */
+  /** Reconnects the controller and waits for it to finish (only briefly with `rules=course`). */
   comeBack(): Promise<void>;
 }
 
 /**
- * A controller lets one group after the other join and leave, gets stuck for a group that goes
- * down, and is cut off; a new one has to finish what it has begun.
+ * A controller repeatedly adds and removes groups until it blocks on a group that is down. It is
+ * then disconnected, and a new controller must finish its change.
  */
 export async function cutOffInAChange(run: ScriptRun, round: number): Promise<CutOff> {
   const { t, cluster } = run;

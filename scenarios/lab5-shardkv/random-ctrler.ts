@@ -13,7 +13,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { type Attempt, FIRST_GID, type ShardCluster } from './cluster.ts';
 import { StepsUnderWay } from './ctrler-steps.ts';
 
-/** A change of the configuration, as it stands in a plan. */
+/** A configuration change, as stored in a plan. */
 export type Change = { readonly gid: Gid; readonly thinkMs: number } & (
   { readonly op: 'toggle' } | { readonly op: 'move'; readonly shard: number }
 );
@@ -24,17 +24,19 @@ export const changeIntent: z.ZodType<Change> = z.discriminatedUnion('op', [
   z.strictObject({ op: z.literal('move'), gid: z.int().min(1), shard: z.int().min(0), thinkMs }),
 ]);
 
-/** After so many refusals in a row a controller finishes the change of another one. */
+/**
+ * Number of consecutive rejections after which a controller finishes another controller's change.
+ */
 const PATIENCE = 5;
-/** Pause after a refusal, in ms. */
+/** Pause after a rejected change, in ms. */
 const REFUSED_MS = 40;
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
-/** What controllers have been answered, over all their restarts. */
+/** Records and checks the results of all controllers' changes, across their restarts. */
 export class Changes {
   private readonly t: Judge;
-  /** The configurations that were made, by number. */
+  /** The configuration of each successful change, by configuration number. */
   private readonly made = new Map<number, string>();
   private readonly busy = new Set<string>();
   private readonly changing = new Set<string>();
@@ -48,7 +50,9 @@ export class Changes {
     return this.busy.size === 0;
   }
 
-  /** A controller starts, for the first time or again. @returns watches what it asks groups for */
+  /**
+   * Records that a controller has started or restarted. Returns a tracker for its group requests.
+   */
   began(ctrler: string): StepsUnderWay {
     const { t, busy, changing, steps } = this;
     busy.add(ctrler);
@@ -69,7 +73,7 @@ export class Changes {
     this.busy.delete(ctrler);
   }
 
-  /** All controllers must agree on the configuration of a number. */
+  /** Waits for a change, and checks that no other successful change has the same number. */
   async change(ctrler: string, work: Promise<Attempt>): Promise<Attempt> {
     const { t, made } = this;
     this.changing.add(ctrler);
@@ -96,7 +100,7 @@ export class Changes {
     this.t.probe('a half-done change was finished');
   }
 
-  /** Nothing that was made is undone. */
+  /** Checks that the final configuration has not undone a successful change. */
   judge(final: ShardConfig): void {
     const last = Math.max(1, ...this.made.keys());
     const text = this.made.get(final.num);
@@ -107,7 +111,9 @@ export class Changes {
   }
 }
 
-/** The program of a controller: it recovers first, and then makes the changes of the plan. */
+/**
+ * The main program of a controller. It finishes any pending change, then makes the planned ones.
+ */
 export async function runCtrler(
   env: Env,
   cluster: ShardCluster,
@@ -122,7 +128,7 @@ export async function runCtrler(
   await recover();
   let refused = 0;
   while (!isOver()) {
-    // Taken out first: after a crash a controller goes on with the next one.
+    // Remove the intent first, so that a controller continues with the next one after a crash.
     const intent = intents.shift();
     if (intent === undefined) break;
     const next = nextOf(await ctrler.query(), intent, cluster);
@@ -137,7 +143,7 @@ export async function runCtrler(
   changes.ended(env.id);
 }
 
-/** Undefined = there is nothing to change. */
+/** Returns the configuration that results from `intent`, or undefined if it changes nothing. */
 function nextOf(
   config: ShardConfig,
   intent: Change,
@@ -145,7 +151,8 @@ function nextOf(
 ): ShardConfig | undefined {
   const { gid } = intent;
   const isMember = gid in config.groups;
-  // Late changes are not refused, and some group must be left.
+  // A service that chooses owners does not reject stale changes. Keep the first group, so that at
+  // least one always remains.
   if (cluster.choosesOwners && (intent.op === 'move' || gid === FIRST_GID)) return undefined;
   if (intent.op === 'move') {
     const shard = intent.shard % config.shards.length;

@@ -17,9 +17,9 @@ import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 /** The node that makes the first two configurations. */
 const ADMIN = 'admin';
 
-/** Time for the first half of the groups to get their shards, in ms. */
+/** Time allowed for the first half of the groups to receive their shards, in ms. */
 const SPREAD_MS = 20_000;
-/** After the last change, until all is at rest, in ms. */
+/** Time allowed for the cluster to converge after the last change, in ms. */
 const REST_MS = 60_000;
 const LOOK_MS = 10;
 
@@ -51,7 +51,7 @@ interface Stage {
   isOver: boolean;
 }
 
-/** Large clusters without faults. */
+/** Tests large clusters, without faults. */
 export const scale: Scenario = defineScenario({
   name: 'shardkv/scale',
   description: 'many groups, shards and clients, while groups join and leave',
@@ -81,7 +81,7 @@ export const scale: Scenario = defineScenario({
 
 function clientsOf(stream: DrawStream, own: Params): ClientPlan[] {
   const { clients, ctrlers, groups, keys, forMs, restMs } = own;
-  // Two clients use each key: with more of them hardly any put would name the present version.
+  // Share each key between two clients. With more, almost every put would use a stale version.
   const reach = Math.ceil((2 * keys) / clients);
   const drawKey =
     (client: number) =>
@@ -124,7 +124,7 @@ function prepare(t: Run): Stage {
   return stage;
 }
 
-/** At first one group has all shards; then half of the groups join at once. */
+/** Starts with all shards in one group, then lets half of the other groups join in one change. */
 async function spread(t: Run, env: Env, stage: Stage): Promise<void> {
   const { cluster } = stage;
   const ctrler = cluster.ctrler(env);

@@ -29,17 +29,17 @@ import { stricter } from '../stricter.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 
-/** Keys of the official tests: they lie in all shards. */
+/** Number of keys in the course's tests. Together they cover all shards. */
 const KEYS = 60;
 export const keys: readonly string[] = Array.from({ length: KEYS }, (_, i) => `k${i}`);
 
-/** What a test of the course may take, in ms. */
+/** The course's time limit for one test, in ms. */
 export const TEST_MS = 120_000;
 
-/** Time for a change of configuration without other controllers, in ms. */
+/** Time limit for a configuration change when no other controller is active, in ms. */
 const CHANGE_MS = 20_000;
 
-/** A controller whose operations a script calls. */
+/** A controller whose operations are issued by a test script. */
 export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   private readonly run: ScriptRun;
   private cuts = 0;
@@ -57,12 +57,12 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
     return this.ask((ctrler) => ctrler.initConfig(config));
   }
 
-  /** @returns was there a change to finish? */
+  /** Calls `initController`. Returns true if there was an interrupted change to finish. */
   recover(): Promise<boolean> {
     return this.ask((ctrler) => ctrler.initController());
   }
 
-  /** The same, after another controller has failed: it must be done in time. */
+  /** Like {@link recover}, but fails the test if recovery takes longer than `ms`. */
   async takeOver(ms: number): Promise<boolean> {
     const work = this.recover();
     await this.run.t.expectDone('a new controller finishes the change', ms, work, () => {
@@ -74,13 +74,15 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
     return await work;
   }
 
-  /** Change to what `change` makes of the present configuration. */
+  /**
+   * Applies `change` to the current configuration and requests the result, which may be rejected.
+   */
   async tryTo(change: (config: ShardConfig) => ShardConfig): Promise<Attempt> {
     const config = change(await this.query());
     return await this.ask((ctrler) => this.run.cluster.change(ctrler, config));
   }
 
-  /** Let groups join: without other controllers this must succeed. */
+  /** Adds groups to the configuration, and asserts that the change succeeds. */
   join(...gids: Gid[]): Promise<ShardConfig> {
     return this.change((config) => joined(config, this.run.cluster.serversOf(...gids)));
   }
@@ -89,7 +91,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
     return this.change((config) => left(config, gids));
   }
 
-  /** Make another configuration of the present one; likewise. */
+  /** Like {@link tryTo}, but asserts that the change succeeds in time and takes effect. */
   async change(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
     const { t } = this.run;
     const work = this.tryTo(change);
@@ -113,7 +115,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
     return now;
   }
 
-  /** Cut this controller off from other nodes. Default: from all. */
+  /** Disconnects this controller from the given nodes, or from all nodes by default. */
   cutOff(from?: readonly string[]): void {
     const { world } = this.run.t;
     const others = from ?? world.targets().filter((id) => id !== this.id);
@@ -126,7 +128,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   }
 }
 
-/** A client whose operations a script calls. */
+/** A client whose operations are issued by a test script. */
 export class ScriptedClient extends ScriptedNode<KvClerk> {
   private readonly run: ScriptRun;
 
@@ -143,7 +145,7 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     return this.ask((clerk) => clerk.put(key, value, version));
   }
 
-  /** Create all keys, each with a value of its own of so many characters at least. */
+  /** Creates all keys, each with a distinct value of at least `length` characters. */
   async fill(length = 1): Promise<void> {
     const { t } = this.run;
     for (const key of keys) {
@@ -155,7 +157,7 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     await this.checkAll(length);
   }
 
-  /** All keys hold what {@link fill} has put. */
+  /** Asserts that all keys still hold the values that {@link fill} wrote. */
   async checkAll(length = 1): Promise<void> {
     for (const key of keys) await this.check(key, length);
   }
@@ -178,12 +180,12 @@ function isSame(one: ShardConfig, other: ShardConfig): boolean {
   return configText(one) === configText(other);
 }
 
-/** Are the groups of two configurations the same, whatever shards they have? */
+/** Returns true if two configurations have the same groups, regardless of shard assignment. */
 export function hasSameMembers(one: ShardConfig, other: ShardConfig): boolean {
   return gidsOf(one).join() === gidsOf(other).join();
 }
 
-/** The course waits for anything as long as a test may take. */
+/** Returns the timeout for a step: `ms`, or the limit for a whole test with `rules=course`. */
 export function patience({ params }: Pick<Run, 'params'>, ms: number): number {
   return hasCourseRules(params) ? TEST_MS : ms;
 }
@@ -192,21 +194,21 @@ function describe(config: ShardConfig): string {
   return `configuration ${config.num} of groups ${gidsOf(config).join(', ')}`;
 }
 
-/** What a script works with. */
+/** The context that is passed to a test script. */
 export interface ScriptRun {
   readonly t: Run;
   readonly cluster: ShardCluster;
 }
 
-/** A test like those of lab 5, which does what its script says. */
+/** A scripted test in the style of the course's lab 5 tests. */
 export interface ScriptedTest extends ClusterOptions {
-  /** `shardkv/join-basic`. */
+  /** The scenario name, such as `shardkv/join-basic`. */
   readonly name: string;
-  /** The official test it is; absent = none. */
+  /** Name of the corresponding course test, if there is one. */
   readonly test?: string;
   readonly description: string;
   readonly isUnreliable?: boolean;
-  /** Network profile, if it is none of the lab's. */
+  /** A network profile to use instead of the lab's reliable or unreliable one. */
   readonly profile?: string;
   /** See {@link Scenario.atLeast}. */
   readonly atLeast?: Scenario['atLeast'];
@@ -245,13 +247,18 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
   });
 }
 
-/** A run with its first configuration and all keys, and the two nodes that made them. */
+/**
+ * A run whose first configuration and keys exist, with the controller and client that made them.
+ */
 export interface Begun extends ScriptRun {
   readonly ctrler: ScriptedCtrler;
   readonly client: ScriptedClient;
 }
 
-/** How most tests begin. @param length of each value, at least */
+/**
+ * Performs the setup that most tests share: stores the first configuration and creates all keys.
+ * @param length minimum length of each value
+ */
 export async function begin(run: ScriptRun, length = 1): Promise<Begun> {
   const ctrler = new ScriptedCtrler(run, 'ctrler');
   const client = new ScriptedClient(run, 'client');
@@ -260,17 +267,17 @@ export async function begin(run: ScriptRun, length = 1): Promise<Begun> {
   return { ...run, ctrler, client };
 }
 
-/** Start so many more groups, numbered after the first. @returns their numbers */
+/** Starts `count` more groups with the next unused gids, and returns those gids. */
 export function addGroups({ cluster }: ScriptRun, count: number): Gid[] {
   const gids = Array.from({ length: count }, (_, i) => cluster.groups.size + 1 + i);
   for (const gid of gids) cluster.addGroup(gid);
   return gids;
 }
 
-/** Between two changes of groups, in ms. */
+/** Pause between two membership changes, in ms. */
 const BETWEEN_MS = 200;
 
-/** Groups join one after the other. */
+/** Adds the groups to the configuration one at a time. */
 export async function joinInTurn(
   { t }: ScriptRun,
   ctrler: ScriptedCtrler,
@@ -282,7 +289,7 @@ export async function joinInTurn(
   }
 }
 
-/** Groups leave one after the other, and their servers end. */
+/** Removes the groups from the configuration one at a time, and shuts down their servers. */
 export async function leaveInTurn(
   { t, cluster }: ScriptRun,
   ctrler: ScriptedCtrler,
@@ -296,9 +303,9 @@ export async function leaveInTurn(
 }
 
 /**
- * A group joins, and leaves again, its servers with it, unless other controllers are quicker: then
- * there is nothing to leave.
- * @param tried told of each change that was asked for. Default: nothing is
+ * Tries to add a group and then to remove it and shut it down. If a competing controller makes the
+ * join fail, the leave is skipped.
+ * @param tried called with the outcome of each requested change
  */
 export async function tryJoinAndLeave(
   { t, cluster }: ScriptRun,
@@ -315,7 +322,7 @@ export async function tryJoinAndLeave(
   await t.sleep(BETWEEN_MS);
 }
 
-/** The shards that go to a group if it joins now. */
+/** Returns the shard moves that would result if group `gid` joined now. */
 export async function movesTo(
   { cluster }: ScriptRun,
   ctrler: ScriptedCtrler,
@@ -325,7 +332,7 @@ export async function movesTo(
   return movesBetween(now, joined(now, cluster.serversOf(gid)));
 }
 
-/** Start one more group. @returns its number */
+/** Starts one more group and returns its gid. */
 export function addGroup(run: ScriptRun): Gid {
   return addGroups(run, 1)[0]!;
 }

@@ -7,20 +7,22 @@ import {
 } from '../../shardkv/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-/** Counts each move of a shard once: a view may show it, or the answer to a controller, or both. */
+/**
+ * Counts each shard move once, whether it is seen in a view, in a reply to a controller, or both.
+ */
 export class Moves {
   private readonly t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>;
   private readonly made = new Set<string>();
   private readonly moved = new Set<number>();
   private readonly present = new Map<number, Gid>();
-  /** Where each shard is and was. */
+  /** Every pair of a shard and a group that has served it. */
   private readonly homes = new Set<string>();
 
   constructor(t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>) {
     this.t = t;
   }
 
-  /** How many of the moves only a configuration has told. */
+  /** Number of moves that were inferred from configurations alone. */
   private fromConfigs = 0;
 
   /** How many shards have moved at least once. */
@@ -28,7 +30,7 @@ export class Moves {
     return this.moved.size;
   }
 
-  /** A group serves a shard from a configuration on. */
+  /** Records that group `gid` serves `shard` starting with configuration `num`. */
   add(gid: Gid, shard: number, num: ConfigNum): void {
     const [home, move] = [`${shard} at ${gid}`, `${shard} for ${num}`];
     const wasHere = this.homes.has(home);
@@ -44,8 +46,8 @@ export class Moves {
   }
 
   /**
-   * A configuration is in force. If nobody shows or tells a move, as with controllers that have
-   * clerks of their own, it says what has moved.
+   * Infers moves from a configuration that has taken effect. This is the fallback when no view or
+   * reply reveals them, as with controllers that use their own clerks.
    */
   inForce({ num, shards }: ShardConfig): void {
     if (this.made.size > this.fromConfigs) return;
@@ -55,9 +57,10 @@ export class Moves {
     this.fromConfigs = this.made.size;
   }
 
-  /** The same clerk of a controller, with the moves counted that its answers confirm. */
+  /** Wraps a controller's group clerk to count the moves that its replies confirm. */
   heard(gid: Gid, own: GroupClerk): GroupClerk {
-    // Not a spread: a user's clerk may be a class.
+    // Copy the methods one by one. A spread would miss them if the user's clerk is a class
+    // instance.
     return {
       get: (key, givesUp) => own.get(key, givesUp),
       put: (args, givesUp) => own.put(args, givesUp),
@@ -71,7 +74,7 @@ export class Moves {
           ({ reply }) => {
             if (reply?.err === 'OK' && isWhole) this.add(gid, shard, num);
           },
-          // The caller handles it.
+          // Ignore a rejection here, because the caller handles it.
           () => {},
         );
         return tried;

@@ -4,14 +4,14 @@ import type { Tester } from '../../harness/define/tester.ts';
 
 type Telling = Pick<Tester<unknown, unknown>, 'beginSpan'>;
 
-/** More shards than this have no lines of their own. */
+/** The maximum number of shards for which the timeline has one row per shard. */
 export const MOST_LINES = 32;
 
 const MOVING = { what: 'on its way', mark: '~' };
 const SERVING = { what: 'serves shards', mark: 's' };
 const LEAVING = { what: 'has frozen some', mark: '~' };
 
-/** Marks of the first groups; all others have `#`. */
+/** Timeline symbols for the first groups. All later groups use `#`. */
 const MARKS = '123456789abcdefghijklmnopqrstuvwxyz';
 
 type What = Omit<Span, 'row' | 'fromMs' | 'toMs'>;
@@ -22,25 +22,25 @@ interface Line {
 }
 
 /**
- * Shows which group serves which shard, and when: a line a shard, or a line a group if there are
- * many shards; and above them the configuration that shards move to.
+ * Records a timeline of which group serves which shard. It has one row per shard, or one per group
+ * if there are many shards, below a row for the latest configuration number.
  */
 export class ShardTimeline {
   private readonly t: Telling;
   private readonly isByShard: boolean;
   private readonly lines = new Map<string, Line>();
-  /** The group that a shard is shown with. */
+  /** The group under which each shard is currently displayed. */
   private readonly holders = new Map<number, Gid>();
   private readonly groups = new Map<Gid, { serving: number; frozen: number }>();
   private num = 0;
 
-  /** @param shards how many there are */
+  /** @param shards number of shards */
   constructor(t: Telling, shards: number) {
     this.t = t;
     this.isByShard = shards <= MOST_LINES;
   }
 
-  /** A shard has changed at a group: to the view `now`, from what it was `before`, if it was. */
+  /** Records a change of a shard in a group. `before` is undefined for its first observed state. */
   changed(gid: Gid, shard: number, now: ShardView, before: ShardView | undefined): void {
     if (now.num > this.num) {
       this.num = now.num;
@@ -52,13 +52,13 @@ export class ShardTimeline {
 
   private showShard(gid: Gid, shard: number, { status }: ShardView): void {
     const row = `shard ${shard}`;
-    // It may be frozen before any request has shown that it is served.
+    // A shard may be observed as frozen before it was ever observed as served.
     if (status !== 'absent' && !this.holders.has(shard)) this.holders.set(shard, gid);
     if (status === 'serving') {
       this.holders.set(shard, gid);
       this.show(row, { what: `group ${gid}`, mark: MARKS[gid - 1] ?? '#' });
     } else if (this.holders.get(shard) === gid) {
-      // Deleted, and no other group serves it.
+      // The shard was frozen or deleted, and no other group serves it yet.
       this.show(row, status === 'frozen' ? MOVING : undefined);
     }
   }

@@ -12,7 +12,7 @@ import type {
 type Args = FreezeArgs | InstallArgs | DeleteArgs;
 type Reply = FreezeReply | InstallReply | DeleteReply | Refused;
 
-/** What the controller and the groups say to each other when a shard moves. */
+/** Human-readable descriptions of the shard migration messages for the viewer. */
 export const shardWords: MessagesView = {
   kind: 'messages',
   words: {

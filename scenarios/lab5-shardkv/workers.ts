@@ -3,21 +3,24 @@ import { hasCourseRules } from '../../harness/define/rules-field.ts';
 import { shardOf } from '../../shardkv/index.ts';
 import { keys, type ScriptRun } from './scripted.ts';
 
-/** Keys for workers alone: those of the script must keep their values. */
+/** Separate keys for the workers, because the script's keys must keep their values. */
 const workKeys: readonly string[] = keys.map((key) => `w${key}`);
 
-/** Longest pause between two keys, for each worker, in ms: hundreds of operations a second. */
+/**
+ * Maximum pause between two keys, in ms. It is multiplied by the number of workers, so that the
+ * total load stays at hundreds of operations per second.
+ */
 const THINK_MS = 8;
 
 export interface Workers {
-  /** Resolves when all have finished their present operations. */
+  /** Stops the workers, and resolves when they have finished their current operations. */
   stop(): Promise<void>;
 }
 
 /**
- * Clients that put and get, each on keys drawn from all shards. (Those of the course are handed
- * sixty keys, and use the first one only.)
- * @param thinkMs longest pause between two keys, for each of them
+ * Starts `count` clients that put and get random keys from all shards. With `rules=course` they use
+ * only the first key, as the course's clients do.
+ * @param thinkMs maximum pause between two keys, which is multiplied by `count`
  */
 export function startWorkers(
   { t, cluster }: ScriptRun,

@@ -2,5 +2,5 @@ import type { Bug } from '../../../harness/define/define-pack.ts';
 import { ctrlerBugs } from './ctrlers.ts';
 import { groupBugs } from './groups.ts';
 
-/** The bugs of lab 5, each seen in somebody's solution, or left in by its tests. */
+/** The known bugs of lab 5. Each was seen in a real solution or is missed by the course's tests. */
 export const bugs: readonly Bug[] = [...groupBugs, ...ctrlerBugs];

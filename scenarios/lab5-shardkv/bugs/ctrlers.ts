@@ -2,7 +2,7 @@ import type { Bug } from '../../../harness/define/define-pack.ts';
 import { ctrlerRules } from '../../../shardkv/index.ts';
 import { withClerkRule, withCtrlerPort, withCtrlerRule } from './parts.ts';
 
-/** Bugs of controllers and clerks. */
+/** Known bugs in controllers and clerks. */
 export const ctrlerBugs: readonly Bug[] = [
   {
     id: 'S9',

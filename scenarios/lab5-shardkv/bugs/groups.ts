@@ -6,13 +6,16 @@ import { withGroup } from './parts.ts';
 /** The largest configuration number that a group has seen for any shard. */
 const largest = (all: Shards): number => Math.max(...all.map(({ num }) => num));
 
-/** Is the shard of this request served, as far as a server knows now? */
+/**
+ * Returns true if the server currently serves the request's shard. Requests other than get and put
+ * always pass.
+ */
 function isServedNow(request: GroupRequest, shards: Shards): boolean {
   if (request.op !== 'get' && request.op !== 'put') return true;
   return groupRules.mayServe(shards[shardOf(request.key, shards.length)]!);
 }
 
-/** Bugs of the servers of a group. */
+/** Known bugs in the servers of a shard group. */
 export const groupBugs: readonly Bug[] = [
   {
     id: 'S1',

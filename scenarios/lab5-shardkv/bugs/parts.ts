@@ -18,22 +18,22 @@ import {
 
 type Wrong = Partial<ShardLayers>;
 
-/** Our group server with other rules, or other ports. */
+/** Returns the reference group server with some rules or ports replaced. */
 export const withGroup = (rules: Partial<GroupRules>, ports: Partial<GroupPorts> = {}): Wrong => ({
   makeShardGroup: shardGroup({ ...groupRules, ...rules }, { ...groupPorts, ...ports }),
 });
 
-/** Our controller with one rule replaced. */
+/** Returns the reference controller with one rule replaced. */
 export const withCtrlerRule = (rule: Partial<CtrlerRules>): Wrong => ({
   makeShardCtrler: shardCtrler({ ...ctrlerRules, ...rule }, ctrlerPorts),
 });
 
-/** Our controller with one port replaced. */
+/** Returns the reference controller with one port replaced. */
 export const withCtrlerPort = (port: Partial<CtrlerPorts>): Wrong => ({
   makeShardCtrler: shardCtrler(ctrlerRules, { ...ctrlerPorts, ...port }),
 });
 
-/** Our clerk with one rule replaced. */
+/** Returns the reference clerk with one rule replaced. */
 export const withClerkRule = (rule: Partial<ShardClerkRules>): Wrong => ({
   makeShardClerk: shardClerk({ ...shardClerkRules, ...rule }, shardClerkPorts),
 });

@@ -8,33 +8,35 @@ import { expectServed, leftOver } from '../convergence.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from '../cluster.ts';
 import { begin, ScriptedClient, type ScriptRun } from '../scripted.ts';
 
-/** The controller that crashes. */
+/** Id of the controller that crashes. */
 export const DOOMED = 'doomed';
 
-/** Shards that change hands: half of them when a group joins, the others when the first leaves. */
+/** Number of shards. Half move when the second group joins, and the rest when the first leaves. */
 const SHARDS = 4;
-/** It has crashed so soon after it has begun, or never does; and stays down for good; in ms. */
+/** Time by which the controller has crashed, if it ever does, in ms. `DOWN_MS` outlasts the run. */
 const CRASHED_MS = 500;
 const DOWN_MS = 100_000;
-/** Calls of its env in which its changes are made: about so many. */
+/** Approximate number of `Env` calls that the controller makes during its two changes. */
 const CALLS = 32;
-/** So long the change stays half-done, and clients go on, in ms. */
+/** How long the change stays half-done while clients continue, in ms. */
 const HALF_DONE_MS = 200;
-/** Another controller has finished what was begun in so long, in ms. */
+/** Time allowed for another controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 5000;
 
 interface Stage {
   readonly cluster: ShardCluster;
-  /** Has the controller that is to crash begin its changes; in an event of its node. */
+  /**
+   * Starts the changes of the controller that will crash. Must be called in an event of its node.
+   */
   beginChanges: () => void;
 }
 
 type Run = Tester<unknown, Lab5Layers>;
 
 /**
- * A controller crashes for good at one of its steps: a group joins, and the first one leaves.
- * Clients go on; then another controller finishes what there is, and all that was put is there. The
- * seed draws the step; a test goes through all of them.
+ * A controller crashes permanently while one group joins and the first group leaves. Clients
+ * continue, another controller finishes the change, and no data may be lost. The seed selects the
+ * step at which the crash happens, and a unit test covers all steps.
  */
 export const ctrlerCrash: Scenario = defineScenario({
   name: 'shardkv/ctrler-crash',
@@ -110,8 +112,8 @@ async function script(t: Run, { cluster, beginChanges }: Stage): Promise<void> {
 }
 
 /**
- * One writes a key of each shard, and then another one reads it: half a change has groups that have
- * frozen a shard, and groups that serve it already. The linearizability check has the word.
+ * Writes one key per shard and reads it back with another client. During a half-done change, some
+ * shards are frozen and others have moved. The linearizability check verifies the results.
  */
 async function writeAndRead(run: ScriptRun): Promise<void> {
   const { t, cluster } = run;

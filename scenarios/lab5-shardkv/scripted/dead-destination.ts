@@ -3,7 +3,7 @@ import { type Gid, left, movesBetween, type Move, shardOf } from '../../../shard
 import { addGroups, begin, keys, type ScriptedTest, type ScriptRun } from '../scripted.ts';
 
 const LOOK_MS = 20;
-/** A shard moves in so long if its own groups are up, in ms. */
+/** Deadline for a shard to move when its source and destination are up, in ms. */
 const MOVE_MS = 2000;
 
 export const deadDestination: ScriptedTest = {
@@ -28,7 +28,10 @@ export const deadDestination: ScriptedTest = {
   },
 };
 
-/** The destination answers for a key of a shard. It is asked itself: a clerk may ask the source. */
+/**
+ * Asserts that the destination group serves a moved shard in time. It queries that group directly,
+ * because a clerk might ask the source.
+ */
 async function movesInTime({ t, cluster }: ScriptRun, { shard, to }: Move): Promise<void> {
   const key = keys.find((each) => shardOf(each, cluster.shards) === shard)!;
   const answers: GetReply[] = [];

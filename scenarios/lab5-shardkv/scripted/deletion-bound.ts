@@ -5,21 +5,23 @@ import { addGroups, begin, keys, type ScriptedTest, type ScriptRun } from '../sc
 /** Length of each value. */
 const LENGTH = 1000;
 
-/** Every request brings a snapshot, so that deleted shards leave it at once. */
+/** Snapshot after every request, so that deleted shards disappear from the disk immediately. */
 const MAX_RAFT_STATE = 1;
 
-/** What a key may take besides its value, in bytes: itself, its version, signs around them. */
+/** Allowed overhead per key, in bytes: the key itself, its version and delimiters. */
 const AROUND_A_KEY = 40;
-/** What a server may keep beside its keys, in bytes: its shards' numbers, and its last requests. */
+/** Allowed overhead per server, in bytes: its shards' configuration numbers and recent requests. */
 const BESIDE_KEYS = 1000;
 
-/** Until followers have heard of the last change, in ms. */
+/** Time allowed for followers to apply the last change, in ms. */
 const HEARD_MS = 500;
 
-/** Times that each group leaves, and joins again. */
+/** Number of times that each group leaves and rejoins. */
 const ROUNDS = 2;
 
-/** Old owners keep nothing of what has moved: on all disks together there are three copies. */
+/**
+ * Checks that old owners delete moved shards, so that all disks together hold only three copies.
+ */
 export const deletionBound: ScriptedTest = {
   name: 'shardkv/deletion-bound',
   description: 'shards move on and on, and the bytes on all disks stay those of three copies',
@@ -44,10 +46,10 @@ export const deletionBound: ScriptedTest = {
   },
 };
 
-/** @param gone a group that has left */
+/** Checks the total persisted size, and that the departed group `gone` stores almost nothing. */
 async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Promise<void> {
   const { t, cluster } = run;
-  // Requests that were in the log already bring no snapshot: those after them do.
+  // Send new requests to trigger a snapshot, because those already in the log do not trigger one.
   t.addClient(`asker at ${t.world.now()}`, async (env) => {
     await cluster.askAll(env);
     await cluster.askAll(env);

@@ -12,7 +12,7 @@ import { startWorkers } from '../workers.ts';
 
 const CTRLERS = 8;
 const WORKERS = 5;
-/** Longest pause of a controller that another one was quicker than, in ms. */
+/** Maximum pause before a controller retries a change that lost a race, in ms. */
 const AGAIN_MS = 50;
 const ALL_MADE_MS = 20_000;
 
@@ -51,7 +51,7 @@ export const eightCtrlers: ScriptedTest = {
   },
 };
 
-/** Try again until `change` has nothing to change any more. */
+/** Retries `change` on the latest configuration until it returns undefined. */
 async function insist(
   { t }: ScriptRun,
   ctrler: ScriptedCtrler,

@@ -19,10 +19,11 @@ import { skippedNumber } from './skipped-number.ts';
 import { slowCtrler } from './slow-ctrler.ts';
 
 /**
- * In the style of the official tests, what these leave out; each file is named after its scenario.
+ * Scripted tests for cases that the course's tests do not cover. Each file is named after its
+ * scenario.
  */
 export const experiments: readonly ScriptedTest[] = [
-  // What is too rare under random faults.
+  // Situations that random faults produce too rarely.
   lateCtrler,
   deadDestination,
   lostReply,
@@ -35,7 +36,7 @@ export const experiments: readonly ScriptedTest[] = [
   repeatedRequests,
   slowCtrler,
   skippedNumber,
-  // What older editions of the lab test.
+  // Cases that older editions of the lab test.
   joinLeaveMove,
   missedChanges,
   eightCtrlers,

@@ -1,13 +1,13 @@
 import { addGroup, begin, type ScriptedTest } from '../scripted.ts';
 
-/** How often the group of one gid is replaced. */
+/** Number of times that the group's servers are replaced. */
 const ROUNDS = 2;
-/** A clerk has read all keys after a change in so long, in ms. */
+/** Deadline for a clerk to read all keys after a change, in ms. */
 const READ_MS = 5000;
 
 /**
- * A gid that has left joins again, and is other servers now: the lab to 2024 has the controller
- * "allow re-use of a GID if it's not part of the current configuration" (4A).
+ * A gid that has left rejoins with different servers. Editions of the lab up to 2024 require the
+ * controller to "allow re-use of a GID if it's not part of the current configuration" (4A).
  */
 export const gidAgain: ScriptedTest = {
   name: 'shardkv/gid-again',
@@ -23,7 +23,7 @@ export const gidAgain: ScriptedTest = {
       await ctrler.leave(gid);
       await client.checkAll();
       cluster.replaceGroup(gid);
-      // A clerk that finds servers by gid alone would ask machines that are down.
+      // A clerk that caches servers by gid would now contact the old servers, which are down.
       await ctrler.join(gid);
       await t.expectDone(
         'a clerk finds the servers that a gid has now',

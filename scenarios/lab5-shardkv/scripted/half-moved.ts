@@ -9,20 +9,20 @@ import {
   type ScriptedTest,
 } from '../scripted.ts';
 
-/** What can move has moved so soon after a change has begun, in ms. */
+/** Time allowed for the shards that are not blocked to move, in ms. */
 const UNDER_WAY_MS = 1000;
-/** While it is half-done, what can be answered is answered in so long, in ms. */
+/** Deadline for requests to available shards while the change is blocked, in ms. */
 const WINDOW_MS = 2000;
-/** And so soon after the missing group is back it is over, and all is answered, in ms. */
+/** Deadline for the change and all requests to finish after the dead group restarts, in ms. */
 const BACK_MS = 2000;
 
-/** Shards that wait for the dead group, and shards that move elsewhere in the same change. */
+/** Number of shards that the dead group blocks. `MOVING` others move in the same change. */
 const STUCK = 2;
 const MOVING = 1;
 
 const putKeys: readonly string[] = keys.map((key) => `put ${key}`);
 
-/** Half a migration: all that is not waiting for a dead group is served. */
+/** Checks that while a dead group blocks a migration, all unaffected shards are still served. */
 export const halfMoved: ScriptedTest = {
   name: 'shardkv/half-moved',
   description: 'a change waits for a dead group; what does not move, or has moved, is served',
@@ -38,13 +38,13 @@ export const halfMoved: ScriptedTest = {
     await run.ctrler.join(second, third);
     const shardsOf = (now: ShardConfig, gid: Gid): number[] =>
       now.shards.flatMap((owner, shard) => (owner === gid ? [shard] : []));
-    // The destination is down. The controller comes to these shards first.
+    // First case: the destination is down. The blocked shards come first in shard order.
     await changeWithout(run, third, (now) => {
       const own = shardsOf(now, FIRST_GID);
       const [stuck, moving] = [own.slice(0, STUCK), own.slice(STUCK, STUCK + MOVING)];
       return given(given(now, stuck, third), moving, second);
     });
-    // The source is down.
+    // Second case: the source is down.
     await changeWithout(run, third, (now) => {
       const stuck = shardsOf(now, third).slice(0, STUCK);
       return given(given(now, stuck, FIRST_GID), shardsOf(now, second).slice(-MOVING), FIRST_GID);
@@ -57,7 +57,7 @@ function given(now: ShardConfig, some: readonly number[], gid: Gid): ShardConfig
   return { ...now, shards };
 }
 
-/** Change the configuration while a group is down: only its own shards have to wait for it. */
+/** Changes the configuration while a group is down, and checks that only its shards are blocked. */
 async function changeWithout(
   run: Begun,
   dead: Gid,
@@ -80,7 +80,7 @@ async function changeWithout(
     const isStuck = from === dead || to === dead;
     const fate = isStuck ? 'is stuck' : from === to ? 'stays' : 'moves';
     t.count(`${isAnswered ? 'answered' : 'hung'}: ${fate}`);
-    // A stuck shard may be served until it is frozen; what is written later is lost, and missed.
+    // Blocked shards may be served until they are frozen. A later write would show up as lost.
     const late = (): string =>
       `${key} of shard ${shard}, which ${fate}, has no answer after ${WINDOW_MS} ms`;
     t.expectInTime('shards that do not move are served', isAnswered || fate !== 'stays', late);
@@ -104,7 +104,7 @@ async function changeWithout(
   await client.checkAll();
 }
 
-/** Get all keys, and put as many others, each by a client of its own. */
+/** Gets all keys and puts as many other keys, using a separate client for each. */
 async function askAll(run: Begun, round: number, answered: Set<string>): Promise<void> {
   const gets = keys.map(async (key) => {
     await new ScriptedClient(run, `get ${key} #${round}`).check(key);

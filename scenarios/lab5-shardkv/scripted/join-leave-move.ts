@@ -7,9 +7,9 @@ import { startWorkers } from '../workers.ts';
 
 const GROUPS = 8;
 const WORKERS = 5;
-/** Changes after all groups have joined. */
+/** Number of random changes after all groups have joined. */
 const CHANGES = 24;
-/** Groups that join or leave in one change, at most. */
+/** Maximum number of groups that join or leave in one change. */
 const AT_ONCE = 3;
 
 export const joinLeaveMove: ScriptedTest = {
@@ -42,7 +42,7 @@ export const joinLeaveMove: ScriptedTest = {
   },
 };
 
-/** Some groups join, or some leave, or one is given a shard. */
+/** Draws the next configuration: some groups join, some groups leave, or one shard moves. */
 function drawChange(
   { t, cluster }: ScriptRun,
   random: Random,
@@ -64,7 +64,7 @@ function drawChange(
     t.count('moved by hand');
     return moved(now, shard, other);
   }
-  // One group at least stays.
+  // At least one group must remain.
   const leaving = inside.slice(0, Math.min(some, inside.length - 1));
   if (leaving.length === 0) return joined(now, cluster.serversOf(outside[0]!));
   t.count('groups left', leaving.length);

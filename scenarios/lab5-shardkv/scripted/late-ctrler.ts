@@ -3,7 +3,7 @@ import { STORE_SERVER } from '../cluster.ts';
 import { comesBackTooLate } from '../ctrler-comes-back.ts';
 import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
-/** How often to look which group serves a shard, in ms: each step of a move takes longer. */
+/** Polling interval for shard ownership, in ms. It is shorter than any step of a move. */
 const LOOK_MS = 0.2;
 const AWAY_MS = 2000;
 
@@ -20,10 +20,10 @@ export const lateCtrler: ScriptedTest = {
       .finally(() => void (stage.isOver = true));
     const hasMoved = (): boolean =>
       Array.from({ length: cluster.shards }).some((_, i) => cluster.ownership.servedBy(i) === gid);
-    // Groups without a view do not show what they serve: then the change comes to its end.
+    // If the groups expose no view, no move is ever observed, and the change simply completes.
     while (!hasMoved() && !stage.isOver) await t.sleep(LOOK_MS);
     t.count('held up', Number(!stage.isOver));
-    // It still reaches the groups, and has its moves made.
+    // Cut off only the store, so that the controller can still finish moving the shards.
     old.cutOff([STORE_SERVER]);
     await t.sleep(AWAY_MS);
     await comesBackTooLate(run, client, { old, work, gid });

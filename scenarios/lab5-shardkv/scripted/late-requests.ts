@@ -2,19 +2,22 @@ import type { GetReply } from '../../../kvsrv/index.ts';
 import { shardOf } from '../../../shardkv/index.ts';
 import { addGroup, begin, keys, movesTo, type ScriptedTest, type ScriptRun } from '../scripted.ts';
 
-/** Requests arrive again so much later, in ms: shards have moved back by then. */
+/** Delay of the duplicated requests, in ms. By then the shards have moved back. */
 const LATE_MS = 2000;
 const READ_MS = 2000;
 
 export const lateRequests: ScriptedTest = {
   name: 'shardkv/late-requests',
   description: 'all that a controller asked groups for arrives again when shards have moved back',
-  // On the networks of the lab nothing arrives twice.
+  // Use `lan`, because the lab's network profiles never duplicate messages.
   profile: 'lan',
   script: (run) => moveTwice(run, true),
 };
 
-/** A group joins, keys are put again, and then all that the controller has sent arrives again. */
+/**
+ * A group joins and the moved keys are overwritten. Then duplicates of all the controller's
+ * requests arrive, which must have no effect.
+ */
 export async function moveTwice(run: ScriptRun, isMovingBack: boolean): Promise<void> {
   const { t, cluster, ctrler, client } = await begin(run);
   const gid = addGroup(run);

@@ -1,18 +1,19 @@
 import { joined } from '../../../shardkv/index.ts';
 import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
-/** Requests arrive again so much later, in ms: two changes are over by then. */
+/** Delay of the duplicated requests, in ms. By then two changes have finished. */
 const LATE_MS = 6000;
 const MOVE_MS = 20_000;
 
 /**
- * A shard goes, comes back, and is frozen to go again. Then the deletion of its first move arrives
- * once more, and finds what it expects but for the number: a frozen shard, which is the only copy.
+ * A shard moves away, moves back, and is frozen for a third move. Then a duplicate of the first
+ * move's delete request arrives. Only its configuration number shows that it is stale, and obeying
+ * it would delete the only copy of the shard.
  */
 export const lateWhileFrozen: ScriptedTest = {
   name: 'shardkv/late-while-frozen',
   description: 'requests of earlier moves arrive again while their shards are frozen for the next',
-  // On the networks of the lab nothing arrives twice.
+  // Use `lan`, because the lab's network profiles never duplicate messages.
   profile: 'lan',
   atLeast: { changes: 2, 'keys checked': 120 },
   async script(run) {
@@ -24,7 +25,7 @@ export const lateWhileFrozen: ScriptedTest = {
     await ctrler.join(gid);
     await ctrler.leave(gid);
     t.world.lift('twice');
-    // It freezes, and never gets as far as to install what it has read.
+    // Cut off the destination, so that the controller freezes the shards but cannot install them.
     ctrler.cutOff(cluster.group(gid).ids);
     void ctrler.tryTo((config) => joined(config, cluster.serversOf(gid)));
     await t.sleep(LATE_MS + 500);

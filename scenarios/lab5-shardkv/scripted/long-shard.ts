@@ -1,9 +1,11 @@
 import { joined, MAX_VALUE, shardOf } from '../../../shardkv/index.ts';
 import { addGroup, begin, movesTo, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
-/** Keys with the longest values, of one shard: more than an entry of a log takes. */
+/** Number of maximum-length values in one shard. Together they exceed the size of a log entry. */
 const LONG_KEYS = 20;
-/** A controller is cut off before, while or after the pieces of the shard move, in ms. */
+/**
+ * Range of the delay before the controller is cut off, in ms. It spans the shard's whole transfer.
+ */
 const CUT_OFF_MS = [20, 80] as const;
 const MOVE_MS = 20_000;
 const POLL_MS = 10;
@@ -11,7 +13,7 @@ const POLL_MS = 10;
 export const longShard: ScriptedTest = {
   name: 'shardkv/long-shard',
   description: 'a shard longer than an entry of a log moves; its controller is cut off over it',
-  // Snapshots of such a shard are long, too.
+  // Use a high threshold, because snapshots that contain this shard are large.
   maxRaftState: 1_000_000,
   async script(run) {
     const { t, cluster, client } = await begin(run);
@@ -23,7 +25,7 @@ export const longShard: ScriptedTest = {
       .slice(0, LONG_KEYS);
     const valueOf = (key: string): string => key.padEnd(MAX_VALUE, '.');
     for (const key of long) await client.put(key, valueOf(key), 0);
-    // Nothing moves before the new group has a leader.
+    // Wait for the new group to elect a leader, since no shard can move before that.
     while ((await cluster.group(gid).leader()) === undefined) await t.sleep(POLL_MS);
     void old.tryTo((config) => joined(config, cluster.serversOf(gid)));
     await t.sleep(t.world.streams.stream('script').between(...CUT_OFF_MS));

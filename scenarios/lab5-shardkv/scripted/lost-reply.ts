@@ -3,14 +3,14 @@ import { type Gid, shardOf } from '../../../shardkv/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { addGroup, begin, keys, movesTo, ScriptedClient, type ScriptedTest } from '../scripted.ts';
 
-/** A clerk has found out where a shard has gone to in so long, in ms. */
+/** Deadline for a clerk to find a shard's new group, in ms. */
 const FIND_MS = 20_000;
-/** A change is posted so soon, in ms. */
+/** Time allowed for the controller to store its next configuration, in ms. */
 const POSTED_MS = 100;
 
 interface Put {
   readonly client: ScriptedClient;
-  /** The group that carries it out, and whose replies are lost. */
+  /** The group that applies the put and whose replies are lost. */
   readonly by: Gid;
   readonly value: string;
   readonly version: Version;
@@ -19,7 +19,8 @@ interface Put {
 export const lostReply: ScriptedTest = {
   name: 'shardkv/lost-reply',
   description: 'a put whose answer is lost moves with its shard, and is sent to the next group',
-  // On the networks of the lab a cut that begins before a handler's turn loses the request, too.
+  // Use `lan`. On the lab's network, a cut that starts before the handler runs drops the request
+  // too.
   profile: 'lan',
   async script(run) {
     const { t, cluster, ctrler, client: reader } = await begin(run);
@@ -27,7 +28,7 @@ export const lostReply: ScriptedTest = {
     const moving = (await movesTo(run, ctrler, gid)).map(({ shard }) => shard);
     const key = keys.find((each) => moving.includes(shardOf(each, cluster.shards)))!;
 
-    /** Put, lose the reply, and let the shard go: the clerk must find out what became of it. */
+    /** Puts, drops the reply and moves the shard. The clerk must then return OK or ErrMaybe. */
     const loseReply = async (put: Put, move: () => Promise<unknown>): Promise<void> => {
       const { client, by, value, version } = put;
       const { ids: from } = cluster.group(by);
@@ -55,8 +56,8 @@ export const lostReply: ScriptedTest = {
       return `${key} was put once, and get answered version ${version}: ${value}`;
     });
 
-    // On the way back the clerk reads the next configuration before it asks, and so may have both
-    // owners of the shard.
+    // For the move back, the next configuration is stored before the clerk starts, so the clerk may
+    // know both owners of the shard.
     const second = new ScriptedClient(run, 'deaf too');
     ctrler.cutOff(cluster.group(gid).ids);
     const leaving = ctrler.leave(gid);

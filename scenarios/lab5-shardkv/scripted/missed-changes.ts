@@ -4,7 +4,7 @@ import { addGroups, begin, type ScriptedTest } from '../scripted.ts';
 import { startWorkers } from '../workers.ts';
 
 const WORKERS = 5;
-/** A group that was away answers so soon, in ms. */
+/** Deadline for reading all keys after a group restarts, in ms. */
 const BACK_MS = 2000;
 
 export const missedChanges: ScriptedTest = {
@@ -18,7 +18,7 @@ export const missedChanges: ScriptedTest = {
     await ctrler.join(second, third);
     const workers = startWorkers(run, WORKERS);
     for (let server = 0; server < GROUP_SIZE; server++) {
-      // The server that was away is needed at once: another one is away now.
+      // Swap which server is down, so that the restarted one is immediately needed for a majority.
       for (const gid of gids) cluster.group(gid).shutDown([server]);
       for (const gid of [second, third]) {
         await ctrler.leave(gid);
@@ -28,7 +28,7 @@ export const missedChanges: ScriptedTest = {
     for (const gid of gids) cluster.group(gid).startAgain();
     await client.checkAll();
 
-    // A whole group is down while shards go to and fro between the others.
+    // Keep a whole group down while shards move between the other two.
     const before = await ctrler.query();
     const [one, other] = gidsOf(before).filter((gid) => gid !== third) as [Gid, Gid];
     cluster.group(third).shutDown();

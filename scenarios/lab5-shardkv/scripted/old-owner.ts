@@ -2,12 +2,12 @@ import { shardOf } from '../../../shardkv/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { addGroup, begin, keys, movesTo, ScriptedClient, type ScriptedTest } from '../scripted.ts';
 
-/** For so long the reader goes on after the put is answered, in ms. */
+/** How long the reader continues after the put has returned, in ms. */
 const READING_MS = 200;
 
 /**
- * The leader of a group is cut off with a client that goes on reading, while a shard leaves the
- * group and is written at its new owner: the old leader knows nothing of it, and must not answer.
+ * Isolates a group's leader with a reading client, while a shard moves away and is written at its
+ * new owner. The old leader does not know about the move and must not serve the stale value.
  */
 export const oldOwner: ScriptedTest = {
   name: 'shardkv/old-owner',
@@ -18,7 +18,7 @@ export const oldOwner: ScriptedTest = {
     const moving = (await movesTo(run, ctrler, gid)).map(({ shard }) => shard);
     const key = keys.find((each) => moving.includes(shardOf(each, cluster.shards)))!;
     const reader = new ScriptedClient(run, 'reader');
-    // So its clerk knows who leads.
+    // Read once, so that the reader's clerk knows the current leader.
     await reader.get(key);
 
     const group = cluster.group(FIRST_GID);

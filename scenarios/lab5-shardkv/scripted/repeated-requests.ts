@@ -4,7 +4,7 @@ import { moveTwice } from './late-requests.ts';
 export const repeatedRequests: ScriptedTest = {
   name: 'shardkv/repeated-requests',
   description: 'all that a controller asked groups for arrives again when keys have been put since',
-  // On the networks of the lab nothing arrives twice.
+  // Use `lan`, because the lab's network profiles never duplicate messages.
   profile: 'lan',
   script: (run) => moveTwice(run, false),
 };

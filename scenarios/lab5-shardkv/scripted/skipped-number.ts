@@ -4,8 +4,8 @@ import { addGroups, begin, type ScriptedTest } from '../scripted.ts';
 const TRIED_MS = 20_000;
 
 /**
- * Two changes were prepared, and the second one is asked for first. Its number is not the next one:
- * whoever took it would leave the first without a number.
+ * Prepares two consecutive changes and requests the second one first. It must be rejected, because
+ * it skips the first change's configuration number.
  */
 export const skippedNumber: ScriptedTest = {
   name: 'shardkv/skipped-number',
@@ -21,7 +21,7 @@ export const skippedNumber: ScriptedTest = {
       return `configuration ${next.num + 1} is neither made nor refused, ${TRIED_MS} ms later`;
     });
     const { result } = await work;
-    // Controllers of the course answer nothing, and may take any number that is greater.
+    // The course's controllers return no result, and may accept any higher number.
     const isMade = result.err === 'OK' && result.isUntold !== true;
     t.expect('a change that skips a number is refused', !isMade, () => {
       return `configuration ${next.num + 1} was made right after ${now.num}`;

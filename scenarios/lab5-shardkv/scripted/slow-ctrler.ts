@@ -2,7 +2,7 @@ import { joined, moved } from '../../../shardkv/index.ts';
 import { STORE_SERVER } from '../cluster.ts';
 import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
-/** On its way to the store, and back, each message of a slow controller takes longer by, in ms. */
+/** Extra delay of each message between the slow controller and the store, in ms. */
 const SLOW_MS = 5;
 const END_MS = 20_000;
 
@@ -23,7 +23,7 @@ export const slowCtrler: ScriptedTest = {
       await slow.initConfig(first);
       while (!stage.isOver) t.count('recoveries', Number(await slow.recover()));
     })();
-    // One shard a change, so that a group never gets back what it has given away.
+    // Move one shard per change, so that no group ever gets back a shard that it gave away.
     for (const shard of first.shards.keys()) await ctrler.change((now) => moved(now, shard, gid));
     stage.isOver = true;
     await t.expectDone('a change comes to its end', END_MS, work, () => {
