@@ -1,5 +1,5 @@
-// Judges the histories of a file with Porcupine: `checker FILE` prints a line for each, with the
-// verdict and the ns of processor time that it took.
+// Checks histories with Porcupine. `checker FILE` prints one line per history in FILE, with the
+// verdict and the CPU time in ns.
 package main
 
 import (
@@ -14,10 +14,10 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// One check gives up after this long.
+// Timeout for checking one history.
 const patience = 10 * time.Second
 
-// A short check is repeated for so long, and its mean counts.
+// Short checks are repeated for this long, and their mean time is reported.
 const longEnough = 20 * time.Millisecond
 
 type history struct {
@@ -29,7 +29,7 @@ type history struct {
 	}
 }
 
-// A model, and how its inputs and outputs are read.
+// A Porcupine model with parsers for its inputs and outputs.
 type judge struct {
 	porcupine.Model
 	read func(input, output json.RawMessage) (interface{}, interface{})
@@ -55,7 +55,7 @@ func read[I, O any](input, output json.RawMessage) (interface{}, interface{}) {
 	return in, out
 }
 
-// A register's content; what is absent is not known.
+// A register's value. isKnown is false if the value is absent.
 type number struct {
 	isKnown bool
 	value   int

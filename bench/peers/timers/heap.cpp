@@ -1,5 +1,5 @@
-// The least that a loop of timers can do: `heap PENDING COUNT` pops and pushes times with a number
-// attached, as bench/bare-heap.ts does, and prints the ns of processor time it took.
+// A minimal timer loop. `heap PENDING COUNT` pops and pushes (time, value) pairs like
+// bench/bare-heap.ts, and prints the CPU time in ns.
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -51,7 +51,7 @@ class Heap {
   size_t count = 0;
 };
 
-/// 1 .. 1024, in µs, as `Delays` in bench/bare-heap.ts draws them.
+/// Returns a delay of 1 to 1024 µs, from the same sequence as `Delays` in bench/bare-heap.ts.
 static double nextDelay() {
   static uint32_t state = 12345;
   state = (state * 1103515245u + 12345u) & 0x7fffffff;

@@ -1,11 +1,11 @@
-//! What both simulators are given to do, and how it is timed.
+//! The workload and timing code shared by the MadSim and Turmoil benchmarks.
 
 use serde::{Deserialize, Serialize};
 use std::{env, ffi::c_long, time::Duration};
 
-/// Nodes that call a server, or pass messages round.
+/// Number of nodes that call the server or pass messages around a ring.
 pub const NODES: usize = 5;
-/// Messages that are on their way at any time.
+/// Number of messages in flight at any time.
 pub const UNDER_WAY: usize = 1000;
 pub const LATENCY: (Duration, Duration) = (Duration::from_millis(1), Duration::from_millis(10));
 
@@ -40,11 +40,11 @@ pub fn decode(bytes: &[u8]) -> Heartbeat {
 }
 
 unsafe extern "C" {
-    /// Processor time of the process in µs, by the C library.
+    /// Returns the CPU time of the process in µs (from the C library).
     fn clock() -> c_long;
 }
 
-/// `PROGRAM calls|messages COUNT` does the work and prints the ns of processor time it took.
+/// Runs the workload selected by `PROGRAM calls|messages COUNT` and prints its CPU time in ns.
 pub fn measure(calls: fn(usize), messages: fn(usize)) {
     let arguments: Vec<String> = env::args().collect();
     let count = arguments[2].parse().unwrap();
