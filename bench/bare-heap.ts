@@ -1,6 +1,6 @@
 /**
- * The yardstick: as little as a discrete-event loop can be. A 4-ary heap of times over typed arrays
- * with a number attached to each; no order among equal times, no cancelling, no digest.
+ * The benchmark baseline: the minimal core of a discrete-event loop. It is a 4-ary heap of (time,
+ * value) pairs in typed arrays, without tie-breaking, cancellation or a digest.
  */
 export class BareHeap {
   private readonly times: Float64Array;
@@ -56,11 +56,11 @@ export class BareHeap {
   }
 }
 
-/** Delays that both sides of a comparison draw alike: a small linear congruential generator. */
+/** A linear congruential generator that gives both sides of a comparison the same delays. */
 export class Delays {
   private state = 12345;
 
-  /** 1 .. 1024, in µs. */
+  /** Returns a delay of 1 to 1024 µs. */
   nextUs(): number {
     this.state = (Math.imul(this.state, 1103515245) + 12345) & 0x7fffffff;
     return 1 + ((this.state >>> 12) & 1023);

@@ -13,35 +13,35 @@ import {
 } from './checker-workloads.ts';
 import { median } from './measure.ts';
 
-/** A generated history and the model that judges it. */
+/** A benchmark case: the options for generating a history, and the model to check it against. */
 export interface Case extends WorkloadOptions {
   readonly model: 'versioned-kv' | 'register' | 'append';
-  /** Are puts that answered ErrMaybe taken as pending? Default: no. */
+  /** Whether puts that returned ErrMaybe are treated as pending operations. Default: false. */
   readonly opened?: boolean;
 }
 
-/** How a case went. */
+/** The verdict and timing of a case. */
 export interface Timed {
   readonly case: Case;
   readonly verdict: string;
   /** Steps of the general search; 0 if an exact algorithm decided. */
   readonly steps: number;
-  /** Warm, from arrays in memory to the verdict. */
+  /** Time from the in-memory history to the verdict, after warm-up. */
   readonly ms: Spread;
 }
 
-/** Times of several rounds, in ms. */
+/** Timing statistics over several rounds, in ms. */
 export interface Spread {
   readonly median: number;
-  /** Median of the processor time, of all threads: on a busy machine, what was worked. */
+  /** Median CPU time of all threads. It is more reliable than wall time on a busy machine. */
   readonly cpu: number;
-  /** The round that was disturbed least by what else the machine does. */
+  /** Wall time of the fastest round, which other processes disturbed least. */
   readonly least: number;
 }
 
 type History = readonly Operation<unknown, unknown>[];
 
-/** Where the general search has to decide, it gives up after so many steps. */
+/** Number of steps after which the general search gives up. */
 const STEPS_MAX = 2_000_000;
 
 const generators = {
@@ -50,32 +50,32 @@ const generators = {
   append: appendHistory,
 };
 
-/** Rounds that are thrown away: the compiler is still at work. */
+/** Number of initial rounds that are discarded while the JIT compiler warms up. */
 const WARM_UP_ROUNDS = 3;
 
-/** The history of a case. */
+/** Generates the history of a case. */
 export function historyOf(each: Case): History {
   const history: History = generators[each.model](each);
   return each.opened === true ? openMaybe(history as VersionedKvOperation[]) : history;
 }
 
-/** Judges the history of a case once. */
+/** Checks the history of a case once. */
 export function judge(each: Case, history: History): { verdict: string; steps: number } {
   return checkOperations(models[each.model]!, history, { maxSteps: STEPS_MAX });
 }
 
-/** Judges the history of a case again and again. */
+/** Checks the history of a case repeatedly and returns the timings. */
 export function timeCase(each: Case, rounds: number): Timed {
   const history = historyOf(each);
   const { verdict, steps } = judge(each, history);
-  // What is given up takes long, and how long is not the point.
+  // If the search gave up, time only one round. It is slow, and its exact time is of no interest.
   const ms = timeRounds(() => judge(each, history), verdict === 'unknown' ? 1 : rounds);
   return { case: each, verdict, steps, ms };
 }
 
 /**
- * How long an action takes, in ms.
- * @param warmUp rounds before those that count; an action of a few ms needs many
+ * Times `rounds` calls of `action`, in ms.
+ * @param warmUp number of untimed rounds to run first. Actions of a few ms need many.
  */
 export function timeRounds(
   action: () => unknown,
@@ -97,10 +97,10 @@ export function timeRounds(
   return { median: median(samples), cpu: median(cpuSamples), least: Math.min(...samples) };
 }
 
-/** The time that the machine takes to sort as many stamps as n operations have, natively. */
+/** Times a native sort of two timestamps per operation, as a baseline for the checker. */
 export function sortMs(operations: number, rounds: number): Spread {
   const stamps = new Float64Array(2 * operations);
-  // Scattered by a multiplication with an odd number.
+  // Multiply by an odd constant to scatter the values.
   for (let index = 0; index < stamps.length; index++) {
     stamps[index] = Math.imul(index, 0x9e3779b1) >>> 0;
   }

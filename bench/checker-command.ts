@@ -6,18 +6,18 @@ import { fileURLToPath } from 'node:url';
 import { versionedKvHistory, type WorkloadOptions } from './checker-workloads.ts';
 import { peakMb } from './peak.ts';
 
-/** What a whole process took. */
+/** The resource usage of a whole process. */
 export interface CommandCost {
-  /** Processor time of all threads, in s. */
+  /** CPU time of all threads, in s. */
   readonly cpuS: number;
-  /** The most that was resident. */
+  /** Peak resident memory, in MB. */
   readonly peakMb: number;
 }
 
 const CHILD_FLAG = '--check';
 const COMMAND = new URL('../cli/main.js', import.meta.url).href;
 
-/** `faultlab check` of a generated history, from its start to its end. */
+/** Measures a complete `faultlab check` process on a generated history. */
 export function costOfCommand(options: WorkloadOptions): CommandCost {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
   try {

@@ -7,17 +7,17 @@ import {
 } from '../porcupine-ts/index.ts';
 import { timeRounds } from './checker-cases.ts';
 
-/** A file takes a few ms at most: the compiler needs that many of them. */
+/** Checking a file takes a few ms at most, so the JIT compiler needs many warm-up rounds. */
 const WARM_UP_ROUNDS = 30;
 
-/** How a public history file went. */
+/** The verdict and timing for one of Porcupine's public history files. */
 export interface TimedFile {
   readonly file: string;
   readonly operations: number;
   readonly verdict: string;
   readonly expected: string;
   readonly ms: number;
-  /** The least time that Porcupine took, on another machine. */
+  /** Porcupine's best time for this file, measured on a different machine. */
   readonly goMinMs: number;
 }
 
@@ -28,7 +28,7 @@ interface ManifestEntry {
   readonly go_min_ms: number;
 }
 
-/** Beside the repository, as seen from dist/bench/. */
+/** The optional data folder outside the repository. The path is relative to dist/bench/. */
 const folder = new URL('../../../shared/data/porcupine/', import.meta.url);
 
 const readers: Readonly<Record<string, { format: HistoryFormat; model: string }>> = {
@@ -36,7 +36,7 @@ const readers: Readonly<Record<string, { format: HistoryFormat; model: string }>
   'jepsen-edn-kv': { format: 'porcupine-kv', model: 'append' },
 };
 
-/** Times all public files; none if they are not there. */
+/** Times the checker on all public history files. Returns an empty list if they are missing. */
 export function timeFiles(rounds: number): TimedFile[] {
   const manifest = new URL('manifest.json', folder);
   if (!fs.existsSync(manifest)) return [];

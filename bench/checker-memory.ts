@@ -3,17 +3,17 @@ import { fileURLToPath } from 'node:url';
 import { type Case, historyOf, judge } from './checker-cases.ts';
 import { peakMb } from './peak.ts';
 
-/** What a process needed that judged one history. */
+/** The memory usage of a process that checked one history. */
 export interface Memory {
-  /** The most that was resident, in MB: Node, the history, and the checker's own. */
+  /** Peak resident memory in MB, including Node, the history and the checker. */
   readonly peakMb: number;
-  /** Of that, what was resident before the check. */
+  /** Resident memory before the check started, in MB. */
   readonly beforeMb: number;
 }
 
 const CHILD_FLAG = '--memory-of';
 
-/** Judges the history of a case once, in a process of its own. */
+/** Checks the history of a case in a child process and returns its memory usage. */
 export function memoryOf(each: Case): Memory {
   const script = fileURLToPath(import.meta.url);
   const child = spawnSync(process.execPath, [script, CHILD_FLAG, JSON.stringify(each)], {

@@ -1,33 +1,34 @@
 /**
- * Large histories of correct and of faulty objects: clients in a closed loop that call, have their
- * effect and return, in random interleaving. The same arguments give the same history.
+ * Generates large histories of correct and faulty objects. Clients run in a closed loop, and their
+ * calls, effects and returns are interleaved at random. The output is deterministic.
  */
 import type { Operation, VersionedKvOperation } from '../porcupine-ts/index.ts';
 
-/** How much, and what goes wrong. */
+/** The size of a generated history and the faults in it. */
 export interface WorkloadOptions {
   readonly operations: number;
   readonly clients: number;
-  /** How many keys a versioned KV's clients draw from. Default: 1. */
+  /** Number of keys in a versioned KV history. Default: 1. */
   readonly keys?: number;
-  /**
-   * Nine tenths into the history, one read answers what was true 200 writes before. Default: no.
-   */
+  /** If true, one read 90% into the history returns a value that is 200 writes old. */
   readonly faulty?: boolean;
-  /** Puts whose reply is lost, in percent. Default: 0. */
+  /** Percentage of puts whose reply is lost. Default: 0. */
   readonly maybePercent?: number;
 }
 
 type Flat = Operation<unknown, unknown>;
 
-/** What a client's call is to do, and what came of it. */
+/** A client's pending operation. */
 interface Task {
   readonly input: unknown;
-  /** Takes effect and answers; `undefined` for nothing to say. */
+  /** Applies the operation and returns its output. */
   readonly act: () => unknown;
 }
 
-/** Gets and puts in equal parts; half of the puts at the right version, half at one seen before. */
+/**
+ * Generates equal shares of gets and puts. Half of the puts use the current version, and the others
+ * use the last version that their client read.
+ */
 export function versionedKvHistory(options: WorkloadOptions): VersionedKvOperation[] {
   const random = xorshift(options.operations);
   const objects = Array.from({ length: options.keys ?? 1 }, (_, index) => ({
@@ -69,7 +70,7 @@ export function versionedKvHistory(options: WorkloadOptions): VersionedKvOperati
   }) as VersionedKvOperation[];
 }
 
-/** Reads, and writes of values that are all different, in equal parts. */
+/** Generates equal shares of reads and writes. All written values are distinct. */
 export function registerHistory(options: WorkloadOptions): Flat[] {
   const random = xorshift(options.operations);
   const written: (string | null)[] = [null];
@@ -92,7 +93,7 @@ export function registerHistory(options: WorkloadOptions): Flat[] {
   });
 }
 
-/** Gets, and appends of texts that are all different, in equal parts. */
+/** Generates equal shares of gets and appends. All appended strings are distinct. */
 export function appendHistory(options: WorkloadOptions): Flat[] {
   const random = xorshift(options.operations);
   const states = [''];

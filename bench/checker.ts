@@ -1,6 +1,6 @@
 /**
- * Prints how fast the linearizability checker is, next to the time that the same machine takes to
- * sort the stamps: `npm run bench:checker`, with `-- --json` for one JSON object.
+ * Benchmarks the linearizability checker, with sorting the timestamps as a baseline. Run it with
+ * `npm run bench:checker`, and add `-- --json` for JSON output.
  */
 import { availableParallelism, loadavg } from 'node:os';
 import { type Case, sortMs, type Spread, type Timed, timeCase } from './checker-cases.ts';
@@ -13,7 +13,7 @@ const SIZES = [10_000, 100_000, 1_000_000];
 const CLIENTS = [5, 20, 50, 200];
 const kv = { model: 'versioned-kv', clients: 50 } as const;
 
-/** A case with the yardstick of its size. */
+/** A timed case, with the time of the sorting baseline for the same size. */
 interface Row extends Timed {
   readonly sortMs: Spread;
   readonly memory?: Memory;
@@ -27,10 +27,10 @@ interface Results {
   readonly sizes: readonly Row[];
   /** Versioned KV, 100,000 operations, by the number of clients. */
   readonly clients: readonly Row[];
-  /** Other models, with one key. */
+  /** The register and append models, with one key. */
   readonly others: readonly Row[];
   readonly files: readonly TimedFile[];
-  /** The whole command on 1,000,000 operations of 50 clients on 10 keys. */
+  /** The cost of `faultlab check` on 1,000,000 operations by 50 clients on 10 keys. */
   readonly command: CommandCost;
 }
 
@@ -40,7 +40,7 @@ function roundsFor(operations: number): number {
 
 function measure(each: Case, withMemory: boolean): Row {
   const rounds = roundsFor(each.operations);
-  // Right after the case, so that the machine is as busy with other things.
+  // Time the baseline right after the case, so that both see the same machine load.
   const timed = { ...timeCase(each, rounds), sortMs: sortMs(each.operations, rounds) };
   return withMemory ? { ...timed, memory: memoryOf(each) } : timed;
 }
@@ -98,7 +98,9 @@ function rowsOf(rows: readonly Row[]): string[][] {
   ];
 }
 
-/** Constant if the time grows as n log n. */
+/**
+ * Returns a table of CPU time divided by n log n. Its rows are constant if growth is O(n log n).
+ */
 function growthOf(rows: readonly Row[]): string[][] {
   return [
     ['', ...SIZES.map((size) => size.toLocaleString('en-US'))],

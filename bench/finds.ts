@@ -1,7 +1,7 @@
 /**
- * Prints in which order the scenarios of a grade find known bugs soonest: `npm run bench:finds`,
- * with `-- 3` for one lab. Next is always the one that finds most new bugs for its processor time,
- * with its first seed. `beyond` in the pack of each lab has that order.
+ * Prints the order in which a grade's scenarios find the known bugs fastest. It greedily picks the
+ * scenario whose first seed finds the most new bugs per unit of CPU time. The `beyond` list in each
+ * lab's pack uses this order. Run `npm run bench:finds`, and add `-- 3` to select one lab.
  */
 import { Registry } from '../harness/define/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../harness/grade/grading.ts';
@@ -14,7 +14,7 @@ import { formatTable } from './table.ts';
 
 interface Finder {
   readonly name: string;
-  /** Processor time of a run that passes. */
+  /** Median CPU time of a passing run. */
   readonly ms: number;
   readonly found: readonly string[];
 }

@@ -1,6 +1,6 @@
 /**
- * Prints how time and memory grow with the size of what is simulated: `npm run bench:growth`. Each
- * size runs in a process of its own.
+ * Measures how time and memory grow with the size of the simulation. Each size runs in a separate
+ * process. Run it with `npm run bench:growth`.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -17,10 +17,10 @@ import { formatTable } from './table.ts';
 
 const registry = new Registry(packs);
 const FACTORS = [1, 10, 100];
-/** So long it runs at the usual size before the run that counts: the compiler is still at work. */
+/** CPU time spent on base-size runs to warm up the JIT compiler before the measured run. */
 const WARM_UP_NS = 2_000_000_000n;
 
-/** What grows, from its usual size; each resolves with the number of events. */
+/** The workloads. Each scales its base size by `factor` and resolves to the number of events. */
 const cases: Readonly<Record<string, (factor: number) => Promise<number>>> = {
   '10 nodes, each calling 5 others': (factor) => callsAmong(10 * factor),
   '600 commands in a minute': (factor) => steadyRaft({ operationsPerSecond: 10 * factor }),
@@ -45,7 +45,7 @@ async function callsAmong(nodes: number): Promise<number> {
   return world.events;
 }
 
-/** Five servers that nothing disturbs. */
+/** Runs five Raft servers without faults and returns the number of events. */
 function steadyRaft(params: JsonObject): Promise<number> {
   return eventsOf('raft/hour', '1', { params: { minutes: 1, ...params }, ...UNDISTURBED });
 }
@@ -74,7 +74,7 @@ async function eventsOf(
 interface Cost {
   readonly events: number;
   readonly ms: number;
-  /** The most that was resident; Node and our code take some 90 of it. */
+  /** Peak resident memory in MB. About 90 MB of it is Node and Faultlab's code. */
   readonly peakMb: number;
 }
 

@@ -22,7 +22,7 @@ async function runToEnd(world: World): Promise<void> {
   if (world.failure !== undefined) throw new Error(world.failure.message);
 }
 
-/** Pops and pushes of a bare heap: `pending` values in it at any time. */
+/** Runs `events` pops and pushes on a bare heap that always holds `pending` values. */
 export function bareEvents(pending: number, events: number): Promise<number> {
   const heap = new BareHeap(pending + 1);
   const delays = new Delays();
@@ -62,7 +62,7 @@ export const timers: Comparison = {
   yardstick: () => bareEvents(PENDING, TIMER_EVENTS),
 };
 
-/** A heartbeat. */
+/** The payload of the message benchmarks, modelled on a Raft heartbeat. */
 const payload = {
   term: 7,
   leader: 'n0',
@@ -79,7 +79,9 @@ export const messages: Comparison = {
   yardstick: () => bareEvents(PENDING, MESSAGES),
 };
 
-/** The same where CPU and network cards take time, and messages wait for each other. */
+/**
+ * Compares messages on simulated hardware, where they queue for CPU and NIC, with ideal hardware.
+ */
 export const servedMessages: Comparison = {
   name: 'one-way messages on hardware',
   unit: 'message',
@@ -109,7 +111,7 @@ async function heartbeats(hardware: string): Promise<number> {
   return world.network.counters.messages;
 }
 
-/** Parts of a shuffle that reducers fetch from mappers: a gigabyte each, or nothing. */
+/** Compares a MapReduce shuffle that fetches 1 GB parts with one that fetches empty parts. */
 export const fetches: Comparison = {
   name: 'fetches of a gigabyte',
   unit: 'fetch',
@@ -154,7 +156,7 @@ export const calls: Comparison = {
   yardstick: () => barePingPong(nodeHost()),
 };
 
-/** The same course over a bare heap: each event resolves a promise, and is drained by the host. */
+/** The baseline for RPCs: the same calls on a bare heap, where each event resolves one promise. */
 function barePingPong(host: Host): Promise<number> {
   const heap = new BareHeap(2 * NODES);
   const delays = new Delays();
@@ -162,7 +164,7 @@ function barePingPong(host: Host): Promise<number> {
   let now = 0;
   let clients = NODES;
 
-  /** A hop: resolves in an event of its own. */
+  /** Simulates one network hop. The promise resolves in a separate event. */
   const hop = (slot: number): Promise<void> =>
     new Promise((resolve) => {
       work[slot] = resolve;

@@ -12,7 +12,7 @@ import { median } from './measure.ts';
 
 const QUIET = 'raft/initial-election';
 
-/** Runs that are changed by a click, from small to large. */
+/** The scenarios whose live pages are measured, from small to large. */
 const CHANGED = [
   ['an election', QUIET],
   ['chaos of five Raft servers', 'raft/chaos-5'],
@@ -22,7 +22,7 @@ const CHANGED = [
 const CLICKS = 15;
 const FRAMES = 60;
 
-/** How soon a page that runs worlds shows what a click has changed. */
+/** Measures how quickly a live page, which runs simulations in the browser, responds to input. */
 export async function measureLive(browser: Browser, folder: string): Promise<string[][]> {
   const rows: string[][] = [];
   for (const [name, scenario] of CHANGED) {
@@ -33,7 +33,7 @@ export async function measureLive(browser: Browser, folder: string): Promise<str
     const opened = performance.now() - started;
     await page.getByRole('tab', { name: 'Try' }).click();
     const changed = await clicks(page);
-    // Without faults of its own a run has its first one where it is looked for.
+    // Only drag in the fault-free run, where the added crash appears at a known position.
     const rate = scenario === QUIET ? (await dragging(page)).toFixed(0) : '';
     await page.close();
     rows.push([name, (opened / 1000).toFixed(2), changed.toFixed(0), rate]);
@@ -49,7 +49,7 @@ async function livePageOf(scenario: string): Promise<string> {
   return htmlPage(scenario, page, { again: specOfPlan(registry, report.plan) });
 }
 
-/** From a click on the next seed until its picture is drawn, in ms: the median. */
+/** Returns the median time from a click on "Next seed" until the new diagram is drawn, in ms. */
 async function clicks(page: Page): Promise<number> {
   await page.getByRole('button', { name: 'Next seed' }).waitFor();
   return median(
@@ -69,7 +69,7 @@ async function clicks(page: Page): Promise<number> {
   );
 }
 
-/** Frames a second while a crash is dragged, with a new run as often as there is time for one. */
+/** Returns the frame rate while a crash is dragged, which reruns the simulation continuously. */
 async function dragging(page: Page): Promise<number> {
   await page.keyboard.press('0');
   const { x, y, width } = (await page.locator('canvas.diagram').boundingBox())!;

@@ -1,6 +1,6 @@
 /**
- * Prints how fast the simulator is, next to a yardstick measured in the same process and in turns
- * with it: `npm run bench`, with `-- --json` for one JSON object.
+ * Benchmarks the simulator against baselines that run alternately with it in the same process. Run
+ * it with `npm run bench`, and add `-- --json` for JSON output.
  */
 import { availableParallelism, loadavg } from 'node:os';
 import { calls, fetches, messages, servedMessages, timers } from './kernel.ts';
@@ -13,7 +13,7 @@ const ROUNDS = 15;
 interface Results {
   readonly format: 1;
   readonly node: string;
-  /** Load of the machine before and after, over a minute: other processes that want to run. */
+  /** The machine's one-minute load average before and after the benchmark. */
   readonly load: readonly [before: number, after: number];
   readonly kernel: readonly Measured[];
   readonly scenarios: readonly ScenarioSpeed[];

@@ -29,11 +29,11 @@ async function passing(
   return run;
 }
 
-/** A word count that nothing disturbs, on machines that take no time. */
+/** The word count scenario. It runs without faults on ideal hardware. */
 const COUNT = 'mapreduce/word-count';
 const QUIET = { profile: 'lan', disk: 'perfect', hardware: 'ideal', ties: 'fifo' } as const;
 
-/** The three of Figure 3. */
+/** The three sort runs in Figure 3 of the MapReduce paper. */
 export const sorts: readonly { readonly name: string; readonly params: JsonObject }[] = [
   { name: 'normal execution', params: { ...PAPER, killed: 0 } },
   { name: 'no backup tasks', params: { ...PAPER, killed: 0, backups: false } },
@@ -58,7 +58,7 @@ export async function sortOnce(params: JsonObject): Promise<Sorted> {
   };
 }
 
-/** A file of so many MB whose words are as frequent as those of a language are. */
+/** A temporary text file of a given size, with Zipf-distributed words like natural language. */
 export class TextFile {
   readonly path: string;
   readonly bytes: number;
@@ -82,7 +82,10 @@ export class TextFile {
 
 const SPLIT_KB = 4000;
 
-/** Word count in the cluster; its output, in lines. @param isCombined with the combiner or not */
+/**
+ * Runs word count on the simulated cluster and returns its output lines.
+ * @param isCombined whether to use the combiner
+ */
 export async function countInCluster(
   { path, bytes }: TextFile,
   isCombined: boolean,
@@ -91,7 +94,7 @@ export async function countInCluster(
   const application = isCombined ? wordCount : { map, reduce };
   const params = {
     ...{ input: [{ file: path, bytes }], splitKB: SPLIT_KB, cpuMsPerMB: 0, compare: false },
-    // What a worker does takes no virtual time but that of its messages.
+    // Tasks never need to expire, because only a worker's messages take virtual time.
     expiryMs: 3_600_000,
   };
   const { outputs } = await passing(COUNT, params, {
@@ -101,7 +104,7 @@ export async function countInCluster(
   return outputs.flatMap(([, text]) => text.split('\n').filter((line) => line !== ''));
 }
 
-/** The same with the same pieces and the same words, one after the other into one map. */
+/** The baseline: counts the same splits sequentially into one map, without the simulator. */
 export function countPlainly({ path, bytes }: TextFile): string[] {
   const counts = new Map<string, number>();
   for (let from = 0; from < bytes; from += SPLIT_KB * 1000) {

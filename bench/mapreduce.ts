@@ -1,7 +1,7 @@
 /**
- * Prints what the simulated MapReduce costs: `npm run bench:mapreduce`, with `-- --json` for one
- * JSON object. The sort of the paper at its size, each run in a process of its own; and word count
- * over 100 MB of text against a plain count of the same in the same process, in turns.
+ * Benchmarks the simulated MapReduce. It runs the paper's sort at full size, one process per run,
+ * and compares word count on 100 MB of text with a plain sequential count in the same process. Run
+ * it with `npm run bench:mapreduce`, and add `-- --json` for JSON output.
  */
 import { spawnSync } from 'node:child_process';
 import { availableParallelism, loadavg } from 'node:os';
@@ -23,11 +23,11 @@ const VOCABULARY = 50_000;
 const ROUNDS = 3;
 
 interface Counted {
-  /** Medians, in ms. */
+  /** Median times of the three variants, in ms. */
   readonly plainMs: number;
   readonly combinedMs: number;
   readonly uncombinedMs: number;
-  /** Medians over the rounds of how many times as long as the plain count each took. */
+  /** Median ratios of the cluster's time to the plain count's, with and without the combiner. */
   readonly combined: number;
   readonly uncombined: number;
 }
@@ -67,7 +67,7 @@ async function count(): Promise<Counted> {
 
 type InChild = Sorted & { readonly peakMb: number };
 
-/** Each in a process of its own, whose peak is that of this run. */
+/** Runs sort number `i` in a child process, so that the peak memory reflects that run alone. */
 function sortInChild(i: number): InChild {
   const child = spawnSync(
     process.execPath,

@@ -1,10 +1,10 @@
-/** One round of one side of a comparison. Resolves with the number of operations it did. */
+/** Runs one round of one side of a comparison, and resolves to the number of operations. */
 export type Side = () => Promise<number>;
 
-/** Two sides measured in turns, so that whatever else the machine does hits both alike. */
+/** Two workloads that are measured alternately, so that machine load affects both equally. */
 export interface Comparison {
   readonly name: string;
-  /** What one operation is. */
+  /** The name of one operation, such as `timer`. */
   readonly unit: string;
   readonly ours: Side;
   readonly yardstick: Side;
@@ -16,17 +16,19 @@ export interface Measured {
   /** Medians over all rounds, in ns per operation. */
   readonly oursNs: number;
   readonly yardstickNs: number;
-  /** Median over all rounds of yardstick / ours: 1 = as fast, 0.5 = half as fast. */
+  /**
+   * Median of baseline time divided by Faultlab's time. 1 is equally fast, and 0.5 half as fast.
+   */
   readonly ratio: number;
 }
 
-/** Rounds that are thrown away: the compiler is still at work. */
+/** Number of initial rounds that are discarded while the JIT compiler warms up. */
 const WARM_UP_ROUNDS = 3;
 
 /** A clock, in ns. */
 type Clock = () => bigint;
 
-/** Processor time: other processes that run meanwhile count for little. */
+/** A clock of user CPU time, which other processes affect much less than wall time. */
 export const processorTime: Clock = () => BigInt(process.cpuUsage().user) * 1000n;
 
 export async function compare(
@@ -37,7 +39,7 @@ export async function compare(
   const { name, unit, ours, yardstick } = comparison;
   const samples: { readonly ours: number; readonly yardstick: number }[] = [];
   for (let round = 0; round < rounds + WARM_UP_ROUNDS; round++) {
-    // Who goes first changes, so that neither always finds the heap that the other has filled.
+    // Alternate the order, so that neither side always inherits the other's garbage.
     const isOursFirst = round % 2 === 0;
     const early = await nsPerOperation(isOursFirst ? ours : yardstick, clock);
     const late = await nsPerOperation(isOursFirst ? yardstick : ours, clock);
@@ -59,7 +61,7 @@ export async function nsPerOperation(side: Side, clock: Clock): Promise<number> 
   return Number(clock() - start) / operations;
 }
 
-/** The middle one, or between the middle two. */
+/** Returns the median, which is the mean of the two middle values for an even count. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = sorted.length >> 1;

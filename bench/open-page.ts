@@ -1,7 +1,7 @@
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 
-/** Until it can be used: it is there, and its first picture was drawn. */
+/** Opens a viewer page and waits until its first diagram has been drawn. */
 export async function openPage(browser: Browser, file: string): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 1600, height: 1000 } });
   await page.goto(pathToFileURL(file).href);

@@ -1,6 +1,6 @@
 /**
- * Prints what the shared parts of systems cost: `npm run bench:parts`. A chain of servers on
- * `systems/parts/` against one that has all of it written by hand, with the same messages.
+ * Measures the overhead of `systems/parts/` by comparing chain replication built on it with a
+ * standalone version that sends the same messages. Run it with `npm run bench:parts`.
  */
 import { nodeHost } from '../harness/run/node-host.ts';
 import { type Env, World } from '../sim/index.ts';
@@ -23,10 +23,10 @@ const REQUESTS = 20_000;
 const GROUP = { masters: ['m'], leaseMs: 300, repeatMs: 100 };
 const synchronous = { isSynchronous: true };
 
-/** Asks for something, and is told when it is answered. */
+/** Sends an update or a query, and calls `done` when the reply arrives. */
 type Ask = (isUpdate: boolean, key: string, done: () => void) => void;
 
-/** Clients that do not think ask a system: every other time for an update. */
+/** Returns a workload in which clients send requests without pauses. Half of them are updates. */
 function side(addServers: (world: World) => void, connect: (env: Env) => Ask): Side {
   return async () => {
     const world = new World('parts', { host: nodeHost(), plan: { profile: 'steady' } });
@@ -75,7 +75,7 @@ interface Update {
   readonly reply: Reply;
 }
 
-/** Renews a lease, and says whether there is one. */
+/** Keeps renewing a lease, and returns a function that reports whether the lease is valid. */
 function leaseByHand(env: Env): () => boolean {
   let endsAt = GROUP.leaseMs;
   const renew = (): void => {
@@ -89,7 +89,7 @@ function leaseByHand(env: Env): () => boolean {
   return () => env.monotonic() < endsAt;
 }
 
-/** The same protocol in one piece, for members that never change. */
+/** A standalone chain replication server for a fixed membership, without the shared parts. */
 function serveByHand(env: Env): void {
   const place = SERVERS.indexOf(env.id);
   const [before, after] = [SERVERS[place - 1], SERVERS[place + 1]];

@@ -1,9 +1,8 @@
 import * as fs from 'node:fs';
 
 /**
- * The most that was resident, in MB. Linux hands the `maxRSS` of a process on to its children, even
- * to those that run another program, so a child of a large process looks large: there the kernel's
- * own mark is read.
+ * Returns the peak resident memory of this process, in MB. On Linux it reads `VmHWM`, because a
+ * child inherits its parent's `maxRSS` even across exec, which would inflate the result.
  */
 export function peakMb(): number {
   const status = '/proc/self/status';

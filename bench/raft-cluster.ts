@@ -13,7 +13,7 @@ const registry = new Registry(packs);
 
 const IDLE_SECONDS = 600;
 
-/** Five servers that nobody asks for anything: heartbeats, digest and invariants. */
+/** Five idle servers. This measures the cost of heartbeats, the digest and the invariants. */
 const idle = defineScenario({
   name: 'bench/raft-idle',
   description: 'five servers that nobody asks for anything',
@@ -22,11 +22,11 @@ const idle = defineScenario({
   run: (t) => t.sleep(IDLE_SECONDS * 1000),
 });
 
-/** The same, at 100 commands in a second of virtual time, with their history and its check. */
+/** Five servers at 100 commands per virtual second, including the linearizability check. */
 const busy: Scenario = registry.scenario('raft/hour');
 const BUSY: JsonObject = { minutes: 1, operationsPerSecond: 100 };
 
-/** Something to measure: one run of it, which has to pass. */
+/** A benchmark case. `run` performs one run and throws unless it passes. */
 export interface Case {
   readonly name: string;
   run(round: number): Promise<RunResult>;
@@ -36,7 +36,7 @@ export const clusters: readonly Case[] = [
   { name: '5 servers, idle', run: () => passing(idle, makePlan(idle, '1')) },
   {
     name: '5 servers, 100 commands a second',
-    // On a network without loss, disturbed by nothing.
+    // Use a lossless network and no faults.
     run: () =>
       passing(
         busy,
@@ -45,7 +45,7 @@ export const clusters: readonly Case[] = [
   },
 ];
 
-/** The official tests of lab 3, every round another seed. */
+/** The course's lab 3 tests, with a different seed in each round. */
 export const official: readonly Case[] = registry.scenarios
   .filter(({ lab, test }) => lab === 3 && test !== undefined)
   .map((scenario) => ({

@@ -1,6 +1,6 @@
 /**
- * Prints how fast Raft is simulated, digest and invariants on, next to a yardstick measured in the
- * same process and in turns with it: `npm run bench:raft`, with `-- --json` for one JSON object.
+ * Benchmarks the Raft simulation, with digest and invariants enabled, against a baseline that runs
+ * alternately with it. Run it with `npm run bench:raft`, and add `-- --json` for JSON output.
  */
 import { availableParallelism, loadavg } from 'node:os';
 import { bareEvents } from './kernel.ts';
@@ -9,36 +9,36 @@ import { type Case, clusters, official } from './raft-cluster.ts';
 import { formatTable } from './table.ts';
 
 const ROUNDS = 9;
-/** Rounds that are thrown away: the compiler is still at work. */
+/** Number of initial rounds that are discarded while the JIT compiler warms up. */
 const WARM_UP_ROUNDS = 2;
-/** Pops and pushes of a bare heap of 100 events, right before and after each case. */
+/** Number of baseline events, on a bare heap of 100 entries, run before and after each case. */
 const YARDSTICK_EVENTS = 200_000;
 
-/** What some work took: until it was done, and of all threads of this process together. */
+/** The wall time of some work, and the CPU time of all threads. */
 interface Cost {
   readonly wallMs: number;
   readonly cpuMs: number;
 }
 
-/** A case: medians over the rounds. */
+/** The median measurements of a case over all rounds. */
 interface Timed extends Cost {
   readonly name: string;
   /** Virtual time, in ms. */
   readonly simMs: number;
-  /** The processor time in events of the yardstick: what can be compared between machines. */
+  /** CPU time in units of baseline events, which makes it comparable between machines. */
   readonly yardstickEvents: number;
 }
 
 interface Results {
   readonly format: 1;
   readonly node: string;
-  /** Load of the machine before and after, over a minute: other processes that want to run. */
+  /** The machine's one-minute load average before and after the benchmark. */
   readonly load: readonly [before: number, after: number];
-  /** Processor time of one event of the yardstick, in ns. */
+  /** CPU time of one baseline event, in ns. */
   readonly yardstickNs: number;
   readonly clusters: readonly Timed[];
   readonly official: readonly Timed[];
-  /** All official tests once. */
+  /** The cost of running all course tests once. */
   readonly list: Cost;
 }
 
@@ -50,7 +50,7 @@ async function costOf(work: () => Promise<unknown>): Promise<Cost> {
   return { wallMs: performance.now() - startedAt, cpuMs: (user + system) / 1000 };
 }
 
-/** One round of all cases, one after the other; what each took, in their order. */
+/** Runs each case once, in order, and returns the measurements. */
 async function roundOf(cases: readonly Case[], round: number): Promise<Omit<Timed, 'name'>[]> {
   const yardstick = (): Promise<Cost> => costOf(() => bareEvents(100, YARDSTICK_EVENTS));
   const timed: Omit<Timed, 'name'>[] = [];

@@ -1,8 +1,8 @@
 /**
- * Prints what each kind of fault reveals by itself: `npm run bench:reveals`. Of all specimens of
- * lab 3 that free chaos or `raft/everything-5` is said to catch, those that `raft/everything-5`
- * catches with faults of one kind alone, in the first eight seeds whose plans have it, and does not
- * catch without faults. Kinds go to stderr as soon as they are done.
+ * Prints which known bugs each kind of fault exposes on its own. Run `npm run bench:reveals`. It
+ * considers the lab 3 bugs that list a chaos scenario or `raft/everything-5`. A bug counts for a
+ * fault kind if `raft/everything-5` catches it with only that kind, in the first eight seeds that
+ * contain it, and misses it without faults. Progress is printed to stderr.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
@@ -24,7 +24,7 @@ const specimens = registry.specimens.filter(
     lab === 3 && scenarios.some((name) => name === SCENARIO || registry.scenario(name).isChaos),
 );
 
-/** The rest of the world is quiet; a machine can only limp if its work takes time. */
+/** Returns otherwise fault-free settings. `limp` needs hardware on which work takes time. */
 function worldOf(kind: string): object {
   const hardware = kind === 'limp' ? 'server' : 'ideal';
   return { profile: 'lan', disk: 'lossy', clocks: 'perfect', hardware };
@@ -47,7 +47,9 @@ function quietPlans(kind: string): Plan[] {
   );
 }
 
-/** The specimens that one of the plans reveals; the right code must pass them all. */
+/**
+ * Returns the ids of the bugs that the plans expose. Throws if the reference implementation fails.
+ */
 async function caughtIn(plans: readonly Plan[]): Promise<string[]> {
   const caught: string[] = [];
   for (const id of [undefined, ...specimens.map((specimen) => specimen.id)]) {

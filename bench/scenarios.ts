@@ -8,10 +8,10 @@ import { compare } from './measure.ts';
 
 export interface ScenarioSpeed {
   readonly scenario: string;
-  /** Whole runs, judged by their checks. */
+  /** Throughput of complete runs, including their checks. */
   readonly eventsPerSecond: number;
   readonly runsPerSecond: number;
-  /** How many times as long a run takes with a full trace. */
+  /** The slowdown factor of a run with full tracing. */
   readonly traceFactor: number;
 }
 

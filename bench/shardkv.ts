@@ -1,6 +1,6 @@
 /**
- * Prints how long a large cluster of lab 5 takes to be simulated and judged, and its official tests
- * once: `npm run bench:shardkv`, with `-- --json` for one JSON object.
+ * Benchmarks simulating and checking a large lab 5 cluster, and one pass of the course's lab 5
+ * tests. Run it with `npm run bench:shardkv`, and add `-- --json` for JSON output.
  */
 import { spawnSync } from 'node:child_process';
 import { availableParallelism, loadavg } from 'node:os';
@@ -29,45 +29,45 @@ const LARGE: JsonObject = {
 
 const SEEDS = ['1', '2', '3', '4', '5'];
 
-/** Pops and pushes of a bare heap of 100 events, right before and after each run. */
+/** Number of baseline events, on a bare heap of 100 entries, run before and after each run. */
 const YARDSTICK_EVENTS = 1_000_000;
 
-/** What is asked for, however fast it was. */
+/** The minimum amount of work that a run must do for its measurement to count. */
 const LEAST = { operations: 50_000, moves: 500 };
 
 interface Cost {
   readonly wallMs: number;
-  /** Of all threads of the process. */
+  /** CPU time of all threads of the process. */
   readonly cpuMs: number;
-  /** The most that the process had resident; Node itself takes some 50 of it. */
+  /** Peak resident memory in MB. About 50 MB of it is Node itself. */
   readonly peakMb: number;
 }
 
-/** A run with its check, in a process of its own. */
+/** The measurements of one checked run in a separate process. */
 interface Row extends Cost {
   readonly seed: string;
   readonly events: number;
   readonly operations: number;
   readonly changes: number;
-  /** Shards moved while clients were at work. */
+  /** Number of shards that moved while the clients were running. */
   readonly moves: number;
-  /** Processor time of one event of the yardstick, in ns: how busy the machine is with others. */
+  /** CPU time of one baseline event, in ns. It indicates how loaded the machine is. */
   readonly yardstickNs: number;
 }
 
 interface Results {
   readonly format: 1;
   readonly node: string;
-  /** Load of the machine before and after, over a minute: other processes that want to run. */
+  /** The machine's one-minute load average before and after the benchmark. */
   readonly load: readonly [before: number, after: number];
   readonly large: readonly Row[];
-  /** All official tests once, one after the other in one process. */
+  /** The cost of running all course tests once, sequentially in one process. */
   readonly list: Cost;
 }
 
 const registry = new Registry(packs);
 
-/** @throws Error if it does not pass */
+/** Runs one seed of a scenario and returns the result. Throws if the run does not pass. */
 async function passing(name: string, seed: string, params: JsonObject = {}): Promise<RunResult> {
   const scenario = registry.scenario(name);
   const { result } = await runPlan(scenario, makePlan(scenario, seed, { params }), {
@@ -113,7 +113,7 @@ function listOnce(): Promise<Cost> {
   });
 }
 
-/** What a process of its own prints: what is resident is of that work alone. */
+/** Runs this script in a child process, to isolate its memory usage, and parses its JSON output. */
 function inChild<T>(...args: readonly string[]): T {
   const child = spawnSync(process.execPath, [process.argv[1]!, ...args], { encoding: 'utf8' });
   if (child.status !== 0) throw new Error(child.stderr);

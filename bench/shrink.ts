@@ -1,7 +1,7 @@
 /**
- * Prints how far and how fast failing runs of the specimens are shrunk, in a worker as the command
- * does it, each in its first scenario: `npm run bench:shrink`, with `-- 25` for so many failing
- * seeds of each.
+ * Measures how far and how fast failing runs are shrunk. Each known bug runs in its first scenario,
+ * in a worker as in the CLI. Run `npm run bench:shrink`, and add `-- 25` to shrink 25 failing seeds
+ * per bug.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
@@ -12,7 +12,7 @@ import { shrinkPlan, type Shrunk } from '../harness/shrink/shrink-plan.ts';
 import type { RunPlan } from '../harness/shrink/trials.ts';
 import { median } from './measure.ts';
 
-/** Seeds that are tried to find failing ones. */
+/** Maximum number of seeds to try when looking for failures. */
 const MOST_SEEDS = 60;
 
 interface Sample {
@@ -47,14 +47,14 @@ async function samplesOf(specimen: string, scenario: string, wanted: number): Pr
   return samples;
 }
 
-/** `6 -> 0 (3)`: medians before and after, and the most that was left. */
+/** Formats the medians before and after shrinking, and the maximum after, such as `6 -> 0 (3)`. */
 function change(samples: readonly Sample[], count: keyof PlanSize): string {
   const before = median(samples.map(({ shrunk }) => shrunk.before[count]));
   const after = samples.map(({ shrunk }) => shrunk.after[count]);
   return `${before} -> ${median(after)} (${Math.max(...after)})`;
 }
 
-/** `93 (800)`: median and most. */
+/** Formats the median and the maximum, such as `93 (800)`. */
 function spread(values: readonly number[]): string {
   return `${Math.round(median(values))} (${Math.round(Math.max(...values))})`;
 }

@@ -1,7 +1,7 @@
 /**
- * Prints what sweeping costs: `npm run bench:sweep`. Whole processes, in turns: a sweep with one
- * worker against the same seeds in a loop; one with two workers against two processes that share
- * the seeds; and how soon the first result is there.
+ * Measures the overhead of sweeps, using whole processes. It compares a one-worker sweep with a
+ * plain loop, and a two-worker sweep with two processes that split the seeds. It also measures the
+ * time to the first result. Run it with `npm run bench:sweep`.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -17,14 +17,16 @@ import { formatTable } from './table.ts';
 const HERE = fileURLToPath(import.meta.url);
 const COMMAND = fileURLToPath(new URL('../cli/main.js', import.meta.url));
 
-/** So many seeds of each take some ten seconds: starts and compilation do not weigh. */
+/** Scenarios with seed counts that take about ten seconds, so that startup time is negligible. */
 const SCENARIOS = [
   ['kv/chaos', 3000],
   ['raft/chaos-3', 600],
 ] as const;
 const ROUNDS = 3;
 
-/** A process to its end. Resolves with what it took, and when its first output was there, in ms. */
+/**
+ * Runs a Node process to completion. Resolves to its total time and time to first output, in ms.
+ */
 async function timed(
   words: readonly string[],
   cwd: string,
@@ -70,7 +72,7 @@ async function compareSweeps(scenario: string, seeds: number, root: string): Pro
   ];
 }
 
-/** The same seeds without any sweep: the process that a sweep is compared with. */
+/** The baseline for a sweep: runs the same seeds in a plain loop. */
 async function runLoop(name: string, seeds: number): Promise<void> {
   const scenario = new Registry(packs).scenario(name);
   for (let seed = 1; seed <= seeds; seed++) {

@@ -1,4 +1,4 @@
-/** Rows of cells as text: the first column to the left, the others to the right. */
+/** Formats rows as a text table. The first column is left-aligned and the others right-aligned. */
 export function formatTable(rows: readonly (readonly string[])[]): string {
   const columns = Math.max(...rows.map((row) => row.length));
   const widths = Array.from({ length: columns }, (_, i) =>

@@ -1,9 +1,8 @@
 /**
- * Prints what looking at a run or a history costs: `npm run bench:viewer`, or only those whose
- * name has a word: `npm run bench:viewer -- history`, or `live`. Pages of several sizes are opened
- * in a headless Chromium (FAULTLAB_CHROMIUM, or /usr/bin/chromium): how large they are, how soon
- * they can be used, how many frames a second panning has, and how much memory the page takes. Then
- * how soon a page that runs worlds shows what a click has changed.
+ * Benchmarks the viewer in headless Chromium (FAULTLAB_CHROMIUM, or /usr/bin/chromium). For pages
+ * of several sizes, it reports the file size, load time, frame rate while panning and memory. It
+ * also measures how fast live pages respond to a click. Run `npm run bench:viewer`, and add a word
+ * such as `-- history` or `-- live` to select cases by name.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
@@ -27,31 +26,31 @@ import { median } from './measure.ts';
 import { openPage } from './open-page.ts';
 import { formatTable } from './table.ts';
 
-/** What is looked at: a scenario, and the settings that make it long. */
+/** The runs to view: a name, a scenario, and parameters that make the run long. */
 const CASES = [
   ['raft, 20 s', 'raft/chaos-5', { chaosMs: 15_000 }],
   ['KV on Raft, 20 s', 'kvraft/chaos-5', { chaosMs: 18_000, operations: 1500 }],
   ['KV on seven, 200,000 events', 'kvraft/chaos-7', { chaosMs: 22_000, operations: 10_000 }],
 ] as const;
 
-/** Histories of so many operations, correct and faulty, on ten keys by twenty clients. */
+/** The histories to view: a name, the number of operations, and whether it has a violation. */
 const HISTORIES = [
   ['history, correct', 100_000, false],
   ['history, faulty', 100_000, true],
 ] as const;
 
-/** Times that a page is opened. */
+/** Number of times that each page is opened. */
 const OPENINGS = 5;
-/** Frames of each panning. */
+/** Number of frames in each panning measurement. */
 const FRAMES = 90;
-/** Windows in which one pans, as zoomings in by two from the whole run. */
+/** Zoom levels at which panning is measured. Each level halves the visible part of the run. */
 const ZOOMS = [1, 4, 8];
 
 interface Row {
   readonly cells: readonly string[];
 }
 
-/** A page, and how much there is on it. */
+/** A generated page and its number of events or operations. */
 interface Made {
   readonly name: string;
   readonly count: number;
@@ -114,7 +113,7 @@ async function measure(browser: Browser, folder: string, made: Made): Promise<Ro
   return { cells: [...cells, ...rates.map((rate) => rate.toFixed(0)), memory] };
 }
 
-/** Frames a second while somebody pans, in windows of several sizes: medians. */
+/** Returns the median frame rate while panning, for each zoom level. */
 async function panning(page: Page): Promise<number[]> {
   const rates: number[] = [];
   for (const zoom of ZOOMS) {
@@ -139,7 +138,7 @@ async function panning(page: Page): Promise<number[]> {
   return rates;
 }
 
-/** What the largest renderer has in memory, in MB, where the system tells. */
+/** Returns the resident memory of the largest renderer process in MB, or `unknown`. */
 async function memoryOf(browser: Browser): Promise<string> {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = await session.send('SystemInfo.getProcessInfo');

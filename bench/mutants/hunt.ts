@@ -1,27 +1,27 @@
 import type { Trial } from './trials.ts';
 
-/** What came of a mutant. */
+/** The outcome of testing a mutant. */
 export type Fate =
   | { readonly is: 'caught'; readonly by: Trial; readonly check: string }
-  /** It does many times the work of the right code: its run was cut off. */
+  /** The run was aborted because it took many times the steps of the original code. */
   | { readonly is: 'endless' }
-  /** In no run does it come to another value than the right code. */
+  /** The mutated expression had the same value as the original in every run. */
   | { readonly is: 'idle' }
-  /** It comes to other values, and all checks pass. */
+  /** The mutant computed different values, but all checks passed. */
   | { readonly is: 'unnoticed' };
 
-/** What the right code did in a trial. */
+/** A trial's run with the original, unmutated code. */
 interface RightRun {
   readonly trial: Trial;
   readonly events: number;
   readonly steps: number;
-  /** The mutants that would have come to another value. All others would repeat this very run. */
+  /** The mutants that would have computed a different value. All others would repeat this run. */
   readonly differing: ReadonlySet<number>;
 }
 
 const NONE = -1;
 
-/** Tries mutants one by one, each in those trials in which it makes a difference. */
+/** Tests mutants one at a time, each only in the trials in which it changes a value. */
 export class Hunt {
   private readonly runs: RightRun[] = [];
   private readonly catches = new Map<string, number>();
@@ -30,7 +30,7 @@ export class Hunt {
   private steps = 0;
   private mostSteps = Infinity;
 
-  /** What instrumented code calls. */
+  /** The global functions that the instrumented code calls. */
   readonly hooks = {
     $choose: (id: number, right: unknown, ...wrong: unknown[]): unknown => {
       this.step();
@@ -43,7 +43,9 @@ export class Hunt {
     $turn: (): void => this.step(),
   };
 
-  /** Run the right code, before any mutant. @throws Error if it does not pass */
+  /**
+   * Records a trial with the original code. Call this before testing mutants. Throws if it fails.
+   */
   async learn(trial: Trial): Promise<void> {
     this.differing = new Set();
     this.steps = 0;
@@ -69,7 +71,9 @@ export class Hunt {
     return { is: runs.length === 0 ? 'idle' : 'unnoticed' };
   }
 
-  /** Short runs first, early seeds, and tests that have caught others. */
+  /**
+   * Returns a trial's sort key. Short runs, low seeds and tests that caught other mutants go first.
+   */
   private price({ trial, events }: RightRun): number {
     return ((events + 500) * trial.seed) / (1 + (this.catches.get(trial.test) ?? 0));
   }

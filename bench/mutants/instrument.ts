@@ -1,19 +1,19 @@
 /**
- * Writes all mutants of a source into one text. Where it may go wrong it asks
- * `$choose(id, right, ...wrong)`, so that it is compiled once, and a right run tells which mutants
- * would have made a difference in it.
+ * Compiles all mutants of a source file into one instrumented source. Each mutation site calls
+ * `$choose(id, right, ...wrong)`. The code is therefore built only once, and a run of the original
+ * reveals which mutants would have changed that run.
  */
 import { type Node, parseSync, visitorKeys } from 'oxc-parser';
 
-/** One small change of a source. Its id is its place among the others. */
+/** One small change to a source file. Its id is its index in the list of mutants. */
 export interface Mutant {
   readonly file: string;
   readonly line: number;
-  /** `isQuorum: 2 * servers > size -> >=`: it stays the same when lines move. */
+  /** A name that survives line moves, such as `isQuorum: 2 * servers > size -> >=`. */
   readonly name: string;
 }
 
-/** A comparison that is wrong at its bound, or on one side of it. */
+/** The replacements for each comparison operator. Each differs at the boundary or on one side. */
 const BOUNDS: Readonly<Record<string, readonly string[]>> = {
   '<': ['<='],
   '<=': ['<'],
@@ -27,8 +27,9 @@ const LOOPS = new Set(['ForStatement', 'WhileStatement', 'DoWhileStatement']);
 const NAMED = new Set(['FunctionDeclaration', 'MethodDefinition', 'Property']);
 
 /**
- * @param mutants those of other files; the new ones are added
- * @returns the source with all of them, and with `$turn()` in each loop that may lose its end
+ * Returns `source` with all mutation sites instrumented, and with a `$turn()` call in each loop to
+ * detect infinite loops.
+ * @param mutants the mutants of earlier files. This file's mutants are appended.
  */
 export function instrument(file: string, source: string, mutants: Mutant[]): string {
   const textOf = ({ start, end }: Node): string => source.slice(start, end);
@@ -46,7 +47,7 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
       return `$choose(${id}, ${right}, ${Object.values(wrong).join(', ')})`;
     };
 
-    // Sums in a message decide nothing.
+    // Do not mutate arithmetic in template strings, because it only affects messages.
     const two = parent?.type === 'TemplateLiteral' ? undefined : ofTwoValues(node);
     let text =
       two === undefined
@@ -64,12 +65,12 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
   return written(parseSync(file, source).program, undefined, file);
 }
 
-/** The text of a node with other texts for its children. */
+/** Returns the source of `node` with each child replaced by `textOf(child)`. */
 function spliced(source: string, node: Node, textOf: (child: Node) => string): string {
   const children = visitorKeys[node.type]!.flatMap((key) => part(node, key) ?? []);
   let [text, at] = ['', node.start];
   for (const child of children.filter(Boolean).toSorted((a, b) => a.start - b.start)) {
-    // In `{ term }` key and value are one text.
+    // In a shorthand property such as `{ term }`, key and value cover the same source range.
     if (child.start < at) continue;
     text += source.slice(at, child.start) + textOf(child);
     at = child.end;
@@ -88,7 +89,7 @@ function functionName(node: Node): string | undefined {
   return name?.type === 'Identifier' ? name.name : undefined;
 }
 
-/** What is made of `a` and `b`, and what could be, by how it is told. */
+/** An expression of two operands, `a` and `b`, with its mutations keyed by their description. */
 interface TwoValues {
   readonly values: readonly Node[];
   readonly right: string;
@@ -116,14 +117,14 @@ function identifier(node: Node): string | undefined {
   return node.type === 'Identifier' ? node.name : undefined;
 }
 
-/** Nobody would ask whether something is less than `'OK'` or `undefined`. */
+/** Returns false for operands such as `'OK'` or `undefined`, where `<` and `>` make no sense. */
 function hasOrder(node: Node): boolean {
   return node.type === 'Literal'
     ? typeof node.value === 'number'
     : identifier(node) !== 'undefined';
 }
 
-/** What a condition comes to if it is forgotten. */
+/** Returns the constants that can replace a condition to simulate leaving it out. */
 function fixedValues(node: Node, parent: Node | undefined): readonly string[] {
   if (parent?.type === 'LogicalExpression' && parent.operator !== '??') {
     return [String(parent.operator === '&&')];

@@ -12,7 +12,9 @@ interface Bundle {
   readonly layers?: Layers;
 }
 
-/** A copy of the simulator with all mutants of a subject in it, and the runs of its grade. */
+/**
+ * Bundles the simulator with a subject's instrumented files. Returns the mutants and the trials.
+ */
 export async function load(
   name: string,
   { files, labs, impl }: Subject,

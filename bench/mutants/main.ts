@@ -1,7 +1,7 @@
 /**
- * Mutation testing: does a grade notice every small change of the code? `npm run bench:mutants`
- * tries the rules of all labs, and ends with 1 if a mutant survives for which survivors.ts has no
- * reason.
+ * Mutation testing: checks that grading detects every small change to the code. `npm run
+ * bench:mutants` mutates the rules of all labs. It exits with 1 if a mutant survives that
+ * survivors.ts does not explain.
  */
 import { Argument, InvalidArgumentError, program } from 'commander';
 import { formatTable } from '../table.ts';

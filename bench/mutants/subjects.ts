@@ -1,8 +1,8 @@
-/** Code to mutate, and the labs whose grade is to notice. */
+/** The files to mutate, and the labs whose grading should detect the mutants. */
 export interface Subject {
   readonly files: readonly string[];
   readonly labs: readonly string[];
-  /** The file whose exports take the place of our layers. Default: none. */
+  /** A file whose exports replace the reference layers. By default nothing is replaced. */
   readonly impl?: string;
 }
 
@@ -11,7 +11,7 @@ const example = (name: string, lab: string): Subject => {
   return { files: [impl], labs: [lab], impl };
 };
 
-/** The decisions of our protocols. */
+/** The subjects that contain the protocol rules of the reference implementations. */
 export const rules: Readonly<Record<string, Subject>> = {
   mapreduce: { files: ['mapreduce/rules.ts'], labs: ['1'] },
   kvsrv: {
@@ -23,7 +23,7 @@ export const rules: Readonly<Record<string, Subject>> = {
   shardkv: { files: ['shardkv/group-rules.ts', 'shardkv/ctrler-rules.ts'], labs: ['5'] },
 };
 
-/** Every line of the independent implementations. */
+/** The subjects for the independent example implementations, which are mutated in full. */
 export const examples: Readonly<Record<string, Subject>> = {
   'mapreduce-async': example('mapreduce-async', '1'),
   'kv-async': example('kv-async', '2'),

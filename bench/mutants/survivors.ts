@@ -1,6 +1,6 @@
-/** Mutants of our rules that no scenario notices, by the reason. */
+/** Mutants of the reference rules that no scenario detects, grouped by the reason. */
 const byReason: Readonly<Record<string, readonly string[]>> = {
-  // --- equivalent
+  // --- Equivalent to the original code
   'no count is negative or above its total, and no text is less than the empty one': [
     'mayReduce: completed === total -> >=',
     'isDone: completed === total -> >=',
@@ -36,7 +36,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'nextIndexAfterConflict: Math.min(next, args.prevLogIndex) -> the first',
   ],
 
-  // --- as right as ours
+  // --- Different from the original code, but also correct
   'a time-out ends a moment sooner or later': [
     'hasExpired: nowMs - sinceMs >= expiryMs -> >',
     'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> >=',
@@ -57,7 +57,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'nextIndexAfterConflict: own + 1 -> the first',
   ],
 
-  // --- wrong, in a case that the rest of our code never brings about or that only costs time
+  // --- Incorrect, but only in cases that the reference code never reaches or that only cost time
   'mapreduce/job-table.prop.test.ts fails': [
     'wantsBackup: !job.backups || usualMs === undefined -> true',
     'wantsBackup: nowMs - running.sinceMs -> the first',
@@ -113,7 +113,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Why a mutant may survive, by its name. */
+/** Maps the name of a mutant to the reason why it is allowed to survive. */
 export const survivors: ReadonlyMap<string, string> = new Map(
   Object.entries(byReason).flatMap(([reason, names]) => names.map((name) => [name, reason])),
 );

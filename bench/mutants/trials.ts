@@ -1,4 +1,4 @@
-/** The runs of a grade. This file is bundled with the code that has the mutants in it. */
+/** Lists the runs of a grade. This file is bundled together with the instrumented code. */
 import type { Json } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Layers } from '../../harness/define/scenario.ts';
@@ -17,8 +17,8 @@ export interface Trial {
 }
 
 /**
- * What `grade --count` runs, but for the tests that run once: they weigh the heap.
- * @param layers those under test; none = ours
+ * Returns the runs of `grade --count`, except the run-once tests, which measure the heap.
+ * @param layers the layers under test. If empty, the reference implementation is used.
  */
 export function trialsOf(labs: readonly string[], layers: Layers, count: number): Trial[] {
   const registry = new Registry(packs);
@@ -38,7 +38,7 @@ export function trialsOf(labs: readonly string[], layers: Layers, count: number)
   });
 }
 
-/** What a grade fixes of the plans of a test. */
+/** Returns the plan overrides, namely parameters and schedule, with which a test is graded. */
 export function overridesOf({ set, schedule }: GradedTest): PlanOverrides {
   const pairs = set.map((pair) => pair.split('=') as [string, string]);
   const params = Object.fromEntries(pairs.map(([key, text]) => [key, JSON.parse(text) as Json]));

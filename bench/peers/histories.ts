@@ -1,4 +1,6 @@
-/** Histories as `checker/main.go` reads them, so that both checkers are given the same ones. */
+/**
+ * A history in the format that `checker/main.go` reads, so that both checkers get the same input.
+ */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -14,7 +16,7 @@ export interface History {
   readonly operations: readonly Operation<unknown, unknown>[];
 }
 
-/** Where Porcupine's module keeps its histories, and what they are. */
+/** The folders of test histories in Porcupine's Go module, with the format and model of each. */
 const folders: readonly [folder: string, format: HistoryFormat, model: string][] = [
   ['jepsen', 'jepsen', 'cas-register'],
   ['kv', 'porcupine-kv', 'append'],

@@ -1,13 +1,13 @@
 /**
- * Prints how fast we are beside the programs that people would pick instead, measured in turns:
- * `npm run bench:peers`. Needs cargo, go and c++; without one of them its rows say so.
+ * Benchmarks Faultlab against comparable tools, measuring them alternately. Run it with `npm run
+ * bench:peers`. It needs cargo, go and c++, and reports the rows that it has to skip.
  */
 import { median } from '../measure.ts';
 import { formatTable } from '../table.ts';
 import { allRows, type Row } from './rows.ts';
 
 const ROUNDS = 5;
-/** Rounds that are thrown away: the compiler is still at work. */
+/** Number of initial rounds that are discarded while the JIT compiler warms up. */
 const WARM_UP_ROUNDS = 2;
 
 interface Times {

@@ -8,16 +8,16 @@ import { nsPerOperation, processorTime, type Side } from '../measure.ts';
 import { generatedHistory, type History, publicHistories } from './histories.ts';
 import { buildChecker, buildHeap, buildSimulators, built, MissingPeer } from './toolchains.ts';
 
-/** The same work, done by us and by a peer. */
+/** One workload, run by both Faultlab and a peer tool. */
 export interface Row {
   readonly peer: string;
   readonly work: string;
-  /** Both resolve with ns of processor time. */
+  /** Runs the workload and resolves to its CPU time in ns. `theirs` does the same for the peer. */
   readonly ours: () => Promise<number>;
   readonly theirs: () => number;
 }
 
-/** Rows that cannot be measured, and why. */
+/** A peer that cannot be measured, and the reason. */
 export interface Missing {
   readonly peer: string;
   readonly reason: string;
@@ -63,7 +63,9 @@ function heapRows(): Row[] {
   return [simulated('C++ heap', work, timers.ours, buildHeap(), [1000, TIMERS])];
 }
 
-/** @param args of the peer's program; the last one is how many operations it does */
+/**
+ * Returns a row for a simulation workload. The last of the peer's `args` is the operation count.
+ */
 function simulated(
   peer: string,
   work: string,
@@ -75,7 +77,8 @@ function simulated(
     peer,
     work,
     async ours() {
-      // The collector and the compiler are still at work on the row before; peers begin afresh.
+      // Run once untimed, so that GC and JIT work from the previous row does not count. Peers start
+      // in a fresh process.
       await ours();
       return await nsPerOperation(ours, processorTime);
     },
@@ -83,7 +86,10 @@ function simulated(
   };
 }
 
-/** What Porcupine decides in its time: of 50 clients on one key, not even 1,000 operations. */
+/**
+ * Workloads that Porcupine finishes in time. With 50 clients on one key, it times out on even 1,000
+ * operations.
+ */
 const GENERATED: readonly WorkloadOptions[] = [
   { clients: 1, operations: 10_000 },
   { clients: 10, operations: 1_000 },
@@ -115,7 +121,7 @@ function checked(program: string, work: string, all: readonly History[]): Row {
   };
 }
 
-/** A short check is repeated for so long, as in `checker/main.go`. */
+/** Short checks are repeated for at least this long, as in `checker/main.go`. */
 const LONG_ENOUGH_NS = 20_000_000n;
 
 function nsOfVerdict({ model, operations }: History): number {
@@ -127,7 +133,7 @@ function nsOfVerdict({ model, operations }: History): number {
   }
 }
 
-/** @throws if it comes to another verdict than we do */
+/** Checks the histories with Porcupine. Throws if one of its verdicts differs from Faultlab's. */
 function judgedByPorcupine(
   program: string,
   histories: readonly History[],

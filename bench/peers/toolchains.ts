@@ -4,22 +4,22 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** As seen from dist/bench/peers/. */
+/** The folder of the peers' sources. The path is relative to dist/bench/peers/. */
 const sources: string = fileURLToPath(new URL('../../../bench/peers/', import.meta.url));
-/** Where all that is built lies. */
+/** The folder for all build output. */
 export const built: string = join(sources, 'built');
 
-/** What a program needs that is not there. */
+/** Thrown if a peer cannot be built, for example because its toolchain is missing. */
 export class MissingPeer extends Error {}
 
-/** MadSim's and Turmoil's programs: `PROGRAM calls|messages COUNT`. */
+/** Builds the MadSim and Turmoil programs. Their usage is `PROGRAM calls|messages COUNT`. */
 export function buildSimulators(): { madsim: string; turmoil: string } {
   const target = join(built, 'simulators');
   run('cargo', ['build', '--release', '--locked', '--target-dir', target], 'simulators');
   return { madsim: join(target, 'release/madsim'), turmoil: join(target, 'release/turmoil') };
 }
 
-/** Porcupine's program, and where its module lies. */
+/** Builds the Porcupine program. Returns its path and the folder of Porcupine's module. */
 export function buildChecker(): { program: string; module: string } {
   const program = join(built, 'checker');
   run('go', ['build', '-o', program, '.'], 'checker');
