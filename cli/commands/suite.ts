@@ -32,17 +32,20 @@ export interface SuiteCommandOptions extends CodeOptions, JobsOption {
   readonly json?: boolean;
 }
 
-/** Workers that run one test after the other. */
+/** A pool of workers that runs tests one at a time. Several lanes can run in parallel. */
 interface Lane {
   runs: Runs | undefined;
 }
 
-/** `suite`: the official tests in the official order, a row each, beside the course's figures. */
+/**
+ * Implements `faultlab suite`. Runs the course's tests in their official order and prints one row
+ * per test, next to the course's own measurements.
+ */
 export async function suiteCommand(options: SuiteCommandOptions): Promise<number> {
   const { seeds, count = seeds === undefined ? '1' : undefined, json = false, set } = options;
   const tests = chosenTests(options);
   const range = seedRange({ seeds, count });
-  // Many seeds are shared among the workers, and of few seeds the tests are.
+  // With many seeds, the workers split one test's seeds. With few, they run several tests at once.
   const jobs = jobsFor(options, seedCount(range));
   const workers = jobsFor(options, seedCount(range) * tests.length);
   const lanes = Array.from({ length: Math.floor(workers / jobs) }, (): Lane => {
@@ -80,19 +83,19 @@ export async function suiteCommand(options: SuiteCommandOptions): Promise<number
   return summary.exitCode;
 }
 
-/** What all tests of a suite have in common. */
+/** The settings that all tests of a suite share. */
 interface SuiteJob {
   readonly options: SuiteCommandOptions;
   readonly range: SeedRange;
-  /** How many workers share the seeds of a test. */
+  /** Number of workers that share the seeds of one test. */
   readonly jobs: number;
-  /** Told of each result. */
+  /** Called with each result, to update the status line. */
   told(result: RunResult, progress: Progress): void;
 }
 
 /**
- * Run one test. Undefined if it was interrupted before anything was done.
- * @throws WorkersClosed if it was interrupted before it began
+ * Runs one test and returns its row. Returns undefined if an interrupt left it without a result.
+ * @throws WorkersClosed if the interrupt came before the test started
  */
 async function rowOf(
   lane: Lane,
@@ -121,8 +124,8 @@ async function rowOf(
 }
 
 /**
- * These results with the violations among them as they come out by the rules of the course alone;
- * undefined = interrupted.
+ * Reruns the failed seeds with `rules=course`, and returns `results` with their new outcomes.
+ * Returns undefined if interrupted.
  */
 async function byCourse(
   runs: Runs,
@@ -144,7 +147,7 @@ async function byCourse(
   });
 }
 
-/** A specimen that takes no part in any of the tests passes them all, which says nothing. */
+/** Warns if the selected known bug is not used by any selected test, so a pass means nothing. */
 function warnOfIdleSpecimen(
   { specimen: id }: SuiteCommandOptions,
   tests: readonly SuiteTest[],
@@ -155,7 +158,7 @@ function warnOfIdleSpecimen(
   process.stderr.write(`${id} takes no part in these tests; it shows in ${scenarios.join(', ')}\n`);
 }
 
-/** The tests that are meant, by lab, part, or the lab of the specimen. */
+/** Returns the tests selected by `--lab`, or else those of the known bug's lab, or else all. */
 function chosenTests({ lab, impl, specimen }: SuiteCommandOptions): readonly SuiteTest[] {
   const all = suiteOf(packs);
   const there = labsAndParts(all).join(', ');

@@ -3,14 +3,14 @@ import type { Scenario } from '../define/scenario.ts';
 import { ofLab, suiteOf } from './suite.ts';
 import { worldHints } from './world-hints.ts';
 
-/** One row of a grade. */
+/** A test that is part of a grade. */
 export interface GradedTest {
-  /** The official test, or the scenario with its settings. */
+  /** The name of the course test, or of the scenario followed by its settings. */
   readonly name: string;
   readonly scenario: string;
-  /** Absent in systems that are no lab. */
+  /** The lab number. Undefined for systems that are not labs. */
   readonly lab?: number | undefined;
-  /** The part of a lab, or the system. */
+  /** The lab part, such as `3C`, or the name of the system. */
   readonly part: string;
   readonly isOfficial: boolean;
   readonly set: readonly string[];
@@ -19,8 +19,8 @@ export interface GradedTest {
 }
 
 /**
- * The labs that somebody who exports these layers has done: of each layer the first one that knows
- * it, since later labs stand on it.
+ * Returns the labs that a solution with these exported layers implements. Each layer counts for the
+ * first lab that uses it, because later labs build on earlier ones.
  */
 export function labsOf(packs: readonly Pack[], exported: readonly string[]): readonly string[] {
   const labs = exported.flatMap((layer) => {
@@ -31,9 +31,9 @@ export function labsOf(packs: readonly Pack[], exported: readonly string[]): rea
 }
 
 /**
- * All that an implementation has to pass: the official tests of the labs in which its layers take
- * part, in their order, and behind those of each lab what lies beyond them.
- * @param labs labs (`3`), parts of them (`3C`), or systems by name
+ * Returns the tests that a solution must pass. For each lab, these are the course's tests that use
+ * one of its layers, in order, followed by Faultlab's extra scenarios.
+ * @param labs labs (`3`), lab parts (`3C`) or system names
  */
 export function gradedTests(
   packs: readonly Pack[],
@@ -65,7 +65,7 @@ export function gradedTests(
   });
 }
 
-/** A system that is no lab has no official tests: whoever implements it passes what ours does. */
+/** Returns the tests for a system that is not a lab: the scenarios that are expected to pass. */
 function systemTests({ name: part, scenarios }: Pack, exported: readonly string[]): GradedTest[] {
   return scenarios
     .filter((scenario) => scenario.expect === 'pass' && has(scenario, exported))
@@ -73,8 +73,8 @@ function systemTests({ name: part, scenarios }: Pack, exported: readonly string[
 }
 
 /**
- * The layers that somebody can hand in for these labs, parts of labs, or systems; none = for all
- * labs.
+ * Returns the layers that a solution can export for the given labs, lab parts or systems. An empty
+ * list selects all labs.
  */
 export function layersOf(packs: readonly Pack[], labs: readonly string[]): readonly string[] {
   const tests = suiteOf(packs);
@@ -88,12 +88,12 @@ export function layersOf(packs: readonly Pack[], labs: readonly string[]): reado
   return [...new Set(chosen.flatMap(({ layers }) => Object.keys(layers)))];
 }
 
-/** Before the name of a check on which a test rests, where more goes wrong than it is about. */
+/** Prefix for the name of a check that is only guaranteed without the run's extra faults. */
 export const PREMISE = 'premise: ';
 
 /**
- * The hint on a check that failed in a test of this lab; undefined = there is none.
- * @param run the run in which it failed. Default: one of which nothing is known
+ * Returns the hint for a check that failed in a test of `lab`, or undefined if there is none.
+ * @param run details of the failed run, which can select a more specific hint
  */
 export function hintOn(
   packs: readonly Pack[],
@@ -104,7 +104,7 @@ export function hintOn(
   const { stack = '' } = run;
   const check = name.startsWith(PREMISE) ? name.slice(PREMISE.length) : name;
   const own = packs.filter((pack) => pack.lab === lab);
-  // Later labs stand on earlier ones, and meet their guarantees.
+  // Include the hints of earlier labs, because later labs build on them and run their checks.
   const others = packs.filter((pack) => pack.lab !== undefined && pack.lab < (lab ?? 0));
   const all = [...[...own, ...others].flatMap(({ hints = [] }) => hints), ...worldHints];
   const isIn = (method: string): boolean => new RegExp(`[ .]${method} \\(`).test(stack);
@@ -114,7 +114,7 @@ export function hintOn(
   );
 }
 
-/** Does a scenario let somebody replace one of these layers? */
+/** Returns true if the scenario uses one of the named layers. */
 function has({ layers }: Scenario, names: readonly string[]): boolean {
   return names.some((name) => name in layers);
 }

@@ -1,19 +1,19 @@
 import type { CourseFigure, Pack } from '../define/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
 
-/** An official test of a lab, as the suite lists it. */
+/** One of the course's tests, as listed by `faultlab suite`. */
 export interface SuiteTest {
-  /** `TestInitialElection3A`. */
+  /** The test name, such as `TestInitialElection3A`. */
   readonly test: string;
   readonly scenario: Scenario;
   readonly lab: number;
-  /** `3A`; the lab itself where its tests name no part. */
+  /** The lab part, such as `3A`, or just the lab number if the test name has no part. */
   readonly part: string;
-  /** What the course says of it; undefined if nothing. */
+  /** The course's published measurements for this test, if any. */
   readonly course: CourseFigure | undefined;
 }
 
-/** The official tests of all packs, in the official order. */
+/** Returns the course's tests from all packs, in their official order. */
 export function suiteOf(packs: readonly Pack[]): readonly SuiteTest[] {
   return packs.flatMap(({ lab, scenarios, courseFigures = {} }) =>
     scenarios.flatMap((scenario) => {
@@ -24,18 +24,18 @@ export function suiteOf(packs: readonly Pack[]): readonly SuiteTest[] {
   );
 }
 
-/** Of these tests, those of a lab (`3`) or of a part of one (`3C`, in either case). */
+/** Returns the tests that belong to a lab (`3`) or a lab part (`3C`, case-insensitive). */
 export function ofLab(tests: readonly SuiteTest[], name: string): readonly SuiteTest[] {
   const wanted = name.toUpperCase();
   return tests.filter(({ lab, part }) => wanted === String(lab) || wanted === part);
 }
 
-/** The labs and parts that {@link ofLab} knows: `2`, `3`, `3A`, ... */
+/** Returns the names that {@link ofLab} accepts, such as `2`, `3` and `3A`. */
 export function labsAndParts(tests: readonly SuiteTest[]): readonly string[] {
   return [...new Set(tests.flatMap(({ lab, part }) => [String(lab), part]))];
 }
 
-/** The name of a test ends with the part that it belongs to: `TestPersist13C` is of 3C. */
+/** Returns the lab part at the end of a test name. For example, `TestPersist13C` is in 3C. */
 function partOf(test: string, lab: number): string {
   const part = test.slice(-2);
   return /^\d[A-Z]$/.test(part) && part.startsWith(String(lab)) ? part : String(lab);

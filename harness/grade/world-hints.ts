@@ -1,6 +1,6 @@
 import type { Hint } from '../define/pack.ts';
 
-/** Hints on what the world itself finds wrong, whatever the lab. */
+/** Hints for failures that the simulator itself detects, in any lab. */
 export const worldHints: readonly Hint[] = [
   {
     checks: ['uncaught error'],

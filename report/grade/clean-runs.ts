@@ -1,9 +1,9 @@
-/** Fewer runs than these bound nothing that is worth saying. */
+/** Minimum number of passing runs from which a useful bound on the failure rate follows. */
 const FEW = 30;
 
 /**
- * What runs without a failure prove. By the rule of three: a failure that came in 3 of so many runs
- * on average would have shown with a chance of 95 %.
+ * Describes the bound on the failure rate that `runs` passing runs support. By the rule of three, a
+ * failure rate of 3 / `runs` would have been observed with 95% probability.
  */
 export function cleanRunsText(runs: number): string {
   const clean = `${runs} clean ${runs === 1 ? 'run' : 'runs'}`;

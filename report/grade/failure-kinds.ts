@@ -2,7 +2,9 @@ import type { GradedTest } from '../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { placeIn, type FailureKind } from './grade-rows.ts';
 
-/** The classes of failures, with the most informative first. A crash names its line. */
+/**
+ * The classes of failures, most informative first. Crashes lead because they have a stack trace.
+ */
 const CLASS_ORDER: readonly string[] = ['crash', 'safety', 'performance', 'liveness'];
 
 /** Groups the failures of all tests of one solution by their signature. */

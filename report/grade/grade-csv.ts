@@ -20,7 +20,7 @@ export function gradesCsv(grades: readonly Grade[]): string {
       ...kinds.map(({ signature }) => signature),
     ].join('; ');
     const figures = error === undefined ? [score, counted, tests] : ['', '', ''];
-    // A 0 would be taken for a grade.
+    // Do not write 0, which would be mistaken for a real score.
     if (notJudged !== undefined) figures.splice(0, 3, 'not judged', '', '');
     const why = notJudged ?? (grade.isInterrupted ? 'interrupted' : undefined);
     const remarked = [...remarks, ...(why === undefined ? [] : [why])].join('; ');

@@ -12,18 +12,18 @@ export type SuiteFailure = Pick<
   'seed' | 'verdict' | 'class' | 'check' | 'reason' | 'signature' | 'event' | 'repro'
 >;
 
-/** What a run costs, here. */
+/** The measurements of a simulated run. */
 export interface SuiteFigures {
   /** Virtual time, in ms. */
   readonly simMs: number;
-  /** RPCs. */
+  /** Number of RPCs. */
   readonly calls: number;
   readonly bytes: number;
   /** Real time, in ms. */
   readonly wallMs: number;
 }
 
-/** One official test: a line of `suite --json`. Its figures are medians over its seeds. */
+/** The result of one course test, with medians over its seeds. It is one line of `suite --json`. */
 export interface SuiteRow extends SuiteFigures {
   readonly format: 1;
   readonly test: string;
@@ -32,45 +32,45 @@ export interface SuiteRow extends SuiteFigures {
   readonly part: string;
   readonly verdict: Verdict;
   readonly seeds: number;
-  /** Seeds that ended as expected. */
+  /** Number of seeds that ended as expected. */
   readonly passed: number;
   readonly course?: CourseFigure | undefined;
   readonly failure?: SuiteFailure | undefined;
   /** The result with Faultlab's stricter checks enabled. Set only if that run fails. */
   readonly stricter?: Omit<SuiteRow, 'stricter'> | undefined;
-  /** What else is wrong: too little happened, or a failure that did not repeat. */
+  /** Warnings, such as too little activity or a failure that did not reproduce. */
   readonly remarks: readonly string[];
   readonly digest: string;
-  /** By all rules. */
+  /** The exit code for this test, taking the stricter checks into account. */
   readonly exitCode: number;
 }
 
-/** Tests taken together. Figures are sums of those of the tests: of one pass. */
+/** The totals of a group of tests. Each measurement is the sum of the tests' medians. */
 export interface SuiteTotal extends SuiteFigures {
-  /** `3A`, or what they are all together. */
+  /** The lab part, such as `3A`, or `all` for the whole suite. */
   readonly name: string;
   readonly tests: number;
   readonly passed: number;
-  /** Over the tests that the course has figures of. */
+  /** The course's totals, over those tests for which it publishes measurements. */
   readonly course: CourseFigure & { readonly tests: number };
 }
 
-/** A suite, or as much of it as was done: the last line of `suite --json`. */
+/** The summary of a complete or interrupted suite. It is the last line of `suite --json`. */
 export interface SuiteSummary extends SuiteTotal {
   readonly format: 1;
   readonly verdict: Verdict;
   readonly runs: number;
-  /** Tests that pass by stricter rules, too. */
+  /** Number of tests that also pass Faultlab's stricter checks. */
   readonly passedStricter: number;
   readonly parts: readonly SuiteTotal[];
-  /** Real time of the whole, in ms: of all seeds, with all that lies between them. */
+  /** Wall time of the whole suite, including all seeds and overhead, in ms. */
   readonly elapsedMs: number;
   readonly digest: string;
   readonly isInterrupted: boolean;
   readonly exitCode: number;
 }
 
-/** @param results those that the summary sums up, in the order of their seeds */
+/** Builds the row of a test from its sweep. `results` are the sweep's runs, in seed order. */
 export function suiteRow(
   { test, lab, part, course }: SuiteTest,
   summary: SweepSummary,
@@ -121,7 +121,7 @@ export function failureOf(result: RunResult): SuiteFailure {
 
 function remarksOn({ failures, tooLow, probes, drift }: SweepSummary): string[] {
   if (drift !== undefined) return [drift];
-  // A test that fails says nothing of what it did not get to.
+  // A failed test stops early, so warnings about missing activity would be misleading.
   if (failures > 0) return [];
   const never = probes.filter(({ status }) => status === 'never');
   return [
@@ -136,7 +136,7 @@ export function suiteTotal(name: string, rows: readonly SuiteRow[]): SuiteTotal 
     name,
     tests: rows.length,
     passed: rows.filter(({ verdict }) => verdict === 'pass').length,
-    // In whole units, so that sums do not end in digits that nobody has measured.
+    // Sum integers to avoid floating-point noise in the last digits.
     simMs: sum(rows, ({ simMs }) => Math.round(simMs * 1000)) / 1000,
     calls: sum(rows, ({ calls }) => calls),
     bytes: sum(rows, ({ bytes }) => bytes),
@@ -149,7 +149,7 @@ export function suiteTotal(name: string, rows: readonly SuiteRow[]): SuiteTotal 
   };
 }
 
-/** Sum a suite up; one without a test that ran proves nothing. */
+/** Summarizes a suite. If no test ran, the verdict is `vacuous`. */
 export function summariseSuite(
   rows: readonly SuiteRow[],
   elapsedMs: number,

@@ -14,18 +14,20 @@ import { quoted } from '../shell-word.ts';
 import { clean, padded } from './fold.ts';
 import { counted, inItsColour, seconds, spelled, wrap } from './run.ts';
 
-/** Kinds of failures that are told in full. */
+/** Maximum number of failure kinds that are printed in detail. */
 const MOST_KINDS = 5;
-/** Tests that are named of a kind, and seeds of a test. */
+/**
+ * Maximum number of tests listed per failure kind. `MOST_SEEDS` limits the seeds listed per test.
+ */
 const MOST_TESTS = 4;
 const MOST_SEEDS = 6;
 
-/** How the score comes about, in words. */
+/** The explanation that is printed below the score. */
 const FORMULA =
   'The score is the percentage of tests that pass with every seed, rounded down. ' +
   "Official tests count by the course's rules.";
 
-/** What is graded. */
+/** The information that a grade table needs before any test has run. */
 export interface GradeForm {
   readonly file: string;
   readonly tests: readonly GradedTest[];
@@ -34,11 +36,11 @@ export interface GradeForm {
   readonly notes: readonly string[];
   readonly code: string;
   readonly range: SeedRange;
-  /** Room for a line, in columns. */
+  /** Maximum line width, in columns. */
   readonly width: number;
 }
 
-/** The grade of one file as a table, line by line as its tests are done. */
+/** Formats the grade of one solution as a table, row by row as its tests finish. */
 export class GradeTable {
   private readonly form: GradeForm;
   private readonly nameWidth: number;
@@ -72,7 +74,7 @@ export class GradeTable {
     ].join('\n');
   }
 
-  /** The next test: its lines, with a gap before a part that begins. */
+  /** Returns the lines for the next test, preceded by a blank line if it starts a new section. */
   add(row: GradeRow): string {
     const isNew = this.part !== undefined && row.part !== this.part && row.isOfficial;
     const isBeyond = this.isOfficial && !row.isOfficial;
@@ -82,7 +84,7 @@ export class GradeTable {
     return [...gap, ...this.linesOf(row)].join('\n');
   }
 
-  /** What stands below the last test. */
+  /** Returns the footer, with the score and the failures. */
   end(grade: Grade): string {
     const { width } = this.form;
     return ['', ...gradeLines(grade, width)].join('\n');
@@ -118,7 +120,7 @@ export class GradeTable {
   }
 }
 
-/** `pass 10 seeds`, `FAIL 3/10 seeds: 2, 5, 9`. */
+/** Formats a test's result, such as `pass 10 seeds` or `FAIL 3/10 seeds: 2, 5, 9`. */
 function resultText(row: Omit<GradeRow, 'stricter'>): string {
   const { verdict, ran, seeds, failed } = row;
   if (ran === 0) return pc.yellow(statusOf(row));
@@ -133,7 +135,7 @@ function resultText(row: Omit<GradeRow, 'stricter'>): string {
   return `${word} ${ran} ${ran === 1 ? 'seed' : 'seeds'}`;
 }
 
-/** Score, kinds of failures and remarks, for the end of a table. */
+/** Formats the warnings, score and failure kinds at the end of the table. */
 function gradeLines(grade: Grade, width: number): string[] {
   const { parts, tests, official, beyond, score, kinds, remarks } = grade;
   const perPart = parts.map(({ part, ...share }) => `${part} ${share.counted}/${share.tests}`);
@@ -156,7 +158,9 @@ function gradeLines(grade: Grade, width: number): string[] {
   ];
 }
 
-/** A kind of failure: what was seen, which promise that breaks, and how to see it again. */
+/**
+ * Formats a failure kind: the symptom, the violated guarantee, and the commands to reproduce it.
+ */
 function kindLines(kind: FailureKind, number: number, width: number): string[] {
   const { check, count, tests, smallest, test, where, hint, folder, faults } = kind;
   const named = tests.slice(0, MOST_TESTS).join(', ') + (tests.length > MOST_TESTS ? ', ...' : '');
@@ -191,12 +195,12 @@ function field(name: string, text: string, width: number): string[] {
   return [`    ${name.padEnd(10)} ${first.trimStart()}`, ...rest];
 }
 
-/** The heading of a table with a line for each file. */
+/** Returns the heading of the table for several solutions, which has one row per solution. */
 export function classHeading(nameWidth: number): string {
   return pc.dim(` ${'file'.padEnd(nameWidth)}  score  official   beyond`);
 }
 
-/** One file of many: its grade in a line, and below it what is wrong, most telling first. */
+/** Formats one solution's row in that table, followed by its most informative failures. */
 export function classLines(grade: Grade, nameWidth: number, width: number): string {
   const { file, score, official, beyond, kinds, remarks, error, notJudged } = grade;
   const name = ` ${padded(clean(file), nameWidth)}`;

@@ -10,17 +10,17 @@ import {
 } from '../grade/suite-rows.ts';
 import { inItsColour, seconds, spelled, wrap } from './run.ts';
 
-/** What a row has of figures: ours, and those of the course, if it has any. */
+/** The measurements in a row: the simulation's, and the course's if it publishes any. */
 interface Figures extends SuiteFigures {
   readonly course?: CourseFigure | undefined;
 }
 
 interface Column {
   readonly heading: string;
-  /** With the gap before it. */
+  /** Column width, including the gap before it. */
   readonly width: number;
   readonly cell: (figures: Figures) => string;
-  /** Where there is no room, 1 goes first, then 2; without one it stays. */
+  /** The order in which columns are dropped on narrow terminals. Unranked columns always stay. */
   readonly rank?: 1 | 2;
 }
 
@@ -33,25 +33,26 @@ const COLUMNS: readonly Column[] = [
   { heading: 'Go RPCs', width: 9, cell: ({ course }) => String(course?.calls ?? '-'), rank: 2 },
 ];
 
-/** The column of a row by all rules. */
+/** Heading of the column for the verdict with Faultlab's stricter checks. */
 const STRICTER = 'stricter';
 
-/** A name longer than this may have to stand on a line of its own. */
+/** Minimum width of the name column. Longer names may be printed on their own line. */
 const MIN_NAME = 20;
 
 export interface SuiteForm {
-  /** The tests that are to come. */
+  /** Names of the tests that will run. */
   readonly tests: readonly string[];
   readonly range: SeedRange;
-  /** Params that were set, as `key=value`. Default: none. */
+  /** Parameter overrides, as `key=value`. Default: none. */
   readonly set?: readonly string[] | undefined;
-  /** Room for a line, in columns. */
+  /** Maximum line width, in columns. */
   readonly width: number;
 }
 
 /**
- * The official tests as a table, line by line as they are done: figures of ours, which are medians
- * if there are several seeds, beside those of the course; a total behind each part of a lab.
+ * Formats the course's tests as a table, row by row as they finish. Each row shows the simulated
+ * measurements (medians if there are several seeds) next to the course's. Each lab part ends with a
+ * total.
  */
 export class SuiteTable {
   private readonly rows: SuiteRow[] = [];
@@ -62,7 +63,7 @@ export class SuiteTable {
   private readonly columns: readonly Column[];
   private readonly nameWidth: number;
   private readonly verdictWidth: number;
-  /** Of the second verdict, with the gap before it; 0 = all run by the course's rules alone. */
+  /** Width of the `stricter` column, including its gap. 0 with `rules=course`, which hides it. */
   private readonly stricterWidth: number;
 
   constructor({ tests, range, set = [], width }: SuiteForm) {
@@ -88,7 +89,10 @@ export class SuiteTable {
     this.nameWidth = Math.max(MIN_NAME, Math.min(longest, roomBeside(columns)));
   }
 
-  /** The next test: its lines, with the heading or the total of the part that is over before it. */
+  /**
+   * Returns the lines for the next test, preceded by the heading or the previous part's total if
+   * due.
+   */
   add(row: SuiteRow): string {
     const last = this.rows.at(-1);
     const before = last === undefined ? [this.heading()] : this.endOfPart(last.part, row.part);
@@ -96,7 +100,7 @@ export class SuiteTable {
     return [...before, ...this.linesOf(row)].join('\n');
   }
 
-  /** What stands below the last test. */
+  /** Returns the footer, with the totals and the overall verdict. */
   end(summary: SuiteSummary): string {
     const last = this.rows.at(-1);
     const isDivided = summary.parts.length > 1;
@@ -122,13 +126,15 @@ export class SuiteTable {
     return [...wrap(title, '', this.width), '', columns].join('\n');
   }
 
-  /** A test; if it did not pass, with what is wrong and the command that shows it. */
+  /**
+   * Formats a test's row. A failed test is followed by the reason and a command to reproduce it.
+   */
   private linesOf(row: SuiteRow): string[] {
     const { test, verdict, stricter = row, failure = stricter.failure, remarks } = row;
     const isOver = verdict === 'nondeterministic' || this.stricterWidth === 0;
     const second = isOver ? '' : `  ${this.verdictOf(stricter, this.stricterWidth - 2)}`;
     const shown = `${this.verdictOf(row, this.verdictWidth)}${second}`;
-    // Runs of one seed that differ have no figures.
+    // A nondeterministic test has no meaningful measurements.
     const figures = verdict === 'nondeterministic' ? '' : this.cells(row);
     const lines = [`${this.named(test)}  ${shown}${figures}`.trimEnd()];
     if (failure !== undefined) {
@@ -146,7 +152,7 @@ export class SuiteTable {
     return inItsColour(verdict, plain.padEnd(width));
   }
 
-  /** The total of a part, once the next one begins. */
+  /** Returns the total for `part`, or nothing if the next test belongs to the same part. */
   private endOfPart(part: string, next?: string): string[] {
     if (part === next) return [];
     const rows = this.rows.filter((row) => row.part === part);
@@ -171,7 +177,9 @@ export class SuiteTable {
   }
 }
 
-/** What the suite came to, beside the suite of the course. */
+/**
+ * Formats the suite's overall result, with the duration of the course's Go suite for comparison.
+ */
 function verdictLine(summary: SuiteSummary): string {
   const { tests, passed, passedStricter, runs, simMs, elapsedMs, course } = summary;
   const done = runs === tests ? `${Math.round(simMs / 1000)} s of virtual time` : `${runs} runs`;
@@ -181,7 +189,7 @@ function verdictLine(summary: SuiteSummary): string {
   return `${passed} of ${tests} tests pass${strictly}: ${done} in ${seconds(elapsedMs)}${go}`;
 }
 
-/** `199/200`. */
+/** Formats a pass count, such as `199/200`. */
 function share(passed: number, seeds: number): string {
   return `${passed}/${seeds}`;
 }
