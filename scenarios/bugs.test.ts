@@ -3,20 +3,22 @@ import { describe, expect, test } from 'vitest';
 import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { CAUGHT, expectCaught, open, registry, rows, specimens } from './testing/caught.ts';
 
-/** The invariants of Raft, each in a file of its own, by the names under which they complain. */
+/** The names of the Raft invariants, extracted from their source files. */
 const INVARIANTS = readdirSync(packageFile('scenarios/lab3-raft/invariants')).flatMap((file) => {
   const source = readFileSync(packageFile(`scenarios/lab3-raft/invariants/${file}`), 'utf8');
   return /^ *(?:readonly )?name(?::| =) '(.*)'/m.exec(source)?.[1] ?? [];
 });
 
-/** An invariant that is first in none of those rows, and the specimen that trips it. */
+/**
+ * For each invariant that is never the first to catch a bug, a bug and scenario that violate it.
+ */
 const TRIPPED_BY: Readonly<Record<string, readonly [string, string]>> = {
   'State Machine Safety': ['R8', 'raft/chaos-5'],
 };
 
 /**
- * How many seeds it takes at most to see a specimen from outside: where servers show nothing of
- * their state. R39 cannot be seen so; docs/known-bugs.md says why.
+ * The scenario, seed count and check that catch each bug when servers expose no view. R39 cannot be
+ * caught that way, as docs/known-bugs.md explains.
  */
 const FROM_OUTSIDE: Readonly<Record<string, readonly [string, number, RegExp]>> = {
   R1: ['raft/stale-candidates', 4, /^a leader within 5 s$/],
@@ -31,8 +33,8 @@ const FROM_OUTSIDE: Readonly<Record<string, readonly [string, number, RegExp]>> 
 };
 
 describe('the specimens', () => {
-  // One of each lab. The kept plans (regressions/) show all of them, in shorter runs; that seeds of
-  // every scenario find them is for bugs.deep.test.ts.
+  // Test one bug per lab. The saved plans in regressions/ cover all bugs with shorter runs, and
+  // bugs.deep.test.ts checks that every listed scenario finds them.
   const first = rows.filter(({ specimen }, at) => specimen.lab !== rows[at - 1]?.specimen.lab);
   test.each(first)('$id is caught by $scenario, and ours passes the same plan', expectCaught);
 

@@ -16,7 +16,7 @@ test('every official test can judge by the rules of the course alone', () => {
   expect(without.map(({ name }) => name)).toEqual([]);
 });
 
-/** Right, but for what it shows of itself: a commit index that is ahead. */
+/** A correct Raft, except that its view reports a commit index that is too high. */
 const odd: MakeRaft = Object.assign(
   (...args: Parameters<MakeRaft>) => {
     const raft = makeRaft(...args);
@@ -40,7 +40,7 @@ test.each([
   expect(result.verdict).toBe(verdict);
 });
 
-/** Right, but applies each command twice. */
+/** A correct Raft, except that it applies each command twice. */
 const twice: MakeRaft = Object.assign(
   (...[env, peers, me, persister, apply]: Parameters<MakeRaft>) =>
     makeRaft(env, peers, me, persister, (message, taken) => {
@@ -50,7 +50,7 @@ const twice: MakeRaft = Object.assign(
   { isSynchronous: true },
 );
 
-/** Right, but gives a group that joins the shards that it likes. */
+/** A correct controller, except that it assigns shards differently than requested. */
 const choosy: MakeShardCtrler = (...args) => {
   const ctrler = makeShardCtrler(...args);
   const change = ctrler.changeConfigTo.bind(ctrler);
@@ -60,7 +60,7 @@ const choosy: MakeShardCtrler = (...args) => {
   });
 };
 
-/** Right, but does not answer a get that had to wait. */
+/** A correct clerk, except that a get never returns if its reply took a second or more. */
 const impatient: MakeReplicatedKvClerk = (env, peers) => {
   const clerk = makeReplicatedKvClerk(env, peers);
   return {

@@ -67,7 +67,7 @@ describe('what is graded', () => {
   });
 });
 
-/** Names of checks in the sources of a lab: `t.expect('agreement', ...)`, `presume('...', ...)`. */
+/** Returns the check names in a lab's sources, from calls such as `t.expect('agreement', ...)`. */
 function checksIn(folder: string): string[] {
   const root = new URL(`./${folder}/`, import.meta.url);
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) =>
@@ -79,7 +79,7 @@ function checksIn(folder: string): string[] {
   );
 }
 
-/** Names in the files of the invariants of Raft. */
+/** Returns the names of the Raft invariants, extracted from their source files. */
 function invariantNames(): string[] {
   const root = new URL('./lab3-raft/invariants/', import.meta.url);
   return readdirSync(root).flatMap((file) =>
@@ -89,15 +89,15 @@ function invariantNames(): string[] {
   );
 }
 
-/** Names of checks that are no literal beside a call. */
+/** Returns the check names that do not appear as a string literal in an assertion call. */
 function otherNames(): string[] {
   const judges = packs.flatMap(({ scenarios }) => scenarios.flatMap(({ checks }) => checks));
   return [...judges.map(({ name }) => name), ...invariantNames()];
 }
 
-/** Checks of scenarios that grade nobody: they are about our own jobs, sizes and figures. */
+/** Checks that need no hint, because they test the scenario and not the user's solution. */
 const NOT_GRADED = [
-  // Assertions about the scenario itself: that what it is about has happened.
+  // These assert that the scenario reached the situation that it is meant to test.
   'groups that take part have shards that stay',
   'both groups have taken snapshots',
   'groups come and go meanwhile',

@@ -21,7 +21,7 @@ import { packs } from './catalogue.ts';
 
 const registry = new Registry(packs);
 
-/** Handlers run one after the other, and one that has no task waits with the lock in hand. */
+/** A coordinator whose handlers share a lock, and which holds it while waiting for a free task. */
 const locked: MakeCoordinator = (env, job) => {
   const own = makeCoordinator(env, job);
   let last: Promise<unknown> = Promise.resolve();
@@ -41,7 +41,7 @@ const locked: MakeCoordinator = (env, job) => {
   return { done: () => own.done(), handlers: Object.fromEntries(entries) };
 };
 
-/** After a restart the last command that the snapshot covers is applied once more. */
+/** A Raft that, after a restart, applies an entry at the last index that its snapshot covers. */
 const overlapping: MakeRaft = (env, peers, me, persister, apply) => {
   let covered = 0;
   const raft = makeRaft(env, peers, me, persister, (message, taken) => {
@@ -54,7 +54,7 @@ const overlapping: MakeRaft = (env, peers, me, persister, apply) => {
   return rest;
 };
 
-/** A write that was refused counts as made: two controllers have one number. */
+/** A controller that treats a rejected write as a success, so two changes can share a number. */
 const bothWin: MakeShardCtrler = (env, store, groups) => {
   const put: typeof store.put = async (key, value, version) => {
     const err = await store.put(key, value, version);
@@ -63,7 +63,7 @@ const bothWin: MakeShardCtrler = (env, store, groups) => {
   return makeShardCtrler(env, { get: (key) => store.get(key), put }, groups);
 };
 
-/** A controller that recovers looks for nothing. */
+/** A controller that does not finish interrupted changes during recovery. */
 const leavesHalfDone: MakeShardCtrler = (env, store, groups) => {
   const own = makeShardCtrler(env, store, groups);
   return {
@@ -81,7 +81,7 @@ const neverLooksAgain: MakeShardClerk = (env, ctrler, groups, options) => {
   return makeShardClerk(env, { query }, groups, options);
 };
 
-/** ErrMaybe counts as a refusal: the client waits for itself. */
+/** A lock that treats ErrMaybe as a rejection, so the client can wait for a lock that it holds. */
 const waitsForItself: MakeLock = (env, clerk, name) => {
   const id = env.random.token();
   return {
@@ -98,11 +98,13 @@ const waitsForItself: MakeLock = (env, clerk, name) => {
   };
 };
 
-/** A clerk that asks one server, whoever leads. */
+/** A clerk that only contacts the first server, even if it is not the leader. */
 const asksOne: MakeReplicatedKvClerk = (env, peers) =>
   makeReplicatedKvClerk(env, peers.slice(0, 1));
 
-/** By mistake: where it shows, and what the hint must ask about. */
+/**
+ * For each bug: the scenario that exposes it, the buggy layers, and a pattern the hint must match.
+ */
 const MISTAKES: Readonly<Record<string, readonly [scenario: string, Layers, asks: RegExp]>> = {
   'a handler that waits while it holds a lock': [
     'mapreduce/job-count',

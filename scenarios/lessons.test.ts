@@ -18,7 +18,9 @@ const steps = packs.flatMap(({ lessons = [] }) =>
   ),
 );
 
-/** Has a node shown some state by then? What it shows stays until it shows something else. */
+/**
+ * Returns true if a node had the given state by `byMs`. Fields persist until they are overwritten.
+ */
 function hasShown({ report }: SpecOutcome, { node, fields, byMs }: Shown): boolean {
   let state: Readonly<Record<string, unknown>> = {};
   for (const record of Trace.from(report.trace)) {

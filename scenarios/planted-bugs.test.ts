@@ -1,6 +1,6 @@
 /**
- * Bugs that are on no list, planted one by one in the independent implementations: the scenarios
- * that grade anybody's code catch each of them within the seeds of a grade.
+ * A bug outside the catalogue of known bugs, inserted into an independent implementation. The
+ * grading scenarios must catch each one within the seeds that a grade runs.
  */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../harness/define/plan.ts';
@@ -15,9 +15,9 @@ interface Planted {
   readonly file: string;
   readonly find: string;
   readonly replace: string;
-  /** A graded scenario, a seed that shows it, and how. */
+  /** A graded scenario, a seed that exposes the bug, and the check that fails. */
   readonly shows: readonly [scenario: string, seed: number, check: string];
-  /** Settings of that scenario. */
+  /** Parameters for the scenario in `shows`. */
   readonly params?: JsonObject;
   readonly schedule?: string;
 }
@@ -533,7 +533,7 @@ const planted: readonly Planted[] = [
 
 const registry = new Registry(packs);
 const own = new Map<string, Promise<UserCode>>();
-/** Runs that the right code has passed: several bugs show in the same one. */
+/** Runs that the unmodified code has already passed, cached because several bugs share a run. */
 const passed = new Set<string>();
 
 test.each(planted)('$bug', async ({ file, find, replace, shows, params = {}, schedule }) => {
@@ -561,7 +561,7 @@ test.each(planted)('$bug', async ({ file, find, replace, shows, params = {}, sch
   expect(seed).toBeLessThanOrEqual(seeds);
 });
 
-/** How many seeds a grade runs of a scenario, at least. */
+/** Returns the minimum number of seeds that a grade runs for a scenario. */
 function gradedWith(scenario: string): { seeds: number } {
   const beyond = packs.flatMap((pack) => pack.beyond ?? []);
   const weights = beyond.filter((one) => one.scenario === scenario).map((one) => one.weight ?? 1);

@@ -1,4 +1,4 @@
-/** What docs/questions.md says of a run is how that run ends. */
+/** Checks that the commands in docs/questions.md have the outcomes that the document states. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
@@ -16,11 +16,11 @@ interface Line {
   readonly specimen: string | undefined;
   readonly seed: string;
   readonly params: Record<string, boolean>;
-  /** What stands beside it. */
+  /** The expected outcome, from the comment after the command. */
   readonly end: string;
 }
 
-/** The lines of the document that run a seed, or sweep. */
+/** The `run` and `sweep` commands in the document. */
 const lines = text.split('\n').flatMap((line): Line[] => {
   const found = /^(npx faultlab (?:run|sweep) (\S+).*?)(?: {2}# (.+))?$/.exec(line);
   if (found === null) return [];

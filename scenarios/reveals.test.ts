@@ -1,4 +1,4 @@
-/** What docs/faults.md says of what each kind of fault reveals is about what there is. */
+/** Checks that the table of fault kinds in docs/faults.md matches what the scenarios draw. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
@@ -9,7 +9,7 @@ import { packageFile } from '../harness/user-code/node-user-code.ts';
 const registry = new Registry(packs);
 const text = readFileSync(packageFile('docs/faults.md'), 'utf8');
 const section = text.split('\n## What each kind reveals\n')[1]?.split('\n## ')[0] ?? '';
-/** What stands between backquotes in a cell of the table. */
+/** Returns the backquoted names in a table cell. */
 const namesIn = (cell = ''): string[] =>
   Array.from(cell.matchAll(/`([^`]+)`/g), ([, name]) => name!);
 const rows = section
@@ -20,7 +20,8 @@ const rows = section
 const SEEDS = 60;
 
 test('it names what each scenario draws, and nothing else', () => {
-  const said: string[] = []; // a row says what its scenarios draw beside those above
+  // Each row lists the fault kinds that its scenarios add to those of the rows above.
+  const said: string[] = [];
   expect(rows.flatMap(([, scenarios = []]) => scenarios)).toHaveLength(6);
   for (const [, scenarios = [], kinds = []] of rows) {
     said.push(...kinds);

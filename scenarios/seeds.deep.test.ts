@@ -13,10 +13,10 @@ import { packageFile } from '../harness/user-code/node-user-code.ts';
 
 const registry = new Registry(packs);
 
-/** How many seeds of each official test, and of free chaos, by lab. */
+/** Number of seeds to run for each course test and chaos scenario, by lab. */
 const SEEDS: Readonly<Record<number, number>> = { 1: 500, 2: 1000, 3: 200, 4: 200, 5: 100 };
 
-/** With implementations of somebody else. */
+/** The independent implementations to test, with their labs and seed counts. */
 const OTHERS = [
   { lab: 2, impl: 'examples/kv-async.ts', seeds: 100 },
   { lab: 3, impl: 'examples/raft-async.ts', seeds: 50 },
@@ -46,7 +46,7 @@ async function sweep(spec: TargetSpec, seeds: number): Promise<SweepSummary> {
   return summary;
 }
 
-/** Lab 1's tests as the course had them in these years. */
+/** Returns the parameter sets for each edition of a lab's tests. Only lab 1 has several. */
 const editions = (lab: number): JsonObject[] =>
   lab === 1 ? [{ edition: 2025 }, { edition: 2026 }] : [{}];
 

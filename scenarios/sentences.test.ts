@@ -1,4 +1,6 @@
-/** The tables in the READMEs of the protocols: sentence, function, test, specimen. */
+/**
+ * Checks the protocol READMEs' tables, which map each rule to a function, a test and a known bug.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +10,7 @@ import { Registry } from '../harness/define/registry.ts';
 const root = new URL('..', import.meta.url).pathname;
 const registry = new Registry(packs);
 
-/** The text of all sources of a folder, of its tests or of the others. */
+/** Returns the concatenated test files of a folder if `isTest`, or else its other sources. */
 function sourcesOf(folder: string, isTest: boolean): string {
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && file.endsWith('.test.ts') === isTest)

@@ -8,7 +8,7 @@ import { instrument, type Mutant } from './instrument.ts';
 import { rules } from './subjects.ts';
 import { survivors } from './survivors.ts';
 
-/** What comes of each mutant of a script whose value has to be `expected`. */
+/** Returns the outcome of each mutant of a script that must return `expected`. */
 async function fatesOf(source: string, expected: unknown): Promise<Record<string, string>> {
   const mutants: Mutant[] = [];
   const hunt = new Hunt();

@@ -5,7 +5,7 @@ import { labsAndParts, ofLab, suiteOf } from './suite.ts';
 const all = suiteOf(packs);
 const lab3 = ofLab(all, '3');
 
-/** The list of the course. */
+/** The course's test names, by lab part. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {
   '3A': ['TestInitialElection3A', 'TestReElection3A', 'TestManyElections3A'],
   '3B': [
@@ -144,7 +144,7 @@ describe('the figures of the course', () => {
     expect(all.map(({ test: name }) => name)).toEqual(expect.arrayContaining([...tests]));
   });
 
-  // The course says what a part takes as well: to within what it rounds off.
+  // The course also publishes a total per part, which the sums must match up to rounding.
   test.each([
     ['3B', 48.4],
     ['3C', 126],

@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { gradesCsv } from './grade-csv.ts';
 import { gradeOf, unjudged, unloadable, type Grade } from './grade-rows.ts';
 
-/** A grade of nothing, but for what is said of it. */
+/** Returns an empty grade with the given fields overridden. */
 function gradeWith(parts: Partial<Grade>): Grade {
   const empty = { rows: [], kinds: [], remarks: [], runs: 0, elapsedMs: 0 };
   const flags = { isInterrupted: false, isNondeterministic: false };
   return { ...gradeOf({ file: 'a.ts', code: undefined, ...empty, ...flags }), ...parts };
 }
 
-/** What a spreadsheet makes of a text by RFC 4180: rows of cells. */
+/** Parses CSV into rows of cells according to RFC 4180. */
 function parsed(csv: string): string[][] {
   const rows: string[][] = [[]];
   for (const [, quoted, plain, end] of csv.matchAll(/(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n)/g)) {

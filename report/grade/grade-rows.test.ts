@@ -3,7 +3,9 @@ import { placeIn } from './grade-rows.ts';
 
 const OURS = 'file:///x/node_modules/faultlab/dist/sim/network/record-shape.js';
 
-/** A stack as Node writes it: a message that looks like a frame, and frames of the simulator. */
+/**
+ * Builds a Node stack trace with a message that looks like a frame, simulator frames, and `own`.
+ */
 const stackWith = (...own: string[]): string =>
   [
     'Error: see (other.ts:9:9)',

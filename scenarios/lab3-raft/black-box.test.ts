@@ -11,7 +11,7 @@ import { raftChaos } from './chaos/chaos.ts';
 
 const SLOW = { timeout: 600_000 };
 
-/** The independent Raft without its view. */
+/** Loads the independent Raft example with its view hidden. */
 async function independent(): Promise<Implementation> {
   const code = await loadUserCode(packageFile('examples/raft-async.ts'), userModules);
   return {
@@ -44,7 +44,7 @@ describe('an implementation that shows no view', () => {
   });
 });
 
-/** Pauses of whoever leads, too short to unseat anybody. */
+/** Pauses of the current leader that are too short to cause an election. */
 const pauses: readonly FaultAction[] = Array.from({ length: 20 }, (_, i) => ({
   id: `pause${i}`,
   kind: 'pause',
@@ -57,7 +57,7 @@ function nodeOf(fault: FaultAction): string {
   return 'node' in fault ? JSON.stringify(fault.node) : '';
 }
 
-/** The same servers, with other words for what they say to each other, as one has them in Go. */
+/** Wraps a Raft to rename the fields of its messages, as a Go implementation might name them. */
 function inWords(make: MakeRaft, ours: readonly string[], theirs: readonly string[]): MakeRaft {
   const renamed = (value: unknown, from: readonly string[], to: readonly string[]): unknown => {
     if (typeof value !== 'object' || value === null) return value;

@@ -8,7 +8,7 @@ import { Cluster, raftLayers } from './cluster.ts';
 
 type Run = Tester<unknown, RaftLayers>;
 
-/** A cluster at whose end somebody looks. */
+/** Returns a scenario that starts three servers and then calls `look`. */
 function lookingAt(look: (t: Run, cluster: Cluster) => Promise<void> | void): Scenario {
   return defineScenario({
     name: 'test/cluster',
@@ -20,7 +20,7 @@ function lookingAt(look: (t: Run, cluster: Cluster) => Promise<void> | void): Sc
   });
 }
 
-/** Ours, but it may leave promises behind, and says so by saying nothing. */
+/** The reference Raft without the `isSynchronous` flag, so it counts as asynchronous. */
 const promising: MakeRaft = (...args) => makeRaft(...args);
 
 describe('whether servers are synchronous', () => {
@@ -65,7 +65,7 @@ test('what an implementation declares is evaluated once, beside those of its nod
   });
 
   expect(result.verdict).toBe('pass');
-  // Once for all, and once for each of four lives.
+  // The code is evaluated once up front, and once for each of the four incarnations.
   expect(evaluated).toBe(5);
 });
 

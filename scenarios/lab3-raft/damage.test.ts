@@ -11,11 +11,11 @@ interface Outcome {
   readonly verdict: string;
   readonly check: string | undefined;
   readonly reason: string | undefined;
-  /** The files that were read with damage. */
+  /** The files in which a read returned damaged data. */
   readonly damaged: readonly unknown[];
 }
 
-/** The disk of s1 has a fault from 500 ms on; it crashes at 1500 ms, and comes back. */
+/** Runs a plan in which the disk of s1 is faulty from 500 ms, and s1 restarts at 1500 ms. */
 async function harm(storage: string, fault: object, seed: number): Promise<Outcome> {
   const faults = [
     { id: 'damage', atMs: 500, node: 's1', ...fault },
@@ -29,7 +29,7 @@ async function harm(storage: string, fault: object, seed: number): Promise<Outco
   return { verdict, check, reason, damaged: damaged.map(({ payload }) => payload) };
 }
 
-/** The file that the reason of a verdict names. */
+/** Returns the file named in a failure reason, if the stated problem matches `problem`. */
 function fileIn(reason: string | undefined, problem: RegExp): string | undefined {
   const [, file, what] =
     /^s1: (.*?): (.*); the server does not start from a damaged state$/.exec(reason ?? '') ?? [];
@@ -42,7 +42,7 @@ describe.each(['persister', 'disk'])('a damaged state (%s)', (storage) => {
     ['some writes land in other files', { kind: 'misdirected-write', ppm: 100_000 }],
   ])('%s: a server that reads one does not start, and names it', async (_, fault) => {
     const named = new Set<unknown>();
-    // On a disk, a write that goes astray hits an addition in one run of ten.
+    // With disk storage, a misdirected write hits an incremental log file in only one run of ten.
     for (let seed = 1; seed <= 50; seed++) {
       const { verdict, check, reason, damaged } = await harm(storage, fault, seed);
       if (damaged.length === 0) {
@@ -59,7 +59,7 @@ describe.each(['persister', 'disk'])('a damaged state (%s)', (storage) => {
       expect(damaged).toContain(file);
       named.add(file);
     }
-    // The whole state, and additions.
+    // Both the full state file and incremental log files must have been reported.
     expect(named).toContain('raft/state');
     expect(named.size).toBeGreaterThan(2);
   });

@@ -15,7 +15,7 @@ const show = (text: string): void => void process.stdout.write(`${text}\n`);
 const official = registry.scenarios.filter(({ lab, test: own }) => lab === 3 && own !== undefined);
 const troubles = ALSO.filter((also) => also !== 'none');
 
-/** A row a test, a cell a trouble: how many of the seeds pass. */
+/** The number of passing seeds, with one row per test and one column per kind of extra fault. */
 const table = new Map<string, string[]>();
 
 afterAll(() => {
@@ -23,7 +23,7 @@ afterAll(() => {
   for (const [name, cells] of table) show(`| ${name} | ${cells.join(' | ')} |`);
 });
 
-/** What kept a run from its end: the check alone, whoever it was about. */
+/** Summarizes failed runs by counting them per failure class and check. */
 function kindsOf(results: readonly RunResult[]): string {
   const counts = new Map<string, number>();
   for (const { class: kind, check } of results) {
@@ -48,7 +48,7 @@ describe.each(official.map(({ name, test: own }) => ({ name, own: own! })))('$na
     show(`${row.own} with ${also}: medians ${faults} faults, ${crashes} crashes`);
     if (failed.length > 0) show(`  ${kindsOf(failed)}`);
 
-    // Time and resources are promised to nobody who stands still or is cut off; all else is.
+    // Pauses and disconnections may break time and resource limits, but never safety.
     const late = new Set(['liveness', 'performance']);
     expect(failed.filter(({ class: kind }) => !late.has(kind ?? ''))).toEqual([]);
     expect(faults).toBeGreaterThan(0);

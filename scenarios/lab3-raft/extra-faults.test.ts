@@ -34,7 +34,7 @@ async function resultsOf(
 
 const upTo = (seeds: number): number[] => Array.from({ length: seeds }, (_, i) => i + 1);
 
-/** Failures that a right Raft may not have, whatever else goes wrong. */
+/** Returns the failures that a correct Raft must not have under any extra faults. */
 function unsafe(results: readonly RunResult[]): RunResult[] {
   return results.filter(
     (result) => !isAsExpected(result) && !/^(liveness|performance)$/.test(result.class ?? ''),
@@ -68,7 +68,7 @@ describe('a plan', () => {
   });
 });
 
-/** Runs in which much happens, and the least of what must happen in them. */
+/** Runs with a lot of activity, and the minimum counts that they must reach. */
 const RUNS: readonly (Choice & { readonly atLeast: Readonly<Record<string, number>> })[] = [
   { name: 'raft/persist-2', also: 'crash-points', atLeast: { faults: 60, crashes: 55 } },
   { name: 'raft/snapshot-install', also: 'unsynced', atLeast: { faults: 60, crashes: 60 } },
@@ -107,7 +107,7 @@ describe('a premise of a test', () => {
 });
 
 describe('a bug that the official test does not find', () => {
-  // TestBackup3B crashes nobody: what is on the disks does not matter there.
+  // TestBackup3B crashes no server, so on its own it cannot detect persistence bugs.
   test.each(['R2', 'R29'])('%s is found by it with crash points', SLOW, async (id) => {
     const { layers } = registry.specimen(id);
     const run = { name: 'raft/backup', layers: layers as Layers };
@@ -128,7 +128,7 @@ test(
     const found = unsafe(await resultsOf({ ...run, also: 'unsynced' }, upTo(3)));
 
     expect(found.map(({ check }) => check)).toContain('Durable Promises');
-    // Elsewhere servers have the labs' persister, which does not let it do that.
+    // In the other modes, servers use the lab's persister, which bypasses this bug.
     const crashes = await resultsOf({ ...run, also: 'crash-points' }, upTo(3));
     expect(crashes.filter((result) => !isAsExpected(result))).toEqual([]);
   },
@@ -139,7 +139,7 @@ test('what servers keep on their disks is bounded, too', SLOW, async () => {
   const { result } = await runScenario(registry.scenario('raft/snapshot-install'), 1, {
     params: { also: 'unsynced' },
     layers: { makeRaft: raftOf({ rules, ports: raftPorts }) },
-    // Nobody crashes, so that no persister learns from a disk how much there is.
+    // Disable crashes, so that no persister learns the state size by reading the disk.
     faults: [],
   });
 
@@ -147,7 +147,8 @@ test('what servers keep on their disks is bounded, too', SLOW, async () => {
 });
 
 describe('a server that crashes right after some step of its', () => {
-  // Nobody looks at it after that event: the invariants must not miss what happened in it.
+  // A server is not inspected after the event in which it crashes. The invariants must still
+  // account for what it did in that event.
   test.each([
     { what: 'vote counts', name: 'raft/rejoin', node: 's1', calls: [1, 60] },
     { what: 'entries may have given way', name: 'raft/backup', node: 's0', calls: [140, 190] },
@@ -165,7 +166,7 @@ describe('a server that crashes right after some step of its', () => {
     }
 
     expect(alarms).toEqual([]);
-    // Not every call of an env has an end of its own to crash at.
+    // Not every `Env` call has a separate completion at which a crash can occur.
     expect(crashes).toBeGreaterThan((to - from) / 2);
   });
 });

@@ -9,11 +9,13 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 
-/** A vote that a server would give to a peer, and a term that it would adopt. */
+/** A vote request that a server would grant, with a term that it would adopt, if a peer sent it. */
 const tempting = { term: 99, candidateId: 1, lastLogIndex: 99, lastLogTerm: 99 };
 const commands = { ...tempting, leaderId: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [] };
 
-/** Three servers with a leader, and somebody beside them who calls one of them. */
+/**
+ * Returns a scenario with three servers and an outside node that runs `stranger` after an election.
+ */
 function besides(stranger: (env: Env) => Promise<unknown>): {
   scenario: Scenario;
   said: unknown[];
@@ -46,7 +48,7 @@ function besides(stranger: (env: Env) => Promise<unknown>): {
 
 interface Outcome {
   readonly result: RunResult;
-  /** What the trace tells of messages that nobody handles. */
+  /** The trace records of messages that had no handler. */
   readonly noted: readonly string[];
 }
 
@@ -57,7 +59,7 @@ async function outcomeOf(scenario: Scenario, layers: RaftLayers): Promise<Outcom
   return { result, noted: noted.map((record) => `${record.node}: ${wordsOf(record)}`) };
 }
 
-/** It does what anybody says. */
+/** A Raft with an extra handler that replies to any caller. */
 const trusting: MakeRaft = (...args) => {
   const raft = makeRaft(...args);
   return { ...raft, handlers: { ...raft.handlers, Obey: () => 'yes' } };

@@ -12,10 +12,10 @@ test('ours passes thousands of plans', { timeout: 1_800_000 }, async () => {
   await fc.assert(passing(chaos, raftPlans(chaos)), { numRuns: 5000 });
 });
 
-/** One in some thousands of these plans shows it: two elections have to overlap. */
+/** Bugs that only one plan in thousands exposes, because two elections have to overlap. */
 const TOO_RARE = ['R9'];
 
-/** Those that show with a persister; the others need servers with disks of their own. */
+/** The bugs that can occur with the persister. The others need direct disk storage. */
 const specimens = registry.specimens.filter(
   ({ id, scenarios }) => scenarios.includes('raft/chaos-5') && !TOO_RARE.includes(id),
 );

@@ -13,7 +13,7 @@ test('ours passes every plan, and much has happened', async () => {
   const seen = new Seen();
   await fc.assert(passing(chaos, raftPlans(chaos), { seen }), drawing(150));
 
-  // No bound on truncations, too rare in two seconds: R8 below is not found without any.
+  // Truncations are too rare in two seconds for a bound. Finding R8 below shows that some occur.
   expect(
     seen.below({
       ...eachKind(bearableKinds),

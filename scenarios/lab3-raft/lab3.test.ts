@@ -3,7 +3,7 @@ import { packageFile } from '../../harness/user-code/node-user-code.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 
-/** What a run of a test must at least have seen: without it a pass means little. */
+/** The minimum activity of each test's run. A pass with less would prove little. */
 const OFFICIAL: Readonly<Record<string, Least>> = {
   'raft/initial-election': { messages: 40 },
   'raft/re-election': { messages: 67, lost: 40 },

@@ -4,7 +4,7 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
 test('a snapshot that is kept with another term than its last entry has is found out', async () => {
-  // Who votes by it takes a log for newer than it is.
+  // With this wrong snapshot term, a log would look more up to date in elections than it is.
   const makeRaft = raftOf({
     rules: raftRules,
     ports: {

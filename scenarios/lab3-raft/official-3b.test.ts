@@ -6,7 +6,7 @@ import { runScenario } from '../../testing/run-scenario.ts';
 
 const registry = new Registry(packs);
 
-/** Ours, but with something else in place of a server's n-th start that is accepted. */
+/** Returns the reference Raft, with `start` replacing each server's n-th accepted call. */
 function atStart(n: number, start: (raft: Raft, command: Command) => ReturnType<Raft['start']>) {
   const make: MakeRaft = (...args) => {
     const raft = makeRaft(...args);

@@ -7,7 +7,7 @@ import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);
 
-/** Our Raft, with something else that it applies when it comes up from a snapshot. */
+/** Returns the reference Raft, with a hook that can deliver snapshots after a restart from one. */
 function whenUp(then: (index: number, give: (index: number) => void, env: Env) => void): MakeRaft {
   const make: MakeRaft = (env, peers, me, persister, apply) => {
     const raft: Raft = makeRaft(env, peers, me, persister, apply);
@@ -26,7 +26,7 @@ function whenUp(then: (index: number, give: (index: number) => void, env: Env) =
 
 const SCENARIOS = ['raft/snapshot-all-crash', 'kvraft/snapshot-recover'];
 
-// The course's tests take it, and so do services: it holds what they know already.
+// The course's tests and real services accept this, because it does not change their state.
 test.each(SCENARIOS)('a server may deliver its own snapshot once more: %s', async (name) => {
   const layers = { makeRaft: whenUp((index, give) => (give(index), give(index))) };
   const { result } = await runScenario(registry.scenario(name), 1, { layers });

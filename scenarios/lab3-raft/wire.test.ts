@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Spoken } from './invariants/spoken.ts';
 import { Wire } from './wire.ts';
 
-/** What is wrong with it, by the checks that fail. */
+/** Feeds messages to a `Wire`, and returns the names of the checks that fail. */
 function judged(happens: (wire: Wire) => void): string[] {
   const failed: string[] = [];
   const t = {

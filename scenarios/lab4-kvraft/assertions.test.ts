@@ -42,12 +42,12 @@ const registry = new Registry(packs);
 
 type Layers = Partial<ReplicatedKvLayers>;
 
-/** Our replicated state machine, with other decisions. */
+/** Returns the reference replicated state machine with some rules replaced. */
 const rsm = (rules: Partial<RsmRules>): Layers => ({
   makeRsm: rsmOf({ rules: { ...rsmRules, ...rules }, ports: rsmPorts }),
 });
 
-/** The same, with other answers to requests. */
+/** Returns the reference replicated state machine with its results altered by `change`. */
 function answers(
   change: (env: Env, done: (result: SubmitResult) => void) => (result: SubmitResult) => void,
 ): Layers {
@@ -59,7 +59,7 @@ function answers(
   return { makeRsm: Object.assign(make, { isSynchronous: true }) };
 }
 
-/** Our server, on another state machine. */
+/** Returns the reference server with a different state machine. */
 const onMachine = (machine: () => StateMachine): Layers => ({
   makeReplicatedKvServer: replicatedKvServer({ ...replicatedServerPorts, machine }),
 });
@@ -76,13 +76,13 @@ const clerk = (
   ),
 });
 
-/** Our clerk, wrapped. */
+/** Returns the reference clerk, wrapped by `wrap`. */
 const wrappedClerk = (wrap: (env: Env, own: KvClerk) => KvClerk): Layers => ({
   makeReplicatedKvClerk: (env, servers, options) =>
     wrap(env, makeReplicatedKvClerk(env, servers, options)),
 });
 
-/** Reads what a server has by itself, without asking the others. */
+/** A server that serves gets from its own state, without contacting its peers. */
 const localReads: Layers = {
   makeReplicatedKvServer: replicatedKvServer({
     ...replicatedServerPorts,
@@ -95,7 +95,7 @@ const localReads: Layers = {
   }),
 };
 
-/** The same, as long as it leads. */
+/** A server that serves gets from its own state while it believes that it is the leader. */
 const readsOfLeaders: Layers = {
   makeReplicatedKvServer: replicatedKvServer({
     ...replicatedServerPorts,
@@ -108,7 +108,7 @@ const readsOfLeaders: Layers = {
   }),
 };
 
-/** Takes snapshots though nobody asked for them. */
+/** A server that takes snapshots even when they are disabled. */
 const eager: Layers = {
   makeReplicatedKvServer: Object.assign(
     ((env, host) =>
@@ -120,12 +120,12 @@ const eager: Layers = {
   ),
 };
 
-/** A Raft that hands entries to its service in another way. */
+/** Returns the reference Raft with its `apply` port replaced. */
 const applying = (apply: typeof raftPorts.apply): Layers => ({
   makeRaft: raftOf({ rules: raftRules, ports: { ...raftPorts, apply } }),
 });
 
-/** Our machine; what it does is changed, told which call it is. */
+/** Returns the reference state machine with `change` wrapped around each numbered operation. */
 function changed(change: (work: () => unknown, n: number) => unknown): StateMachine {
   const own = kvMachine(kvMachineRules);
   let n = 0;
@@ -134,7 +134,7 @@ function changed(change: (work: () => unknown, n: number) => unknown): StateMach
 
 const silent: Layers = answers(() => () => {});
 
-/** Each request has a timer of its own, which goes on after the answer. */
+/** Starts a repeating timer for each request and never stops it. */
 const lookingForEver: Layers = answers((env, done) => {
   const look = (): void => void env.setTimer(50, look);
   look();
@@ -560,7 +560,7 @@ describe('a state machine that is wrong is named, with node, index and request:'
         });
       })(),
       verdict: 'violation' as const,
-      // The difference is among what is quoted, wherever it lies.
+      // The failure message must quote the part of the results that differs.
       says: /^s\d carries out \{.*\} at index 1 and answers .*!.*; s\d did \{.*\} there/,
     })),
     {

@@ -1,4 +1,4 @@
-/** A user's Raft that shows no view, under our service: what can be told of it from outside. */
+/** Tests the black-box checks on a Raft without a view, underneath the reference service. */
 import { describe, expect, test } from 'vitest';
 import { makeRaft, type ApplyMessage, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
@@ -41,7 +41,7 @@ describe('a Raft without a view under the service', () => {
   });
 });
 
-/** Our Raft as a closed box, which hands something else to the service. */
+/** Returns the reference Raft without a view, with its applied messages altered by `change`. */
 function handing(change: (id: string, message: ApplyMessage) => readonly ApplyMessage[]): MakeRaft {
   const changed: MakeRaft = (env, peers, me, persister, apply) =>
     makeRaft(env, peers, me, persister, (message) => {

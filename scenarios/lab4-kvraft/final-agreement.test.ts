@@ -14,8 +14,8 @@ const DOWN_MS = 500;
 type Run = Tester<RunParams, ReplicatedKvLayers>;
 
 /**
- * The leader crashes when it has answered the first read, before anybody else knows that the read
- * is committed. Its successor commits it only with an entry of its own term (§5.4.2).
+ * The leader crashes after replying to the first read, before its followers learn that the read is
+ * committed. Its successor can commit it only along with an entry of its own term (§5.4.2).
  */
 const overTheLastRead = defineScenario({
   name: 'test/over-the-last-read',
@@ -58,7 +58,7 @@ test.each([
     const { result, history } = await runScenario(overTheLastRead, seed, { layers });
 
     expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
-    // One read is not enough.
+    // The servers can only converge after a second reader has run.
     expect(new Set(history.map(({ client }) => client)).size).toBeGreaterThan(1);
   }
 });

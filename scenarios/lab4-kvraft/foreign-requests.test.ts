@@ -7,18 +7,18 @@ import { wordsOf } from '../../report/trace/words.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from './cluster.ts';
 
-/** A vote that a server would give to a peer, and a term that it would adopt. */
+/** A vote request that a server would grant, with a term that it would adopt, if a peer sent it. */
 const tempting = { term: 99, candidateId: 1, lastLogIndex: 99, lastLogTerm: 99 };
 
 interface Outcome {
   readonly verdict: string;
-  /** What a client was told: by Raft's RPCs, and by the service's. */
+  /** The replies that the client got, from both Raft's RPCs and the service's. */
   readonly said: readonly unknown[];
-  /** What the trace tells of messages that nobody handles. */
+  /** The trace records of messages that had no handler. */
   readonly noted: readonly string[];
 }
 
-/** A client writes, asks a server for its vote, and reads what it has written. */
+/** Runs a client that writes a key, sends a vote request to a server, and reads the key back. */
 async function outcomeOf(layers: ReplicatedKvLayers): Promise<Outcome> {
   const said: unknown[] = [];
   const scenario = defineScenario({

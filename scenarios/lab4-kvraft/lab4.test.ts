@@ -3,7 +3,7 @@ import type { JsonObject } from '../../harness/define/plan.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 
-/** What a run of a test must at least have seen: without it a pass means little. */
+/** The minimum activity of each test's run. A pass with less would prove little. */
 const OFFICIAL: Readonly<Record<string, Least>> = {
   'rsm/basic': { requests: 10, messages: 27 },
   'rsm/concurrent': { requests: 50, messages: 6 },
@@ -105,8 +105,7 @@ test.each(Object.entries(OFFICIAL))(
   },
 );
 
-// Each answer of a follower once began requests of its own, and that to a snapshot two: millions of
-// messages in this run.
+// If each follower reply triggered new requests, this run would send millions of messages.
 test('a leader that compacts faster than its followers keep up does not flood them', async () => {
   const [done] = await results('kvraft/snapshot-recover-many-clients', { seeds: 1 });
   const { messages, operations, activity } = done!;
@@ -122,10 +121,10 @@ test.each<JsonObject>([
   { partitions: false, crashes: false, unreliable: true },
   { partitions: true, crashes: true, unreliable: true, maxRaftState: 1000 },
 ])('appends are all there, once and in order: %o', async (params) => {
-  // Where no message is lost, one run has more appends than five where many are.
+  // Lossy runs complete far fewer appends, so they need more seeds.
   const seeds = params['unreliable'] === true ? 5 : 1;
   const done = await results('kvraft/appends', { seeds, params });
 
-  // More than thirty.
+  // Require more than thirty appends in total.
   expectPass('kvraft/appends', done, { appends: 31 });
 });

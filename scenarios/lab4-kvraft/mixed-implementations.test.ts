@@ -1,6 +1,6 @@
 /**
- * The layers of lab 4 in other combinations than ours alone: an independent service on our Raft and
- * on an independent one, ours on both, and one edit of the independent service at a time.
+ * Tests combinations of lab 4 layers: the independent and the reference service, each on the
+ * independent and the reference Raft. Also tests single edits of the independent service.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -21,7 +21,9 @@ import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts
 const servers = ['s0', 's1', 's2'];
 const clients = ['c0', 'c1', 'c2', 'c3'];
 
-/** Crashes, partitions, pauses and an unreliable network; small snapshots; then all is well. */
+/**
+ * A scenario with crashes, partitions, pauses, message loss and frequent snapshots, then recovery.
+ */
 const storm = defineScenario({
   name: 'kvraft/storm',
   description: 'clients of a replicated service in a storm that ends',
@@ -78,7 +80,7 @@ const SEEDS = Array.from({ length: 4 }, (_, i) => i + 1);
 const KVRAFT = packageFile('examples/kvraft-async.ts');
 const RAFT = packageFile('examples/raft-async.ts');
 
-/** The layers of some files. */
+/** Loads the files and merges the layers that they export. */
 async function layersOf(files: readonly string[]): Promise<object> {
   const codes = await Promise.all(files.map((file) => loadUserCode(file, userModules)));
   return Object.assign({}, ...codes.map((code) => code.evaluate())) as object;

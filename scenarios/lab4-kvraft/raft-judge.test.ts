@@ -11,10 +11,10 @@ import { addKvServers, replicatedKvLayers, type KvReplicas } from './cluster.ts'
 type Run = Tester<unknown, ReplicatedKvLayers>;
 
 const GROUPS = ['a', 'b', 'c'];
-/** Elections are over by then, in ms. */
+/** Time allowed for elections to finish, in ms. */
 const ELECTED_MS = 3000;
 
-/** Three groups in one world, of which each is asked who leads it. */
+/** Returns a scenario with three Raft groups, and the leader that it observes for each. */
 function threeGroups(script: (t: Run, groups: readonly KvReplicas[]) => Promise<void>): {
   readonly scenario: Scenario;
   readonly known: (string | undefined)[];
@@ -45,7 +45,7 @@ test.each([
 ])('a group with a Raft $what knows its own leader, not that of others', async ({ layers }) => {
   const asked: (number | undefined)[] = [];
   const { scenario, known } = threeGroups(async (t, groups) => {
-    // One term after the other: what another group's leader says of its term is greater.
+    // Raise the third group's term, so that its leader has the highest term of all groups.
     for (let round = 0; round < 3; round++) {
       groups[2]!.shutDown([(await groups[2]!.leader())!]);
       await t.sleep(ELECTED_MS);

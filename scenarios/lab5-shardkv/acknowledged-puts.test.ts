@@ -12,14 +12,14 @@ import { Ownership } from './ownership.ts';
 
 const KEPT = 'what is acknowledged is kept';
 
-/** Shards of which the first holds so many versions of a key; the other one is somebody else's. */
+/** Returns a shard view that holds key `a` at the given version, or no keys for version 0. */
 const having = (status: ShardView['status'], num: number, versions: number): ShardView => ({
   status,
   num,
   entries: new Map(versions === 0 ? [] : [['a', { version: versions }]]),
 });
 
-/** Groups of which the views are set by hand; a single shard, and one key. */
+/** A fixture of groups with one shard and one key, whose views the test sets directly. */
 class ByHand {
   readonly said: string[] = [];
   readonly acknowledged: Acknowledged;
@@ -38,14 +38,14 @@ class ByHand {
     this.ownership = new Ownership(t, this.acknowledged);
   }
 
-  /** A server carries out the request at an index, and from then on has this. */
+  /** Makes server `id` apply the request at `index`, after which its view shows `shard`. */
   carriesOut(id: string, index: number, shard: ShardView): this {
     this.views.set(id, { changes: ++this.changes, shards: [shard] });
     this.machine(id).doOp('', index);
     return this;
   }
 
-  /** The same, right after a snapshot. */
+  /** Like `carriesOut`, but the server restores a snapshot first. */
   restores(id: string, index: number, shard: ShardView): this {
     this.machine(id).restore('');
     return this.carriesOut(id, index, shard);
@@ -67,7 +67,7 @@ class ByHand {
 }
 
 describe('what is acknowledged is kept', () => {
-  /** Version 2 of a key was acknowledged, when group 1 had it. */
+  /** Returns a fixture in which group 1 serves the key and version 2 has been acknowledged. */
   const begun = (): ByHand => {
     const groups = new ByHand()
       .carriesOut('g1.s0', 1, having('serving', 1, 2))

@@ -35,12 +35,12 @@ const registry = new Registry(packs);
 
 type Layers = Partial<Lab5Layers>;
 
-/** Our group server, with other decisions. */
+/** Returns the reference group server with some rules replaced. */
 const group = (rules: Partial<GroupRules>): Layers => ({
   makeShardGroup: shardGroup({ ...groupRules, ...rules }, groupPorts),
 });
 
-/** Groups whose leaders answer reads without asking the others. */
+/** Groups whose leaders serve gets without contacting their peers. */
 const readsOfLeaders: Layers = {
   makeShardGroup: shardGroup(groupRules, {
     submit(rsm, request, machine) {
@@ -50,17 +50,17 @@ const readsOfLeaders: Layers = {
   }),
 };
 
-/** The same groups, which show nothing of their state. */
+/** Hides the view of the given group implementation. */
 const closed = ({ makeShardGroup: make }: Layers): Layers => ({
   makeShardGroup: closedGroup(make!),
 });
 
-/** Our controller, with other decisions, or in another order. */
+/** Returns the reference controller with some rules or ports replaced. */
 const ctrlerOf = (rules: Partial<CtrlerRules>, ports: Partial<CtrlerPorts> = {}): Layers => ({
   makeShardCtrler: shardCtrler({ ...ctrlerRules, ...rules }, { ...ctrlerPorts, ...ports }),
 });
 
-/** Our controller, wrapped. */
+/** Returns the reference controller with the methods from `wrap` overridden. */
 const ctrler = (wrap: (own: ShardCtrler, env: Env) => Partial<ShardCtrler>): Layers => ({
   makeShardCtrler(env, store, groups) {
     const own = makeShardCtrler(env, store, groups);
@@ -75,7 +75,7 @@ const ctrler = (wrap: (own: ShardCtrler, env: Env) => Partial<ShardCtrler>): Lay
   },
 });
 
-/** Our clerk, wrapped. */
+/** Returns the reference clerk with the methods from `wrap` overridden. */
 const clerk = (wrap: (own: KvClerk, env: Env) => Partial<KvClerk>): Layers => ({
   makeShardClerk(env, directory, groups, options) {
     const own = makeShardClerk(env, directory, groups, options);
@@ -83,7 +83,7 @@ const clerk = (wrap: (own: KvClerk, env: Env) => Partial<KvClerk>): Layers => ({
   },
 });
 
-/** A clerk that answers what any clerk has read before. */
+/** Clerks that serve gets from a shared cache that is never invalidated. */
 function remembers(): Layers {
   const read = new Map<string, Awaited<ReturnType<KvClerk['get']>>>();
   return clerk((own) => ({
@@ -95,7 +95,7 @@ function remembers(): Layers {
   }));
 }
 
-/** A clerk that never looks where a shard has gone to. */
+/** A clerk that reads the configuration only once, so it never finds a moved shard. */
 const stubborn: Layers = {
   makeShardClerk(env, directory, groups, options) {
     let first: Promise<ShardConfig> | undefined = undefined;
@@ -104,7 +104,7 @@ const stubborn: Layers = {
   },
 };
 
-/** Clerks of which one gets at a time. */
+/** Clerks that allow only one get at a time among all of them. */
 function queues(): Layers {
   const stage = { isBusy: false };
   return clerk((own, env) => ({
@@ -126,7 +126,7 @@ const slowGets = (ms: number): Layers =>
     },
   }));
 
-/** Servers that answer no client any more once they were restarted. */
+/** Servers that never reply to clients after a restart. */
 const mute: Layers = {
   makeShardGroup(env, host) {
     const own = makeShardGroup(env, host);
@@ -136,7 +136,7 @@ const mute: Layers = {
   },
 };
 
-/** Servers that do not answer what is too long for them. */
+/** Servers that never reply to an install request whose state is longer than `length`. */
 const mutedAt = (length: number): Layers => ({
   makeShardGroup(env, host) {
     const own = makeShardGroup(env, host);
@@ -147,7 +147,7 @@ const mutedAt = (length: number): Layers => ({
   },
 });
 
-/** A controller to which everything is a success. */
+/** A controller that reports every change as successful. */
 const ok: Layers = ctrler((own) => ({
   async changeConfigTo(config) {
     await own.changeConfigTo(config);
@@ -155,7 +155,7 @@ const ok: Layers = ctrler((own) => ({
   },
 }));
 
-/** A controller that tells of a change that nobody has made. */
+/** Makes controller `id` report configurations and successful changes that never happened. */
 const boaster = (id: string): Layers => {
   let far = 0;
   return ctrler((own, env) =>
@@ -168,17 +168,17 @@ const boaster = (id: string): Layers => {
   );
 };
 
-/** A controller that makes something else of a configuration. */
+/** A controller that applies a different configuration than requested. */
 const making = (change: (config: ShardConfig) => ShardConfig): Layers =>
   ctrler((own) => ({ changeConfigTo: (config) => own.changeConfigTo(change(config)) }));
 
-/** A controller that answers something else. */
+/** A controller whose results are altered by `change`. */
 const answering = (change: (config: ShardConfig, own: ChangeResult) => ChangeResult): Layers =>
   ctrler((own) => ({
     changeConfigTo: async (config) => change(config, await own.changeConfigTo(config)),
   }));
 
-/** Shards are moved, and nobody says so. */
+/** A controller that moves the shards and then hangs without completing the change. */
 const stuck: Layers = ctrlerOf(
   {},
   {
@@ -189,7 +189,7 @@ const stuck: Layers = ctrlerOf(
   },
 );
 
-/** Moves are left to themselves. */
+/** A controller that starts the shard moves but does not wait for them. */
 const hasty: Layers = ctrlerOf(
   {},
   {
@@ -588,7 +588,7 @@ const owners: readonly Guard[] = [
   },
 ];
 
-/** Files of this folder that check anything. */
+/** The files of this folder that contain checks. */
 const FILES = [
   'acknowledged-puts.ts',
   'chaos.ts',
@@ -613,7 +613,7 @@ const FILES = [
   ].map((name) => `scripted/${name}.ts`),
 ];
 
-/** What only the history of a run can tell. */
+/** Bugs that only the linearizability check can detect. */
 const histories: readonly Guard[] = [
   {
     broken: 'a leader that reads by itself',
@@ -623,7 +623,7 @@ const histories: readonly Guard[] = [
   },
 ];
 
-/** What else trips the checks that no case here is about. */
+/** For each check without a case in this file, what covers it or why it cannot be tested. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
   'nobody goes back': 'S11',
   'what was carried out is not refused': 'S13',

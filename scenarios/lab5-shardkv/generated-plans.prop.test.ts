@@ -21,7 +21,7 @@ const thinkMs = fc.nat(100);
 const clients: fc.Arbitrary<ClientPlan[]> = clientIntents(
   fc.record({
     op: fc.constantFrom('get', 'put'),
-    // Of three shards.
+    // These keys are in three different shards.
     key: fc.constantFrom('k0', 'k1', 'k2'),
     thinkMs,
   }),
@@ -41,14 +41,14 @@ const ctrlers: fc.Arbitrary<ClientPlan[]> = clientIntents(
   { clients: CTRLERS.length, intents: 8 },
 ).map((all) => all.map((client, i) => ({ ...client, id: CTRLERS[i]! })));
 
-/** Who keeps the configurations: the server of lab 2, or those of lab 4. */
+/** The server ids of each kind of configuration store: lab 2's single server, or lab 4's three. */
 const STORES = {
   single: ['store.s0'],
   replicated: ['store.s0', 'store.s1', 'store.s2'],
 } as const;
 type Store = keyof typeof STORES;
 
-/** Plans whose faults, clients, controllers and network fast-check makes up. */
+/** Returns a fast-check generator of plans with random faults, clients, controllers and network. */
 function plansOn(store: Store): fc.Arbitrary<Plan> {
   const crashing = [...STORES[store], ...SERVERS, ...CTRLERS];
   return plans(chaos, {
@@ -64,10 +64,10 @@ function plansOn(store: Store): fc.Arbitrary<Plan> {
       untilMs: CHAOS_MS,
       most: 6,
       only: {
-        // A clerk that crashes is not there any more; a controller's memory is the store.
+        // Clients never crash, since they could not resume. Controllers recover from the store.
         crash: crashing,
         'crash-point': crashing,
-        // The contract of lab 2 does not bear a request of a client that arrives twice.
+        // Lab 2's contract does not cover duplicated client requests.
         duplicate: SERVERS,
       },
     }),
@@ -105,7 +105,7 @@ describe('the same property finds a wrong variant, and shrinks its plan', () => 
     ['S3', /what is acknowledged is kept|numbers never go back/, 8],
     ['S5', /numbers never go back/, 1],
     ['S7', /what is deleted is elsewhere/, 1],
-    // Of the service that keeps the configurations.
+    // K33 is a bug in the lab 4 service that stores the configurations.
     ['K33', /one owner a shard and configuration/, 4],
   ])('%s, by %s', async (id, check, most) => {
     const code = { layers: registry.specimen(id).layers, code: { specimen: id } };
@@ -117,7 +117,7 @@ describe('the same property finds a wrong variant, and shrinks its plan', () => 
 
     expect((details.errorInstance as Error).message).toMatch(check);
     expect(smallest!.faults.length).toBeLessThanOrEqual(1);
-    // Nothing goes wrong without a change.
+    // The shrunk plan must keep a configuration change, because every bug here needs one.
     expect(intents(CTRLERS)).toBeGreaterThanOrEqual(1);
     expect(intents([...CTRLERS, ...CLIENTS])).toBeLessThanOrEqual(most);
   });

@@ -3,7 +3,7 @@ import { registry } from '../testing/caught.ts';
 import { expectPass, results } from '../testing/passing.ts';
 import { experiments } from './scripted/experiments.ts';
 
-/** What a run of a test must at least have seen: without it a pass means little. */
+/** The minimum activity of each test's run. A pass with less would prove little. */
 const OFFICIAL: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'shardkv/init-query': { messages: 6 },
   'shardkv/static-one-group': { 'keys checked': 120, crashes: 1, leaders: 2 },
@@ -40,7 +40,7 @@ const OFFICIAL: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   },
 };
 
-/** The same for experiments that declare no bounds of their own. */
+/** The minimum activity of the extra scenarios that declare no `atLeast` themselves. */
 const RARE: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'shardkv/late-ctrler': { 'held up': 1, 'shards moved': 12, 'keys checked': 180 },
   'shardkv/dead-destination': { 'shards that went past it': 2, changes: 2, crashes: 3 },
@@ -68,7 +68,10 @@ test('so has every experiment without bounds of its own', () => {
   expect(Object.keys(RARE)).toEqual(unbounded.map(({ name }) => name));
 });
 
-/** The longest: seeds.deep.test.ts has them, and their unreliable twins are here. */
+/**
+ * The slowest scenarios. seeds.deep.test.ts runs them, and this file runs their unreliable
+ * variants.
+ */
 const LONG = ['shardkv/many-clerks', 'shardkv/partition-recovery-clerks'];
 
 test.each(Object.entries({ ...OFFICIAL, ...RARE }).filter(([name]) => !LONG.includes(name)))(

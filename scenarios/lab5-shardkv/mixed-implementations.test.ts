@@ -1,6 +1,6 @@
 /**
- * An independent sharded KV, whole and in parts: the layers of lab 5 know nothing of each other but
- * the contract, and so either half runs with ours.
+ * Tests an independent sharded KV, both whole and mixed with the reference implementation. The
+ * layers of lab 5 depend only on the contract, so either half must work with the other's.
  */
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
@@ -43,7 +43,7 @@ describe.each([
     expect(activity['OK']).toBeGreaterThan(20);
   });
 
-  // Long values cost most time, and both halves have to bear them: once is enough.
+  // The long-shard scenario is slow, so run it only once, with both independent halves.
   const long = names.length > CLIENTS.length ? ['shardkv/long-shard'] : [];
   test.each([...long, 'shardkv/lost-reply', 'TestPartitionControllerJoin5C'])(
     'passes %s',

@@ -12,7 +12,7 @@ import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);
 
-/** Our controller, but for what it does when it recovers. */
+/** Returns the reference controller with `initController` replaced by `how`. */
 function recovering(how: (own: ShardCtrler, env: Env) => Promise<boolean>): Partial<ShardLayers> {
   const make: MakeShardCtrler = (env, store, groups) => {
     const own = makeShardCtrler(env, store, groups);
@@ -44,7 +44,7 @@ const WRONG: Readonly<Record<string, Partial<ShardLayers>>> = {
   }),
 };
 
-// Each controller of these tests is new, and recovers before it does anything else.
+// These tests create a new controller for each change and run its recovery first.
 test.each(Object.keys(WRONG))('controllers %s do not pass the tests of 5C', async (what) => {
   for (const name of ['concurrent-ctrlers', 'concurrent-ctrlers-unreliable']) {
     const scenario = registry.scenario(`shardkv/${name}`);

@@ -3,14 +3,14 @@ import type { GroupClerk, InstallReply, Tried } from '../../shardkv/index.ts';
 import { Moves } from './shard-moves.ts';
 import { StepsUnderWay } from './ctrler-steps.ts';
 
-/** What was counted and hit, in order. */
+/** Returns a `Moves` tracker and the list of counters and probes that it hits, in order. */
 function counted(): { readonly moves: Moves; readonly seen: string[] } {
   const seen: string[] = [];
   const note = (name: string): void => void seen.push(name);
   return { moves: new Moves({ count: note, probe: note }), seen };
 }
 
-/** A user's way to a group, as a class. */
+/** A group clerk that is implemented as a class, as a user might write it. */
 class Ours implements GroupClerk {
   private readonly reply: InstallReply;
 

@@ -17,7 +17,7 @@ function runOf(name: string, params: JsonObject = {}): Promise<Run> {
   return runPlan(scenario, makePlan(scenario, '1', { params }), { host: nodeHost() });
 }
 
-/** A timeline of so many shards, told by hand; each telling takes a second. */
+/** A fixture that feeds shard changes to a timeline, one per second. */
 class ByHand {
   readonly spans: Span[] = [];
   private readonly timeline: ShardTimeline;

@@ -31,7 +31,8 @@ describe('the stored regressions', () => {
     const { result, unmatchedOverrides } = await run(plan, plan.code?.specimen);
 
     expect(result).toSatisfy((found: RunResult) => isSameFailure(expected, found));
-    // An override without its message, and the plan fails for another reason than it did.
+    // An override that matches no message means that the plan no longer reproduces the original
+    // run.
     expect(unmatchedOverrides).toBe(0);
   });
 

@@ -9,7 +9,7 @@ import { Cluster, raftLayers } from '../cluster.ts';
 const applied = (cluster: Cluster): number[] =>
   [...cluster.ids.keys()].map((i) => cluster.server(i)?.service.lastApplied ?? 0);
 
-/** Wait until some server alone has applied an index. @returns that server */
+/** Waits until exactly one server has applied `index`, and returns that server. */
 async function firstToApply(cluster: Cluster, index: number): Promise<number> {
   while (Math.max(...applied(cluster)) < index) await cluster.t.sleep(1);
   expect(applied(cluster).filter((each) => each >= index)).toHaveLength(1);
@@ -29,8 +29,8 @@ test('another command follows if the leader goes before all have the last one', 
       const last = await new Official(cluster).one('first', 3, true);
       const begunAt = t.world.now();
       const agreed = agreeOnAll(cluster);
-      // It has committed, which the others do not know; nor can the next leader commit it, for its
-      // term is over (§5.4.2).
+      // Crash the leader before the followers learn of its commit. The next leader cannot commit
+      // the entry by itself, because it is from an earlier term (§5.4.2).
       const leader = await firstToApply(cluster, last + 1);
       cluster.crash(leader);
       await t.sleep(1000);
@@ -45,7 +45,7 @@ test('another command follows if the leader goes before all have the last one', 
   expect(result).toMatchObject({ verdict: 'pass', activity: { leaders: 2 } });
   expect(ends).toHaveLength(1);
   expect(ends[0]!.commands).toEqual(['', '"first"', '"the end"', '"the end"']);
-  // So long it has waited for the first of the two.
+  // The first command had to time out before the second was submitted.
   expect(ends[0]!.took).toBeGreaterThan(4000);
 });
 

@@ -15,7 +15,7 @@ const roundsOf = ({ clients }: Plan): Round[] =>
     .filter(({ id }) => id === ADVERSARY)
     .flatMap(({ intents }) => intents.map((intent) => round.parse(intent)));
 
-/** Seen from outside alone: by how many seeds at most each is killed in free chaos and here. */
+/** Known bugs, each with the number of seeds within which it must be caught without a view. */
 const HIDDEN = [
   ['R2', 8],
   ['R7', 8],

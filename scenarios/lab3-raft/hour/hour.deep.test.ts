@@ -8,7 +8,7 @@ import { collectedHeapBytes } from '../../../harness/run/node-target.ts';
 import { runPlan } from '../../../harness/run/run-plan.ts';
 import { hour } from './hour.ts';
 
-/** A run whose heap is measured, as the command does it. */
+/** Runs the scenario with heap measurement enabled, as the CLI does. */
 async function measured(seed: string, params: JsonObject, layers?: object): Promise<RunResult> {
   const { result } = await runPlan(hour, makePlan(hour, seed, { params }), {
     host: nodeHost(),
@@ -18,7 +18,7 @@ async function measured(seed: string, params: JsonObject, layers?: object): Prom
   return result;
 }
 
-// Networks and disks of all kinds are among them.
+// These seeds cover all network and disk profiles of the scenario.
 test.each(['1', '2', '3', '4', '5', '6'])(
   'an hour, seed %s',
   { timeout: 600_000 },
@@ -41,7 +41,7 @@ test.each(['1', '2', '3', '4', '5', '6'])(
 test('a Raft that keeps what it has applied is found out by the heap', async () => {
   const kept: unknown[] = [];
   const apply: RaftPorts['apply'] = (env, hand, message) => {
-    // For each of five servers, together more than twice of what a run may keep.
+    // Leak enough on the five servers to exceed twice the allowed heap growth.
     kept.push(Array.from({ length: 100 }, () => message.index));
     raftPorts.apply(env, hand, message);
   };

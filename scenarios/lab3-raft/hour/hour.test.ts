@@ -12,7 +12,7 @@ import { hour } from './hour.ts';
 
 const params = { minutes: 1 };
 
-// On a disk that is perfect, and on one that tears what is not synced.
+// One seed uses a perfect disk, and the other a disk that tears unsynced writes.
 test.each(['1', '5'])(
   'in a minute of seed %s everything stays within its bounds, and much has happened',
   async (seed) => {
@@ -28,7 +28,7 @@ test.each(['1', '5'])(
   },
 );
 
-/** Our Raft with one thing done otherwise. */
+/** Returns the reference Raft with one port replaced. */
 const withPort = (port: Partial<RaftPorts>): object => ({
   makeRaft: raftOf({ rules: raftRules, ports: { ...raftPorts, ...port } }),
 });

@@ -5,7 +5,7 @@ import { logMatching } from './log-matching.ts';
 import { ObservedServer } from './observed-server.ts';
 import { stateMachineSafety } from './state-machine-safety.ts';
 
-/** What somebody's server shows: a log, given as the terms of its entries from index 1 on. */
+/** A fake Raft view whose log is given as the terms of its entries, starting at index 1. */
 class ShownServer implements RaftView {
   readonly role: Role = 'follower';
   readonly votedFor = undefined;
@@ -28,21 +28,21 @@ class ShownServer implements RaftView {
     };
   }
 
-  /** Some entries may have given way to others. */
+  /** Replaces the log and commit index, and counts a truncation if any entry was overwritten. */
   become(terms: readonly number[], commitIndex: number): void {
     if (this.terms.some((term, i) => terms[i] !== term)) this.truncations++;
     this.terms = terms;
     this.commitIndex = commitIndex;
   }
 
-  /** A snapshot stands for all of its log, and for entries that it lacks. */
+  /** Installs a snapshot that covers the whole log, including entries that the server lacked. */
   install(terms: readonly number[]): void {
     this.terms = terms;
     this.commitIndex = this.snapshotIndex = terms.length;
   }
 }
 
-/** Servers that are looked at one after the other. @returns what is found wrong at last */
+/** Inspects a sequence of server states, and returns the violation found at the last one. */
 function problemOf(course: readonly [server: string, terms: number[], commit: number][]) {
   const committed = new Committed();
   const { look } = stateMachineSafety(committed);
@@ -85,7 +85,7 @@ test('two entries at an index are told, whoever has committed more', () => {
       ['s1', [1, 2], 2],
     ]),
   ).toBe('s1 and s0 have committed different entries up to index 2');
-  // At once, and not when s0 comes as far.
+  // The conflict must be reported at once, before s0 has committed as far as s1.
   expect(
     problemOf([
       ['s0', [1, 1], 2],
@@ -133,7 +133,7 @@ test('a snapshot of what was cut off, and is committed after all, is no other lo
   leader.become([1, 1, 1], 0);
   follower.become([1, 1, 1], 0);
   expect([look(s0!), look(s1!)]).toEqual([undefined, undefined]);
-  // Another leader had one entry, and wrote another one over the follower's second.
+  // A different leader overwrites the follower's second entry.
   follower.become([1, 2], 0);
   expect(look(s1!)).toBeUndefined();
   follower.become([1], 0);

@@ -13,7 +13,7 @@ const SERVERS = ['s0', 's1', 's2'];
 const CLIENTS = ['c0', 'c1', 'c2', 'c3'];
 const UNTIL_MS = 2500;
 
-/** Plans whose faults, clients and network fast-check makes up. */
+/** A fast-check generator of plans with random faults, clients and network. */
 const generated: fc.Arbitrary<Plan> = plans(locks, {
   params: fc.record({
     servers: fc.constant(SERVERS.length),
@@ -25,14 +25,14 @@ const generated: fc.Arbitrary<Plan> = plans(locks, {
     nodes: [...SERVERS, ...CLIENTS],
     untilMs: UNTIL_MS,
     most: 8,
-    // A client that crashes while it holds a lock leaves it locked, and rightly so. A put that
-    // arrives twice is beyond the contract of lab 2.
+    // Only servers crash or get duplicates. A crashed client would legitimately keep its lock, and
+    // lab 2's contract does not cover duplicated puts.
     only: { crash: SERVERS, 'crash-point': SERVERS, duplicate: SERVERS },
   }),
   clients: clientIntents(
     fc.record({
       op: fc.constant('hold'),
-      // Nested locks in any order may deadlock, and rightly so.
+      // Take locks in a fixed order, because other orders could legitimately deadlock.
       locks: fc.subarray(['l0', 'l1'], { minLength: 1 }),
       holdMs: fc.nat(60),
     }),

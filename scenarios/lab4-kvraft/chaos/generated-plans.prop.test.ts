@@ -13,7 +13,7 @@ const SERVERS = ['s0', 's1', 's2'];
 const CLIENTS = ['c0', 'c1'];
 const CHAOS_MS = 1500;
 
-/** Plans whose faults, clients and network fast-check makes up. */
+/** A fast-check generator of plans with random faults, clients and network. */
 const generated: fc.Arbitrary<Plan> = plans(chaos, {
   params: fc.constant({ warmUpMs: 0, chaosMs: CHAOS_MS, maxRaftState: 500 }),
   faults: faultActions({
@@ -21,10 +21,10 @@ const generated: fc.Arbitrary<Plan> = plans(chaos, {
     untilMs: CHAOS_MS,
     most: 6,
     only: {
-      // A clerk that crashes is not there any more, and its operation stays open.
+      // Only servers crash, because a crashed clerk's operation would never finish.
       crash: SERVERS,
       'crash-point': SERVERS,
-      // The contract of lab 2 does not bear a request of a client that arrives twice.
+      // Lab 2's contract does not cover duplicated client requests.
       duplicate: SERVERS,
     },
   }),

@@ -7,7 +7,7 @@ import { runScenario } from '../../../testing/index.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { rsmIndexAgain } from './deposed-leader.ts';
 
-/** A later request takes the place of whoever waits for the same index. */
+/** A source edit that makes a new request evict the one waiting for the same index. */
 const ONE_AN_INDEX = [
   'this.operations.set(ticket, operation);',
   `for (const [other, { index: taken }] of this.operations) {
@@ -15,7 +15,9 @@ const ONE_AN_INDEX = [
     }
     this.operations.set(ticket, operation);`,
 ] as const;
-/** Else they are answered before there is a later one. */
+/**
+ * A source edit that slows down polling. Otherwise the old requests return before new ones arrive.
+ */
 const SELDOM = ['const LOOK_MS = 40;', 'const LOOK_MS = 900;'] as const;
 
 async function checkWith(edits: readonly (readonly [string, string])[]): Promise<unknown> {

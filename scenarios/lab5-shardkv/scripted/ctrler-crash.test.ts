@@ -20,7 +20,7 @@ async function allPoints(): Promise<FaultAction[]> {
   });
 }
 
-/** What the runs with each of these came to. */
+/** Runs the scenario once per crash point, and collects the failures and activity. */
 async function outcomes(
   points: readonly FaultAction[],
 ): Promise<{ failed: string[]; recoveries: number; crashes: number }> {
@@ -40,8 +40,8 @@ test('whatever step a controller crashes at, another one finishes what it has be
   const { failed, recoveries, crashes } = await outcomes(points);
 
   expect(failed).toEqual([]);
-  // Six shards that are frozen, installed and deleted, and five requests of the store for each of
-  // the two changes; each before and after.
+  // Expect a point before and after each request: three for each of six shard moves, and five store
+  // requests for each of the two changes.
   expect(points.length).toBeGreaterThanOrEqual(2 * (6 * 3 + 2 * 5));
   expect(crashes).toBe(points.length);
   expect(recoveries).toBeGreaterThan(30);

@@ -37,7 +37,7 @@ test.each(experiments.filter(({ atLeast }) => atLeast !== undefined))(
   },
 );
 
-/** What must find a wrong variant: scenario, class of the violation, and check. */
+/** A buggy variant, with the scenario, violation class and check that must catch it. */
 type Row = readonly [
   name: string,
   kind: ViolationClass,
@@ -46,7 +46,7 @@ type Row = readonly [
   layers: Partial<ShardLayers>,
 ];
 
-/** One way to each gid, whoever its servers are. */
+/** Caches one clerk per gid, even if the group's servers change. */
 function keptByGid(groups: GroupClerks): GroupClerks {
   const kept = new Map<Gid, GroupClerk>();
   return (gid, servers) => {
