@@ -200,7 +200,7 @@ export function classHeading(nameWidth: number): string {
   return pc.dim(` ${'file'.padEnd(nameWidth)}  score  official   beyond`);
 }
 
-/** Formats one solution's row in that table, followed by its most informative failures. */
+/** Formats a solution as one row of the class table, followed by its main failures. */
 export function classLines(grade: Grade, nameWidth: number, width: number): string {
   const { file, score, official, beyond, kinds, remarks, error, notJudged } = grade;
   const name = ` ${padded(clean(file), nameWidth)}`;
