@@ -23,7 +23,7 @@ interface Results {
   readonly format: 1;
   readonly node: string;
   readonly load: readonly [before: number, after: number];
-  /** Versioned KV by size, correct and faulty, without and with lost replies. */
+  /** The versioned KV model at each size, correct and faulty, with and without lost replies. */
   readonly sizes: readonly Row[];
   /** Versioned KV, 100,000 operations, by the number of clients. */
   readonly clients: readonly Row[];

@@ -17,7 +17,7 @@ export interface ScenarioSpeed {
 
 const registry = new Registry(packs);
 
-/** Speed of a scenario over a number of seeds, with and without a trace. */
+/** Measures a scenario's speed on the seeds 1 to `seeds`, with and without tracing. */
 export async function scenarioSpeed(
   name: string,
   seeds: number,

@@ -37,7 +37,9 @@ function asName(name: string): string {
   return isNumeric || isDate ? `'${name}` : name;
 }
 
-/** Quotes a cell as RFC 4180 requires, and escapes text that a spreadsheet would run as a formula. */
+/**
+ * Quotes a cell as RFC 4180 requires, and escapes text that a spreadsheet would run as a formula.
+ */
 function cell(value: string | number): string {
   const text = String(value);
   const safe = /^[=+@\t\r-]/.test(text) ? `'${text}` : text;

@@ -276,7 +276,9 @@ export function unjudged(file: string, why: string): Grade {
   return { ...nothing, verdict: 'unknown', notJudged: why, exitCode: ExitCode.undecided };
 }
 
-/** Returns the first exit code that applies: interrupted, failed, inconclusive, not loaded, passed. */
+/**
+ * Returns the first exit code that applies: interrupted, failed, inconclusive, not loaded, passed.
+ */
 export function exitCodeOfGrades(grades: readonly Grade[]): number {
   const codes = grades.map(({ exitCode }) => exitCode);
   const ran = worstExitCode(codes.filter((code) => code !== ExitCode.usage));

@@ -1,7 +1,7 @@
 import type { View } from '../../harness/define/view.ts';
 import { raftWords } from './words.ts';
 
-/** What the viewer shows of a Raft server. */
+/** The viewer's panels for a Raft server. */
 export const raftViews: readonly View[] = [
   {
     kind: 'fields',

@@ -14,7 +14,7 @@ import { isCtrler } from './chaos-plan.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 
-/** The node that makes the first two configurations. */
+/** Id of the node that stores the first two configurations. */
 const ADMIN = 'admin';
 
 /** Time allowed for the first half of the groups to receive their shards, in ms. */

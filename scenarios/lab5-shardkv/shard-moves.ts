@@ -36,7 +36,7 @@ export class Moves {
     const wasHere = this.homes.has(home);
     this.homes.add(home);
     this.present.set(shard, gid);
-    // In the first configuration nothing has moved yet.
+    // Do not count the initial assignment, or a move that was already counted.
     if (num === FIRST_NUM || this.made.has(move)) return;
     this.made.add(move);
     this.moved.add(shard);

@@ -3,7 +3,7 @@ import { kvWords } from '../lab2-kv/words.ts';
 import { raftViews } from '../lab3-raft/views.ts';
 import { shardWords } from './words.ts';
 
-/** What the viewer shows of shards and their groups. */
+/** The viewer's panels for shards and their groups. */
 export const shardViews: readonly View[] = [
   { kind: 'ownership', title: 'Shards', numbers: 'config' },
   ...raftViews,

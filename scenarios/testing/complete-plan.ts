@@ -9,7 +9,7 @@ import { registry } from './caught.ts';
 /** Scenarios that are excluded because they measure the heap and are slow. */
 const MEASURED = ['kv/memory-many-clerks', 'kv/memory-many-clerks-2025', 'raft/hour'];
 
-/** The scenarios whose plans can be run twice in a test. */
+/** The scenarios that are fast enough for a test to run each plan twice. */
 export const planned: readonly string[] = registry.scenarios
   .map(({ name }) => name)
   .filter((name) => !MEASURED.includes(name));

@@ -21,7 +21,7 @@ import type { Tester } from '../../../harness/define/tester.ts';
 import { drawServerFaults } from './chaos-plan.ts';
 import { serverIds } from '../cluster.ts';
 
-/** Servers are in zones, and a fault can hit a whole zone. */
+/** The availability zones over which servers are spread. A fault can hit a whole zone. */
 export const ZONES = ['a', 'b', 'c'] as const;
 
 export function zoneOf(server: number): (typeof ZONES)[number] {

@@ -13,7 +13,7 @@ import { type Stage, throughTroubles, troublesAtTheEnd } from '../fault-round.ts
 import { checkVersions } from './version-check.ts';
 import { stricter } from '../../stricter.ts';
 
-/** A row of the matrix of official tests of 4B and 4C. */
+/** The settings of one course test of 4B or 4C that is built on GenericTest. */
 export interface GenericTest {
   /** The scenario name, such as `kvraft/persist-concurrent`. */
   readonly name: string;
