@@ -21,6 +21,9 @@ const LOGGING_LOCK = /log|debug|print|trace/i;
 /** The two forms of loop in which the tester's clients send requests until they are stopped. */
 const CLIENT_LOOP = /^for (atomic\.LoadInt32\(&\w+\) == 0|[^{]*\{\s*select \{\s*case <-(done|ch):)/;
 
+/** The statement with which the tester names a network endpoint of a new server or clerk. */
+const ENDPOINT_NAME = /^[ \t]*[\w.[\]]*names?\b[\w[\]]* :?= [Rr]andstring\(20\)/gim;
+
 /** The start of the `Step` function of a Porcupine model. */
 const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 
@@ -30,7 +33,7 @@ export function instrument(source: string, role: SourceRole): string {
   const insertions =
     role === 'model'
       ? modelSteps(code)
-      : [...waitingLoops(code, role), ...lockStatements(code, role)];
+      : [...waitingLoops(code, role), ...lockStatements(code, role), ...(role === 'tester' ? endpointNames(code) : [])];
   const clause = /\bpackage\s+\w+/.exec(code);
   if (insertions.length === 0 || clause === null) return source;
   let from = clause.index + clause[0].length;
@@ -47,6 +50,10 @@ function modelSteps(code: string): Insertion[] {
     offset: index + text.lastIndexOf('{') + 1,
     hook: 'FaultlabCheckerStep',
   }));
+}
+
+function endpointNames(code: string): Insertion[] {
+  return [...code.matchAll(ENDPOINT_NAME)].map(({ index }) => ({ offset: index, hook: 'FaultlabSettle' }));
 }
 
 /** The tester is never preempted, so that its own races cannot fail a correct solution. */

@@ -178,8 +178,8 @@ function numberingNote(labs: readonly string[], edition: Edition, usesOwnNames: 
   }
   return renamed.map(
     (name) =>
-      `--lab ${name} is a name of the current edition. In ${editionName(edition)}, it was called ` +
-      `${editionPartName(name, edition)}.`,
+      `Selected: ${editionPartName(name, edition)} of ${editionName(edition)}, which is now called ` +
+      `${name}. --lab takes the current names: Raft is 3, key/value is 4, sharding is 5.`,
   );
 }
 

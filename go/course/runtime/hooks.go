@@ -7,6 +7,9 @@ package runtime
 // A goroutine is preempted before one in this many lock operations. Zero means never.
 var faultlabPreemptionOdds uint64
 
+// The number of goroutines that are paused by a preemption.
+var faultlabPreempted int
+
 // faultlabChoosePreemption makes some runs behave like an idle machine and others like a busy one.
 func faultlabChoosePreemption() {
 	odds := [...]uint64{0, 256, 16}
@@ -30,7 +33,19 @@ func FaultlabMaybePreempt() {
 	if faultlabSchedule.below(16) == 0 {
 		pauseNs += int64(faultlabSchedule.below(2_000_000))
 	}
+	faultlabPreempted++
 	faultlabPause(pauseNs)
+	faultlabPreempted--
+}
+
+// FaultlabSettle is called while the tester creates a server or a clerk. It lets the goroutines that
+// could run finish what they are doing, as they would on other cores. Otherwise the last ApplyMsg of
+// a crashed server could arrive after its restart, which the tester reports as out of order.
+func FaultlabSettle() {
+	const maxSwitches = 200
+	for i := 0; i < maxSwitches && faultlab.nRunnable+faultlabPreempted > 0; i++ {
+		faultlabPause(1)
+	}
 }
 
 // FaultlabSpin is called in each iteration of a loop that may wait for another goroutine. On a
