@@ -1,4 +1,6 @@
 /** Assigns the labs to modules, for students who keep one copy of the course's code per lab. */
+import path from 'node:path';
+import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import type { LabModule } from './node-module.ts';
 import { SOLUTION_PACKAGES } from './node-skeleton.ts';
 
@@ -10,21 +12,31 @@ export interface LabCopy {
 
 /**
  * Chooses one module for each started lab. A copy for a later lab also contains the earlier labs,
- * so the copy that stops closest to the lab wins. Among equals, such as `lab2a` and `lab2b`, the
- * last by name wins.
+ * so the copy that stops closest to the lab wins. Among copies for the parts of one lab, such as
+ * `lab2a` and `lab2b`, the last wins.
+ * @throws UserCodeError if other copies tie, for example the solutions of two students
  */
 export function assignLabs(modules: readonly LabModule[]): LabCopy[] {
   const labs = [...new Set(modules.flatMap(startedLabs))].toSorted((a, b) => a - b);
   const lastLab = (module: LabModule): number => Math.max(...startedLabs(module));
-  const chosen = labs.map((lab) =>
-    modules
-      .filter((module) => startedLabs(module).includes(lab))
-      .reduce((best, module) => (lastLab(module) <= lastLab(best) ? module : best)),
-  );
+  const chosen = labs.map((lab) => {
+    const candidates = modules.filter((module) => startedLabs(module).includes(lab));
+    const closest = Math.min(...candidates.map(lastLab));
+    const tied = candidates.filter((module) => lastLab(module) === closest);
+    if (new Set(tied.map(withoutLabNames)).size === 1) return tied.at(-1)!;
+    const folders = tied.map(({ root }) => path.relative('.', root));
+    throw new UserCodeError(
+      `several folders contain the same lab. Name one: ${folders.join(', ')}`,
+    );
+  });
   return [...new Set(chosen)].map((module) => ({
     module,
     labs: labs.filter((_, i) => chosen[i] === module),
   }));
+}
+
+function withoutLabNames({ root }: LabModule): string {
+  return root.replace(/(lab|part)[-_ ]?\d[-_ ]?[a-d]?/gi, '');
 }
 
 function startedLabs({ started }: LabModule): number[] {

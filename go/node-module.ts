@@ -65,8 +65,15 @@ export function findModules(given: string): LabModule[] {
 export function findRoots(given: string): string[] {
   // A build overlay names files by their real paths.
   const start = realpathSync(given);
-  // A package of the labs is at most two folders below the root, and `start` may be a file in it.
-  const enclosing = [path.join(start, 'src'), ...ancestors(start).slice(0, 4)].find(isRoot);
+  const src = path.join(start, 'src');
+  if (isRoot(src)) return [src];
+  // `start` may be a package of the labs, or a file in one.
+  const enclosing = ancestors(start)
+    .slice(1, 4)
+    .find((root) => {
+      const [folder = ''] = path.relative(root, start).split(path.sep);
+      return LAB_FOLDERS.includes(folder) && goFilesIn(root, folder).length > 0;
+    });
   return enclosing === undefined ? rootsBelow(start, MAX_DEPTH) : [enclosing];
 }
 

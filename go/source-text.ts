@@ -20,21 +20,30 @@ export interface GoFunction {
   readonly parameters: string;
   /** The statements, without comments, white space and the contents of literals. */
   readonly body: string;
+  /** The offsets of the braces around the body. */
+  readonly start: number;
+  readonly end: number;
 }
 
 const FUNCTION_HEADER = /^[ \t]*func\s*(\([^)]*\))?\s*(\w+)\s*\(/gm;
 
 /** Lists the named functions and methods of a Go file, in source order. */
 export function functionsIn(source: string): GoFunction[] {
-  const code = maskCommentsAndLiterals(source).replace(/\b(interface|struct)\s*\{\s*\}/g, '$1');
+  const code = maskCommentsAndLiterals(source).replace(
+    /\b(?:interface|struct)\s*\{\s*\}/g,
+    (type) => type.replace(/[{}]/g, ' '),
+  );
   return [...code.matchAll(FUNCTION_HEADER)].map(({ 0: header, 1: receiver, 2: name, index }) => {
     const parametersEnd = closingBracket(code, index + header.length - 1);
-    const bodyStart = code.indexOf('{', parametersEnd);
+    const start = code.indexOf('{', parametersEnd);
+    const end = closingBracket(code, start);
     return {
       name: name!,
       isMethod: receiver !== undefined,
       parameters: code.slice(index + header.length, parametersEnd),
-      body: code.slice(bodyStart + 1, closingBracket(code, bodyStart)).replace(/\s/g, ''),
+      body: code.slice(start + 1, end).replace(/\s/g, ''),
+      start,
+      end,
     };
   });
 }

@@ -55,6 +55,7 @@ export function addTest(root: Command): void {
     .option('--count <n>', 'run with seeds 1 to n')
     .option('--seeds <range>', 'run with a range of seeds, such as 101..200')
     .option('--tests <folder>', TESTS)
+    .option('--stress', 'schedule goroutines at random, to find races that Go rarely exposes')
     .option('--timeout <time>', 'fail a test after this much virtual time (default: 150s)')
     .option('--jobs <n>', 'number of tests to run at a time (default: one per core)')
     .option('--verbose', 'print the output of every run')

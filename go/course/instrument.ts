@@ -1,5 +1,5 @@
 /** Inserts calls to the hooks of runtime/hooks.go into Go source, without moving any line. */
-import { closingBracket, maskCommentsAndLiterals } from '../source-text.ts';
+import { closingBracket, functionsIn, maskCommentsAndLiterals } from '../source-text.ts';
 
 /** A file belongs to the student's solution, the course's tester, or its linearizability model. */
 export type SourceRole = 'solution' | 'tester' | 'model';
@@ -13,10 +13,13 @@ interface Insertion {
 const RUNTIME = 'faultlabRuntime';
 
 /** A statement that only takes a lock, for example `rf.mu.Lock()`. */
-const LOCK_STATEMENT = /^([ \t]*)([\w.[\]]+)\.R?Lock\(\)[ \t\r]*$/gm;
+const LOCK_STATEMENT = /(?<=(?:^|[{;])[ \t]*)[\w.[\]]+\.R?Lock\(\)(?=[ \t\r]*(?:$|[;}]))/gm;
 
-/** Locks of logging helpers. They get no hook, so that calling such a helper changes no run. */
-const LOGGING_LOCK = /log|debug|print|trace/i;
+/**
+ * The names of logging helpers, such as `DPrintf` and `debugLog`. Their bodies get no hooks, so
+ * that calling them changes no run. `appendLog` and the like handle Raft's log, and do not match.
+ */
+const LOGGING_FUNCTION = /print|debug|trace|dump|logg(er|ing)|^(d?log|info|warn|error)(f|ln)?$/i;
 
 /** The two forms of loop in which the tester's clients send requests until they are stopped. */
 const CLIENT_LOOP = /^for (atomic\.LoadInt32\(&\w+\) == 0|[^{]*\{\s*select \{\s*case <-(done|ch):)/;
@@ -30,10 +33,18 @@ const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 /** Returns the source with the hooks for its role, or unchanged if it needs none. */
 export function instrument(source: string, role: SourceRole): string {
   const code = maskCommentsAndLiterals(source);
-  const insertions =
+  const candidates =
     role === 'model'
       ? modelSteps(code)
-      : [...waitingLoops(code, role), ...lockStatements(code, role), ...(role === 'tester' ? endpointNames(code) : [])];
+      : [
+          ...waitingLoops(code, role),
+          ...lockStatements(code, role),
+          ...(role === 'tester' ? endpointNames(code) : []),
+        ];
+  const helpers = functionsIn(source).filter(({ name }) => LOGGING_FUNCTION.test(name));
+  const insertions = candidates.filter(
+    ({ offset }) => !helpers.some(({ start, end }) => start < offset && offset < end),
+  );
   const clause = /\bpackage\s+\w+/.exec(code);
   if (insertions.length === 0 || clause === null) return source;
   let from = clause.index + clause[0].length;
@@ -53,15 +64,21 @@ function modelSteps(code: string): Insertion[] {
 }
 
 function endpointNames(code: string): Insertion[] {
-  return [...code.matchAll(ENDPOINT_NAME)].map(({ index }) => ({ offset: index, hook: 'FaultlabSettle' }));
+  return [...code.matchAll(ENDPOINT_NAME)].map(({ index }) => ({
+    offset: index,
+    hook: 'FaultlabSettle',
+  }));
 }
 
 /** The tester is never preempted, so that its own races cannot fail a correct solution. */
 function lockStatements(code: string, role: SourceRole): Insertion[] {
   const hook = role === 'solution' ? 'FaultlabMaybePreempt' : 'FaultlabTick';
+  // A lock operation can also be the first clause of a `for` or `if`, where no statement may go.
+  const isInHeader = (offset: number): boolean =>
+    /\b(for|if|switch)\b[^{\n]*$/.test(code.slice(code.lastIndexOf('\n', offset), offset));
   return [...code.matchAll(LOCK_STATEMENT)]
-    .filter(({ 2: lock }) => role === 'tester' || !LOGGING_LOCK.test(lock!))
-    .map(({ 1: indent, index }) => ({ offset: index + indent!.length, hook }));
+    .filter(({ index }) => !isInHeader(index))
+    .map(({ index }) => ({ offset: index, hook }));
 }
 
 /**
@@ -80,13 +97,16 @@ function waitingLoops(code: string, role: SourceRole): Insertion[] {
   });
 }
 
+/** Matches a loop header that ends with a type. In a header, `[...]` is reduced to `[`. */
+const COMPOSITE_TYPE = /((?:\bmap|[^\w[(])\[[\w.*[]+|\bstruct|\binterface)\s*$/;
+
 /** Returns the header of the loop that starts at `from`, without any text inside brackets. */
 function loopHeader(code: string, from: number): { header: string; bodyStart: number } | undefined {
   let header = '';
   for (let at = from; at < code.length; at++) {
     const character = code.charAt(at);
     // A brace after a slice or map type starts a composite literal, and not the loop's body.
-    const isBody = character === '{' && !/(\[[\w.*]+|\bstruct|\binterface)\s*$/.test(header);
+    const isBody = character === '{' && !COMPOSITE_TYPE.test(header);
     if (isBody) return { header, bodyStart: at + 1 };
     if ('([{'.includes(character)) at = closingBracket(code, at);
     header += character;

@@ -6,6 +6,7 @@ import { UnsupportedGoError } from '../node-library-patch.ts';
 import { filesOf } from '../node-module.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from '../node-overlay-build.ts';
 import type { GoVariables, Toolchain } from '../node-toolchain.ts';
+import { rewriteImports } from '../source-text.ts';
 import { roleOf } from './course-packages.ts';
 import { instrument } from './instrument.ts';
 import { deterministicRuntime } from './node-runtime-patches.ts';
@@ -51,7 +52,8 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
   };
   let errors = await buildWithOverlay({ ...options, variables: NATIVE });
   // The tester of 2025 requires Porcupine. Like `go test`, download it through the user's proxy.
-  if (errors?.includes('GOPROXY=off') === true) {
+  const isOwnPackage = errors?.includes(`providing package ${suite.module.name}/`) === true;
+  if (errors?.includes('GOPROXY=off') === true && !isOwnPackage) {
     build.onDownload();
     const variables = { ...NATIVE, GOPROXY: process.env['GOPROXY'] };
     errors = await buildWithOverlay({ ...options, variables });
@@ -66,7 +68,14 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
   return { compileErrors: errors.replace(/^(#|go: (downloading|finding|found)) .*\n/gm, '') };
 }
 
-function instrumentedSources({ module, files }: TestSuite): Overlay {
+/** A clean tester imports the course's module name, which the student may have changed. */
+function renameModule(source: string, from: string, to: string): string {
+  return rewriteImports(source, (imported) =>
+    imported.startsWith(`${from}/`) ? to + imported.slice(from.length) : imported,
+  );
+}
+
+function instrumentedSources({ module, files, testerName }: TestSuite): Overlay {
   const overlay = new Map<string, string | undefined>();
   for (const file of filesOf(module)) {
     if (!files.has(file)) overlay.set(path.join(module.root, file), undefined);
@@ -75,7 +84,11 @@ function instrumentedSources({ module, files }: TestSuite): Overlay {
     const target = path.join(module.root, file);
     const source = readFileSync(location, 'utf8');
     const role = roleOf(file);
-    const imported = withModuleImports(source, file, module);
+    const imported = withModuleImports(
+      location === target ? source : renameModule(source, testerName, module.name),
+      file,
+      module,
+    );
     const text = role === undefined ? imported : instrument(imported, role);
     if (text !== source || location !== target) overlay.set(target, text);
   }

@@ -3,6 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { subfoldersOf } from '../node-sources.ts';
 import type { CourseTest, TestSuite } from './node-test-suite.ts';
 import { parseTestOutput, type TestOutcome } from './test-output.ts';
@@ -33,6 +35,8 @@ export interface TestRun {
   readonly binary: string;
   readonly seed: string;
   readonly timeoutMs: number;
+  /** True to schedule goroutines at random, instead of as Go typically does. */
+  readonly isStress: boolean;
   /** An empty folder for the output and for any files that the test writes. */
   readonly folder: string;
 }
@@ -56,9 +60,13 @@ export async function runTest(
   const watcher = setInterval(() => isTooLong() && kill(), 500);
   interrupted.addEventListener('abort', kill);
   try {
-    const [code, signal] = (await once(child, 'exit')) as [number | null, string];
+    const [code, signal] = (await once(child, 'exit').catch(rejectTemporaryFolder)) as [
+      number | null,
+      string,
+    ];
     // Ctrl-C in a terminal also reaches the test, which may end before this process is notified.
-    if (interrupted.aborted || signal === 'SIGINT') return undefined;
+    if (signal === 'SIGINT') await setTimeout(200);
+    if (interrupted.aborted) return undefined;
     if (isTooLong()) {
       const reason = 'stopped because the test printed more than 1 GB';
       return { status: 'inconclusive', reason, stack: [], blocked: [] };
@@ -72,14 +80,23 @@ export async function runTest(
   }
 }
 
+/** Converts an error from writing or executing a file in the temporary folder to a clear message. */
+export function rejectTemporaryFolder(error: unknown): never {
+  throw new UserCodeError(
+    `cannot use the temporary folder: ${(error as Error).message}. ` +
+      'Set TMPDIR to a folder in which programs can be written and run.',
+  );
+}
+
 /** The user's variables are passed on, because solutions read them to turn on their logging. */
-function environmentOf({ test, seed, timeoutMs }: TestRun): NodeJS.ProcessEnv {
+function environmentOf({ test, seed, timeoutMs, isStress }: TestRun): NodeJS.ProcessEnv {
   return {
     ...process.env,
     // Tests often start alike. With the name in the seed, they still explore different runs.
     FAULTLAB_SEED: `${test.name} ${seed}`,
     FAULTLAB_TIMEOUT_MS: String(timeoutMs),
     FAULTLAB_MAX_WORK_MS: String(MAX_WORK_MS),
+    FAULTLAB_STRESS: isStress ? '1' : '0',
     GOMAXPROCS: '1',
     GODEBUG: 'asyncpreemptoff=1,gcstoptheworld=1',
     GOGC: '400',

@@ -1,11 +1,12 @@
 /** Builds the tested packages and runs their tests with many seeds, several at a time. */
 import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { inOrder } from '../../harness/workers/in-order.ts';
 import { findToolchain } from '../node-toolchain.ts';
 import { buildTests, type BuildResult } from './node-build-tests.ts';
-import { runTest } from './node-run-test.ts';
+import { rejectTemporaryFolder, runTest } from './node-run-test.ts';
 import type { CourseTest, TestSuite } from './node-test-suite.ts';
 import type { TestOutcome } from './test-output.ts';
 
@@ -31,6 +32,7 @@ export interface TestSession {
   /** The number of runs at a time. */
   readonly jobs: number;
   readonly timeoutMs: number;
+  readonly isStress: boolean;
   /**
    * Decides from a test's earlier runs whether its next seed is wanted. It is asked before a run
    * starts and again in the order of the results, so that the timing of runs changes no result.
@@ -60,9 +62,11 @@ export async function* runCourseTests(
   session: TestSession,
   interrupted: AbortSignal,
 ): AsyncGenerator<TestResult, void, void> {
-  const { suite, tests, jobs, timeoutMs, isWanted = (): boolean => true } = session;
+  const { suite, tests, jobs, timeoutMs, isStress, isWanted = (): boolean => true } = session;
   const toolchain = await findToolchain(suite.module.root);
-  const workFolder = mkdtempSync(path.join(tmpdir(), 'faultlab-test-'));
+  const workFolder = await mkdtemp(path.join(tmpdir(), 'faultlab-test-')).catch(
+    rejectTemporaryFolder,
+  );
   const builds = new Map<string, Promise<BuildResult>>();
   const outcomes = new Map(tests.map((test) => [test, [] as SeedOutcome[]]));
 
@@ -84,7 +88,10 @@ export async function* runCourseTests(
     if ('compileErrors' in built) return { test, seed, compileErrors: built.compileErrors };
     session.onProgress(`${test.name} seed ${seed}`);
     const folder = mkdtempSync(path.join(workFolder, 'run-'));
-    const outcome = await runTest({ suite, test, ...built, seed, timeoutMs, folder }, interrupted);
+    const outcome = await runTest(
+      { suite, test, ...built, seed, timeoutMs, isStress, folder },
+      interrupted,
+    );
     return outcome === undefined ? { test, seed } : { test, seed, finished: { outcome, folder } };
   }
 

@@ -12,6 +12,8 @@ export interface TestSuite {
   readonly module: LabModule;
   /** Maps each Go file, relative to the module's root, to the file on disk that provides it. */
   readonly files: ReadonlyMap<string, string>;
+  /** The import path that the tester's files use for the labs. */
+  readonly testerName: string;
   /** The tests of all lab packages, in the order of the course. */
   readonly tests: readonly CourseTest[];
 }
@@ -41,10 +43,24 @@ export function readTestSuite(module: LabModule, cleanTests?: LabModule): TestSu
       .filter(isWanted)
       .map((file) => [file, path.join(source.root, file)]);
   const files = new Map([
-    ...filesFrom(module, (file) => !isTesterFile(file)),
+    // If the clean copy has only test files, the student's copy provides the rest of the tester.
+    ...filesFrom(module, (file) => !file.endsWith('_test.go')),
     ...filesFrom(cleanTests ?? module, isTesterFile),
   ]);
-  return { module, files, tests: TEST_PACKAGES.flatMap((one) => testsOf(one, module, files)) };
+  return {
+    module,
+    files,
+    testerName: (cleanTests ?? module).name,
+    tests: TEST_PACKAGES.flatMap((one) => testsOf(one, module, files)),
+  };
+}
+
+/** Lists the started packages of a module for which the suite has no test. */
+export function untestedPackages({ module, tests }: TestSuite): TestPackage[] {
+  return TEST_PACKAGES.filter(
+    ({ folder, solution = folder }) =>
+      module.started.includes(solution) && !tests.some((test) => test.folder === folder),
+  );
 }
 
 /** Returns why the tests of a module cannot run on a virtual clock, or undefined if they can. */

@@ -7,6 +7,7 @@ import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import { seedCount, seedsIn } from '../../../harness/define/seed-range.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { emptyRow, type GradeFailure, type GradeRow } from '../../../report/grade/grade-rows.ts';
+import { isUsage } from '../../terminal/errors.ts';
 import { failureDetails, isUnsuccessful, repeatCommand } from '../test/failure-report.ts';
 import { savedRunFolder, saveRun } from '../test/failure-report.ts';
 import { keptFolder } from './class/kept.ts';
@@ -29,6 +30,7 @@ export async function* runCourseStage(
     seedsOf: () => seedsIn(job.range),
     jobs: job.jobs ?? availableCores(),
     timeoutMs: DEFAULT_TIMEOUT_MS,
+    isStress: false,
     isWanted: (test, earlier) =>
       job.quick === undefined ? !isHopeless(earlier.map(isUnsuccessful)) : !hasPartFailed(test),
     onProgress: (step) => listener.progress?.(step),
@@ -38,7 +40,20 @@ export async function* runCourseStage(
       saveRun(folder, test, outputFolder(job, test, outcome.seed));
     },
   };
-  for await (const result of runCourseTests(session, interrupted)) yield rowOf(result, job, stage);
+  let done = 0;
+  try {
+    for await (const result of runCourseTests(session, interrupted)) {
+      done++;
+      yield rowOf(result, job, stage);
+    }
+  } catch (error) {
+    // The machine cannot build or run the tests. The other stages may still work.
+    if (!isUsage(error)) throw error;
+    for (const test of stage.tests.slice(done)) {
+      const row = emptyRow(job.name, asGradedTest(test), seedCount(job.range));
+      yield { ...row, unsupported: error.message };
+    }
+  }
 }
 
 /** Several solutions of a class fail the same test, so each has a folder of its own. */

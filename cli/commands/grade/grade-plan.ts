@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import { isChallenge } from '../../../go/course/course-packages.ts';
-import { whyUnsupported } from '../../../go/course/node-test-suite.ts';
+import { untestedPackages, whyUnsupported } from '../../../go/course/node-test-suite.ts';
 import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
 import { editionName, labNumberIn, type Edition } from '../../../go/edition.ts';
 import { assignLabs, type LabCopy } from '../../../go/node-copies.ts';
@@ -79,6 +79,9 @@ async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<Gra
   }
   const isAdditional = (stage: CourseStage | ScenarioStage): boolean =>
     !('suite' in stage) && !stage.tests[0]!.isOfficial;
+  const unused = modules
+    .filter((module) => !copies.some((copy) => copy.module === module))
+    .map(({ root }) => relative('.', root));
   const sources = copies.map(({ module, labs }) => {
     const numbers = labs.map((lab) => labNumberIn(module.edition, lab));
     return `Code for ${labList(numbers)}: ${relative('.', module.root)}`;
@@ -88,6 +91,9 @@ async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<Gra
     stages: stages.toSorted((a, b) => Number(isAdditional(a)) - Number(isAdditional(b))),
     notes: [
       ...(modules.length > 1 ? sources : []),
+      ...(unused.length > 0
+        ? [`Not graded, because a later copy has the same labs: ${unused.join(', ')}`]
+        : []),
       ...new Set(plans.flatMap(({ notes }) => notes)),
       ...unstartedNote(job, copies),
     ],
@@ -114,8 +120,12 @@ function planCopy(job: GradeJob, { module, labs }: LabCopy, code: CodeInfo): Gra
     (test) => test.isStarted && !test.isStudentTest && !isChallenge(test.name),
   );
   const scenarios = scenariosForGo(gradedTests(packs, wanted, code.exported), edition);
+  // If a started package has no test file, the ports run for its whole lab.
+  const incomplete = untestedPackages(suite).map(({ lab }) => lab);
   const hasCourseTests = ({ lab = 0 }: GradedTest): boolean =>
-    usable.some((test) => test.lab === labNumberIn(edition, lab) && lab > 1);
+    lab > 1 &&
+    !incomplete.includes(lab) &&
+    usable.some((test) => test.lab === labNumberIn(edition, lab));
   const ports = scenarios.filter((test) => test.isOfficial && !hasCourseTests(test));
   const usesOwnNames = usable.length > 0;
   const rename = (test: GradedTest): GradedTest =>
@@ -126,7 +136,9 @@ function planCopy(job: GradeJob, { module, labs }: LabCopy, code: CodeInfo): Gra
     ports.filter(({ lab }) => lab === 1),
     ports.filter(({ lab }) => lab !== 1),
   ];
-  const noFiles = `there are no test files in ${job.tests ?? file}`;
+  const noFiles = `${job.tests ?? file} has no test file for ${untestedPackages(suite)
+    .map(({ folder }) => folder)
+    .join(', ')}`;
   const tester =
     job.tests === undefined ? 'the test files in your folder' : `the test files in ${job.tests}`;
   return {

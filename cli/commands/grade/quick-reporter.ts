@@ -74,13 +74,15 @@ export class QuickReporter implements GradeReporter {
       return;
     }
     const failures = this.rows.flatMap((row) => {
-      const [seed] = (row.stricter ?? row).failed;
+      // An official test that has not run must not be mistaken for one that has passed.
+      const [seed = row.isOfficial && row.ran === 0 ? '1' : undefined] = (row.stricter ?? row)
+        .failed;
       return seed === undefined ? [] : [{ name: row.test, seed }];
     });
     storeFailures(grade.file, failures);
     const command = `npx faultlab grade ${quoted(grade.file)}`;
     print(`${grade.runs} runs in ${seconds(grade.elapsedMs)}.`);
-    if (failures.length > 0) print(`After a fix: ${command} --only-failed`);
+    if (grade.exitCode === ExitCode.violation) print(`After a fix: ${command} --only-failed`);
     else if (grade.exitCode === ExitCode.asExpected)
       print(`For more seeds and a score: ${command} --count 10`);
   }

@@ -13,6 +13,7 @@ export interface TestInvocation {
   readonly path: string;
   readonly tests?: string | undefined;
   readonly timeoutMs?: number;
+  readonly isStress?: boolean | undefined;
 }
 
 /** Returns true if a run failed or was inconclusive. */
@@ -42,6 +43,7 @@ export function repeatCommand(from: TestInvocation, test: CourseTest, seed: stri
   return [
     `npx faultlab test ${quoted(from.path)} --lab ${test.folder}`,
     `--run '^${test.name}$' --seed ${quoted(seed)}`,
+    ...(from.isStress === true ? ['--stress'] : []),
     ...(tests === undefined ? [] : [`--tests ${quoted(tests)}`]),
     ...(timeoutMs === DEFAULT_TIMEOUT_MS ? [] : [`--timeout ${timeoutMs}ms`]),
   ].join(' ');

@@ -71,7 +71,10 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
  */
 export function suiteOf(module: LabModule, testsFolder: string | undefined): TestSuite {
   const clean = testsFolder === undefined ? undefined : findModule(testsFolder);
-  if (clean !== undefined && clean.raft !== module.raft) {
+  if (
+    clean !== undefined &&
+    (clean.raft !== module.raft || (clean.edition === 2026) !== (module.edition === 2026))
+  ) {
     throw new UsageError(
       `--tests: ${testsFolder} is the edition of ${editionName(clean.edition)}, but the solution ` +
         `is written for ${editionName(module.edition)}`,

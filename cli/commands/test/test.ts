@@ -5,6 +5,7 @@ import { shortReason } from '../../../go/course/explain.ts';
 import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../go/course/node-run-test.ts';
 import { runCourseTests } from '../../../go/course/node-test-runner.ts';
 import type { TestResult, TestSession } from '../../../go/course/node-test-runner.ts';
+import { untestedPackages } from '../../../go/course/node-test-suite.ts';
 import type { TestStatus } from '../../../go/course/test-output.ts';
 import { aboutOf } from '../../../go/node-module.ts';
 import { findToolchain } from '../../../go/node-toolchain.ts';
@@ -22,6 +23,7 @@ import { selectTests, type Selection, type TestFilter } from './select-tests.ts'
 
 export interface TestOptions extends TestFilter, EachSeedOptions, JobsOption {
   readonly timeout?: string;
+  readonly stress?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
 }
@@ -45,7 +47,7 @@ export async function testCommand(path: string, options: TestOptions): Promise<n
   const { timeout, json = false } = options;
   const timeoutMs =
     timeout === undefined ? DEFAULT_TIMEOUT_MS : Math.ceil(parseDuration(timeout, '--timeout'));
-  const invocation = { path, tests: options.tests, timeoutMs };
+  const invocation = { path, tests: options.tests, timeoutMs, isStress: options.stress };
   const interrupted = onInterrupt();
   const status = new StatusLine();
   const startedMs = performance.now();
@@ -86,6 +88,7 @@ function sessionFor(
     seedsOf,
     jobs: options.jobs === undefined ? availableCores() : jobsFor(options, Infinity),
     timeoutMs,
+    isStress: options.stress === true,
     onProgress: (step) => status.show(step),
     onRun(test, outcome, folder) {
       if (options.verbose === true) {
@@ -100,15 +103,14 @@ function sessionFor(
   };
 }
 
-function heading(
-  { suite: { module }, unstarted }: Selection,
-  go: string,
-  options: TestOptions,
-): string {
+function heading({ suite, unstarted }: Selection, go: string, options: TestOptions): string {
+  const { module } = suite;
+  const untested = untestedPackages(suite).map(({ folder }) => folder);
   const tester =
     options.tests === undefined ? 'its own test files' : `the tests in ${options.tests}`;
   return [
     `Testing ${relative('.', module.root) || '.'} (${aboutOf(module)}) with ${tester} and ${go}`,
+    ...(untested.length > 0 ? [`No test files for: ${untested.join(', ')}`] : []),
     ...(unstarted.length > 0 ? [`Not run, because not started: ${unstarted.join(', ')}`] : []),
   ].join('\n');
 }

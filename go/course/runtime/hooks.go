@@ -4,17 +4,8 @@
 
 package runtime
 
-// A goroutine is preempted before one in this many lock operations. Zero means never.
-var faultlabPreemptionOdds uint64
-
 // The number of goroutines that are paused by a preemption.
-var faultlabPreempted int
-
-// faultlabChoosePreemption makes some runs behave like an idle machine and others like a busy one.
-func faultlabChoosePreemption() {
-	odds := [...]uint64{0, 256, 16}
-	faultlabPreemptionOdds = odds[faultlabSchedule.below(uint64(len(odds)))]
-}
+var faultlabPreempted uint64
 
 // FaultlabTick advances the clock slightly. The tester calls it before it takes a lock, so that
 // consecutive operations in its history have different timestamps.
@@ -23,14 +14,19 @@ func FaultlabTick() {
 }
 
 // FaultlabMaybePreempt is called before the solution takes a lock. It sometimes lets other
-// goroutines run first, and occasionally pauses for up to 2 ms as a busy machine would.
+// goroutines run first. Under stress it does so more often, and occasionally pauses for up to 2 ms
+// as a busy machine would.
 func FaultlabMaybePreempt() {
 	FaultlabTick()
-	if faultlabPreemptionOdds == 0 || faultlabSchedule.below(faultlabPreemptionOdds) != 0 {
+	odds := uint64(256)
+	if faultlabIsStress {
+		odds = 16
+	}
+	if faultlabSchedule.below(odds) != 0 {
 		return
 	}
 	pauseNs := int64(1)
-	if faultlabSchedule.below(16) == 0 {
+	if faultlabIsStress && faultlabSchedule.below(16) == 0 {
 		pauseNs += int64(faultlabSchedule.below(2_000_000))
 	}
 	faultlabPreempted++
@@ -43,7 +39,7 @@ func FaultlabMaybePreempt() {
 // a crashed server could arrive after its restart, which the tester reports as out of order.
 func FaultlabSettle() {
 	const maxSwitches = 200
-	for i := 0; i < maxSwitches && faultlab.nRunnable+faultlabPreempted > 0; i++ {
+	for i := 0; i < maxSwitches && faultlabQueue.length+faultlabPreempted > 0; i++ {
 		faultlabPause(1)
 	}
 }

@@ -15,8 +15,11 @@ const (
 	// as long as it does under the race detector, which the course uses for grading.
 	faultlabSwitchNs = 50_000
 
-	// With more runnable goroutines than this, switches become proportionally cheaper. This bounds
-	// the wait for a turn, so that a burst of RPCs does not cause timeouts.
+	// Waiting goroutines would run on other cores, so they make switches cheaper, up to this factor.
+	faultlabCores = 4
+
+	// With more runnable goroutines than this, switches become cheaper still. This bounds the wait
+	// for a turn, so that a burst of RPCs does not cause timeouts.
 	faultlabFullQueue = 16
 
 	// The lower bound for the mean time of a switch, in ns. It is about the real cost.
@@ -48,9 +51,6 @@ var faultlab struct {
 
 	// True for the wait reasons with which a goroutine gives up the turn, and for those of locks.
 	endsTurn, isLockWait [256]bool
-
-	runnable  [faultlabMaxGoroutines + 1]guintptr
-	nRunnable int
 }
 
 // faultlabStart turns the scheduler on. The main goroutine calls it before any package of the
@@ -71,7 +71,7 @@ func faultlabStart() {
 	faultlab.startNs = faketime
 	faultlab.deadlineNs = faketime + faultlabSetting("FAULTLAB_TIMEOUT_MS")*1_000_000
 	faultlabWork.maxNs = faultlabSetting("FAULTLAB_MAX_WORK_MS") * 1_000_000
-	faultlabChoosePreemption()
+	faultlabIsStress = faultlabSetting("FAULTLAB_STRESS") == 1
 
 	gp := getg()
 	gp.faultlab.isManaged = true
@@ -89,7 +89,7 @@ func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
 	}
 	pp := getg().m.p.ptr()
 	faketime += faultlabSwitchCost()
-	for faultlabRunTimers(pp); faultlab.nRunnable == 0; faultlabRunTimers(pp) {
+	for faultlabRunTimers(pp); faultlabQueue.length == 0; faultlabRunTimers(pp) {
 		next := timeSleepUntil()
 		if next == maxWhen {
 			faultlabStop("deadlock")
@@ -101,10 +101,7 @@ func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
 	faultlabAddWork(faultlabWorkPerSwitchNs)
 	faultlabCheckLimits()
 
-	chosen := faultlabSchedule.below(uint64(faultlab.nRunnable))
-	gp = faultlab.runnable[chosen].ptr()
-	faultlab.nRunnable--
-	faultlab.runnable[chosen] = faultlab.runnable[faultlab.nRunnable]
+	gp = faultlabPop()
 	faultlab.isTurnTaken = true
 	faultlab.thread.set(getg().m)
 	return gp, false, false
@@ -113,8 +110,10 @@ func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
 // faultlabSwitchCost draws the virtual time of a switch. It varies, because programs use the low
 // digits of the time as random numbers.
 func faultlabSwitchCost() int64 {
-	mean := faultlabSwitchNs * faultlabFullQueue / max(faultlab.nRunnable, faultlabFullQueue)
-	return 1 + int64(faultlabSchedule.below(2*uint64(max(mean, faultlabMinSwitchNs))))
+	waiting := max(1, faultlabQueue.length)
+	mean := faultlabSwitchNs / min(waiting, faultlabCores)
+	mean = mean * faultlabFullQueue / max(waiting, faultlabFullQueue)
+	return 1 + int64(faultlabSchedule.below(2*max(mean, faultlabMinSwitchNs)))
 }
 
 func faultlabCheckLimits() {
@@ -146,8 +145,7 @@ func faultlabEnqueue(gp *g) bool {
 		return false
 	}
 	gp.faultlab.isBlocked = false
-	faultlab.runnable[faultlab.nRunnable].set(gp)
-	faultlab.nRunnable++
+	faultlabPush(gp, faultlab.isTurnTaken)
 	return true
 }
 

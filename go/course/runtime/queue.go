@@ -1,0 +1,59 @@
+// The run queue, and the two policies for choosing from it.
+//
+// The typical policy imitates Go's scheduler, so that a test fails about as often as it does under
+// go test: a goroutine that has just been woken runs next, and the others run in order. The stress
+// policy chooses at random. It finds races that Go's scheduler rarely exposes.
+
+package runtime
+
+const (
+	// A chain of goroutines that wake each other is interrupted after this many switches.
+	faultlabMaxHandoffs = 64
+	// The typical policy makes a random choice in one of this many switches without a handoff.
+	faultlabShuffleOdds = 8
+)
+
+var faultlabIsStress bool
+
+// faultlabQueue is a ring buffer of the runnable goroutines, oldest first.
+var faultlabQueue struct {
+	slots        [1 << 18]guintptr
+	head, length uint64
+	// True if the newest goroutine was woken or started during the latest turn.
+	hasHandoff bool
+	handoffs   int
+}
+
+func faultlabSlot(position uint64) *guintptr {
+	queue := &faultlabQueue
+	return &queue.slots[(queue.head+position)%uint64(len(queue.slots))]
+}
+
+func faultlabPush(gp *g, isHandoff bool) {
+	queue := &faultlabQueue
+	faultlabSlot(queue.length).set(gp)
+	queue.length++
+	queue.hasHandoff = isHandoff
+}
+
+// faultlabPop removes and returns the goroutine that runs next. The queue must not be empty.
+func faultlabPop() *g {
+	queue := &faultlabQueue
+	isHandoff := queue.hasHandoff && queue.handoffs < faultlabMaxHandoffs && !faultlabIsStress
+	queue.hasHandoff = false
+	if isHandoff {
+		queue.handoffs++
+		queue.length--
+		return faultlabSlot(queue.length).ptr()
+	}
+	queue.handoffs = 0
+	chosen := faultlabSlot(0)
+	if faultlabIsStress || faultlabSchedule.below(faultlabShuffleOdds) == 0 {
+		chosen = faultlabSlot(faultlabSchedule.below(queue.length))
+	}
+	gp := chosen.ptr()
+	*chosen = *faultlabSlot(0)
+	queue.head++
+	queue.length--
+	return gp
+}
