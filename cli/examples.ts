@@ -68,6 +68,11 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['grade my-kv.ts --count 3', 'get a quick result with three seeds per test'],
     [`grade 'class/*' --csv grades.csv`, 'grade a class, with one row and one report per solution'],
   ],
+  test: [
+    ['test ~/6.5840 --lab raft1', 'run all tests of Raft once'],
+    ['test ~/6.5840 --run Figure8 --count 200', 'look for a rare failure with 200 seeds'],
+    ['test ~/6.5840 --run Figure8 --seed 57 --verbose', 'repeat one run and show what it prints'],
+  ],
   init: [
     ['init raft my-raft', 'create a Raft skeleton and its first test'],
     ['init kv my-kv', 'create a skeleton of the key/value server and the lock'],

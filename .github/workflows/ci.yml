@@ -44,9 +44,31 @@ jobs:
           name: digest-${{ matrix.os }}-${{ matrix.node }}
           path: digest.txt
 
+  go:
+    name: go ${{ matrix.go }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest and the newest supported release, and whatever is released next.
+        go: ['1.22', '1.27', stable]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+          cache: npm
+      - uses: actions/setup-go@v5
+        with:
+          go-version: ${{ matrix.go }}
+          cache: false
+      - run: npm ci --no-audit --no-fund
+      - run: npm test -- go/ cli/e2e/go.e2e cli/e2e/course-tests.e2e
+
   fresh-clone:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 25
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -78,3 +78,6 @@ interface Mistake {
 export function mistakesIn(folder: string): readonly Mistake[] {
   return JSON.parse(readFileSync(path.join(folder, 'mistakes.json'), 'utf8')) as Mistake[];
 }
+
+/** A module of 2021 with test files of its own. It has typical bugs, and implements no lab. */
+export const courseTests: string = path.join(import.meta.dirname, 'course-tests');

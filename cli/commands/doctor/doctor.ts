@@ -12,6 +12,7 @@ import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { Target } from '../../../harness/run/node-target.ts';
 import { packageFile } from '../../../harness/user-code/node-user-code.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
+import { checkGo, type GoCheck } from './check-go.ts';
 import { knownDigests } from './known-digests.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { Runs } from '../../runs.ts';
@@ -24,7 +25,7 @@ export interface DoctorOptions {
 /** One seed of a scenario, run in several ways. */
 interface SelfTest {
   readonly scenario: string;
-  /** What it is on every machine. */
+  /** The digest that the seed has on every machine. */
   readonly known: string;
   readonly digests: readonly { readonly way: string; readonly digest: string }[];
   readonly isOk: boolean;
@@ -32,7 +33,7 @@ interface SelfTest {
 
 const JOB: Job = { from: { seed: '1' }, isTraced: false };
 
-/** `doctor`: is this machine fit, and are runs the same here as everywhere? */
+/** Checks the installation, and that known seeds give their known digests on this machine. */
 export async function doctorCommand({ json = false }: DoctorOptions): Promise<number> {
   const interrupted = onInterrupt();
   const about = {
@@ -42,8 +43,9 @@ export async function doctorCommand({ json = false }: DoctorOptions): Promise<nu
     platform: `${process.platform} ${process.arch}`,
     cores: availableCores(),
     unwritable: unwritable(),
+    go: await checkGo(),
   };
-  if (!json) tellAbout(about);
+  if (!json) printAbout(about);
   const tests: SelfTest[] = [];
   let runs: Runs | undefined;
   try {
@@ -52,7 +54,7 @@ export async function doctorCommand({ json = false }: DoctorOptions): Promise<nu
       const test = await selfTest(scenario, known, runs);
       if (test === undefined) return ExitCode.interrupted;
       tests.push(test);
-      if (!json) tellTest(test);
+      if (!json) printSelfTest(test);
     }
   } finally {
     await runs?.close();
@@ -69,7 +71,7 @@ machine. If Faultlab was edited, seeds may mean something else: renew the digest
 cli/commands/doctor/known-digests.ts. Otherwise please report this, with what
 doctor --json prints.`;
 
-/** In the main thread, and in a worker twice; undefined if it was interrupted. */
+/** Runs a seed in the main thread and twice in a worker. Returns undefined if interrupted. */
 async function selfTest(
   scenario: string,
   known: string,
@@ -90,16 +92,22 @@ async function selfTest(
 type About = Readonly<Record<'faultlab' | 'source' | 'node' | 'platform', string>> & {
   readonly cores: number;
   readonly unwritable: string | undefined;
+  readonly go: GoCheck;
 };
 
-function tellAbout({ faultlab, source, node, platform, cores, unwritable: why }: About): void {
+function printAbout({ faultlab, source, node, platform, cores, unwritable: why, go }: About): void {
   print(`${pc.bold(`faultlab ${faultlab}`)}  ${source}`);
   print(`node ${node}  ${platform}, ${cores} ${cores === 1 ? 'core' : 'cores'}`);
   print(why === undefined ? `${OUTPUT} can be written` : pc.red(`${OUTPUT}: ${why}`));
+  print(
+    go.problem === undefined
+      ? `${go.version} can run labs in Go`
+      : pc.yellow(`Labs in Go: ${go.problem}`),
+  );
   print('\nSeed 1, in the main thread and twice in a worker:');
 }
 
-function tellTest({ scenario, known, digests, isOk }: SelfTest): void {
+function printSelfTest({ scenario, known, digests, isOk }: SelfTest): void {
   print(`  ${known}  ${scenario.padEnd(24)}  ${isOk ? pc.green('the same') : pc.red('DIFFERS')}`);
   if (isOk) return;
   for (const { way, digest } of digests) {
@@ -107,7 +115,7 @@ function tellTest({ scenario, known, digests, isOk }: SelfTest): void {
   }
 }
 
-/** The commit of a clone; a package is known by its version. */
+/** Returns the commit of a clone. An installed package is identified by its version. */
 function sourceOf(): string {
   const root = packageFile('.');
   if (!existsSync(join(root, '.git'))) return 'a package';
@@ -123,7 +131,7 @@ function sourceOf(): string {
   }
 }
 
-/** Why results cannot be kept; undefined if they can. */
+/** Returns why the output folder cannot be written, or undefined if it can. */
 function unwritable(): string | undefined {
   const file = join(existsSync(OUTPUT) ? OUTPUT : '.', `.faultlab-doctor-${process.pid}`);
   try {

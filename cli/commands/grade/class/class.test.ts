@@ -128,7 +128,7 @@ describe('the solution in a folder', () => {
 
   test.each<[Readonly<Record<string, string>>, string]>([
     [{}, 'holds no module in Go, and no file that exports makeRaft, makeKvServer, makeLock'],
-    [{ 'raft1/raft.go': 'package raft' }, 'holds files in Go, and no go.mod above them'],
+    [{ 'other/main.go': 'package main' }, 'holds files in Go, and no go.mod above them'],
     [{ 'a/go.mod': '', 'b/go.mod': '' }, 'holds 2 modules in Go, such as a and b'],
     [
       { 'a.ts': RAFT, 'b.ts': RAFT },

@@ -1,0 +1,102 @@
+/** Runs `test` and `grade` on a Go module that has its own test files. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { TestResult } from '../../go/course/node-test-runner.ts';
+import { courseTests, edited, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
+import { run } from '../testing/built-command.ts';
+
+const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-course-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+const faultlab = (...args: string[]): ReturnType<typeof run> => run(args, { cwd });
+
+async function runsOf(module: string, ...args: string[]): Promise<TestResult['runs']> {
+  const { out } = await faultlab('test', module, '--json', ...args);
+  return (JSON.parse(out) as TestResult).runs;
+}
+
+describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests", () => {
+  test('a seed decides time, map order and random numbers; nothing is written', async () => {
+    const before = readdirSync(courseTests, { recursive: true });
+    const printed = async (seed: string): Promise<string | undefined> => {
+      const args = ['--run', 'Randomness', '--verbose', '--seed', seed];
+      return /^\[.* 00:01:00\..*$/m.exec((await faultlab('test', courseTests, ...args)).out)?.[0];
+    };
+    const first = await printed('1');
+    expect(first).toBeDefined();
+    expect(await printed('1')).toBe(first);
+    expect(await printed('2')).not.toBe(first);
+    expect(readdirSync(courseTests, { recursive: true })).toEqual(before);
+  });
+
+  test('a loop that waits without blocking lets time pass', async () => {
+    const [outcome] = await runsOf(courseTests, '--run', 'BusyWait');
+    expect(outcome).toMatchObject({ status: 'passed' });
+  });
+
+  test('a rare race fails with the same seeds after prints are added', async () => {
+    const args = ['--lab', '2B', '--count', '40'];
+    const quiet = await runsOf(courseTests, ...args);
+    const failed = quiet.filter(({ status }) => status === 'failed');
+    expect(failed.length).toBeGreaterThan(0);
+    expect(failed.length).toBeLessThan(20);
+    expect(failed[0]!.reason).toMatch(/^2 votes in round \d+$/);
+    const noisy = edited(courseTests, 'raft/raft.go', 'Debug = false', 'Debug = true');
+    expect(await runsOf(noisy, ...args)).toEqual(quiet);
+    const stressed = await runsOf(courseTests, ...args, '--stress');
+    expect(stressed.filter(({ status }) => status === 'failed').length).toBeGreaterThan(20);
+  });
+
+  test('a hang, a panic and log.Fatal each point to their line', async () => {
+    const { code, out } = await faultlab('test', courseTests, '--lab', '2D');
+    expect(out).toMatch(/1 sending on a channel for 150 s at raft\/raft\.go:\d+ \(Raft\.Apply\)/);
+    expect(out).toMatch(/1 waiting for a lock for 149 s at raft\/raft\.go:\d+ \(Raft\.Snapshot\)/);
+    expect(out).toMatch(
+      /panic: assignment to entry in nil map\n +at raft\/raft\.go:\d+ \(Raft\.Vote/,
+    );
+    expect(out).toMatch(/ apply error: index 7\n +at raft\/test_test\.go:\d+ \(TestFatal2D\)/);
+    const saved = /Output: (.*)/.exec(out)![1]!;
+    expect(readFileSync(path.join(cwd, saved), 'utf8')).toContain('=== RUN   TestHang2D');
+    expect(code).toBe(1);
+  });
+
+  test('--tests replaces a test that the student has emptied', async () => {
+    const emptied = edited(courseTests, 'raft/test_test.go', '(&Raft{}).Vote(1)', '');
+    expect((await faultlab('test', emptied, '--run', 'Panic')).code).toBe(0);
+    expect((await faultlab('test', emptied, '--run', 'Panic', '--tests', courseTests)).code).toBe(
+      1,
+    );
+  });
+
+  test("grade takes its verdict from them, under the edition's own names", async () => {
+    const { code, out } = await faultlab('grade', courseTests, '--lab', '2D');
+    expect(out).toContain('Official tests of lab 2: the test files in your folder');
+    expect(out).toContain('FAIL  TestHang2D  seed 1');
+    expect(out).toContain('Lab 2, official tests: 3 failed');
+    expect(out).toMatch(/Lab 2, Faultlab's scenarios: \d+ not run \(an official test/);
+    expect(code).toBe(1);
+  });
+
+  test('grade does not score scenarios that cannot run with the solution', async () => {
+    const { code, out } = await faultlab('grade', courseTests, '--lab', '2A', '--count', '1');
+    expect(out).toMatch(/^ raft\/election-chaos +unsupported$/m);
+    expect(out).toContain('score 100: 2 of 2 tests count');
+    expect(code).toBe(0);
+  });
+
+  test.each([
+    [{ 'raft/more.go': 'package raft\nvar _ = lost' }, [], 'raft/more.go:2:9: undefined: lost'],
+    [{ 'raft/more.go': 'package raft\nimport _ "6.824/lost"' }, [], 'raft does not compile'],
+    [{ 'raft/test_test.go': 'package raft' }, [], 'has no _test.go files'],
+    [{ 'go.mod': 'module 6.824\ngo 1.999' }, [], 'Install Go 1.999 or newer'],
+    [{}, ['--lab', '3C'], 'Choose from 2A, 2B, 2D, raft'],
+    [{}, ['--run', 'Nothing'], 'no test of the selected labs matches "Nothing"'],
+  ])('bad input gets one message: %j %j', async (files, args, message) => {
+    const { code, err } = await faultlab('test', withFiles(courseTests, files), ...args);
+    expect(err).toContain(message);
+    expect(err).not.toMatch(/^\s+at /m);
+    expect(code).toBe(64);
+  });
+});

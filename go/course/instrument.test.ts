@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { instrument, type SourceRole } from './instrument.ts';
+
+/** Instruments the body of a function, and returns it with each hook as `<Name>`. */
+function hooksIn(body: string, role: SourceRole = 'solution', name: string = 'f'): string {
+  const result = instrument(`package p\nfunc ${name}() {\n${body}\n}`, role);
+  const lines = result.replaceAll(/faultlabRuntime\.Faultlab(\w+)\(\);/g, '<$1>').split('\n');
+  return lines.slice(2, -1).join('\n');
+}
+
+test.each([
+  'for {<Spin>}',
+  'for !rf.killed() {<Spin> x() }',
+  'for i := 0; ; i++ {<Spin>}',
+  'for i > 0 && log[i-1].Term == log[p].Term {<Spin> i-- }; return E{Term: 1}',
+  'for x != []int{1}[0] {<Spin>}',
+  'for i := 0; i < n; i++ {}',
+  'for _, x := range []int{1, 2} {}',
+  '// for {\ns := "for {"',
+  '<MaybePreempt>rf.logMu.Lock()',
+  'go func() { <MaybePreempt>rf.mu.RLock(); x() }()',
+  'if rf.mu.Lock(); ok {}',
+  'defer rf.mu.Lock()',
+])('instruments a solution as %s', (expected) => {
+  expect(hooksIn(expected.replaceAll(/<[A-Z]\w+>/g, ''))).toBe(expected);
+});
+
+test.each([
+  '<Tick>cfg.mu.Lock()',
+  'for atomic.LoadInt32(&done) == 0 {<Pace>}',
+  'for true {<Pace>\nselect {\ncase <-done:\n}}',
+  '<Settle>cfg.endnames[i][j] = randstring(20)',
+])('instruments the tester as %s', (expected) => {
+  expect(hooksIn(expected.replaceAll(/<[A-Z]\w+>/g, ''), 'tester')).toBe(expected);
+});
+
+test('leaves logging helpers alone, but not the functions of the Raft log', () => {
+  expect(hooksIn('mu.Lock()', 'solution', 'DPrintf')).toBe('mu.Lock()');
+  expect(hooksIn('mu.Lock()', 'solution', 'appendLog')).toBe('<MaybePreempt>mu.Lock()');
+});
