@@ -46,3 +46,11 @@ export function replaceImports(
     return `${text.slice(0, start)} ${formatImport(replacement)}${text.slice(end)}`;
   }, source);
 }
+
+/** Replaces the path of each import with the result of a function, and keeps its alias. */
+export function replaceImportPaths(source: string, replace: (path: string) => string): string {
+  return replaceImports(source, ({ alias, path }) => {
+    const replacement = replace(path);
+    return replacement === path ? undefined : { alias, path: replacement };
+  });
+}

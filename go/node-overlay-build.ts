@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { LabModule } from './node-module.ts';
 import { goFilesIn } from './node-sources.ts';
 import { runGo, type GoVariables } from './node-toolchain.ts';
-import { rewriteImports } from './source-text.ts';
+import { replaceImportPaths } from './imports.ts';
 
 /** Maps absolute paths to the text that the compiler sees there. Undefined hides the file. */
 export type Overlay = ReadonlyMap<string, string | undefined>;
@@ -102,7 +102,7 @@ function withOriginalPaths(
  */
 export function withModuleImports(source: string, file: string, module: LabModule): string {
   const { root, name, modFolder } = module;
-  return rewriteImports(source, (imported) => {
+  return replaceImportPaths(source, (imported) => {
     if (imported.startsWith('.')) return path.posix.join(name, path.posix.dirname(file), imported);
     const isLocal = modFolder === undefined && goFilesIn(root, imported).length > 0;
     return isLocal ? `${name}/${imported}` : imported;

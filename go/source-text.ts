@@ -61,21 +61,3 @@ export function closingBracket(code: string, open: number): number {
   }
   return code.length;
 }
-
-/** Replaces each path in the import declarations of a Go file with the result of a function. */
-export function rewriteImports(source: string, rewrite: (imported: string) => string): string {
-  const declarations = maskCommentsAndLiterals(source).matchAll(
-    /\bimport\s*(\([^)]*\)|[^"(]*"[^"]*")/g,
-  );
-  const literals = [...declarations].flatMap(({ 0: declaration, index }) =>
-    [...declaration.matchAll(/"[^"]*"/g)].map((literal) => {
-      const quote = index + literal.index;
-      return [quote + 1, quote + literal[0].length - 1] as const;
-    }),
-  );
-  return literals.reduceRight(
-    (text, [start, end]) =>
-      text.slice(0, start) + rewrite(text.slice(start, end)) + text.slice(end),
-    source,
-  );
-}

@@ -6,7 +6,7 @@ import { UnsupportedGoError } from '../node-library-patch.ts';
 import { filesOf } from '../node-module.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from '../node-overlay-build.ts';
 import type { GoVariables, Toolchain } from '../node-toolchain.ts';
-import { rewriteImports } from '../source-text.ts';
+import { replaceImportPaths } from '../imports.ts';
 import { roleOf } from './course-packages.ts';
 import { instrument } from './instrument.ts';
 import { deterministicRuntime } from './node-runtime-patches.ts';
@@ -70,7 +70,7 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
 
 /** A clean tester imports the course's module name, which the student may have changed. */
 function renameModule(source: string, from: string, to: string): string {
-  return rewriteImports(source, (imported) =>
+  return replaceImportPaths(source, (imported) =>
     imported.startsWith(`${from}/`) ? to + imported.slice(from.length) : imported,
   );
 }

@@ -80,7 +80,7 @@ export async function runTest(
   }
 }
 
-/** Converts an error from writing or executing a file in the temporary folder to a clear message. */
+/** Explains an error from writing or executing a file in the temporary folder. */
 export function rejectTemporaryFolder(error: unknown): never {
   throw new UserCodeError(
     `cannot use the temporary folder: ${(error as Error).message}. ` +

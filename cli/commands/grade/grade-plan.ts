@@ -178,7 +178,7 @@ function leftOutNotes(leftOut: readonly CourseTest[]): string[] {
   ];
 }
 
-/** `--lab` has always used the current lab names, which the older editions use for other parts. */
+/** Explains `--lab`, which takes the current names even if the edition uses others. */
 function numberingNote(labs: readonly string[], edition: Edition, usesOwnNames: boolean): string[] {
   const renamed = labs.filter(
     (name) => /^[345]/.test(name) && editionPartName(name, edition) !== name,

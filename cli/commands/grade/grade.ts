@@ -78,7 +78,8 @@ export async function gradeCommand(
   }
   if (onlyFailed) {
     throw new UsageError(
-      '--only-failed needs one Go solution, and cannot be combined with --count, --seeds, --csv or --json',
+      '--only-failed needs one Go solution, and cannot be combined with --count, --seeds, ' +
+        '--csv or --json',
     );
   }
   const range = seedRange({ seeds, count });

@@ -9,7 +9,8 @@ that pass with every seed. An official test counts by the course's rules. If it 
 stricter check of Faultlab, it is shown as passed with a bug found.
 
 --lab uses the current lab names, in which Raft is lab 3. The older names 2A to 2D select Raft too.
-With several solutions, each gets a report in .faultlab/grade. One that could not be run has no score.
+With several solutions, each gets a report in .faultlab/grade. One that could not be run
+has no score.
 
 Exit codes: 0 all tests pass, 1 a test fails or a bug is found, 2 a result is inconclusive,
 64 a solution cannot be loaded or compiled (and nothing else fails), 130 interrupted.`;

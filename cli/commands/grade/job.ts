@@ -49,7 +49,7 @@ export interface LastRun {
   readonly result: RunResult;
 }
 
-/** Returns an error handler that yields `fallback` after an interrupt, and rethrows other errors. */
+/** Creates an error handler that returns `fallback` after an interrupt, and rethrows otherwise. */
 export function unlessClosed<T>(fallback: T): (error: unknown) => T {
   return (error) => {
     if (error instanceof WorkersClosed) return fallback;

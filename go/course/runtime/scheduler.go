@@ -1,5 +1,5 @@
 // The deterministic scheduler for the course's tests. A build overlay adds the files of this folder
-// to Go's runtime package, and ../runtime-patches.ts inserts the calls to them.
+// to Go's runtime package, and ../node-runtime-patches.ts inserts the calls to them.
 //
 // The program's goroutines are "managed": they wait in a run queue of their own, and at most one of
 // them has the turn. A goroutine keeps the turn until it blocks on a channel, a lock or a timer, or

@@ -20,9 +20,11 @@ export interface ClassJob {
 /** The line width of a saved report. */
 const REPORT_WIDTH = 100;
 
-/** Matches errors of the machine, such as a missing Go or a full disk, which must not lower a score. */
-const MACHINE_ERROR: RegExp =
-  /Install Go |Use a release from Go|cannot download|signal: killed|no space left|cannot allocate memory|too many open files/;
+/** Errors of the machine, such as a missing Go or a full disk, which must not lower a score. */
+const MACHINE_ERRORS: readonly RegExp[] = [
+  /Install Go |Use a release from Go/,
+  /signal: killed|no space left|cannot allocate memory|too many open files/,
+];
 
 /**
  * Grades the submissions one at a time, and saves a report for each. An error in one submission
@@ -64,7 +66,8 @@ export async function* gradeClass(
     const own = { ...job, file, name };
     const found = await grade(own, interrupted, combined(reporter.listen(own), full.listen(own)));
     const { error } = found;
-    if (error !== undefined && MACHINE_ERROR.test(error)) return unjudged(name, error);
+    if (error !== undefined && MACHINE_ERRORS.some((pattern) => pattern.test(error)))
+      return unjudged(name, error);
     if (names.length === 1 || !found.isInterrupted) return found;
     // Tests that were not run would count as failed.
     return {

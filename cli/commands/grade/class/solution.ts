@@ -20,7 +20,8 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
   let level = [folder];
   for (let depth = 0; depth < MAX_DEPTH && level.length > 0; depth++) {
     const modules = level.filter(isGoModule);
-    if (modules.length > 0) return findRoots(folder).length > 1 ? folder : only(folder, modules, 'modules in Go');
+    if (modules.length > 0)
+      return findRoots(folder).length > 1 ? folder : only(folder, modules, 'modules in Go');
     const inside = level.flatMap((place) => entriesIn(place).map((entry) => ({ place, entry })));
     const named = (isMeant: (entry: Dirent) => boolean): string[] =>
       inside
