@@ -9,7 +9,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
-import { build } from 'vite';
+import { build, parseAst } from 'vite';
 
 // Tests build it, too, and must not leave a page with aids for debugging.
 process.env.NODE_ENV = 'production';
@@ -34,7 +34,7 @@ async function bundle(entry, format) {
         },
       },
     },
-    plugins: [refuseNode, leaveOut],
+    plugins: [refuseNode, leaveOut, trimPacks],
   });
   const [chunk, ...others] = [result].flat().flatMap(({ output }) => output);
   if (others.length > 0)
@@ -49,6 +49,19 @@ const refuseNode = {
     if (source.startsWith('node:')) throw new Error(`${importer}: ${source} is not in a browser`);
   },
 };
+
+/** Methods of Zod schemas that no bundled code calls. Remove a name here before you use it. */
+const UNUSED_ZOD_METHODS = [
+  'and catch exactOptional nonoptional overwrite pipe prefault readonly superRefine transform',
+  'includes startsWith endsWith lowercase uppercase normalize toLowerCase toUpperCase slugify',
+  'multipleOf step keyof merge omit partial exactPartial required safeExtend extract exclude',
+  'encode decode encodeAsync decodeAsync safeEncode safeDecode safeEncodeAsync safeDecodeAsync',
+  'parseAsync safeParseAsync validate validateAsync',
+].flatMap((line) => line.split(' '));
+const UNUSED_ZOD_METHOD = new RegExp(
+  String.raw`^ {4}(async )?(${UNUSED_ZOD_METHODS.join('|')})[(:].*\) \{\n( {8}.*\n)+ {4}\},\n`,
+  'gm',
+);
 
 /** What no page needs of what it loads. */
 const leaveOut = {
@@ -65,13 +78,39 @@ const leaveOut = {
       return 'export const courseFigures = {};';
     return undefined;
   },
-  // Nothing asks a page for the JSON schema of its parameters, and none is a mail address or a URL.
+  // Removes the parts of Zod that no page uses: string formats such as email addresses, the export
+  // to JSON Schema, unused methods, the memoizer for cyclic input, which JSON cannot express, and
+  // the schema compiler, which the page's content security policy forbids.
   transform(code, id) {
     if (!/zod[\\/]v4[\\/]classic[\\/]schemas\.js$/.test(id)) return undefined;
     return code
       .replace(/^ {4}email\(params\) \{$.*?^(?=\}\);$)/ms, '')
+      .replace(UNUSED_ZOD_METHOD, '')
+      .replace('core.config({ memoizer: core.memoizer() });', ';')
+      .replace('core.$ZodObjectJIT.init(', 'core.$ZodObject.init(')
       .replace(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
       .replace(/create(Standard|To)JSONSchemaMethod\(this, [^)]*\)/g, 'undefined');
+  },
+};
+
+/** Fields of a pack that only the `figure` and `grade` commands and their reports read. */
+const COMMAND_LINE_FIELDS = new Set(['figures', 'beyond', 'courseCatches']);
+
+/** Removes the command-line fields from each pack, so that the bundler can drop their data. */
+const trimPacks = {
+  name: 'trim-packs',
+  transform(code, id) {
+    if (!/(scenarios|systems)[\\/][^\\/]+[\\/]pack\.ts$/.test(id)) return undefined;
+    const fields = parseAst(code)
+      .body.flatMap((statement) => statement.declaration?.declarations ?? [])
+      // A pack is an exported object literal, or an exported call of definePack() with one.
+      .flatMap(({ init }) => (init.arguments?.[0] ?? init).properties ?? [])
+      .filter(({ key }) => COMMAND_LINE_FIELDS.has(key?.name));
+    // Edit from the end, so that the offsets of earlier fields stay valid.
+    return fields.reduceRight(
+      (rest, { start, end }) => rest.slice(0, start) + rest.slice(end).replace(/^\s*,/, ''),
+      code,
+    );
   },
 };
 
