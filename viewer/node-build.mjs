@@ -9,7 +9,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
-import { build, parseAst } from 'vite';
+import { build, parseSync } from 'vite';
 
 // Tests build it, too, and must not leave a page with aids for debugging.
 process.env.NODE_ENV = 'production';
@@ -101,8 +101,8 @@ const trimPacks = {
   name: 'trim-packs',
   transform(code, id) {
     if (!/(scenarios|systems)[\\/][^\\/]+[\\/]pack\.ts$/.test(id)) return undefined;
-    const fields = parseAst(code)
-      .body.flatMap((statement) => statement.declaration?.declarations ?? [])
+    const fields = parseSync(id, code)
+      .program.body.flatMap((statement) => statement.declaration?.declarations ?? [])
       // A pack is an exported object literal, or an exported call of definePack() with one.
       .flatMap(({ init }) => (init.arguments?.[0] ?? init).properties ?? [])
       .filter(({ key }) => COMMAND_LINE_FIELDS.has(key?.name));
