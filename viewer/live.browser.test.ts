@@ -129,7 +129,7 @@ describePages('a page that runs worlds', (pages) => {
     for (const [told, sent] of [
       [`no scenario "${markup}"`, { ...wish, scenario: markup }],
       ['seed: ', { ...wish, seed: 5 }],
-      [`mistake ${markup} is not known`, { ...wish, specimen: markup }],
+      [`Bug ${markup} is unknown`, { ...wish, specimen: markup }],
       [`fault ${markup}`, { ...wish, edits: { gone: [markup] } }],
       ['the run has already ended', { ...wish, edits: { faults: [crash] } }],
       [`unknown node "${markup}"`, { ...wish, edits: { faults: [{ ...crash, node: markup }] } }],
