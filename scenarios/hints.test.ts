@@ -114,12 +114,12 @@ const MISTAKES: Readonly<Record<string, readonly [scenario: string, Layers, asks
   'a lock that takes ErrMaybe for a refusal': [
     'lock/one-client-unreliable',
     { makeLock: waitsForItself },
-    /answered with ErrMaybe/,
+    /returned ErrMaybe/,
   ],
   'a clerk that stays with one server': [
     'kvraft/basic',
     { makeReplicatedKvClerk: asksOne },
-    /until one of them leads/,
+    /until it finds the leader/,
   ],
   'a log that overlaps a snapshot': [
     'raft/snapshot-all-crash',
@@ -129,12 +129,12 @@ const MISTAKES: Readonly<Record<string, readonly [scenario: string, Layers, asks
   'two controllers that win one number': [
     'shardkv/concurrent-ctrlers',
     { makeShardCtrler: bothWin },
-    /of the same number/,
+    /with the same number/,
   ],
   'a change that is left half-done': [
     'shardkv/recover-ctrler',
     { makeShardCtrler: leavesHalfDone },
-    /tell a change that is half-done/,
+    /distinguish an interrupted change/,
   ],
   'a clerk that never reads the configuration again': [
     'shardkv/join-basic',

@@ -5,39 +5,39 @@ export const worldHints: readonly Hint[] = [
   {
     checks: ['uncaught error'],
     when: ({ stack = '' }) => / has not returned for \d/.test(stack),
-    guarantee: 'nobody waits for anything while holding a lock that others need',
+    guarantee: 'no code blocks while it holds a lock that other code needs',
     source: "the course's advice on locks",
     tests: [],
     questions: [
-      'What does the goroutine that holds the lock wait for?',
-      'Does whoever could end that need the same lock?',
+      'What is the goroutine that holds the lock waiting for?',
+      'Does the code that would unblock it need the same lock?',
     ],
   },
   {
     checks: ['uncaught error', 'stray rejection', 'the scenario throws'],
-    guarantee: 'the code under test never throws past its own handlers and tasks',
+    guarantee: 'no exception escapes from a handler or task of the code under test',
     source: 'in Go: a panic, which ends the process',
     tests: [],
     questions: [
-      'Which request, or which state after a restart, did the code not expect?',
+      'Which request, or which state after a restart, does the code fail to handle?',
       'What may have changed between the start of the task and the line that throws?',
     ],
   },
   {
     checks: ['leak'],
-    guarantee: 'a node reaches time, randomness and other nodes through its env only',
+    guarantee: 'a node uses only its env for time, randomness and communication',
     source: 'docs/determinism.md',
     tests: [],
-    questions: ['Which line asks the host (Date, Math.random, a timer) instead of the env?'],
+    questions: ['Which line uses a host API (Date, Math.random, a timer) instead of the env?'],
   },
   {
     checks: ['hang', 'time stands still', 'out of memory', 'worker exited', 'worker crashed'],
-    guarantee: 'every piece of work comes to an end, or waits for something of its env',
+    guarantee: 'every task either finishes or waits on an operation of its env',
     source: 'the labs: "do not loop without pausing"',
     tests: [],
     questions: [
-      'What ends each loop if the condition that it waits for never comes true?',
-      'Does each turn of a loop that polls wait for some virtual time?',
+      'What ends each loop if its condition never becomes true?',
+      'Does every iteration of a polling loop sleep for some virtual time?',
     ],
   },
   {
@@ -46,8 +46,8 @@ export const worldHints: readonly Hint[] = [
     source: 'the labs: a test takes 120 s at most',
     tests: [],
     questions: [
-      'Who waits for whom? Does anybody hold a lock while waiting?',
-      'Is somebody told when what they wait for will never happen?',
+      'Which tasks wait for each other? Does any task hold a lock while it waits?',
+      'Is a waiting task notified when the event that it waits for can no longer happen?',
     ],
   },
 ];

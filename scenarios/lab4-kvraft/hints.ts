@@ -12,13 +12,14 @@ export const hints: readonly Hint[] = [
       'every request has an answer of its own',
       'what is said not to happen does not happen',
     ],
-    guarantee: 'Submit answers with the result of its own request, or that it does not lead',
+    guarantee:
+      'Submit returns the result of its own request, or reports that the server is not the leader',
     source: 'lab 4A',
     tests: ['TestBasic4A', 'TestConcurrent4A', 'TestLeaderPartition4A'],
     questions: [
-      'How does the one who waits know that what was applied is its own request?',
-      'Can one index come up twice, for different requests? In different terms?',
-      'What may the server say that does not know what became of a request?',
+      'How does a waiting Submit call know that the applied operation is its own request?',
+      'Can two different requests get the same index, for example in different terms?',
+      'What may a server return if it does not know the outcome of a request?',
     ],
   },
   {
@@ -27,13 +28,13 @@ export const hints: readonly Hint[] = [
       'replicas answer alike',
       'replicas come to the same value',
     ],
-    guarantee: 'all replicas carry out the same requests in the same order, once each',
+    guarantee: 'all replicas apply the same requests in the same order, exactly once',
     source: 'Raft §2 "replicated state machines"',
     tests: ['TestConcurrent4A', 'TestRestartReplay4A', 'TestSnapshot4C'],
     questions: [
-      'Who calls DoOp, and can two tasks do so at once?',
-      'What does a replica know after a restart, with and without a snapshot?',
-      'Does an answer depend on anything but the requests before it?',
+      'Which task calls DoOp? Can two tasks call it concurrently?',
+      'What state does a replica have after a restart, with and without a snapshot?',
+      'Does a result depend on anything other than the preceding requests?',
     ],
   },
   {
@@ -43,17 +44,17 @@ export const hints: readonly Hint[] = [
       'a minority answers nothing',
       'a deposed leader answers with an error',
     ],
-    guarantee: 'a leader without a majority answers nothing, not even a read',
+    guarantee: 'a leader without a majority completes no requests, not even reads',
     source: 'lab 4A, Raft §8',
     tests: ['TestLeaderPartition4A', 'TestOnePartition4B'],
-    questions: ['How does a server know that it still leads when it answers?'],
+    questions: ['How does a server know that it is still the leader when it replies?'],
   },
   {
     checks: ['the version counts the puts', 'a get answers what was put', 'every put succeeds'],
-    guarantee: 'a put that said OK happened once, and later gets see it',
+    guarantee: 'a put that returned OK was applied exactly once, and later gets observe it',
     source: 'lab 4B',
     tests: ['TestBasic4B', ...PERSIST],
-    questions: ['Which of the servers that a clerk asked may have carried the put out?'],
+    questions: ['Which of the servers that a clerk contacted may have applied the put?'],
   },
   {
     checks: ['linearizable'],
@@ -61,9 +62,9 @@ export const hints: readonly Hint[] = [
     source: 'Herlihy and Wing 1990; Raft §8',
     tests: PERSIST,
     questions: [
-      'At which moment does each operation of the story take effect, and on which server?',
-      'Can a server answer a read from a state that others have left behind?',
-      'After which answers can a clerk no longer tell whether its put happened?',
+      'At what point does each operation in the history take effect, and on which server?',
+      'Can a server serve a read from stale state?',
+      'After which replies can a clerk no longer know whether its put was applied?',
     ],
   },
   {
@@ -71,12 +72,10 @@ export const hints: readonly Hint[] = [
       'a put that was refused has written nothing',
       'a put at the present version is not refused',
     ],
-    guarantee: 'an error that is not ErrMaybe says that nothing was written',
+    guarantee: 'any error other than ErrMaybe means that nothing was written',
     source: 'lab 4B',
     tests: PERSIST,
-    questions: [
-      'After which answers of earlier servers is the last one no longer the whole truth?',
-    ],
+    questions: ["Which outcomes of earlier attempts make the last server's error inconclusive?"],
   },
   {
     checks: [
@@ -88,13 +87,13 @@ export const hints: readonly Hint[] = [
       'a request is carried out within 10 s',
       'clients finish once the world has healed',
     ],
-    guarantee: 'every Submit returns when the server can know what became of it',
+    guarantee: 'every Submit returns once the server can determine the outcome of the request',
     source: 'lab 4A',
     tests: ['TestShutdown4A', 'TestRestartSubmit4A', 'TestLeaderPartition4A'],
     questions: [
-      'Who wakes those who wait when the leader is deposed?',
-      'Which ways out of the code leave a lock behind?',
-      'Can the commit be quicker than the one who is going to wait for it?',
+      'What wakes the waiting Submit calls when the leader is deposed?',
+      'Does any return path leave a lock held?',
+      'Can an entry be applied before Submit has started to wait for it?',
     ],
   },
   {
@@ -103,25 +102,29 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B',
     tests: ['TestBasic4B', 'TestOnePartition4B'],
     questions: [
-      'Which servers does a clerk ask, one after the other, until one of them leads?',
+      'Does a clerk try every server in turn until it finds the leader?',
       'Does a handler wait while it holds a lock that others need?',
     ],
   },
   {
     checks: ['puts are fast enough'],
-    guarantee: 'a request does not wait for the next heartbeat: three in the time of one',
+    guarantee:
+      'requests do not wait for the next heartbeat: at least three complete per heartbeat ' +
+      'interval',
     source: 'lab 4B: TestSpeed4B',
     tests: ['TestSpeed4B', 'TestSpeed4C'],
-    questions: ['What happens between Start and the first AppendEntries, and before the answer?'],
+    questions: [
+      'What causes delay between Start and the first AppendEntries, or before the reply?',
+    ],
   },
   {
     checks: ['a request leaves no work behind', 'a request leaves no memory behind'],
-    guarantee: 'what a server does for a request ends with its answer',
+    guarantee: 'a server releases all resources for a request when it replies',
     source: 'lab 4A',
     tests: ['TestSpeed4B'],
     questions: [
       'Which tasks and timers does a request start, and what ends each of them?',
-      'Who takes a request out of the map of those that wait?',
+      'Which code removes a request from the map of pending requests?',
     ],
   },
   {
@@ -130,9 +133,11 @@ export const hints: readonly Hint[] = [
       'size of a snapshot',
       'no snapshots unless they are asked for',
     ],
-    guarantee: 'snapshots keep the log below maxraftstate, and hold the state and no more',
+    guarantee: "snapshots keep the log below maxraftstate and contain only the service's state",
     source: 'Raft §7, lab 4C',
     tests: ['TestSnapshotRPC4C', 'TestSnapshotSize4C'],
-    questions: ['When is the size looked at, and what of the state is in the snapshot?'],
+    questions: [
+      'When does the server check the size of the Raft state, and what does the snapshot contain?',
+    ],
   },
 ];

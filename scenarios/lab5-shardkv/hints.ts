@@ -7,41 +7,48 @@ const CLERKS = ['TestManyConcurrentClerkReliable5A', 'TestManyConcurrentClerkUnr
 export const hints: readonly Hint[] = [
   {
     checks: ['one owner a shard and configuration'],
-    guarantee: 'each number belongs to one configuration, whichever controllers want it',
+    guarantee:
+      'each configuration number identifies one configuration, even with concurrent controllers',
     source: 'lab 5C: concurrent controllers',
     tests: ['TestConcurrentReliable5C', 'TestAcquireLockConcurrentUnreliable5C'],
     questions: [
-      'Two controllers make configurations of the same number: which write decides?',
-      'What does the other one do then, and what if the answer to its write was ErrMaybe?',
+      'If two controllers propose configurations with the same number, which write decides ' +
+        'the winner?',
+      'What does the losing controller do? What if its write returned ErrMaybe?',
     ],
   },
   {
     checks: ['one group serves a shard'],
-    guarantee: 'at any moment at most one group serves a shard',
+    guarantee: 'at most one group serves a shard at any time',
     source: 'lab 5A: freeze, install, delete',
     tests: CLERKS,
     questions: [
-      'From which moment on does the old group refuse, and who decides that moment?',
-      'Where is ownership looked at: when a request arrives, or when it is carried out?',
-      'What does a server know of its shards after a restart from a snapshot?',
+      'When does the old group start to reject requests, and what determines that point?',
+      'Is ownership checked when a request arrives or when it is applied?',
+      'Does a server recover the ownership of its shards when it restarts from a snapshot?',
     ],
   },
   {
     checks: ['linearizable'],
-    guarantee: 'Linearizability: to clients, shards that move are one store',
+    guarantee: 'Linearizability: clients observe a single store, even while shards move',
     source: 'Herlihy and Wing 1990; lab 5A',
     tests: CLERKS,
     questions: [
-      'In which group does each operation of the story take effect, and who owned the shard then?',
-      'What does a clerk know of attempts that it made with another group before?',
+      'In which group does each operation in the history take effect, and which group owned ' +
+        'the shard at that time?',
+      'Does a clerk remember its earlier attempts when it retries with another group?',
     ],
   },
   {
     checks: ['numbers never go back', 'configurations go on', 'nobody goes back'],
-    guarantee: 'a group obeys no older configuration than the newest that its shard has seen',
+    guarantee:
+      'a group rejects requests from configurations older than the latest one it has seen for ' +
+      'the shard',
     source: 'lab 5C: fencing by the number of the configuration',
     tests: RECOVERY,
-    questions: ['Which requests of a controller that was away can still arrive, and how late?'],
+    questions: [
+      'Which requests from a partitioned or paused controller can still arrive, and how late?',
+    ],
   },
   {
     checks: [
@@ -54,12 +61,12 @@ export const hints: readonly Hint[] = [
       'late requests change nothing',
       'a long shard is whole',
     ],
-    guarantee: 'what a client was told to be written is there, wherever its shard has moved',
+    guarantee: 'an acknowledged write is never lost, wherever its shard moves',
     source: 'lab 5A',
     tests: ['TestJoinBasic5A', 'TestJoinLeaveBasic5A', ...CLERKS],
     questions: [
-      'In which order do the two groups change, and what if one of the steps comes twice?',
-      'Can something arrive at a shard after it was frozen, or be installed over newer data?',
+      'In what order are the two groups updated, and what happens if a step is repeated?',
+      'Can a write reach a shard after it was frozen? Can an install overwrite newer data?',
     ],
   },
   {
@@ -76,42 +83,44 @@ export const hints: readonly Hint[] = [
       'a change that others have finished is made',
       'a change that nobody else disturbs succeeds',
     ],
-    guarantee: 'each number belongs to one configuration, and one that was begun is finished',
+    guarantee:
+      'each number identifies one configuration, and every change that starts is completed',
     source: 'lab 5B, 5C',
     tests: [...RECOVERY, 'TestConcurrentReliable5C'],
     questions: [
-      'Which write decides who owns a number, and what does the loser do?',
-      'What does a new controller finish: what was begun, or something of its own?',
+      'Which write decides which controller gets a number, and what does the other controller do?',
+      'Does a new controller complete the interrupted change, or replace it with its own?',
     ],
   },
   {
     checks: [],
     thrownIn: ['initController'],
-    guarantee: 'each new controller calls InitController first, whatever others are doing',
+    guarantee: 'each new controller calls InitController first, regardless of other controllers',
     source: 'lab 5B, 5C: recovery of a controller',
     tests: ['TestConcurrentReliable5C', ...RECOVERY],
     questions: [
-      'What does it find if no change is under way, or if another controller is making one?',
+      'What does InitController read if no change is in progress, or if another controller is ' +
+        'making one?',
     ],
   },
   {
     checks: ['the change was left half-done'],
-    guarantee: 'a new controller finds the change that another one has begun, and finishes it',
+    guarantee: 'a new controller detects and completes a change that another controller started',
     source: 'lab 5B: recovery of a controller',
     tests: RECOVERY,
     questions: [
-      'What of a change is written down before the first shard moves, and where?',
-      'How does InitController tell a change that is half-done from one that is made?',
+      'What is recorded about a change before the first shard moves, and where?',
+      'How does InitController distinguish an interrupted change from a completed one?',
     ],
   },
   {
     checks: ['the run comes to an end', 'clients finish once the world has healed'],
-    guarantee: 'every get and put returns, wherever its shard has moved meanwhile',
+    guarantee: 'every get and put returns, even if its shard moves in the meantime',
     source: 'lab 5A: ErrWrongGroup',
     tests: ['TestJoinBasic5A', 'TestJoinLeaveBasic5A'],
     questions: [
-      'After which answers does a clerk read the configuration again, and after how long without?',
-      'Can it ask a group that has left, or that does not own the shard any more, for ever?',
+      'After which replies, or how long without a reply, does a clerk reread the configuration?',
+      'Can a clerk retry forever with a group that has left or no longer owns the shard?',
     ],
   },
   {
@@ -127,12 +136,12 @@ export const hints: readonly Hint[] = [
       'the first groups get their shards',
       'a long shard moves',
     ],
-    guarantee: 'a change ends once the groups that it needs are there',
+    guarantee: 'a configuration change completes once the groups that it needs are available',
     source: 'lab 5B',
     tests: ['TestJoinLeave5B', ...RECOVERY],
     questions: [
-      'What does each step answer if it was done before, or overtaken?',
-      'Which loops have no way out when somebody else has gone on?',
+      'What does each step return if it was already applied, or superseded by a later change?',
+      'Which loops never exit if another controller has already completed the change?',
     ],
   },
   {
@@ -146,12 +155,12 @@ export const hints: readonly Hint[] = [
       'a clerk finds the shard where it is now',
       'a clerk finds the servers that a gid has now',
     ],
-    guarantee: 'a shard is served by its owner, whatever happens to others',
+    guarantee: "a shard's owner serves it, regardless of what happens to other shards and groups",
     source: 'lab 5A: "groups unaffected by a change must keep serving"',
     tests: ['TestProgressShutdown5A', 'TestProgressJoin5A'],
     questions: [
-      'Which shards does a change concern, and who waits for which group?',
-      'When does a clerk look for a newer configuration?',
+      'Which shards does a change affect, and which operations wait for which group?',
+      'When does a clerk check for a newer configuration?',
     ],
   },
   {
@@ -160,19 +169,21 @@ export const hints: readonly Hint[] = [
       'gets of a group that is down hang',
       'some gets hang while a group is down',
     ],
-    guarantee: 'what needs a group that is down waits for it: nothing is given up or made up',
+    guarantee:
+      'an operation that needs an unavailable group waits instead of giving up or inventing a ' +
+      'result',
     source: 'lab 5B: TestJoinLeave5B',
     tests: ['TestJoinLeave5B', 'TestJoinBasic5A'],
-    questions: ['What does a step come to that nobody has answered?'],
+    questions: ['What does a step do if it receives no reply?'],
   },
   {
     checks: ['moved shards are deleted', 'a group without shards keeps nothing'],
-    guarantee: 'a shard that has moved is deleted where it was',
+    guarantee: 'a shard that has moved is deleted from its previous group',
     source: 'lab 5A: TestDeleteBasic5A',
     tests: ['TestDeleteBasic5A'],
     questions: [
-      'Who deletes, when, and what is left in the snapshot?',
-      'Who deletes if the controller crashes just before it would?',
+      'Which code deletes the shard, and when? What remains in the snapshot?',
+      'What deletes the shard if the controller crashes just before that step?',
     ],
   },
 ];
