@@ -167,8 +167,8 @@ describe('hints', () => {
     expect(hintOn(packs, 4, 'Election Safety')?.source).toMatch(/Raft §5.2/);
     const stack = 'Start has not returned for 10 s: a goroutine waits while it holds the lock';
     const stuck = { scenario: 'raft/snapshot-basic', activity: {}, stack };
-    expect(hintOn(packs, 3, 'uncaught error', stuck)?.guarantee).toMatch(/holding a lock/);
-    expect(hintOn(packs, 3, 'uncaught error')?.guarantee).toMatch(/never throws/);
+    expect(hintOn(packs, 3, 'uncaught error', stuck)?.guarantee).toMatch(/holds a lock/);
+    expect(hintOn(packs, 3, 'uncaught error')?.guarantee).toMatch(/no exception escapes/);
     expect(hintOn(packs, 3, 'no such check')).toBeUndefined();
   });
 });

@@ -148,7 +148,7 @@ test('one file: a table, a score, what broke, and the smallest plan that shows i
     /^ score \d\d?: \d of 7 tests count \(\d of 3 official, [0-2] of 4 beyond\)$/m,
   );
   expect(out).not.toContain('clean runs');
-  expect(out).toMatch(/broken +a server votes once in a term/);
+  expect(out).toMatch(/broken +a server votes once per term/);
   expect(out).toMatch(/said in +Raft §5\.2/);
   const replay = /replay +npx faultlab replay (\S+)/.exec(out)![1]!;
   expect((await grade(['replay', replay])).out).toContain('VIOLATION');

@@ -18,12 +18,12 @@ const ASYNC = 'examples/mapreduce-async.ts';
 export const bugs: readonly Bug[] = [
   {
     id: 'MR1',
-    title: 'The output is written in place',
+    title: 'Output is written in place',
     seam: 'port',
-    guarantee: 'an output is there as a whole, or not at all',
+    guarantee: 'an output file is either complete or absent',
     lesson:
-      'A worker may die in the middle of a file, and a slow twin may begin it anew while ' +
-      'somebody reads. A file under another name, and one rename at the end, leave neither.',
+      'A worker can crash halfway through a file, and a slow duplicate attempt can restart ' +
+      'the file while it is being read. Write to a temporary file and rename it at the end.',
     scenarios: CHAOS,
     layers: {
       makeWorker: workerOf({
@@ -34,12 +34,12 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'MR3',
-    title: 'Attempts at a map task share their files',
+    title: 'Attempts of a map task share their files',
     seam: 'contract',
-    guarantee: 'the output is that of the sequential run',
+    guarantee: 'the output matches a sequential run',
     lesson:
-      'Whoever appends to a file that another attempt has begun doubles what is in it. A name ' +
-      'that holds the number of the attempt is nobody else’s.',
+      'Appending to a file that another attempt started duplicates its records. Include the ' +
+      'attempt number in the file name, so that each attempt has its own files.',
     scenarios: ['mapreduce/chaos-shared'],
     edit: {
       file: ASYNC,
@@ -49,23 +49,23 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'MR5',
-    title: 'The job is done when the last task is handed out',
-    guarantee: 'nobody leaves before the job is done',
+    title: 'The job is reported done when the last task is assigned',
+    guarantee: 'no node exits before the job is done',
     lesson:
-      'A task that somebody works on is not done, and may have to be handed out again. A ' +
-      'worker that leaves because nothing is idle is missing when it is.',
+      'A task in progress is not complete and may need to be reassigned. If workers exit as ' +
+      'soon as no task is idle, none is left to take it over.',
     scenarios: ['mapreduce/early-exit', ...CHAOS],
     ...withRule({ isDone: (_maps, { idle }) => idle === 0 }),
   },
   {
     id: 'MR7',
-    title: 'A timer that runs out does not look at its task',
+    title: 'An expired timer does not check the state of its task',
     seam: 'contract',
-    guarantee: 'what is completed is not done again',
+    guarantee: 'a completed task is not run again',
     class: 'liveness',
     lesson:
-      'A timer is of one attempt. By the time that it runs out its task may be completed, or ' +
-      'somebody else’s; whoever does not look takes it away from them.',
+      'A timer belongs to one attempt. When it fires, the task may be complete or assigned to ' +
+      'another worker, so resetting the task without checking discards that work.',
     scenarios: ['mapreduce/long-job'],
     edit: {
       file: ASYNC,
@@ -77,12 +77,12 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'MR9',
-    title: 'Whoever is idle gets a task that others work on',
-    guarantee: 'no task is done twice without need',
+    title: 'Any idle worker gets a task that is already in progress',
+    guarantee: 'no task is run twice unnecessarily',
     class: 'performance',
     lesson:
-      'Backups are for stragglers near the end. Handed out whenever somebody is idle they ' +
-      'double the load of the cluster, and slow down what they are to help.',
+      'Backup tasks are meant for stragglers near the end of a job. Starting one whenever a ' +
+      'worker is idle doubles the load on the cluster and slows down the original tasks.',
     scenarios: ['mapreduce/job-count', 'mapreduce/long-job'],
     ...withRule({
       wantsBackup: () => true,
@@ -90,13 +90,13 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'MR11',
-    title: 'The mutex is released between the search and the hand-out',
+    title: 'The mutex is released between finding a task and assigning it',
     seam: 'contract',
-    guarantee: 'no task is done twice without need',
+    guarantee: 'no task is run twice unnecessarily',
     class: 'performance',
     lesson:
-      'Two requests that search at the same time find the same idle task. To find it and to ' +
-      'take it has to be one step.',
+      'Two concurrent requests find the same idle task. Finding a task and assigning it must ' +
+      'be one atomic step.',
     scenarios: ['mapreduce/job-count', 'mapreduce/long-job'],
     edit: {
       file: ASYNC,
@@ -109,13 +109,13 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'MR13',
-    title: 'A completion that is reported twice counts twice',
-    guarantee: 'the job is done when every task is',
+    title: 'A duplicate completion report is counted twice',
+    guarantee: 'the job is done when all tasks are complete',
     class: 'liveness',
     lesson:
-      'A worker whose answer got lost reports again, and so does a slow twin. A counter of ' +
-      'completions then runs past the number of tasks: whoever waits for the two to be equal ' +
-      'waits for ever, and whoever waits for at least as many leaves too early.',
+      'A worker reports again if its reply was lost, and a slow duplicate attempt also ' +
+      'reports. The completion counter then overshoots: a test for equality with the number ' +
+      'of tasks can wait forever, and a test for at least that number ends the job too early.',
     scenarios: CHAOS,
     ...withRule({ counts: () => true }),
   },

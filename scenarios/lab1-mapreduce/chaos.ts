@@ -39,20 +39,28 @@ function paramsWith(own: Partial<typeof DEFAULTS>) {
   const usual = { ...DEFAULTS, ...own };
   return z.object({
     workers: z.int().min(1).max(100).default(usual.workers).describe('number of workers'),
-    files: z.int().min(1).max(1000).default(24).describe('number of input files: map tasks'),
+    files: z.int().min(1).max(1000).default(24).describe('number of input files, one per map task'),
     reduces: z.int().min(1).max(1000).default(usual.reduces).describe('number of reduce tasks'),
-    words: z.int().min(1).max(1_000_000).default(usual.words).describe('words of each file'),
+    words: z.int().min(1).max(1_000_000).default(usual.words).describe('words per input file'),
     app: z
       .enum(['word-count', 'inverted-index'])
       .default('word-count')
-      .describe('the application; the first one has a combiner'),
-    mapMs: settableMs(0, usual.mapMs, 'longest CPU time of a map task'),
-    reduceMs: settableMs(0, usual.reduceMs, 'longest CPU time of a reduce for one key'),
-    expiryMs: settableMs(1, usual.expiryMs, 'time after which a task goes to another worker'),
-    backups: z.boolean().default(usual.backups).describe('hand stragglers out twice near the end'),
-    reads: z.int().min(0).max(10_000).default(80).describe('looks at an output while the job runs'),
+      .describe('application to run; the first one has a combiner'),
+    mapMs: settableMs(0, usual.mapMs, 'maximum CPU time of a map task'),
+    reduceMs: settableMs(0, usual.reduceMs, 'maximum CPU time to reduce one key'),
+    expiryMs: settableMs(1, usual.expiryMs, 'timeout after which a task is reassigned'),
+    backups: z
+      .boolean()
+      .default(usual.backups)
+      .describe('run backup tasks for stragglers near the end of the job'),
+    reads: z
+      .int()
+      .min(0)
+      .max(10_000)
+      .default(80)
+      .describe('number of times that an output is read while the job runs'),
     ...phaseFields,
-    chaosMs: settableMs(1, usual.chaosMs, 'length of the faulty phase'),
+    chaosMs: settableMs(1, usual.chaosMs, 'duration of the fault phase'),
   });
 }
 const params = paramsWith({});

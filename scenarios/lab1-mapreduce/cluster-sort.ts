@@ -14,19 +14,32 @@ import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, workerIds } from './cluster.ts';
 
 const params = z.object({
-  workers: z.int().min(2).max(5000).default(60).describe('number of workers, one a machine'),
-  rackSize: z.int().min(1).max(5000).default(20).describe('machines that share an uplink'),
+  workers: z.int().min(2).max(5000).default(60).describe('number of workers, one per machine'),
+  rackSize: z
+    .int()
+    .min(1)
+    .max(5000)
+    .default(20)
+    .describe('number of machines that share an uplink'),
   maps: z.int().min(1).max(50_000).default(300).describe('number of map tasks'),
   reduces: z.int().min(1).max(20_000).default(100).describe('number of reduce tasks'),
-  mapMB: z.int().min(1).max(1000).default(64).describe('input of a map task, in MB'),
-  mapMsPerMB: settableMs(0, 200, 'CPU time of map tasks for a MB'),
-  reduceMsPerMB: settableMs(0, 50, 'CPU time of reduce tasks for a MB'),
-  slow: z.int().min(0).max(5000).default(1).describe('machines with a bad disk'),
-  slowFactor: z.int().min(2).max(1000).default(30).describe('how many times as slow it is'),
-  killed: z.int().min(0).max(5000).default(4).describe('workers that are killed, and start again'),
-  killAtMs: settableMs(0, 60_000, 'when they are killed'),
-  backups: z.boolean().default(true).describe('hand stragglers out twice near the end'),
-  expiryMs: settableMs(1, 300_000, 'time after which a task goes to another worker'),
+  mapMB: z.int().min(1).max(1000).default(64).describe('input size of a map task, in MB'),
+  mapMsPerMB: settableMs(0, 200, 'CPU time of a map task per MB'),
+  reduceMsPerMB: settableMs(0, 50, 'CPU time of a reduce task per MB'),
+  slow: z.int().min(0).max(5000).default(1).describe('number of machines with a slow disk'),
+  slowFactor: z.int().min(2).max(1000).default(30).describe('slowdown factor of a slow disk'),
+  killed: z
+    .int()
+    .min(0)
+    .max(5000)
+    .default(4)
+    .describe('number of workers that are killed and restarted'),
+  killAtMs: settableMs(0, 60_000, 'time at which the workers are killed'),
+  backups: z
+    .boolean()
+    .default(true)
+    .describe('run backup tasks for stragglers near the end of the job'),
+  expiryMs: settableMs(1, 300_000, 'timeout after which a task is reassigned'),
 });
 type Params = z.output<typeof params>;
 type Run = Tester<Params, MapReduceLayers>;
@@ -112,7 +125,9 @@ function build(t: Run): Cluster {
  */
 export const clusterSort: Scenario = defineScenario({
   name: 'mapreduce/cluster-sort',
-  description: "the paper's sort: sizes instead of data, stragglers with backups, killed workers",
+  description:
+    "the paper's sort benchmark, with simulated data sizes, stragglers, backup tasks and " +
+    'killed workers',
   params,
   layers: { makeCoordinator, makeWorker: workerOf({ ...workerPorts, ...bulkPorts }) },
   onlyOurs:

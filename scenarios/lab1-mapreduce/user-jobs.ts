@@ -29,29 +29,37 @@ const params = z.object({
   input: z
     .array(z.strictObject({ file: z.string(), bytes: z.int().min(0) }))
     .default([])
-    .describe('files to read, as --input finds them; none = texts are generated'),
+    .describe('input files, as found by --input; if empty, the input is generated'),
   splitKB: z.int().min(1).max(65_536).default(256).describe('size of a map task, in KB of input'),
-  reduces: z.int().min(1).max(10_000).default(10).describe('number of reduce tasks: outputs'),
+  reduces: z
+    .int()
+    .min(1)
+    .max(10_000)
+    .default(10)
+    .describe('number of reduce tasks, one per output file'),
   workers: z.int().min(1).max(2000).default(5).describe('number of workers'),
-  files: z.int().min(1).max(1000).default(24).describe('texts to generate'),
-  words: z.int().min(1).max(1_000_000).default(500).describe('words of each of them'),
+  files: z.int().min(1).max(1000).default(24).describe('number of input files to generate'),
+  words: z.int().min(1).max(1_000_000).default(500).describe('words per generated file'),
   intermediate: z
     .enum(['local', 'shared'])
     .default('local')
-    .describe('where map tasks leave their output: a disk for each worker, or one for all'),
-  cpuMsPerMB: settableMs(0, 2000, 'CPU time of map tasks for a MB'),
-  expiryMs: settableMs(1, 2000, 'time after which a task goes to another worker'),
-  backups: z.boolean().default(true).describe('hand stragglers out twice near the end'),
+    .describe('where map tasks store their output: one disk per worker, or one shared disk'),
+  cpuMsPerMB: settableMs(0, 2000, 'CPU time of a map task per MB'),
+  expiryMs: settableMs(1, 2000, 'timeout after which a task is reassigned'),
+  backups: z
+    .boolean()
+    .default(true)
+    .describe('run backup tasks for stragglers near the end of the job'),
   skipBadRecords: z
     .boolean()
     .default(false)
-    .describe('leave out lines and keys on which the application throws twice, instead of ending'),
+    .describe('skip lines and keys on which the application throws twice, instead of failing'),
   compare: z
     .boolean()
     .default(true)
-    .describe('compare the output with that of a sequential run, which is kept in memory'),
+    .describe('compare the output with a sequential run, which is held in memory'),
   ...phaseFields,
-  convergeMs: settableMs(1, 3_000_000, 'time to finish after healing'),
+  convergeMs: settableMs(1, 3_000_000, 'time allowed to finish after the faults end'),
 });
 type Params = z.output<typeof params>;
 
@@ -289,7 +297,7 @@ export const ownJobs: readonly Scenario[] = [
     name: 'grep',
     what: 'the lines that match a pattern, with how often they occur,',
     params: params.extend({
-      pattern: z.string().default('ba da').describe('a regular expression, as in JavaScript'),
+      pattern: z.string().default('ba da').describe('a regular expression in JavaScript syntax'),
     }),
     application: grep(/ba da/u),
     made: ({ params: { pattern } }) => grep(regexOf(pattern)),

@@ -33,21 +33,21 @@ export const bugs: readonly Bug[] = [
   {
     id: 'KV1',
     title: 'ErrMaybe is never returned',
-    guarantee: 'ErrVersion says that the put was definitely not executed',
+    guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'A retransmitted put may be refused because its first transmission was executed and ' +
-      'only the answer got lost. To pass the ErrVersion on is to deny a write that happened.',
+      'A retransmitted put can be rejected because its first transmission was applied and ' +
+      'only the reply was lost. Returning ErrVersion then denies a write that happened.',
     scenarios: KV_SCENARIOS,
     ...withClerk({ outcome: (err) => err }),
   },
   {
     id: 'KV3',
     title: 'The first failed transmission is forgotten',
-    guarantee: 'ErrVersion says that the put was definitely not executed',
+    guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'The flag "this is a retransmission" must be set when a request was sent, not when a ' +
-      'later one fails. A single lost answer is the common case, and the one in which this ' +
-      'flag is missing.',
+      'The retransmission flag must be set as soon as one request has been sent, not when a ' +
+      'later one fails. Otherwise the flag is missing in the most common case, a single lost ' +
+      'reply.',
     scenarios: KV_SCENARIOS,
     ...withClerk({
       outcome: (err, { failed }) => (err !== 'OK' && failed > 1 ? 'ErrMaybe' : err),
@@ -58,20 +58,20 @@ export const bugs: readonly Bug[] = [
     title: 'The version is set to the argument of the put',
     guarantee: 'the version of a key counts its writes',
     lesson:
-      'The argument is the version that the put expects, not the one it makes. A version that ' +
-      'does not move lets every later put at it succeed, and updates are lost.',
+      'The argument is the version that the put expects, not the version that it creates. If ' +
+      'the version never advances, every later put with that version succeeds and updates are ' +
+      'lost.',
     scenarios: ['kv/reliable-put', 'kv/put-concurrent-reliable', 'kv/chaos'],
     ...withServer({ written: (_entry, { value, version }) => ({ value, version }) }),
   },
   {
     id: 'KV7',
-    title: 'The mutex is released between the test and the write',
+    title: 'The mutex is released between the version check and the write',
     seam: 'contract',
-    guarantee: 'of two puts at one version at most one succeeds',
+    guarantee: 'at most one of two puts with the same version succeeds',
     lesson:
-      'Test and write are one step only if nothing can come between them. Between two ' +
-      'critical sections everything can, and what the first has seen no longer holds in the ' +
-      'second.',
+      'The check and the write must be in the same critical section. Otherwise another put ' +
+      'can run between them and invalidate the check.',
     scenarios: ['kv/put-concurrent-reliable', 'kv/chaos'],
     edit: {
       file: 'examples/kv-async.ts',
@@ -81,56 +81,55 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'KV9',
-    title: 'The clerk tries again without a pause',
+    title: 'The clerk retries without a pause',
     seam: 'port',
     guarantee: 'a clerk does not flood the server',
     class: 'performance',
     lesson:
-      'Where failure is quick, a loop without a pause sends as fast as the network answers. ' +
-      'All clerks do so at once, and exactly when the server comes back and has the most to ' +
-      'do.',
+      'If requests fail quickly, a retry loop without a pause sends as fast as the network ' +
+      'allows. All clerks do this at once, just when the server is recovering and is busiest.',
     scenarios: ['kv/chaos', 'lock/chaos'],
     layers: { makeKvClerk: kvClerk(clerkRules, { ...clerkPorts, pause: async () => {} }) },
   },
   {
     id: 'LK1',
-    title: 'Acquire takes ErrMaybe for success',
+    title: 'Acquire treats ErrMaybe as success',
     guarantee: 'at most one client holds a lock',
     lesson:
-      'ErrMaybe says only that nobody knows. The refused put may be refused because somebody ' +
-      'else took the lock; only reading the key tells whose id stands there.',
+      'ErrMaybe means that the outcome is unknown. The put may have been rejected because ' +
+      'another client took the lock, so the client must read the key to see whose ID it holds.',
     scenarios: ['lock/many-clients-unreliable', 'lock/chaos'],
     ...withLock({ hasAcquired: (outcome) => outcome === 'OK' || outcome === 'ErrMaybe' }),
   },
   {
     id: 'LK3',
-    title: 'Release takes ErrMaybe for success',
+    title: 'Release treats ErrMaybe as success',
     guarantee: 'a lock that is released can be acquired again',
     class: 'liveness',
     lesson:
-      'A release that was given up may never have been executed. Its client believes the lock ' +
-      'free, the server knows it is taken, and everybody waits for ever.',
+      'A release that returned ErrMaybe may never have been applied. The client believes that ' +
+      'the lock is free, but the server still records it as held, so all clients wait forever.',
     scenarios: ['lock/chaos'],
     ...withLock({ hasReleased: (outcome) => outcome === 'OK' || outcome === 'ErrMaybe' }),
   },
   {
     id: 'LK5',
-    title: 'All clients have the same id',
+    title: 'All clients have the same ID',
     guarantee: 'at most one client holds a lock',
     lesson:
-      'The id in the key is the only trace of who holds the lock. If two clients write the ' +
-      'same, each takes the lock of the other for its own.',
+      'The ID in the key is the only record of which client holds the lock. If two clients ' +
+      "write the same ID, each mistakes the other's lock for its own.",
     scenarios: ['lock/many-clients-reliable', 'lock/chaos'],
     ...withLock({ holderId: () => 'client' }),
   },
   {
     id: 'LK7',
-    title: 'All locks live in one key',
-    guarantee: 'locks of different names are independent',
+    title: 'All locks share one key',
+    guarantee: 'locks with different names are independent',
     class: 'liveness',
     lesson:
-      'A key that does not depend on the name makes one lock of all. Whoever holds one lock ' +
-      'and wants another then waits for itself.',
+      "If the key does not depend on the lock's name, all locks are the same lock. A client " +
+      'that holds one lock and acquires another then deadlocks with itself.',
     scenarios: ['lock/nested', 'lock/chaos'],
     ...withLock({ keyOf: () => 'lock' }),
   },

@@ -12,8 +12,8 @@ import { chaosProbes, networkProbes } from './chaos-probes.ts';
 const params = z.object({
   clients: z.int().min(1).max(50).default(5).describe('number of clients'),
   keys: z.int().min(1).default(3).describe('number of keys'),
-  operations: z.int().min(1).default(40).describe('gets and puts of each client'),
-  thinkMs: settableMs(0, 60, 'longest pause between two operations'),
+  operations: z.int().min(1).default(40).describe('gets and puts per client'),
+  thinkMs: settableMs(0, 60, 'maximum pause between operations'),
   ...phaseFields,
 });
 
@@ -54,7 +54,8 @@ export const kvChaos: Scenario = kvScenario({
 
 export const kvInMemory: Scenario = kvScenario({
   name: 'kv/in-memory',
-  description: 'as kv/chaos, for a server that keeps its data in memory: it never crashes',
+  description:
+    'like kv/chaos, but without server crashes, for a server that stores its data in memory',
   atLeast: { operations: 150, 'under faults': 10 },
   probes: networkProbes,
   draw: drawWithoutCrashes,

@@ -30,10 +30,14 @@ function memoryScenario(
     params: z.object({
       rules: rulesField,
       clerks: z.int().min(1).default(clerks).describe('number of clerks'),
-      bytesPerClerk: z.int().min(1).default(bytesPerClerk).describe('bound on heap growth'),
+      bytesPerClerk: z.int().min(1).default(bytesPerClerk).describe('maximum heap growth'),
       // The heap varies by about 10 kB for other reasons, such as compiled code. Per-client state
       // grows in every round, so one round within the bound is enough to pass.
-      rounds: z.int().min(1).default(rounds).describe('rounds, of which one must keep the bound'),
+      rounds: z
+        .int()
+        .min(1)
+        .default(rounds)
+        .describe('number of rounds; at least one must stay within the limit'),
     }),
     layers: kvLayers,
     once: true,

@@ -18,7 +18,7 @@ export const reliablePut: Scenario = defineScenario({
   test: 'TestReliablePut',
   // The course does not check the history in this test. Its model has no ErrNoKey for puts.
   stricter: [...stricter, kvIsLinearizable.name],
-  description: 'one client, reliable network: each answer that the contract names',
+  description: 'one client on a reliable network checks every result that the contract specifies',
   params: z.object({ rules: rulesField }),
   layers: kvLayers,
   checks: [kvIsLinearizable],
@@ -56,7 +56,7 @@ export const putConcurrentReliable: Scenario = defineScenario({
   params: z.object({
     rules: rulesField,
     clients: z.int().min(1).max(100).default(10).describe('number of clients'),
-    forMs: z.int().min(1).max(3_600_000).default(1000).describe('how long each goes on, in ms'),
+    forMs: z.int().min(1).max(3_600_000).default(1000).describe('how long each client runs, in ms'),
   }),
   layers: kvLayers,
   checks: [kvIsLinearizable],
@@ -103,10 +103,16 @@ export const unreliableNet: Scenario = defineScenario({
   name: 'kv/unreliable-net',
   test: 'TestUnreliableNet',
   stricter,
-  description: 'one client, unreliable network: ErrMaybe exactly when the clerk cannot know',
+  description:
+    'one client on an unreliable network; ErrMaybe is required exactly when the outcome is ' +
+    'unknown',
   params: z.object({
     rules: rulesField,
-    rounds: z.int().min(1).default(100).describe('puts, each tried until it is not ErrMaybe'),
+    rounds: z
+      .int()
+      .min(1)
+      .default(100)
+      .describe('number of puts; each is repeated until it does not return ErrMaybe'),
   }),
   layers: kvLayers,
   checks: [kvIsLinearizable],

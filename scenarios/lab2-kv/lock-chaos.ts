@@ -12,10 +12,10 @@ import { holder } from './recorded-lock.ts';
 const params = z.object({
   clients: z.int().min(1).max(50).default(6).describe('number of clients'),
   locks: z.int().min(1).default(2).describe('number of lock names'),
-  rounds: z.int().min(1).default(6).describe('how often each client takes locks'),
-  holdMs: settableMs(0, 20, 'longest time inside'),
+  rounds: z.int().min(1).default(6).describe('number of locking rounds per client'),
+  holdMs: settableMs(0, 20, 'maximum time in the critical section'),
   ...phaseFields,
-  convergeMs: settableMs(1, 60_000, 'time to finish after healing'),
+  convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
 });
 
 const acquired: Probe = { name: 'a lock was acquired', within: 1 };
@@ -55,7 +55,8 @@ export const lockChaos: Scenario = lockScenario({
 
 export const lockInMemory: Scenario = lockScenario({
   name: 'lock/in-memory',
-  description: 'as lock/chaos, for a server that keeps its data in memory: it never crashes',
+  description:
+    'like lock/chaos, but without server crashes, for a server that stores its data in memory',
   atLeast: { operations: 50, 'under faults': 5 },
   probes: [...networkProbes, acquired],
   draw: drawWithoutCrashes,

@@ -70,7 +70,12 @@ function lockClients(test: string, name: string, clients: number, profile: strin
       edition: editionField,
       rules: rulesField,
       clients: z.int().min(1).max(100).default(clients).describe('number of clients'),
-      forMs: z.int().min(1).max(3_600_000).default(2000).describe('how long each goes on, in ms'),
+      forMs: z
+        .int()
+        .min(1)
+        .max(3_600_000)
+        .default(2000)
+        .describe('how long each client runs, in ms'),
     }),
     layers: kvLayers,
     checks: [lockIsExclusive],
@@ -140,7 +145,7 @@ const basic = defineScenario({
   name: 'lock/basic',
   test: 'TestReliableBasic',
   stricter,
-  description: 'one client acquires and releases once',
+  description: 'one client acquires and releases a lock once',
   params: z.object({ rules: rulesField }),
   layers: kvLayers,
   checks: [lockIsExclusive],
@@ -158,7 +163,7 @@ const nested = defineScenario({
   name: 'lock/nested',
   test: 'TestReliableNested',
   stricter,
-  description: 'one client holds two locks at once, one inside the other in both orders',
+  description: 'one client holds two nested locks, acquired in both orders',
   params: z.object({ edition: editionField, rules: rulesField }),
   layers: kvLayers,
   checks: [lockIsExclusive],

@@ -26,7 +26,7 @@ const LOSSES = [
 export const lockLostPuts: Scenario = defineScenario({
   name: 'lock/lost-puts',
   description:
-    'puts of acquire and release, or their answers, are lost while a rival wants the lock',
+    'requests or replies of acquire and release are lost while another client wants the lock',
   layers: kvLayers,
   checks: [lockIsExclusive],
   atLeast: { acquired: 10, lost: 4 },

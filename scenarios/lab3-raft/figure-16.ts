@@ -82,11 +82,12 @@ const NO_PERSISTER = {} as Persister;
 export const leaderless: Scenario = defineScenario({
   name: 'raft/leaderless',
   lab: 3,
-  description: 'time from the crash of a leader to the heartbeats of the next one, as in Figure 16',
+  description:
+    "measures the time from a leader's crash to the next leader's heartbeats, as in Figure 16",
   params: z.object({
-    from: z.int().min(2).default(150).describe('shortest election time-out, in ms'),
-    to: z.int().min(2).default(300).describe('longest one'),
-    limitMs: settableMs(1, 600_000, 'a trial without a leader for so long ends'),
+    from: z.int().min(2).default(150).describe('minimum election timeout, in ms'),
+    to: z.int().min(2).default(300).describe('maximum election timeout, in ms'),
+    limitMs: settableMs(1, 600_000, 'a trial ends after this long without a leader'),
   }),
   maxSimMs: 3_600_000,
   plan: () => ({ profile: 'steady', network: { latencyUs: ONE_WAY_US } }),

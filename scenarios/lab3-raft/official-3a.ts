@@ -5,7 +5,7 @@ export const tests3A: readonly OfficialTest[] = [
   {
     name: 'raft/initial-election',
     test: 'TestInitialElection3A',
-    description: 'a leader is elected, and stays as long as nothing fails',
+    description: 'a leader is elected and remains leader while nothing fails',
     servers: 3,
     async script(official, _cluster, t) {
       await official.checkOneLeader();
@@ -24,7 +24,9 @@ export const tests3A: readonly OfficialTest[] = [
   {
     name: 'raft/re-election',
     test: 'TestReElection3A',
-    description: 'a new leader after a failure, none without a quorum, one again after repair',
+    description:
+      'a new leader is elected after a failure, none without a quorum, and one again after ' +
+      'healing',
     servers: 3,
     async script(official, cluster, t) {
       const first = await official.checkOneLeader();
@@ -46,7 +48,7 @@ export const tests3A: readonly OfficialTest[] = [
   {
     name: 'raft/many-elections',
     test: 'TestManyElections3A',
-    description: 'three of seven servers are cut off, nine times',
+    description: 'three of seven servers are disconnected, nine times in a row',
     servers: 7,
     async script(official, cluster) {
       await official.checkOneLeader();

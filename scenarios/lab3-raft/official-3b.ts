@@ -29,7 +29,7 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/rpc-bytes',
     test: 'TestRPCBytes3B',
-    description: 'each command is sent to each peer just once',
+    description: 'each command is sent to each peer only once',
     servers: 3,
     async script(official, { size }, t) {
       await official.agree(size, false);
@@ -56,7 +56,9 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/follower-failure',
     test: 'TestFollowerFailure3B',
-    description: 'one follower fails, then the other: the rest goes on, then stands still',
+    description:
+      'followers fail one by one; commits continue after the first failure and stop after the ' +
+      'second',
     servers: 3,
     async script(official, cluster, t) {
       const { size } = cluster;
@@ -78,7 +80,9 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/leader-failure',
     test: 'TestLeaderFailure3B',
-    description: 'one leader fails, then the next: the rest goes on, then stands still',
+    description:
+      'leaders fail one by one; commits continue after the first failure and stop after the ' +
+      'second',
     servers: 3,
     async script(official, cluster, t) {
       const { size } = cluster;
@@ -96,7 +100,7 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/fail-agree',
     test: 'TestFailAgree3B',
-    description: 'a follower that was cut off catches up',
+    description: 'a disconnected follower catches up after it reconnects',
     servers: 3,
     async script(official, cluster, t) {
       const { size } = cluster;
@@ -117,7 +121,8 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/fail-no-agree',
     test: 'TestFailNoAgree3B',
-    description: 'no agreement if too many followers are cut off; agreement after the repair',
+    description:
+      'nothing commits while too many followers are disconnected; commits resume after healing',
     servers: 5,
     async script(official, cluster, t) {
       const { size } = cluster;
@@ -146,7 +151,7 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/concurrent-starts',
     test: 'TestConcurrentStarts3B',
-    description: 'five commands started at once in one term are all committed',
+    description: 'five commands started concurrently in one term are all committed',
     servers: 3,
     async script(official, cluster, t) {
       for (let attempt = 0; attempt < 5; attempt++) {
@@ -159,7 +164,7 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/rejoin',
     test: 'TestRejoin3B',
-    description: 'a leader that was cut off with commands of its own comes back, and gives them up',
+    description: 'a partitioned leader rejoins and discards its uncommitted entries',
     servers: 3,
     async script(official, cluster) {
       await official.agree();
@@ -178,14 +183,14 @@ export const tests3B: readonly OfficialTest[] = [
   {
     name: 'raft/backup',
     test: 'TestBackup3B',
-    description: 'leaders back up quickly over long wrong logs',
+    description: 'leaders back up quickly over long conflicting follower logs',
     servers: 5,
     script: backUp,
   },
   {
     name: 'raft/count',
     test: 'TestCount3B',
-    description: 'elections, agreement and idleness take few RPCs',
+    description: 'elections, agreement and idle periods use few RPCs',
     servers: 3,
     script: countRpcs,
   },

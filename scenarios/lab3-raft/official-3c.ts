@@ -10,7 +10,9 @@ export const tests3C: readonly OfficialTest[] = [
   {
     name: 'raft/persist-1',
     test: 'TestPersist13C',
-    description: 'all servers crash; then a leader, a leader with progress meanwhile, a follower',
+    description:
+      'all servers crash, then a leader, then a leader while the others make progress, then a ' +
+      'follower',
     servers: 3,
     async script(official, cluster) {
       const { size } = cluster;
@@ -37,7 +39,8 @@ export const tests3C: readonly OfficialTest[] = [
   {
     name: 'raft/persist-2',
     test: 'TestPersist23C',
-    description: 'two servers crash, then the other three while those return, five times',
+    description:
+      'two servers crash, then the other three crash while the first two restart, five times',
     servers: 5,
     async script(official, cluster, t) {
       const { size } = cluster;
@@ -60,7 +63,8 @@ export const tests3C: readonly OfficialTest[] = [
   {
     name: 'raft/persist-3',
     test: 'TestPersist33C',
-    description: 'a leader and one follower crash while the other is cut off; the leader returns',
+    description:
+      'a leader and one follower crash while the other is disconnected; the leader restarts',
     servers: 3,
     async script(official, cluster) {
       const { size } = cluster;
@@ -81,14 +85,14 @@ export const tests3C: readonly OfficialTest[] = [
   {
     name: 'raft/figure-8',
     test: 'TestFigure83C',
-    description: 'leaders crash right after they took a command, a thousand times',
+    description: 'leaders crash right after accepting a command, a thousand times',
     servers: 5,
     script: figure8,
   },
   {
     name: 'raft/unreliable-agree',
     test: 'TestUnreliableAgree3C',
-    description: 'many agreements at once over an unreliable network',
+    description: 'many concurrent commands over an unreliable network',
     servers: 5,
     isUnreliable: true,
     script: agreeUnreliably,
@@ -97,7 +101,8 @@ export const tests3C: readonly OfficialTest[] = [
     name: 'raft/figure-8-unreliable',
     test: 'TestFigure8Unreliable3C',
     description:
-      'leaders are cut off right after they took a command; replies are late and mixed up',
+      'leaders are disconnected right after accepting a command; replies are delayed and ' +
+      'reordered',
     servers: 5,
     isUnreliable: true,
     script: figure8Unreliable,
@@ -105,14 +110,17 @@ export const tests3C: readonly OfficialTest[] = [
   {
     name: 'raft/reliable-churn',
     test: 'TestReliableChurn3C',
-    description: 'servers come and go; whatever a client saw committed stays',
+    description:
+      'servers fail and return at random; commands that a client saw committed must survive',
     servers: 5,
     script: churn,
   },
   {
     name: 'raft/unreliable-churn',
     test: 'TestUnreliableChurn3C',
-    description: 'the same over an unreliable network',
+    description:
+      'servers fail and return at random on an unreliable network; committed commands must ' +
+      'survive',
     servers: 5,
     isUnreliable: true,
     script: churn,

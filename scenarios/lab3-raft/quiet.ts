@@ -14,23 +14,34 @@ import { promisesField } from './scripted.ts';
 export const quiet: Scenario = defineScenario({
   name: 'raft/quiet',
   lab: 3,
-  description: 'a few commands on a good network, without any fault: to try things out',
+  description:
+    'a few commands on a reliable network with no faults, as a starting point for your own ' +
+    'faults',
   params: z.object({
     servers: z.int().min(1).max(9).default(3).describe('number of servers'),
     clients: z.int().min(1).max(50).default(1).describe('number of clients'),
-    operations: z.int().min(1).max(10_000).default(6).describe('commands of each client'),
-    thinkMs: settableMs(0, 600, 'longest pause between two commands'),
-    snapshotEvery: z.int().min(0).default(0).describe('entries between snapshots; 0 = none'),
-    applyMs: settableMs(0, 0, 'longest time of the service for one entry'),
-    pumpMs: settableMs(0, 0, 'longest pause between commands to all who believe to lead; 0 = none'),
+    operations: z.int().min(1).max(10_000).default(6).describe('commands per client'),
+    thinkMs: settableMs(0, 600, 'maximum pause between commands'),
+    snapshotEvery: z
+      .int()
+      .min(0)
+      .default(0)
+      .describe('entries between snapshots, or 0 for no snapshots'),
+    applyMs: settableMs(0, 0, 'maximum time that the service takes to apply an entry'),
+    pumpMs: settableMs(
+      0,
+      0,
+      'maximum pause between commands sent to every server that claims to be leader, or 0 to ' +
+        'send none',
+    ),
     view: viewField,
     // Check only Figure 3 by default, because a bug's consequence teaches more than its first
     // symptom.
     promises: promisesField.default('figure 3'),
     ...phaseFields,
     warmUpMs: settableMs(0, 0, 'time before the first fault'),
-    chaosMs: settableMs(1, 3000, 'time in which faults may last'),
-    convergeMs: settableMs(1, 5000, 'time to agree after that'),
+    chaosMs: settableMs(1, 3000, 'duration of the fault phase'),
+    convergeMs: settableMs(1, 5000, 'time allowed to reach agreement after the faults end'),
   }),
   layers: raftLayers,
   checks: [logIsLinearizable],

@@ -17,7 +17,9 @@ interface Params {
 export const promisesField: z.ZodDefault<z.ZodEnum<{ [K in Promises]: K }>> = z
   .enum(promises)
   .default('all')
-  .describe('what servers are held to: all that the paper says, or its figure 3 alone');
+  .describe(
+    'properties to check: everything that the paper requires, or only those in its Figure 3',
+  );
 
 /** A test in the style of the course's tests, for a case that they do not cover. */
 export interface ScriptedTest {

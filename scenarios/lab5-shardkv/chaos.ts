@@ -50,25 +50,35 @@ export function shardChaos(groups: number): Scenario {
     description: `${groups} groups, controllers that crash, all faults; then all must agree`,
     params: z.object({
       groups: z.int().min(1).max(9).default(groups).describe('number of groups'),
-      servers: z.int().min(1).max(7).default(3).describe('servers of each group'),
+      servers: z.int().min(1).max(7).default(3).describe('servers per group'),
       shards: z.int().min(1).max(1000).default(12).describe('number of shards'),
       clients: z.int().min(1).max(50).default(10).describe('number of clients'),
-      ctrlers: z.int().min(0).max(8).default(0).describe('controllers; 0 = drawn: 1 to 4'),
+      ctrlers: z
+        .int()
+        .min(0)
+        .max(8)
+        .default(0)
+        .describe('number of controllers, or 0 to choose 1 to 4 at random'),
       store: z
         .enum(['drawn', 'single', 'replicated'])
         .default('drawn')
-        .describe('where configurations are: on the server of lab 2, or of lab 4'),
+        .describe('where configurations are stored: the lab 2 server or the lab 4 service'),
       keys: z.int().min(1).max(10_000).default(30).describe('number of keys'),
-      operations: z.int().min(1).max(10_000).default(400).describe('most of each client'),
-      thinkMs: settableMs(0, 20, 'longest pause between two operations'),
+      operations: z
+        .int()
+        .min(1)
+        .max(10_000)
+        .default(400)
+        .describe('maximum number of operations per client'),
+      thinkMs: settableMs(0, 20, 'maximum pause between operations'),
       maxRaftState: chaosFields.maxRaftState,
       view: z
         .boolean()
         .default(true)
-        .describe('look at the shards of the groups; false = judge them by their answers only'),
+        .describe("inspect each group's shards; if false, check only the replies"),
       ...phaseFields,
       warmUpMs: settableMs(0, 600, 'time before the first fault'),
-      chaosMs: settableMs(1, 4000, 'length of the faulty phase'),
+      chaosMs: settableMs(1, 4000, 'duration of the fault phase'),
     }),
     layers: shardLayers,
     checks: [chaosIsLinearizable],

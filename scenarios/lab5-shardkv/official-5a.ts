@@ -53,7 +53,7 @@ export const tests5A: readonly ScriptedTest[] = [
   {
     name: 'shardkv/static-one-group',
     test: 'TestStaticOneShardGroup5A',
-    description: 'one group; its leader goes down, and all keys stay readable',
+    description: 'the leader of a single group fails, and all keys stay readable',
     async script(run) {
       const { client } = await begin(run);
       const group = run.cluster.group(FIRST_GID);
@@ -65,7 +65,7 @@ export const tests5A: readonly ScriptedTest[] = [
   {
     name: 'shardkv/join-basic',
     test: 'TestJoinBasic5A',
-    description: 'a group joins and gets shards; each group goes down in turn',
+    description: 'a group joins and receives shards; each group goes down in turn',
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gid = addGroup(run);
@@ -78,14 +78,15 @@ export const tests5A: readonly ScriptedTest[] = [
   {
     name: 'shardkv/delete-basic',
     test: 'TestDeleteBasic5A',
-    description: 'moved shards are deleted where they were; groups restart from what is left',
+    description:
+      'moved shards are deleted from their old group; groups restart from the remaining state',
     maxRaftState: DELETE_STATE,
     script: deleteBasic,
   },
   {
     name: 'shardkv/join-leave-basic',
     test: 'TestJoinLeaveBasic5A',
-    description: 'a group joins, the first one leaves, goes down, comes back and joins again',
+    description: 'a group joins; the first group leaves, goes down, restarts and rejoins',
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gid = addGroup(run);
@@ -105,14 +106,14 @@ export const tests5A: readonly ScriptedTest[] = [
   ...[false, true].map((isUnreliable): ScriptedTest => ({
     name: isUnreliable ? 'shardkv/many-join-leave-unreliable' : 'shardkv/many-join-leave',
     test: isUnreliable ? 'TestManyJoinLeaveUnreliable5A' : 'TestManyJoinLeaveReliable5A',
-    description: `eight groups join, and leave again${isUnreliable ? ', on a lossy network' : ''}`,
+    description: `eight groups join and then leave${isUnreliable ? ', on a lossy network' : ''}`,
     isUnreliable,
     script: manyJoinLeave,
   })),
   {
     name: 'shardkv/shutdown',
     test: 'TestShutdown5A',
-    description: 'all groups go down, and come back with all data',
+    description: 'all groups go down and restart with all their data',
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gids = addGroups(run, 2);
@@ -129,7 +130,7 @@ export const tests5A: readonly ScriptedTest[] = [
   {
     name: 'shardkv/progress-shutdown',
     test: 'TestProgressShutdown5A',
-    description: 'of five groups two are down, and the others answer',
+    description: 'two of five groups are down, and the others keep serving',
     async script(run) {
       const { t, cluster } = run;
       const { ctrler, client } = await begin(run);
@@ -153,7 +154,7 @@ export const tests5A: readonly ScriptedTest[] = [
   {
     name: 'shardkv/progress-join',
     test: 'TestProgressJoin5A',
-    description: 'shards that do not move are served while others do',
+    description: 'shards that are not moving are served while other shards move',
     script: progressJoin,
   },
   concurrent('TestOneConcurrentClerkReliable5A', 'one-clerk', 1, false),
@@ -171,7 +172,7 @@ function concurrent(
   return {
     name: `shardkv/${name}`,
     test,
-    description: `${clerks === 1 ? 'a client works' : 'ten clients work'} while groups come and go`,
+    description: `${clerks === 1 ? 'a client works' : 'ten clients work'} while groups join and leave`,
     isUnreliable,
     async script(run) {
       const { t } = run;

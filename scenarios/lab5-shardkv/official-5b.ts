@@ -15,7 +15,7 @@ export const tests5B: readonly ScriptedTest[] = [
   {
     name: 'shardkv/join-leave',
     test: 'TestJoinLeave5B',
-    description: 'a change waits for a group that is down, and ends when it is back',
+    description: 'a change waits for a group that is down and completes when the group restarts',
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gid = addGroup(run);
@@ -31,7 +31,8 @@ export const tests5B: readonly ScriptedTest[] = [
   {
     name: 'shardkv/recover-ctrler',
     test: 'TestRecoverCtrler5B',
-    description: 'a controller is cut off in the middle of a change, and another one finishes it',
+    description:
+      'a controller is partitioned in the middle of a change, and another one completes it',
     async script(run) {
       const { client } = await begin(run);
       for (let round = 0; round < ROUNDS; round++) {

@@ -34,20 +34,22 @@ export const tests5C: readonly ScriptedTest[] = [
   {
     name: 'shardkv/concurrent-ctrlers',
     test: 'TestConcurrentReliable5C',
-    description: 'four controllers at once; each change is made, or refused',
+    description: 'four concurrent controllers; each change is either applied or rejected',
     script: concurrent,
   },
   {
     name: 'shardkv/concurrent-ctrlers-unreliable',
     test: 'TestAcquireLockConcurrentUnreliable5C',
-    description: 'the same on a lossy network',
+    description:
+      'four concurrent controllers on a lossy network; each change is either applied or rejected',
     isUnreliable: true,
     script: concurrent,
   },
   {
     name: 'shardkv/partition-ctrler-join',
     test: 'TestPartitionControllerJoin5C',
-    description: 'a controller is stuck with a dead group and cut off; it comes back too late',
+    description:
+      'a controller blocks on a dead group, is partitioned, and returns after it was superseded',
     script: partitionJoin,
   },
   recovery('TestPartitionRecoveryReliableNoClerk5C', 'partition-recovery', 5, 0, false),
@@ -72,7 +74,7 @@ function recovery(
   return {
     name: `shardkv/${name}`,
     test,
-    description: `cut off in changes, controllers come back${clerks > 0 ? ', under load' : ''}`,
+    description: `controllers are partitioned mid-change and return${clerks > 0 ? ', under load' : ''}`,
     isUnreliable,
     async script(run) {
       const { t } = run;

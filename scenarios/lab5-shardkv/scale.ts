@@ -24,21 +24,31 @@ const REST_MS = 60_000;
 const LOOK_MS = 10;
 
 const params = z.object({
-  groups: z.int().min(2).max(200).default(10).describe('number of groups; half of them at first'),
-  servers: z.int().min(1).max(7).default(3).describe('servers of each group'),
+  groups: z
+    .int()
+    .min(2)
+    .max(200)
+    .default(10)
+    .describe('number of groups; half of them are members at the start'),
+  servers: z.int().min(1).max(7).default(3).describe('servers per group'),
   shards: z.int().min(1).max(10_000).default(60).describe('number of shards'),
   clients: z.int().min(1).max(1000).default(20).describe('number of clients'),
-  ctrlers: z.int().min(0).max(8).default(2).describe('controllers at once'),
+  ctrlers: z.int().min(0).max(8).default(2).describe('number of concurrent controllers'),
   keys: z.int().min(1).max(100_000).default(300).describe('number of keys'),
-  operations: z.int().min(1).max(10_000).default(400).describe('most of each client'),
-  thinkMs: settableMs(0, 40, 'longest pause between two operations'),
-  restMs: settableMs(0, 100, 'longest pause of a controller between two changes'),
-  forMs: settableMs(1, 2000, 'how long groups join and leave'),
+  operations: z
+    .int()
+    .min(1)
+    .max(10_000)
+    .default(400)
+    .describe('maximum number of operations per client'),
+  thinkMs: settableMs(0, 40, 'maximum pause between operations'),
+  restMs: settableMs(0, 100, 'maximum pause between two changes by a controller'),
+  forMs: settableMs(1, 2000, 'duration of the phase in which groups join and leave'),
   maxRaftState: z
     .int()
     .min(-1)
     .default(20_000)
-    .describe('bytes of Raft state at which a snapshot is due; -1 = never'),
+    .describe('Raft state size in bytes that triggers a snapshot, or -1 for never'),
 });
 type Params = z.output<typeof params>;
 type Run = Tester<Params, Lab5Layers>;

@@ -229,7 +229,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
       store: z
         .enum(STORES)
         .default('single')
-        .describe('where configurations are: on the server of lab 2, or of lab 4'),
+        .describe('where configurations are stored: the lab 2 server or the lab 4 service'),
     }),
     layers: shardLayers,
     checks: [kvIsLinearizable],

@@ -44,12 +44,13 @@ const withoutFlushAfter = (call: 'write' | 'rename'): Wrong =>
 export const disks: readonly Entry[] = [
   {
     id: 'R61',
-    title: 'Written is taken for durable',
-    guarantee: 'what others can observe is durable',
+    title: 'A write is assumed durable without fsync',
+    guarantee: 'externally visible state is durable',
     class: 'safety',
     lesson:
-      'A write returns when the system has the data, and a crash may still take it away. ' +
-      'Whoever answers before the fsync is over has promised what it may not find again.',
+      'A write returns once the operating system has the data, which a crash can still ' +
+      'discard. A server that replies before fsync completes may acknowledge state that it ' +
+      'later loses.',
     scenarios: ['raft/chaos-disk-5'],
     ...withPort({
       persist: (_env, storage, changes, whole, done) => {
@@ -60,23 +61,23 @@ export const disks: readonly Entry[] = [
   },
   {
     id: 'R63',
-    title: 'A file is given its name before its data is synced',
-    guarantee: 'a file is there whole, or not at all',
+    title: 'A file is renamed before its data is synced',
+    guarantee: 'a file is either complete or absent',
     class: 'safety',
     lesson:
-      'Directories are journalled and data is not: the rename may survive a crash that the ' +
-      'data does not. First sync the file, then rename it, then sync the name.',
+      'Directories are journaled but file data is not, so a rename can survive a crash that ' +
+      'loses the data. Sync the file, then rename it, then sync the directory.',
     scenarios: ['raft/chaos-disk-5'],
     ...withoutFlushAfter('write'),
   },
   {
     id: 'R65',
-    title: 'The name of a new file is not synced',
-    guarantee: 'what others can observe is durable',
+    title: 'The directory entry of a new file is not synced',
+    guarantee: 'externally visible state is durable',
     class: 'safety',
     lesson:
-      'The data of a file is on the disk, and its directory does not know. A file that was ' +
-      'created or renamed is durable when its name is.',
+      "The file's data is on disk, but its directory entry is not. A newly created or renamed " +
+      'file is durable only after its directory is synced.',
     scenarios: ['raft/chaos-disk-5'],
     ...withoutFlushAfter('rename'),
   },
@@ -86,8 +87,9 @@ export const disks: readonly Entry[] = [
     guarantee: 'a crash leaves the old state or the new one',
     class: 'safety',
     lesson:
-      'Writing begins by truncating: a crash leaves half of the new state, and nothing of the ' +
-      'old one. The new state needs a name of its own until it is whole.',
+      'Overwriting starts by truncating the file, so a crash leaves part of the new state and ' +
+      'none of the old. Write the new state to a temporary file and rename it when it is ' +
+      'complete.',
     scenarios: ['raft/chaos-disk-5'],
     ...withDisk((disk) => {
       let content: Content = '';
@@ -108,23 +110,23 @@ export const disks: readonly Entry[] = [
   },
   {
     id: 'R71',
-    title: 'Nobody looks at the checksums',
-    guarantee: 'a damaged state is never believed',
+    title: 'Checksums are not verified',
+    guarantee: 'corrupt state is never used',
     class: 'safety',
     lesson:
-      'A wrong bit mostly leaves something that can still be read: another term, another vote, ' +
-      'another command. Of what a disk gives back only a checksum tells whether it was written so.',
+      'A flipped bit usually leaves data that still parses, but with a different term, vote ' +
+      'or command. Only a checksum shows whether the disk returned what was written.',
     scenarios: ['raft/everything-5'],
     ...withDisk((disk) => ({ read: (file) => believed(file, disk.read(file)) })),
   },
   {
     id: 'R73',
-    title: 'A failed fsync is taken for done',
-    guarantee: 'what others can observe is durable',
+    title: 'A failed fsync is treated as success',
+    guarantee: 'externally visible state is durable',
     class: 'safety',
     lesson:
-      'An fsync that fails has not written, and the next one may not try again what this one has ' +
-      'dropped. There is nothing to go on with: the process has to end, and to read what is there.',
+      'A failed fsync has not written the data, and a later fsync may not retry the dropped ' +
+      'writes. The process must exit and recover from what is on disk.',
     scenarios: ['raft/everything-5'],
     ...withDisk((disk) => ({
       flush: (file, done) => disk.flush(file, () => done(undefined)),
@@ -132,12 +134,12 @@ export const disks: readonly Entry[] = [
   },
   {
     id: 'R75',
-    title: 'A write that fails is passed over',
-    guarantee: 'what others can observe is durable',
+    title: 'A failed write is ignored',
+    guarantee: 'externally visible state is durable',
     class: 'safety',
     lesson:
-      'The disk said no: it is full, or broken. Whoever logs that and goes on has promised what ' +
-      'is in no file.',
+      'A write fails if the disk is full or broken. A server that logs the error and ' +
+      'continues acknowledges state that was never stored.',
     scenarios: ['raft/everything-5'],
     ...withPort({
       storage: (persister) =>
@@ -150,13 +152,13 @@ export const disks: readonly Entry[] = [
   },
   {
     id: 'R77',
-    title: 'What was written is looked up in the cache',
-    guarantee: 'a damaged state is never believed',
+    title: 'Writes are verified against the cache',
+    guarantee: 'corrupt state is never used',
     class: 'safety',
     lesson:
-      'A disk that keeps the old state, or puts the new one elsewhere, leaves a whole state from ' +
-      'before, with a checksum that fits. Only reading back what the disk holds, and not what ' +
-      'memory does, tells, and only as long as what the new state replaces is still there.',
+      'A lost or misdirected write leaves a complete old state with a valid checksum. To ' +
+      'detect it, read the state back from the disk instead of the cache, while the previous ' +
+      'state still exists.',
     scenarios: ['raft/stale-disk'],
     ...withDisk((disk) => {
       let unnamed: Content = '';

@@ -5,23 +5,24 @@ import { type Entry, withPort, withRule } from './parts.ts';
 export const elections: readonly Entry[] = [
   {
     id: 'R1',
-    title: 'Whoever asks for a vote restarts the election timer',
-    guarantee: 'a server that can win gets to ask',
+    title: 'Every vote request resets the election timer',
+    guarantee: 'a server that can win eventually starts an election',
     class: 'liveness',
     lesson:
-      'Only a vote that is granted restarts the timer. A server with a stale log cannot win, ' +
-      'however often it asks; with this it also keeps those who could from asking.',
+      'Only granting a vote should reset the timer. Otherwise a server with a stale log, ' +
+      'which can never win, keeps the servers that could win from starting an election.',
     scenarios: ['raft/stale-candidates'],
     ...withRule({ restartsElectionTimer: () => true }),
   },
   {
     id: 'R3',
-    title: 'All servers have the same election time-out',
+    title: 'All servers have the same election timeout',
     guarantee: 'split votes are rare',
     class: 'liveness',
     lesson:
-      'The time-outs are drawn anew each time so that one server runs out before the others. ' +
-      'With a constant all of them ask at once, vote for themselves, and do so again.',
+      'Election timeouts are randomized each time so that one server times out before the ' +
+      'others. With a constant timeout, all servers become candidates together and split the ' +
+      'vote repeatedly.',
     scenarios: ['raft/chaos-5'],
     ...withPort({ electionTimeoutMs: () => 500 }),
   },
@@ -31,9 +32,8 @@ export const elections: readonly Entry[] = [
     guarantee: 'a deposed leader steps down when it learns of a newer term',
     class: 'safety',
     lesson:
-      'A leader that was cut off learns that it is deposed from the replies to its ' +
-      'heartbeats, for nobody else writes to it. If it does not listen, it stays a leader in ' +
-      'its own eyes.',
+      'A partitioned leader may learn that it was deposed only from the replies to its ' +
+      'heartbeats. If it ignores their terms, it continues to act as leader.',
     scenarios: ['raft/deaf-leader', 'raft/chaos-5'],
     ...withRule({
       adoptsTerm: (state, term, seenIn) => seenIn === 'request' && term > state.currentTerm,
@@ -41,12 +41,12 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R6',
-    title: 'The longer log is more up-to-date',
+    title: 'The longer log is considered more up-to-date',
     guarantee: 'Leader Completeness',
     class: 'safety',
     lesson:
-      'A long log may hold many entries that nobody else has. The term of the last entry ' +
-      'comes first; length decides only between equal terms (§5.4.1).',
+      'A long log can contain many entries that no other server has. Compare the terms of the ' +
+      'last entries first, and the lengths only if those terms are equal (§5.4.1).',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       isUpToDate: ({ log }, { lastLogIndex }) => lastLogIndex >= log.lastIndex,
@@ -54,23 +54,23 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R7',
-    title: 'Stepping down within a term forgets the vote',
+    title: 'Stepping down within a term clears the vote',
     guarantee: 'Election Safety',
     class: 'safety',
     lesson:
-      'The vote belongs to the term. Whoever clears it when a candidate becomes a follower in ' +
-      'the same term has two votes to give.',
+      'A vote is valid for the whole term. A candidate that clears its vote when it becomes a ' +
+      'follower in the same term can vote twice.',
     scenarios: ['raft/chaos-5', 'raft/hunt-5'],
     ...withRule({ voteAfterSteppingDown: () => undefined }),
   },
   {
     id: 'R9',
-    title: 'Votes of an earlier election are counted',
+    title: 'Votes from an earlier election are counted',
     guarantee: 'Election Safety',
     class: 'safety',
     lesson:
-      'A reply may be as old as the network is slow. A vote for term 7 says nothing about ' +
-      'term 8, in which its giver may have voted for somebody else.',
+      'A reply can be delayed arbitrarily. A vote in term 7 does not count in term 8, in ' +
+      'which the voter may have chosen another candidate.',
     scenarios: ['raft/late-votes'],
     ...withRule({
       countsVote: (state, _args, reply) => reply.voteGranted && state.role === 'candidate',
@@ -78,12 +78,12 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R11',
-    title: 'The later last term decides, however short the log',
+    title: 'Only the last term is compared, not the log length',
     guarantee: 'Leader Completeness',
     class: 'safety',
     lesson:
-      'Of two logs that end in the same term the longer one has everything that was ' +
-      'committed; the shorter one need not (§5.4.1).',
+      'If two logs end in the same term, the longer one contains every committed entry, but ' +
+      'the shorter one may not (§5.4.1).',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       isUpToDate: ({ log }, { lastLogTerm }) => lastLogTerm >= log.lastTerm,
@@ -91,10 +91,12 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R14',
-    title: 'The vote that was given is ignored',
+    title: 'A server ignores the vote that it already cast',
     guarantee: 'Election Safety',
     class: 'safety',
-    lesson: 'One vote a term is what makes two majorities in one term impossible (§5.2).',
+    lesson:
+      'Each server votes once per term, which is why two candidates cannot both win a ' +
+      'majority in one term (§5.2).',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       mayGrantVote: (state, args) =>
@@ -103,23 +105,24 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R69',
-    title: 'The election time-out ends at a time of day',
-    guarantee: 'a leader that is gone is replaced after a time-out',
+    title: 'The election timeout uses the wall clock',
+    guarantee: 'a failed leader is replaced after a timeout',
     class: 'liveness',
     lesson:
-      'A time-out is a length of time. Kept as a time of day it lasts longer if the clock is set ' +
-      'back: a server that was an hour ahead asks for no vote for an hour.',
+      'A timeout is a duration. A deadline stored as wall-clock time is postponed when the ' +
+      'clock is set back: a server whose clock was an hour ahead starts no election for an ' +
+      'hour.',
     scenarios: ['raft/wrong-clocks'],
     ...withPort({ elapsedMs: (env) => env.now() }),
   },
   {
     id: 'R18',
-    title: 'Whoever answers has voted for me',
+    title: 'Every reply is counted as a vote',
     guarantee: 'Election Safety',
     class: 'safety',
     lesson:
-      'A server that has voted for somebody else in this term, or has a better log, answers, ' +
-      'too. It says no.',
+      'A server also replies when it denies its vote, because it has voted for another ' +
+      'candidate or has a more up-to-date log. Count only the votes that were granted.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       countsVote: ({ role, currentTerm }, { term }) => role === 'candidate' && term === currentTerm,
@@ -127,10 +130,12 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R51',
-    title: 'Half of the servers are a quorum',
+    title: 'Half of the servers count as a quorum',
     guarantee: 'any two quorums share a server',
     class: 'safety',
-    lesson: 'Two halves need not meet. With an odd number of servers rounding hides the mistake.',
+    lesson:
+      'Two halves of a cluster need not overlap. With an odd number of servers, rounding ' +
+      'hides the bug.',
     scenarios: ['raft/chaos-5'],
     ...withRule({ isQuorum: (state, servers) => 2 * servers >= state.size - 1 }),
   },

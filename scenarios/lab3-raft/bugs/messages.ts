@@ -30,22 +30,22 @@ function nothing(): void {}
 export const messages: readonly Entry[] = [
   {
     id: 'R43',
-    title: 'One request at a time',
+    title: 'Requests are sent one at a time',
     seam: 'port',
-    guarantee: 'a dead server holds up nobody else',
+    guarantee: 'a dead server does not delay the others',
     class: 'liveness',
     lesson:
-      'A call to a server that is gone takes seconds to fail. Whoever waits for it before the ' +
-      'next call sends no heartbeats meanwhile, and is deposed.',
+      'An RPC to a dead server takes seconds to fail. A leader that waits for it before ' +
+      'making the next call sends no heartbeats in the meantime and is deposed.',
     scenarios: ['raft/fail-agree', 'raft/chaos-5'],
     layers: { makeRaft: Object.assign(serially, { isSynchronous: true }) },
   },
   {
     id: 'R45',
-    title: 'Entries are sent three times over',
-    guarantee: 'each command is sent to each peer just once',
+    title: 'Every entry is sent three times',
+    guarantee: 'each command is sent to each peer only once',
     class: 'performance',
-    lesson: 'To send more than is needed hides losses, and costs most when there is most to do.',
+    lesson: 'Redundant sends mask message loss, but they cost the most when the load is highest.',
     scenarios: ['raft/rpc-bytes'],
     ...withPort({
       call: (env, peer, method, args, done) => {

@@ -9,9 +9,7 @@ export const persistence: readonly Entry[] = [
     title: 'The vote is not persisted',
     guarantee: 'Election Safety',
     class: 'safety',
-    lesson:
-      'A server that crashes after it voted, and votes again in the same term when it is ' +
-      'back, has two votes to give.',
+    lesson: 'A server that votes, crashes and restarts can vote a second time in the same term.',
     scenarios: ['raft/forgetful-voter', 'raft/chaos-5', 'raft/hunt-5'],
     ...withPort({
       persist: (_env, storage, changes, whole, done) => {
@@ -22,12 +20,12 @@ export const persistence: readonly Entry[] = [
   },
   {
     id: 'R4',
-    title: 'Entries that a follower takes are not persisted',
-    guarantee: 'what is acknowledged is durable',
+    title: 'A follower does not persist the entries that it accepts',
+    guarantee: 'acknowledged entries are durable',
     class: 'safety',
     lesson:
-      'An acknowledged entry counts for the leader. If the follower loses it in a crash, a ' +
-      'majority has it only on paper.',
+      'The leader counts every acknowledged entry as replicated. If the follower loses the ' +
+      'entry in a crash, it may no longer be stored on a majority.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       persist: (_env, storage, changes, whole, done) =>
@@ -37,10 +35,11 @@ export const persistence: readonly Entry[] = [
   {
     id: 'R27',
     title: 'A newer term is not persisted when stepping down',
-    guarantee: 'terms only grow, also over a crash',
+    guarantee: 'terms never decrease, even across a crash',
     class: 'safety',
     lesson:
-      'A server that forgets the term it has seen may vote once more in it, or lead it again.',
+      'A server that forgets a term that it has seen can vote in that term again, or become ' +
+      'its leader again.',
     scenarios: ['raft/forgotten-term', 'raft/chaos-5', 'raft/hunt-5'],
     ...withPort({
       persist: (_env, storage, changes, whole, done) => {
@@ -52,11 +51,12 @@ export const persistence: readonly Entry[] = [
   {
     id: 'R29',
     title: 'Everything is persisted 5 ms late',
-    guarantee: 'what others can observe is durable',
+    guarantee: 'externally visible state is durable',
     class: 'safety',
     lesson:
-      'The right fields at the wrong moment. Whoever crashes in between has promised what it ' +
-      'no longer knows; a tester that never crashes there never sees it.',
+      'The right fields are persisted, but after the reply is sent. A server that crashes in ' +
+      'between forgets what it acknowledged. A tester that never crashes a server in that ' +
+      'window misses the bug.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       persist: (env, storage, changes, whole, done) => {

@@ -5,12 +5,12 @@ import { type Entry, withPort, withRule } from './parts.ts';
 export const replication: readonly Entry[] = [
   {
     id: 'R10',
-    title: 'Replies of an earlier term of leadership are taken',
-    guarantee: 'matchIndex is what a follower has',
+    title: 'Replies from an earlier term as leader are accepted',
+    guarantee: 'matchIndex never exceeds what the follower has stored',
     class: 'safety',
     lesson:
-      'Who is elected again may get answers to what it sent when it was a leader before. ' +
-      'Meanwhile another leader may have overwritten what they acknowledge.',
+      'A re-elected leader can receive replies to requests from its earlier term. Another ' +
+      'leader may since have overwritten the entries that those replies acknowledge.',
     scenarios: ['raft/late-replies'],
     ...withRule({ isCurrentReply: () => true }),
   },
@@ -20,8 +20,8 @@ export const replication: readonly Entry[] = [
     guarantee: 'State Machine Safety',
     class: 'safety',
     lesson:
-      'A heartbeat is an AppendEntries like any other. Without the check a follower takes the ' +
-      'leader’s commitIndex for a log that is not the leader’s.',
+      'A heartbeat is an ordinary AppendEntries. Without the check, a follower applies the ' +
+      "leader's commitIndex to a log that differs from the leader's.",
     scenarios: ['raft/chaos-5'],
     ...withRule({
       passesConsistencyCheck(state, args) {
@@ -39,9 +39,9 @@ export const replication: readonly Entry[] = [
     guarantee: 'Leader Completeness',
     class: 'safety',
     lesson:
-      'Figure 8: an old entry on a majority of servers can still be overwritten by a leader ' +
-      'whose last term is later. Only an entry of the current term, once it is on a majority, ' +
-      'keeps such a leader from being elected; older ones are committed with it (§5.4.2).',
+      'Figure 8: an old entry that is stored on a majority can still be overwritten by a ' +
+      'leader with a later last term. Only an entry from the current term on a majority ' +
+      "prevents that leader's election, and it commits the older entries too (§5.4.2).",
     scenarios: ['raft/figure-8-by-hand', 'raft/chaos-5', 'raft/hunt-5'],
     ...withRule({
       leaderCommitIndex(state) {
@@ -60,12 +60,12 @@ export const replication: readonly Entry[] = [
   },
   {
     id: 'R15',
-    title: 'The commitIndex of a follower may go back',
-    guarantee: 'what is committed stays committed',
+    title: "A follower's commitIndex can decrease",
+    guarantee: 'committed entries stay committed',
     class: 'safety',
     lesson:
-      'An old request says of the log only what it covers. min(leaderCommit, last new entry) ' +
-      'is a lower bound, never a correction.',
+      'A stale request describes only the part of the log that it covers. min(leaderCommit, ' +
+      'last new entry) is a lower bound, so it must never reduce commitIndex.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       followerCommitIndex: (_state, { leaderCommit, prevLogIndex, entries }) =>
@@ -75,11 +75,11 @@ export const replication: readonly Entry[] = [
   {
     id: 'R17',
     title: 'AppendEntries truncates without a conflict',
-    guarantee: 'what a follower has acknowledged stays in its log',
+    guarantee: 'entries that a follower has acknowledged stay in its log',
     class: 'safety',
     lesson:
-      'Requests overtake each other. A short one that arrives late would take away the ' +
-      'entries of the longer one, which the leader counts already.',
+      'Requests can be reordered. A short request that arrives late would remove the entries ' +
+      'of a longer one, which the leader has already counted.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       conflictAt: ({ log }, { prevLogIndex }) =>
@@ -90,23 +90,23 @@ export const replication: readonly Entry[] = [
   },
   {
     id: 'R19',
-    title: 'A reply is taken for the whole log of the leader',
-    guarantee: 'matchIndex is what a follower has',
+    title: "A reply is assumed to acknowledge the leader's whole log",
+    guarantee: 'matchIndex never exceeds what the follower has stored',
     class: 'safety',
     lesson:
-      'While the reply was on its way the leader’s log has grown. What the follower has is ' +
-      'what the request brought: prevLogIndex + entries.length.',
+      "The leader's log can grow while a request is in flight. The reply acknowledges only " +
+      'the entries in the request, up to prevLogIndex + entries.length.',
     scenarios: ['raft/chaos-5'],
     ...withRule({ matchIndexAfter: ({ log }) => log.lastIndex }),
   },
   {
     id: 'R21',
     title: 'A new leader assumes that all logs match its own',
-    guarantee: 'matchIndex is what a follower has',
+    guarantee: 'matchIndex never exceeds what the follower has stored',
     class: 'safety',
     lesson:
-      'nextIndex is a guess, which may be wrong and is corrected. matchIndex is knowledge, ' +
-      'and of that a new leader has none.',
+      'nextIndex is a guess that is corrected if it is wrong. matchIndex records what is ' +
+      'known to be replicated, and a new leader knows nothing yet.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       initialProgress: ({ log }) => ({
@@ -117,13 +117,13 @@ export const replication: readonly Entry[] = [
   },
   {
     id: 'R20',
-    title: 'The leader puts a command after what is committed',
+    title: 'The leader writes a new command right after the last committed entry',
     seam: 'contract',
     guarantee: 'Leader Append-Only',
     class: 'safety',
     lesson:
-      'Commands that are under way have their place in the log already. A leader adds to the ' +
-      'end of its log, and does nothing else to it (§5.3).',
+      'Uncommitted commands already occupy positions in the log. A leader only ever appends ' +
+      'to the end of its log (§5.3).',
     scenarios: ['raft/concurrent-starts', 'raft/chaos-5'],
     edit: {
       file: 'examples/raft-async.ts',
@@ -134,11 +134,12 @@ export const replication: readonly Entry[] = [
   {
     id: 'R25',
     title: 'The leader backs up one entry at a time',
-    guarantee: 'a follower with a long wrong log catches up soon',
+    guarantee: 'a follower with a long conflicting log catches up quickly',
     class: 'liveness',
     lesson:
-      'Every step costs a round trip, and a log may be wrong for thousands of entries. With ' +
-      'the term of the conflict the leader passes over all of them at once (§5.3).',
+      'Each step costs a round trip, and thousands of entries can conflict. If the follower ' +
+      'returns the conflicting term, the leader can skip all entries of that term at once ' +
+      '(§5.3).',
     scenarios: ['raft/backup-unreliable'],
     ...withRule({ nextIndexAfterConflict: (_state, _to, { prevLogIndex }) => prevLogIndex }),
   },
@@ -148,8 +149,8 @@ export const replication: readonly Entry[] = [
     guarantee: 'entries are applied in order',
     class: 'safety',
     lesson:
-      'Two tasks that each take the next entry and then hand it over will do so in either ' +
-      'order. There is one applier, or a lock over both.',
+      'Two tasks that each take the next entry and then deliver it can deliver in either ' +
+      'order. Use a single applier, or hold one lock across both steps.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       apply: (env, apply, message) =>
@@ -158,12 +159,12 @@ export const replication: readonly Entry[] = [
   },
   {
     id: 'R47',
-    title: 'Heartbeats do not tell what is committed',
-    guarantee: 'a committed entry is soon applied everywhere',
+    title: 'Heartbeats do not carry the commit index',
+    guarantee: 'a committed entry is promptly applied on all servers',
     class: 'liveness',
     lesson:
-      'leaderCommit travels with heartbeats, too. Otherwise the last command of a quiet hour ' +
-      'is applied by the leader alone.',
+      'Heartbeats must carry leaderCommit too. Otherwise only the leader applies the last ' +
+      'command before an idle period.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       followerCommitIndex: (state, args) =>

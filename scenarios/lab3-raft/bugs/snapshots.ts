@@ -6,33 +6,33 @@ export const snapshots: readonly Entry[] = [
   {
     id: 'R12',
     title: 'Stale snapshots are installed',
-    guarantee: 'the service is never taken back',
+    guarantee: 'the service is never rolled back',
     class: 'safety',
     lesson:
-      'A snapshot that comes late, or twice, is older than what the follower has. To install ' +
-      'it is to forget what was committed, and to apply it again.',
+      "A delayed or duplicated snapshot can be older than the follower's state. Installing it " +
+      'discards committed entries, which are then applied again.',
     scenarios: ['raft/chaos-5'],
     ...withRule({ acceptsSnapshot: () => true }),
   },
   {
     id: 'R37',
-    title: 'A reply is taken for the present snapshot of the leader',
-    guarantee: 'matchIndex is what a follower has',
+    title: "A reply is assumed to acknowledge the leader's latest snapshot",
+    guarantee: 'matchIndex never exceeds what the follower has stored',
     class: 'safety',
     lesson:
-      'While a snapshot was on its way the leader has taken another one. The follower has what ' +
-      'was sent; between that and the new one it has a gap, which nobody will fill.',
+      'The leader can take a new snapshot while an older one is in flight. The follower has ' +
+      'only the older one, and never receives the entries between the two.',
     scenarios: ['raft/snapshot-overtaken', 'raft/chaos-5'],
     ...withRule({ matchIndexAfterSnapshot: ({ log }) => log.snapshotIndex }),
   },
   {
     id: 'R33',
-    title: 'Snapshots are handed over by a task of their own',
+    title: 'Snapshots are delivered by a separate task',
     guarantee: 'entries are applied in order',
     class: 'safety',
     lesson:
-      'A snapshot and the entries after it take the same way to the service, in one order. A ' +
-      'second task lets the entries arrive first.',
+      'A snapshot and the entries after it must reach the service in order, through the same ' +
+      'path. With a second task, the entries can arrive first.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       apply: (env, apply, message) => {
@@ -44,11 +44,11 @@ export const snapshots: readonly Entry[] = [
   {
     id: 'R35',
     title: 'Persisting the state drops the snapshot',
-    guarantee: 'state and snapshot stay together',
+    guarantee: 'state and snapshot are persisted together',
     class: 'safety',
     lesson:
-      'The persister replaces both. Whoever saves the state alone, after a snapshot exists, ' +
-      'saves a log whose beginning is nowhere.',
+      'The persister replaces both the state and the snapshot. Saving only the state discards ' +
+      'the existing snapshot, and with it the start of the log.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       storage: (persister) =>
@@ -64,8 +64,8 @@ export const snapshots: readonly Entry[] = [
     guarantee: 'Log Matching',
     class: 'safety',
     lesson:
-      'Entries after the snapshot are good only if the entry at its end is the snapshot’s ' +
-      'own. Otherwise they are of another history (Figure 13, steps 6 and 7).',
+      "Entries after a snapshot are valid only if the log contains the snapshot's last entry. " +
+      'Otherwise they belong to a different history (Figure 13, steps 6 and 7).',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       retainsSuffix: ({ log }, { lastIncludedIndex }) => log.lastIndex >= lastIncludedIndex,
@@ -74,11 +74,11 @@ export const snapshots: readonly Entry[] = [
   {
     id: 'R41',
     title: 'A snapshot of discarded entries is accepted',
-    guarantee: 'the log goes on where the snapshot ends',
+    guarantee: 'the log starts where the snapshot ends',
     class: 'safety',
     lesson:
-      'The service may come with a snapshot that is older than the one installed meanwhile. ' +
-      'Its index is before the log, where no entry is left to cut.',
+      'The service can submit a snapshot that is older than one that was installed in the ' +
+      'meantime. Its index precedes the log, so there is nothing left to trim.',
     scenarios: ['raft/slow-service'],
     ...withRule({ mayCompact: ({ lastApplied }, index) => index <= lastApplied }),
   },

@@ -49,30 +49,32 @@ export const everythingFields: typeof phaseFields & {
 } = {
   ...phaseFields,
   warmUpMs: settableMs(0, 800, 'time before the first fault'),
-  chaosMs: settableMs(1, 6000, 'length of the faulty phase'),
-  convergeMs: settableMs(1, 60_000, 'time to finish after healing'),
+  chaosMs: settableMs(1, 6000, 'duration of the fault phase'),
+  convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
   faults: z
     .enum(['drawn', 'swarm', 'jepsen', 'vopr', 'stale', 'damage', 'clocks'])
     .default('drawn')
     .describe(
-      'who draws them: a swarm, jepsen, vopr, or one of these drawn; stale = a disk keeps whole ' +
-        'states from before; damage = disks rot, and are read again; ' +
-        'clocks = clocks are wrong without any bound',
+      'fault generator: swarm, jepsen, vopr, or a random one of these; stale makes a disk ' +
+        'return old states, damage corrupts disks that are later read, and clocks allows ' +
+        'unbounded clock errors',
     ),
   only: z
     .enum(['all', ...faultKinds])
     .default('all')
-    .describe('keep faults of this kind alone, of all that are drawn'),
+    .describe('inject only the generated faults of this kind'),
   damaged: z
     .int()
     .min(0)
     .max(9)
     .default(2)
-    .describe('how many servers may have damaged disks; more than a minority: no progress'),
+    .describe(
+      'maximum number of servers with corrupt disks; more than a minority prevents progress',
+    ),
   storage: z
     .enum(['drawn', 'persister', 'disk'])
     .default('drawn')
-    .describe('where servers keep their state: persister, disk (with fsync), or one of them drawn'),
+    .describe('where servers store their state: persister, disk (with fsync), or a random choice'),
 };
 
 /**

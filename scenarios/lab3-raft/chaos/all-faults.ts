@@ -77,15 +77,19 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
     params: z.object({
       servers: z.int().min(1).max(9).default(5).describe('number of servers'),
       clients: z.int().min(1).max(50).default(4).describe('number of clients'),
-      operations: z.int().min(1).default(30).describe('commands of each client'),
-      thinkMs: settableMs(0, 150, 'longest pause between two commands'),
+      operations: z.int().min(1).default(30).describe('commands per client'),
+      thinkMs: settableMs(0, 150, 'maximum pause between commands'),
       snapshotEvery: z
         .int()
         .min(0)
         .default(snapshotEvery)
-        .describe('entries between snapshots; 0 = none'),
-      applyMs: settableMs(0, 3, 'longest time of the service for one entry'),
-      pumpMs: settableMs(0, 40, 'longest pause between commands to all who believe to lead'),
+        .describe('entries between snapshots, or 0 for no snapshots'),
+      applyMs: settableMs(0, 3, 'maximum time that the service takes to apply an entry'),
+      pumpMs: settableMs(
+        0,
+        40,
+        'maximum pause between commands sent to every server that claims to be leader',
+      ),
       view: viewField,
       ...everythingFields,
       faults: everythingFields.faults
@@ -121,7 +125,8 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
 
 export const everything: Scenario = underFaults({
   name: 'raft/everything-5',
-  description: '5 servers under all faults of network, disks and clocks; those left must agree',
+  description:
+    '5 servers under all network, disk and clock faults; the surviving servers must agree',
   faults: 'drawn',
   atLeast: {
     operations: 80,
@@ -139,7 +144,7 @@ export const everything: Scenario = underFaults({
  */
 export const wrongClocks: Scenario = underFaults({
   name: 'raft/wrong-clocks',
-  description: 'clocks are minutes off, run a fifth too fast or slow, and are set again and again',
+  description: 'clocks are off by minutes, run 20% fast or slow, and are reset repeatedly',
   faults: 'clocks',
   atLeast: { operations: 80, 'under faults': 40, leaders: 1 },
   probes: [],
@@ -147,7 +152,7 @@ export const wrongClocks: Scenario = underFaults({
 
 export const staleDisk: Scenario = underFaults({
   name: 'raft/stale-disk',
-  description: 'a disk keeps whole states from before, which no checksum can tell from later ones',
+  description: 'a disk returns complete old states, which a checksum cannot detect',
   faults: 'stale',
   // Take frequent snapshots, so that a snapshot lost by the disk may have no entries after it.
   snapshotEvery: 3,

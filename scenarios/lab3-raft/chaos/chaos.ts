@@ -47,23 +47,31 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     name: `raft/chaos-${storage === 'disk' ? 'disk-' : ''}${servers}`,
     lab: 3,
     isChaos: true,
-    description: `${who} under all faults at once; then the world heals, and all agree`,
+    description: `${who} under all faults at once; all must agree after healing`,
     params: z.object({
       servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
       storage: z
         .enum(['persister', 'disk'])
         .default(storage)
-        .describe('where servers keep their state: persister, or disk (with fsync)'),
+        .describe('where servers store their state: persister, or disk (with fsync)'),
       clients: z.int().min(1).max(50).default(4).describe('number of clients'),
-      operations: z.int().min(1).max(10_000).default(30).describe('commands of each client'),
-      thinkMs: settableMs(0, 150, 'longest pause between two commands'),
-      snapshotEvery: z.int().min(0).default(20).describe('entries between snapshots; 0 = none'),
-      applyMs: settableMs(0, 3, 'longest time of the service for one entry'),
-      pumpMs: settableMs(0, 40, 'longest pause between commands to all who believe to lead'),
+      operations: z.int().min(1).max(10_000).default(30).describe('commands per client'),
+      thinkMs: settableMs(0, 150, 'maximum pause between commands'),
+      snapshotEvery: z
+        .int()
+        .min(0)
+        .default(20)
+        .describe('entries between snapshots, or 0 for no snapshots'),
+      applyMs: settableMs(0, 3, 'maximum time that the service takes to apply an entry'),
+      pumpMs: settableMs(
+        0,
+        40,
+        'maximum pause between commands sent to every server that claims to be leader',
+      ),
       view: viewField,
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first fault'),
-      chaosMs: settableMs(1, 6000, 'length of the faulty phase'),
+      chaosMs: settableMs(1, 6000, 'duration of the fault phase'),
     }),
     layers: raftLayers,
     checks: [logIsLinearizable],

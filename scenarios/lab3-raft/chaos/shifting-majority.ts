@@ -19,19 +19,27 @@ export function raftHunt(servers: number): Scenario {
   return defineScenario({
     name: `raft/hunt-${servers}`,
     lab: 3,
-    description: `${servers} servers led from one bare majority to the next; then all agree`,
+    description: `${servers} servers shift between bare majorities; then all must agree`,
     params: z.object({
       servers: z.int().min(3).max(9).default(servers).describe('number of servers'),
       clients: z.int().min(0).max(50).default(2).describe('number of clients'),
-      operations: z.int().min(1).max(10_000).default(20).describe('commands of each client'),
-      thinkMs: settableMs(0, 1000, 'longest pause between two commands'),
-      snapshotEvery: z.int().min(0).default(7).describe('entries between snapshots; 0 = none'),
-      applyMs: settableMs(0, 3, 'longest time of the service for one entry'),
-      pumpMs: settableMs(0, 0, 'longest pause between commands to all who believe to lead'),
+      operations: z.int().min(1).max(10_000).default(20).describe('commands per client'),
+      thinkMs: settableMs(0, 1000, 'maximum pause between commands'),
+      snapshotEvery: z
+        .int()
+        .min(0)
+        .default(7)
+        .describe('entries between snapshots, or 0 for no snapshots'),
+      applyMs: settableMs(0, 3, 'maximum time that the service takes to apply an entry'),
+      pumpMs: settableMs(
+        0,
+        0,
+        'maximum pause between commands sent to every server that claims to be leader',
+      ),
       view: viewField,
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first round'),
-      chaosMs: settableMs(1, 20_000, 'length of the faulty phase'),
+      chaosMs: settableMs(1, 20_000, 'duration of the fault phase'),
     }),
     layers: raftLayers,
     checks: [logIsLinearizable],

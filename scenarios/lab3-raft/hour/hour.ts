@@ -29,9 +29,9 @@ const HEAP_BYTES_PER_OPERATION = 800;
 
 const params = z.object({
   servers: z.int().min(1).max(9).default(5).describe('number of servers'),
-  minutes: z.int().min(1).max(600).default(60).describe('length of the run in virtual time'),
-  operationsPerSecond: z.int().min(1).max(1000).default(100).describe('commands in a second'),
-  snapshotEvery: z.int().min(1).default(100).describe('entries between two snapshots'),
+  minutes: z.int().min(1).max(600).default(60).describe('duration of the run in virtual time'),
+  operationsPerSecond: z.int().min(1).max(1000).default(100).describe('commands per second'),
+  snapshotEvery: z.int().min(1).default(100).describe('entries between snapshots'),
 });
 
 type Run = Tester<z.output<typeof params>, RaftLayers>;
@@ -40,7 +40,8 @@ type Run = Tester<z.output<typeof params>, RaftLayers>;
 export const hour: Scenario = defineScenario({
   name: 'raft/hour',
   lab: 3,
-  description: 'a cluster works for an hour, with snapshots: neither logs nor disks nor heap grow',
+  description:
+    'a cluster runs for an hour with snapshots; log size, disk usage and heap must stay bounded',
   params,
   layers: raftLayers,
   // The measurements do not depend on the seed, so one run is enough.

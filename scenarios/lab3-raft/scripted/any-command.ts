@@ -6,7 +6,7 @@ const COMMANDS = [0, '', false, null, 'a', 'a', [], {}];
 /** Checks that Raft treats commands as opaque values. */
 export const anyCommand: ScriptedTest = {
   name: 'raft/any-command',
-  description: 'servers agree on commands of any kind, and still have them after a restart',
+  description: 'servers agree on commands of any type and still have them after a restart',
   servers: 3,
   atLeast: { agreements: 2 * COMMANDS.length },
   async script(official, cluster) {

@@ -11,7 +11,7 @@ const PILE = 1500;
  */
 export const backupUnreliable: ScriptedTest = {
   name: 'raft/backup-unreliable',
-  description: 'a new leader backs up over 1,500 wrong entries, at 14 ms a round trip',
+  description: 'a new leader backs up over 1,500 conflicting entries, at 14 ms per round trip',
   servers: 5,
   atLeast: { leaders: 3, truncations: 2 },
   plan: () => ({ profile: 'lab-unreliable-long-delays' }),

@@ -13,7 +13,7 @@ const LOOK_MS = 500;
  */
 export const busyService: ScriptedTest = {
   name: 'raft/busy-service',
-  description: 'the service works for seconds on each command, and the leader goes on leading',
+  description: 'the service takes seconds to apply each command, and the leader must remain leader',
   servers: 3,
   atLeast: { commands: COMMANDS },
   applyMs: APPLY_MS,

@@ -17,7 +17,7 @@ const DOWN_MS = [50, 500] as const;
  */
 export const crashAtSave: ScriptedTest = {
   name: 'raft/crash-at-save',
-  description: 'servers crash between one save and the next, and take many snapshots',
+  description: 'servers crash between consecutive saves while taking frequent snapshots',
   servers: SERVERS,
   snapshotEvery: 4,
   savePoint: SAVED,

@@ -7,7 +7,7 @@ import type { ScriptedTest } from '../scripted.ts';
  */
 export const deafLeader: ScriptedTest = {
   name: 'raft/deaf-leader',
-  description: 'a deposed leader steps down, though only replies tell it of the new term',
+  description: 'a deposed leader steps down even though it sees the new term only in replies',
   servers: 3,
   atLeast: { leaders: 2, agreements: 3 },
   async script(official, cluster, t) {

@@ -28,7 +28,8 @@ const CHANCE = 2;
  */
 export const failovers: ScriptedTest = {
   name: 'raft/failovers',
-  description: 'leaders crash and come back on a bad network: each time one election is enough',
+  description:
+    'leaders crash and restart on an unreliable network; each failover takes one election',
   servers: 5,
   atLeast: { crashes: CRASHES, leaders: CRASHES },
   plan: () => ({ profile: 'lab-unreliable' }),

@@ -5,7 +5,8 @@ import type { ScriptedTest } from '../scripted.ts';
  */
 export const figure8ByHand: ScriptedTest = {
   name: 'raft/figure-8-by-hand',
-  description: 'an entry of an older term is on a majority, and still overwritten: Figure 8',
+  description:
+    'Figure 8: an entry from an older term is stored on a majority and is still overwritten',
   servers: 5,
   atLeast: { leaders: 4, truncations: 2 },
   async script(official, cluster, t) {

@@ -11,7 +11,7 @@ const DRIFT_PPM = 500_000;
  */
 export const forgetfulVoter: ScriptedTest = {
   name: 'raft/forgetful-voter',
-  description: 'a server that crashes after it has voted is asked for its vote again',
+  description: 'a server votes, crashes, and is asked for its vote again',
   servers: 3,
   atLeast: { leaders: 3, crashes: 3 },
   async script(official, cluster, t) {
@@ -24,7 +24,7 @@ export const forgetfulVoter: ScriptedTest = {
 export const firstVotes: ScriptedTest = {
   ...forgetfulVoter,
   name: 'raft/first-votes',
-  description: 'the same before the first command: all logs are empty',
+  description: 'a server votes, crashes, and is asked for its vote again while all logs are empty',
   script: voteAgain,
 };
 

@@ -8,7 +8,8 @@ const IN_VAIN = 3;
  */
 export const forgottenEntry: ScriptedTest = {
   name: 'raft/forgotten-entry',
-  description: 'a server that has replaced entries of its own crashes, and must not have them back',
+  description:
+    'a server overwrites conflicting entries and crashes; the old entries must not reappear',
   servers: 3,
   atLeast: { agreements: 4, crashes: 2 },
   async script(official, cluster) {

@@ -7,7 +7,7 @@ import type { ScriptedTest } from '../scripted.ts';
  */
 export const forgottenTerm: ScriptedTest = {
   name: 'raft/forgotten-term',
-  description: 'a server that crashes in a new term does not obey the leader of an older one',
+  description: 'a server that crashes in a new term still rejects the leader of an older term',
   servers: 5,
   atLeast: { crashes: 2, leaders: 2, truncations: 1 },
   async script(official, cluster, t) {

@@ -6,7 +6,7 @@ const SPAN_MS = 3000;
 /** Checks that exactly half of the servers can neither elect a leader nor commit. */
 export const halves: ScriptedTest = {
   name: 'raft/halves',
-  description: 'four servers are split into halves, and neither of them makes any progress',
+  description: 'four servers are partitioned into two halves, and neither half makes progress',
   servers: 4,
   atLeast: { 'commands in vain': 1 },
   async script(official, cluster, t) {

@@ -13,7 +13,7 @@ const DRIFT_PPM = 500_000;
  */
 export const lateReplies: ScriptedTest = {
   name: 'raft/late-replies',
-  description: 'what was acknowledged to a leader before it was deposed does not count afterwards',
+  description: 'a leader ignores acknowledgements from before it was deposed',
   servers: 5,
   atLeast: { 'elected again': 1 },
   async script(official, cluster, t) {

@@ -13,7 +13,7 @@ const PATIENCE_MS = 5000;
  */
 export const lateVotes: ScriptedTest = {
   name: 'raft/late-votes',
-  description: 'votes that arrive when their candidate is in its next election do not count there',
+  description: 'a candidate ignores votes that arrive late from its previous election',
   servers: 5,
   atLeast: { 'elections at once': 1 },
   async script(official, cluster, t) {

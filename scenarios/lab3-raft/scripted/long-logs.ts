@@ -12,7 +12,9 @@ const AT_ONCE = 10;
  */
 export const longLogs: ScriptedTest = {
   name: 'raft/long-logs',
-  description: 'logs differ at the end of a term of hundreds of entries, and more is committed',
+  description:
+    'logs diverge at the end of a term with hundreds of entries, and later entries are ' +
+    'committed',
   servers: 3,
   atLeast: { leaders: 3, truncations: 1 },
   async script(official, cluster, t) {

@@ -15,7 +15,7 @@ const SETTLE_MS = 8000;
  */
 export const manyTerms: ScriptedTest = {
   name: 'raft/many-terms',
-  description: 'a server that leads for the fifth time sends no more than in its first term',
+  description: 'a server that is leader for the fifth time sends no more than in its first term',
   servers: 3,
   atLeast: { leaders: TERMS },
   async script(official, cluster, t) {
@@ -42,7 +42,8 @@ export const manyTerms: ScriptedTest = {
  */
 export const oldRequests: ScriptedTest = {
   name: 'raft/old-requests',
-  description: 'requests for votes and heartbeats arrive again some terms later, and are refused',
+  description:
+    'vote requests and heartbeats are redelivered several terms later and must be rejected',
   servers: 3,
   atLeast: { leaders: TERMS },
   // Use `lan`, because the lab's network profiles never duplicate messages.

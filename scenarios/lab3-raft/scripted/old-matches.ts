@@ -12,7 +12,8 @@ const DRIFT_PPM = 500_000;
  */
 export const oldMatches: ScriptedTest = {
   name: 'raft/old-matches',
-  description: 'a server that leads again counts no copies of its former term, which are gone',
+  description:
+    'a re-elected leader does not count replicas from its earlier term that were overwritten',
   servers: 5,
   atLeast: { 'leads again': 1 },
   async script(official, cluster, t) {

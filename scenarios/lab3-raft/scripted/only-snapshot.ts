@@ -13,7 +13,7 @@ const POLL_MS = 50;
  */
 export const onlySnapshot: ScriptedTest = {
   name: 'raft/only-snapshot',
-  description: 'a follower hands a snapshot to its service though no command comes after it',
+  description: 'a follower delivers a snapshot to its service even if no command follows it',
   servers: 3,
   snapshotEvery: SNAPSHOT_EVERY,
   atLeast: { 'snapshots installed': SNAPSHOT_EVERY },

@@ -16,7 +16,7 @@ const SECOND = 30;
  */
 export const slowService: ScriptedTest = {
   name: 'raft/slow-service',
-  description: 'a slow service makes snapshots that are older than the one that was installed',
+  description: 'a slow service creates snapshots that are older than the installed snapshot',
   servers: 3,
   atLeast: { 'far behind': 1, 'snapshots installed': 1 },
   snapshotEvery: 10,

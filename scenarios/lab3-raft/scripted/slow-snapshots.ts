@@ -16,7 +16,7 @@ const LATE_MS = 300;
  */
 export const slowSnapshots: ScriptedTest = {
   name: 'raft/slow-snapshots',
-  description: 'snapshots are of entries long past, also those that a follower is sent',
+  description: 'snapshots lag far behind the applied state, including those sent to a follower',
   servers: 3,
   snapshotEvery: SNAPSHOT_EVERY,
   snapshotMs: SNAPSHOT_MS,

@@ -16,7 +16,9 @@ const COMMANDS = 200;
  */
 export const snapshotOvertaken: ScriptedTest = {
   name: 'raft/snapshot-overtaken',
-  description: 'a follower whose answers are late catches up by snapshots, though newer ones exist',
+  description:
+    'a follower with delayed replies catches up from snapshots while the leader takes newer ' +
+    'ones',
   servers: 3,
   atLeast: { 'snapshots installed': 3 },
   snapshotEvery: SNAPSHOT_EVERY,

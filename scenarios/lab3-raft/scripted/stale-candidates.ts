@@ -20,7 +20,8 @@ const COMMANDS = 5;
  */
 export const staleCandidates: ScriptedTest = {
   name: 'raft/stale-candidates',
-  description: 'servers that cannot win keep asking for votes; who can win is elected all the same',
+  description:
+    'servers that cannot win keep requesting votes; a server that can win is still elected',
   servers: SERVERS,
   atLeast: { leaders: 2, crashes: 2, agreements: 6 },
   plan: (stream) => ({ profile: 'lab-reliable-long-delays', faults: drawFaults(stream) }),

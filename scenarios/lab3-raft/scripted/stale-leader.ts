@@ -6,7 +6,8 @@ import type { ScriptedTest } from '../scripted.ts';
  */
 export const staleLeader: ScriptedTest = {
   name: 'raft/stale-leader',
-  description: 'a deposed leader that hears nothing keeps sending, and another one is elected',
+  description:
+    'a deposed leader that receives nothing keeps sending, and a new leader is still elected',
   servers: 5,
   atLeast: { leaders: 3, crashes: 1, agreements: 3 },
   async script(official, cluster, t) {

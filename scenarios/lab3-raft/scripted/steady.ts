@@ -15,7 +15,8 @@ const PATIENCE_MS = 2000;
  */
 export const steady: ScriptedTest = {
   name: 'raft/steady',
-  description: 'nothing happens, and then one server is down for good: the others go on as before',
+  description:
+    'the cluster is idle, then one server fails permanently; the others continue as before',
   servers: 5,
   atLeast: { commands: 3 * COMMANDS },
   async script(official, cluster, t) {

@@ -5,32 +5,32 @@ import { withClerkPort, withClerkRule } from './parts.ts';
 export const clerks: readonly Bug[] = [
   {
     id: 'K19',
-    title: 'The clerk goes round the servers without a pause',
+    title: 'The clerk cycles through the servers without a pause',
     guarantee: 'a clerk does not flood the servers',
     class: 'performance',
     lesson:
-      'Without a leader every server answers at once that it does not lead. All clerks then ' +
-      'ask as fast as the network answers, and keep those busy who have to elect one.',
+      'While there is no leader, every server rejects requests immediately. All clerks then ' +
+      'retry as fast as the network allows, which overloads the servers during the election.',
     scenarios: ['kvraft/first-after-restart', 'kvraft/chaos-3'],
     ...withClerkPort({ pause: async () => {} }),
   },
   {
     id: 'K39',
-    title: 'A request without an answer is taken for one not executed',
-    guarantee: 'ErrVersion says that the put was definitely not executed',
+    title: 'A request with no reply is assumed not to have been applied',
+    guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'A server that does not answer may be dead, cut off, or merely slow; it may have carried ' +
-      'the request out, or will. After such an attempt only OK is certain.',
+      'A server that does not reply may be dead, partitioned or slow. It may have applied the ' +
+      'request, or may apply it later. After such an attempt, only OK is conclusive.',
     scenarios: ['kvraft/unreliable', 'kvraft/chaos-3'],
     ...withClerkRule({ mayHaveHappened: (reply) => reply?.isMaybe === true }),
   },
   {
     id: 'K41',
-    title: 'ErrWrongLeader is taken for: not executed',
-    guarantee: 'ErrVersion says that the put was definitely not executed',
+    title: 'ErrWrongLeader is assumed to mean that the request was not applied',
+    guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'A server says so before it has started a request, and also when it was deposed with the ' +
-      'request in its log. In the second case the next leader may execute it.',
+      'A server returns ErrWrongLeader before it starts a request, but also if it is deposed ' +
+      'with the request in its log. In the second case, the next leader may apply the request.',
     scenarios: ['kvraft/many-partitions-many-clients', 'kvraft/chaos-3'],
     ...withClerkRule({ mayHaveHappened: (reply) => reply === undefined }),
   },

@@ -14,25 +14,25 @@ export const edits: readonly Bug[] = [
     id: 'K5',
     title: 'The mutex stays locked when leadership is lost',
     seam: 'contract',
-    guarantee: 'a server that was deposed goes on serving',
+    guarantee: 'a deposed server continues to serve',
     class: 'liveness',
     lesson:
-      'The way out that is seldom taken is the one on which the unlock is missing. Nothing is ' +
-      'wrong until a leader is deposed with requests under way; from then on this server never ' +
-      'applies anything again, and never answers anybody.',
+      'The unlock is missing on a rarely taken return path. Nothing fails until a leader is ' +
+      'deposed with requests in flight. After that, the server never applies an entry or ' +
+      'replies again.',
     scenarios: SCENARIOS,
     ...edited('      // Leadership was lost on the way.\n      this.mu.unlock();\n', ''),
   },
   {
     id: 'K8',
-    title: 'The lock is let go of between start and registration',
+    title: 'The lock is released between starting a command and registering for its result',
     seam: 'contract',
-    guarantee: 'a request that is carried out is answered',
+    guarantee: 'every applied request gets a reply',
     class: 'liveness',
     lesson:
-      'Between the start of a command and the registration nothing may come: once the lock is ' +
-      'let go of, the commit can be quicker. The answer then finds nobody, and who registers ' +
-      'afterwards waits for ever.',
+      'Starting a command and registering for its result must be atomic. If the lock is ' +
+      'released in between, the command can be applied first. Its result is then dropped, and ' +
+      'the handler waits forever.',
     scenarios: SCENARIOS,
     ...edited(
       '    // No await between start and this: the reader must not come in between.\n',
@@ -43,14 +43,15 @@ export const edits: readonly Bug[] = [
   },
   {
     id: 'K9',
-    title: 'The service lock is held while its holder waits for the applier',
+    title: 'The service lock is held while waiting for the applier',
     seam: 'contract',
-    guarantee: 'the service always goes on',
+    guarantee: 'the service always makes progress',
     class: 'liveness',
     lesson:
-      'Who waits with a lock in hand for somebody who needs that lock waits for ever. In Go the ' +
-      'circle often has four members, and shows only under load: service lock, apply channel, ' +
-      "Raft's lock, Start. A condition variable lets go of its lock; a loop of sleeps does not.",
+      'Holding a lock while waiting for a task that needs the lock is a deadlock. In Go, the ' +
+      'cycle often has four parts and appears only under load: the service lock, the apply ' +
+      "channel, Raft's lock and Start. A condition variable releases its lock while waiting, " +
+      'but a sleep loop does not.',
     scenarios: SCENARIOS,
     ...edited('await operation.ended.wait();', 'await this.env.sleep(1);'),
   },

@@ -63,11 +63,12 @@ function readLocally(rsm: Rsm, key: string): GetReply {
 export const machines: readonly Bug[] = [
   {
     id: 'K11',
-    title: 'A leader reads from its own state',
-    guarantee: 'a get sees every put that was answered before',
+    title: 'A leader serves reads from its local state',
+    guarantee: 'a get observes every previously acknowledged put',
     lesson:
-      'A leader that was deposed does not know it, and one that was just elected has not ' +
-      'applied what its predecessor answered. Reads go through the log, or ask a majority.',
+      'A deposed leader may not know that it was deposed, and a new leader may not yet have ' +
+      'applied writes that its predecessor acknowledged. Reads must go through the log or be ' +
+      'confirmed by a majority.',
     scenarios: ['kvraft/first-after-restart', 'kvraft/chaos-3'],
     ...withServerPort({
       submit(rsm, request) {
@@ -80,11 +81,11 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K31',
-    title: 'A leader refuses puts by its own state',
-    guarantee: 'ErrVersion says that the key had another version during the put',
+    title: 'A leader rejects puts based on its local state',
+    guarantee: 'ErrVersion means that the key had a different version during the put',
     lesson:
-      'To save the log a put that must fail is a read like any other: by a state that is old. ' +
-      'What is judged before the log decides is judged too early.',
+      'Rejecting a put early saves a log entry, but it is a local read and can use stale ' +
+      'state. Check the version when the put is applied.',
     scenarios: ['kvraft/first-after-restart', 'kvraft/chaos-3'],
     ...withServerPort({
       submit(rsm, request) {
@@ -96,11 +97,11 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K33',
-    title: 'A put is answered when it is started',
-    guarantee: 'a put that was answered is not lost',
+    title: 'A put is acknowledged as soon as it is started',
+    guarantee: 'an acknowledged put is never lost',
     lesson:
-      'The log of a leader is a plan. Only what is committed has happened, and only what is ' +
-      'applied has an answer.',
+      "An entry in the leader's log can still be overwritten. A request takes effect only " +
+      'when it is committed, and its result is known only when it is applied.',
     scenarios: ['kvraft/basic', 'kvraft/chaos-3'],
     ...withServerPort({
       submit(rsm, request) {
@@ -113,11 +114,11 @@ export const machines: readonly Bug[] = [
   {
     id: 'K13',
     title: 'Versions are not in the snapshot',
-    guarantee: 'a snapshot is the whole state',
+    guarantee: 'a snapshot contains the entire state',
     lesson:
-      'What decides over requests is state as much as what they read: versions, tables of ' +
-      'duplicates, the index applied last. A restart from a snapshot without them executes ' +
-      'what must be refused.',
+      'Metadata that decides the outcome of requests is part of the state: versions, ' +
+      'duplicate tables and the last applied index. A server that restarts without it applies ' +
+      'requests that it should reject.',
     scenarios: ['kvraft/snapshot-recover', 'kvraft/chaos-3'],
     ...withServerPort({
       machine: () =>
@@ -131,12 +132,12 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K35',
-    title: 'A snapshot holds one request more than it says',
-    guarantee: 'every request is carried out exactly once',
+    title: 'A snapshot includes one more request than its index indicates',
+    guarantee: 'every request is applied exactly once',
     lesson:
-      'State and index of a snapshot belong together. Taken one after the other, while ' +
-      'requests are carried out, the state is ahead, and after a restart its last requests are ' +
-      'carried out once more.',
+      "A snapshot's state and index must be captured atomically. If requests are applied in " +
+      'between, the state is ahead of the index, and its last requests are applied again ' +
+      'after a restart.',
     scenarios: ['rsm/snapshot', 'kvraft/chaos-3'],
     ...withRsmPort({
       compact: (raft, replica) => raft.snapshot(replica.lastApplied - 1, replica.snapshot()),
@@ -144,35 +145,35 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K21',
-    title: 'Keys expire by the clock of each server',
+    title: "Keys expire according to each server's own clock",
     seam: 'port',
-    guarantee: 'all replicas answer alike',
+    guarantee: 'all replicas return the same results',
     lesson:
-      'A replica knows nothing but the log. Its clock, its random numbers and the order of its ' +
-      'maps are its own, and what follows from them differs from server to server. Time that ' +
-      'matters is put into the request.',
+      "A replica's state must depend only on the log. Clocks, random numbers and map " +
+      'iteration order differ between servers. If an operation needs the time, put a ' +
+      'timestamp in the request.',
     scenarios: ['kvraft/one-partition', 'kvraft/chaos-3'],
     layers: { makeReplicatedKvServer: Object.assign(withClock, { isSynchronous: true }) },
   },
   {
     id: 'K43',
-    title: 'Answers come from a cache beside the state',
-    guarantee: 'all replicas answer alike',
+    title: 'Replies come from a cache outside the replicated state',
+    guarantee: 'all replicas return the same results',
     lesson:
-      'Whatever a server remembers beside the state differs between one that carried out every ' +
-      'request and one that took over a snapshot. A snapshot replaces everything, caches and ' +
-      'indices with it.',
+      'Data outside the replicated state differs between a server that applied every request ' +
+      'and one that installed a snapshot. Installing a snapshot must also replace caches and ' +
+      'indices.',
     scenarios: ['kvraft/snapshot-unreliable-recover-partition', 'kvraft/chaos-5'],
     ...withServerPort({ machine: cached }),
   },
   {
     id: 'K23',
-    title: 'A kind of request is not registered',
-    guarantee: 'a request that is carried out is answered',
+    title: 'A request type is not registered',
+    guarantee: 'every applied request gets a reply',
     class: 'liveness',
     lesson:
-      'What the decoder does not know arrives as nothing, and nothing is what is done. The ' +
-      'client asks for ever; in Go the only trace is a line on the console.',
+      'A request of an unregistered type decodes as empty and has no effect, so the client ' +
+      'retries forever. In Go, the only symptom is a line on the console.',
     scenarios: ['kvraft/basic', 'kvraft/chaos-3'],
     ...withServerPort({
       machine() {
@@ -187,24 +188,24 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K17',
-    title: 'Every request costs a snapshot',
-    guarantee: 'a snapshot is taken when the log has grown long',
+    title: 'A snapshot is taken after every request',
+    guarantee: 'a snapshot is taken only when the log has grown large',
     class: 'performance',
     lesson:
-      'A snapshot writes the whole state, an entry only itself. Taken for each request it makes ' +
-      'every put as dear as all keys together; taken at a size it is paid for by the log that ' +
-      'it removes.',
+      'A snapshot writes the entire state, whereas a log entry is small. A snapshot per ' +
+      'request makes every put as expensive as writing all keys. A size threshold amortizes ' +
+      'that cost over the entries that the snapshot removes.',
     scenarios: ['kvraft/snapshot-speed', 'kvraft/chaos-3'],
     ...withRsmRule({ needsSnapshot: () => true }),
   },
   {
     id: 'K37',
     title: 'A restarted server does not read its snapshot',
-    guarantee: 'a server comes back with all that it has applied',
+    guarantee: 'a restarted server recovers everything that it had applied',
     lesson:
-      'After a restart Raft hands over what follows the snapshot, and nothing else: the log ' +
-      'begins there. Whoever waits for the rest has lost it; the service reads its snapshot ' +
-      'before the first entry comes.',
+      'After a restart, Raft delivers only the entries after the snapshot, because the log ' +
+      'starts there. The service must load the snapshot before it applies the first entry, or ' +
+      'it loses all earlier state.',
     scenarios: ['kvraft/snapshot-recover', 'kvraft/chaos-3'],
     ...withServerPort({
       machine: () => ({ ...kvMachine(kvMachineRules), restore: () => {} }),

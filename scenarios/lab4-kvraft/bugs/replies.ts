@@ -6,32 +6,32 @@ import { withRsmPort, withRsmRule } from './parts.ts';
 export const replies: readonly Bug[] = [
   {
     id: 'K1',
-    title: 'Whoever waits is answered by index alone',
-    guarantee: 'a request is answered with what it did itself',
+    title: 'Pending requests are matched by log index alone',
+    guarantee: 'each request receives its own result',
     lesson:
-      'An index may appear again: what a deposed leader had there is overwritten by its ' +
-      'successor. The answer at that index is the answer to somebody else.',
+      "An index can be reused when a new leader overwrites a deposed leader's entry. The " +
+      'result at that index then belongs to a different request.',
     scenarios: ['rsm/leader-partition', 'kvraft/chaos-5'],
     ...withRsmRule({ isSame: () => true }),
   },
   {
     id: 'K3',
-    title: 'What is given up is said not to happen',
-    guarantee: 'a definite error says that the request was not executed',
+    title: 'An abandoned request is reported as not applied',
+    guarantee: 'a definite error means that the request was not applied',
     lesson:
-      'A server that ceases to lead does not know what becomes of its entries: the next ' +
-      'leader may have them, and commit them. It must say so, and the clerk must pass it on ' +
-      'as ErrMaybe.',
+      'A deposed leader does not know the outcome of its entries, because the next leader may ' +
+      'still commit them. It must report the outcome as unknown, and the clerk must return ' +
+      'ErrMaybe.',
     scenarios: ['rsm/deposed-under-way', 'kvraft/chaos-3'],
     ...withRsmRule({ mayHappen: () => false }),
   },
   {
     id: 'K27',
-    title: 'What a snapshot may hold is said not to happen',
-    guarantee: 'a definite error says that the request was not executed',
+    title: 'A request that a snapshot may cover is reported as not applied',
+    guarantee: 'a definite error means that the request was not applied',
     lesson:
-      'A snapshot jumps over indices at which somebody may wait. What happened there cannot be ' +
-      'seen any more, and what cannot be seen may have happened.',
+      'Installing a snapshot skips indices that pending requests may be waiting for. Their ' +
+      'outcomes are no longer visible, so they may have been applied.',
     scenarios: ['rsm/overtaken-by-snapshot'],
     ...withRsmRule({
       mayHappen: (waiting, why) => why !== 'snapshot' && rsmRules.mayHappen(waiting, why),
@@ -39,12 +39,13 @@ export const replies: readonly Bug[] = [
   },
   {
     id: 'K7',
-    title: 'Whoever waits registers after the request was started',
-    guarantee: 'a request that is carried out is answered',
+    title: 'The handler registers for the result after starting the request',
+    guarantee: 'every applied request gets a reply',
     class: 'liveness',
     lesson:
-      'Start and registration are one step. Between them the commit can be quicker: the answer ' +
-      'finds nobody, and who registers afterwards waits for ever.',
+      'Starting a request and registering for its result must be atomic. Otherwise the ' +
+      'request can be applied first. Its result is then dropped, and the handler waits ' +
+      'forever.',
     scenarios: ['rsm/basic'],
     ...withRsmPort({
       start(env, start, wait) {
@@ -55,12 +56,12 @@ export const replies: readonly Bug[] = [
   },
   {
     id: 'K29',
-    title: 'Nobody looks whether the leadership was lost',
-    guarantee: 'a request is answered in the end',
+    title: 'The server does not check for lost leadership',
+    guarantee: 'every request eventually gets a reply',
     class: 'liveness',
     lesson:
-      'Once another server leads, nothing may ever be committed at the index that a request ' +
-      'hopes for. To wait for the log alone is to wait for ever; the term must be watched, too.',
+      'After another server becomes leader, nothing may ever be committed at the index that a ' +
+      'request is waiting for. The handler must watch the term as well as the log.',
     scenarios: ['rsm/leader-partition', 'rsm/deposed-under-way'],
     ...withRsmRule({ hasLostLeadership: () => false }),
   },

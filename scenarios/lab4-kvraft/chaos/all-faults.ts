@@ -19,13 +19,13 @@ import { replicatedKvLayers } from '../cluster.ts';
 /** Runs the replicated service under any combination of faults that a correct one can tolerate. */
 export const kvEverything: Scenario = defineScenario({
   name: 'kvraft/everything-5',
-  description: 'gets and puts on 5 servers under all faults of network, disks and clocks',
+  description: 'gets and puts on 5 servers under all network, disk and clock faults',
   params: z.object({
     servers: z.int().min(1).max(9).default(5).describe('number of servers'),
     clients: z.int().min(1).max(50).default(5).describe('number of clients'),
     keys: z.int().min(0).default(3).describe('number of keys'),
-    operations: z.int().min(1).default(300).describe('most gets and puts of each client'),
-    thinkMs: settableMs(0, 50, 'longest pause between two operations'),
+    operations: z.int().min(1).default(300).describe('maximum number of gets and puts per client'),
+    thinkMs: settableMs(0, 50, 'maximum pause between operations'),
     maxRaftState: chaosFields.maxRaftState,
     ...everythingFields,
   }),

@@ -23,15 +23,20 @@ const intent: z.ZodType<{ op: 'append-or-get'; thinkMs: number }> = z.strictObje
  */
 export const kvAppends: Scenario = defineScenario({
   name: 'kvraft/appends',
-  description: 'clients append to one key, as in 2024: nothing is lost, doubled or out of order',
+  description:
+    'clients append to one key, as in the 2024 lab; no append is lost, duplicated or reordered',
   params: z.object({
     clients: z.int().min(1).max(50).default(5).describe('number of clients'),
     servers: z.int().min(1).max(9).default(5).describe('number of servers'),
-    partitions: z.boolean().default(true).describe('servers are split again and again'),
-    crashes: z.boolean().default(true).describe('all servers crash and restart'),
-    unreliable: z.boolean().default(true).describe('requests and replies are lost and late'),
-    maxRaftState: z.int().min(-1).default(-1).describe('bytes between snapshots; -1 = none'),
-    thinkMs: z.int().min(0).default(20).describe('longest pause of a client, in ms'),
+    partitions: z.boolean().default(true).describe('partition the servers repeatedly'),
+    crashes: z.boolean().default(true).describe('crash and restart all servers'),
+    unreliable: z.boolean().default(true).describe('drop and delay requests and replies'),
+    maxRaftState: z
+      .int()
+      .min(-1)
+      .default(-1)
+      .describe('bytes between snapshots, or -1 for no snapshots'),
+    thinkMs: z.int().min(0).default(20).describe('maximum pause of a client, in ms'),
   }),
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],

@@ -26,12 +26,14 @@ type Run = Tester<RunParams, ReplicatedKvLayers>;
 export const chaosFields: typeof phaseFields & { maxRaftState: z.ZodDefault<z.ZodInt> } = {
   ...phaseFields,
   warmUpMs: settableMs(0, 800, 'time before the first fault'),
-  chaosMs: settableMs(1, 6000, 'length of the faulty phase'),
+  chaosMs: settableMs(1, 6000, 'duration of the fault phase'),
   maxRaftState: z
     .int()
     .min(-1)
     .default(0)
-    .describe('bytes of Raft state at which a snapshot is due; -1 = never, 0 = drawn'),
+    .describe(
+      'Raft state size in bytes that triggers a snapshot; -1 for never, 0 for a random size',
+    ),
 };
 
 /** Snapshot thresholds to draw from: never, every few requests, or every few dozen requests. */

@@ -59,13 +59,22 @@ export function kvRaftChaos(servers: number): Scenario {
   return defineScenario({
     name: `kvraft/chaos-${servers}`,
     isChaos: true,
-    description: `gets and puts on ${servers} servers, all faults; then all must end, and agree`,
+    description: `gets and puts on ${servers} servers, all faults; all must finish and agree`,
     params: z.object({
       servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
       clients: z.int().min(1).max(50).default(5).describe('number of clients'),
-      keys: z.int().min(0).default(0).describe('number of keys; 0 = drawn: 1, 3 or 30'),
-      operations: z.int().min(1).max(10_000).default(600).describe('most operations of a client'),
-      thinkMs: settableMs(0, 20, 'longest pause between two operations'),
+      keys: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe('number of keys, or 0 to choose 1, 3 or 30 at random'),
+      operations: z
+        .int()
+        .min(1)
+        .max(10_000)
+        .default(600)
+        .describe('maximum number of operations per client'),
+      thinkMs: settableMs(0, 20, 'maximum pause between operations'),
       ...chaosFields,
     }),
     layers: replicatedKvLayers,

@@ -28,7 +28,7 @@ export const matrix4B: readonly GenericTest[] = [
     ...five,
     name: 'kvraft/unreliable',
     test: 'TestUnreliable4B',
-    description: 'the same over an unreliable network',
+    description: 'five clients on one key over an unreliable network',
     isUnreliable: true,
   },
 ];
@@ -38,35 +38,35 @@ export const troubled4B: readonly GenericTest[] = [
     ...one,
     name: 'kvraft/many-partitions-one-client',
     test: 'TestManyPartitionsOneClient4B',
-    description: 'partitions come and go under one client',
+    description: 'one client, with repeated partitions',
     partitions: true,
   },
   {
     ...five,
     name: 'kvraft/many-partitions-many-clients',
     test: 'TestManyPartitionsManyClients4B',
-    description: 'partitions come and go under five clients',
+    description: 'five clients, with repeated partitions',
     partitions: true,
   },
   {
     ...one,
     name: 'kvraft/persist-one-client',
     test: 'TestPersistOneClient4B',
-    description: 'all servers crash and restart under one client',
+    description: 'one client; all servers crash and restart',
     crashes: true,
   },
   {
     ...five,
     name: 'kvraft/persist-concurrent',
     test: 'TestPersistConcurrent4B',
-    description: 'all servers crash and restart under five clients',
+    description: 'five clients; all servers crash and restart',
     crashes: true,
   },
   {
     ...five,
     name: 'kvraft/persist-concurrent-unreliable',
     test: 'TestPersistConcurrentUnreliable4B',
-    description: 'the same over an unreliable network',
+    description: 'five clients on an unreliable network; all servers crash and restart',
     crashes: true,
     isUnreliable: true,
   },
@@ -74,7 +74,7 @@ export const troubled4B: readonly GenericTest[] = [
     ...five,
     name: 'kvraft/persist-partition',
     test: 'TestPersistPartition4B',
-    description: 'partitions, and all servers crash and restart',
+    description: 'five clients, with partitions; all servers crash and restart',
     crashes: true,
     partitions: true,
   },
@@ -83,14 +83,15 @@ export const troubled4B: readonly GenericTest[] = [
     ...anything,
     name: 'kvraft/persist-partition-unreliable',
     test: 'TestPersistPartitionUnreliable4B',
-    description: 'the same over an unreliable network',
+    description: 'five clients, with partitions, crashes and an unreliable network',
   },
   {
     ...many,
     ...anything,
     name: 'kvraft/persist-partition-unreliable-linearizable',
     test: 'TestPersistPartitionUnreliableLinearizable4B',
-    description: 'the same with fifteen clients, seven servers and a hundred keys',
+    description:
+      '15 clients, 7 servers and 100 keys, with partitions, crashes and an unreliable network',
   },
 ];
 
@@ -101,7 +102,7 @@ export const matrix4C: readonly GenericTest[] = [
     ...snapshots,
     name: 'kvraft/snapshot-recover',
     test: 'TestSnapshotRecover4C',
-    description: 'one client; all servers crash, and go on from their snapshots',
+    description: 'one client; all servers crash and recover from their snapshots',
     crashes: true,
   },
   {
@@ -110,7 +111,7 @@ export const matrix4C: readonly GenericTest[] = [
     clients: 20,
     name: 'kvraft/snapshot-recover-many-clients',
     test: 'TestSnapshotRecoverManyClients4C',
-    description: 'the same with twenty clients',
+    description: 'twenty clients; all servers crash and recover from their snapshots',
     crashes: true,
   },
   {
@@ -126,7 +127,7 @@ export const matrix4C: readonly GenericTest[] = [
     ...snapshots,
     name: 'kvraft/snapshot-unreliable-recover',
     test: 'TestSnapshotUnreliableRecover4C',
-    description: 'the same, and all servers crash and restart',
+    description: 'snapshots over an unreliable network; all servers crash and restart',
     isUnreliable: true,
     crashes: true,
   },
@@ -136,7 +137,7 @@ export const matrix4C: readonly GenericTest[] = [
     ...anything,
     name: 'kvraft/snapshot-unreliable-recover-partition',
     test: 'TestSnapshotUnreliableRecoverConcurrentPartition4C',
-    description: 'the same, and partitions come and go',
+    description: 'snapshots with partitions, crashes and an unreliable network',
   },
   {
     ...many,
@@ -144,6 +145,8 @@ export const matrix4C: readonly GenericTest[] = [
     ...anything,
     name: 'kvraft/snapshot-unreliable-recover-partition-linearizable',
     test: 'TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4C',
-    description: 'the same with fifteen clients, seven servers and a hundred keys',
+    description:
+      '15 clients, 7 servers and 100 keys, with snapshots, partitions, crashes and an ' +
+      'unreliable network',
   },
 ];

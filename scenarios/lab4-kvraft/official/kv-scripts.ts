@@ -24,7 +24,7 @@ const SNAPSHOT_MAX_BYTES = 500;
 export const speed4B: ScriptedTest = {
   name: 'kvraft/speed',
   test: 'TestSpeed4B',
-  description: 'a thousand puts one after the other, three in the time of a heartbeat',
+  description: 'a thousand sequential puts, at least three per heartbeat interval',
   servers: 3,
   maxRaftState: -1,
   script: speed,
@@ -33,7 +33,7 @@ export const speed4B: ScriptedTest = {
 export const onePartition4B: ScriptedTest = {
   name: 'kvraft/one-partition',
   test: 'TestOnePartition4B',
-  description: 'progress in the majority, none in the minority, which is answered after healing',
+  description: 'the majority makes progress; requests to the minority complete only after healing',
   servers: 5,
   isUnreliable: true,
   maxRaftState: -1,
@@ -43,7 +43,7 @@ export const onePartition4B: ScriptedTest = {
 export const snapshotRpc4C: ScriptedTest = {
   name: 'kvraft/snapshot-rpc',
   test: 'TestSnapshotRPC4C',
-  description: 'a server that lags behind catches up by a snapshot, and answers for all keys',
+  description: 'a lagging server catches up from a snapshot and serves all keys',
   servers: 3,
   maxRaftState: SMALL_STATE,
   script: snapshotRpc,
@@ -52,7 +52,7 @@ export const snapshotRpc4C: ScriptedTest = {
 export const snapshotSize4C: ScriptedTest = {
   name: 'kvraft/snapshot-size',
   test: 'TestSnapshotSize4C',
-  description: 'neither log nor snapshot grows with the number of requests',
+  description: 'neither the log nor the snapshot grows with the number of requests',
   servers: 3,
   maxRaftState: SMALL_STATE,
   async script({ t, replicas, addClient }) {
@@ -74,7 +74,7 @@ export const snapshotSize4C: ScriptedTest = {
 export const speed4C: ScriptedTest = {
   name: 'kvraft/snapshot-speed',
   test: 'TestSpeed4C',
-  description: 'the same with snapshots',
+  description: 'a thousand sequential puts with snapshots, at least three per heartbeat interval',
   servers: 3,
   maxRaftState: SMALL_STATE,
   script: speed,

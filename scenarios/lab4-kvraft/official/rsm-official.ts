@@ -48,7 +48,7 @@ export const tests4A: readonly Scenario[] = [
   rsmScenario(
     'rsm/basic',
     'TestBasic4A',
-    'each request is answered with what it did, and done by all replicas',
+    'each request returns its own result and is applied by all replicas',
     async (cluster) => {
       for (let value = 1; value <= 10; value++) {
         await expectInc(cluster, value);
@@ -59,7 +59,7 @@ export const tests4A: readonly Scenario[] = [
   rsmScenario(
     'rsm/concurrent',
     'TestConcurrent4A',
-    'fifty requests at once',
+    'fifty concurrent requests',
     async (cluster, t) => {
       const count = 50;
       const values = await Promise.all(Array.from({ length: count }, () => cluster.inc()));
@@ -73,7 +73,7 @@ export const tests4A: readonly Scenario[] = [
   rsmScenario(
     'rsm/leader-failure',
     'TestLeaderFailure4A',
-    'the leader is cut off, and comes back',
+    'the leader is disconnected and then reconnects',
     async (cluster) => {
       const { replicas, size } = cluster;
       await expectInc(cluster, 1);
@@ -90,25 +90,25 @@ export const tests4A: readonly Scenario[] = [
   rsmScenario(
     'rsm/leader-partition',
     'TestLeaderPartition4A',
-    'what a leader without a majority was asked is never done, and is answered in the end',
+    'requests to a leader without a majority are never applied and eventually return',
     leaderPartition,
   ),
   rsmScenario(
     'rsm/restart-replay',
     'TestRestartReplay4A',
-    'all servers restart, and come to where they were',
+    'all servers restart and recover their state from the log',
     replay,
   ),
   rsmScenario(
     'rsm/shutdown',
     'TestShutdown4A',
-    'all servers are shut down under many requests; nobody waits for ever',
+    'all servers shut down with many requests pending; every request must return',
     shutDownUnderRequests,
   ),
   rsmScenario(
     'rsm/restart-submit',
     'TestRestartSubmit4A',
-    'shut down twice, the second time under many requests; old and new ones are not confused',
+    'two shutdowns, the second with pending requests; old and new requests are not confused',
     async (cluster, t) => {
       await replay(cluster, t);
       await shutDownUnderRequests(cluster, t);
@@ -123,7 +123,7 @@ export const tests4A: readonly Scenario[] = [
 export const snapshot4C: Scenario = rsmScenario(
   'rsm/snapshot',
   'TestSnapshot4C',
-  'snapshots keep the log short, and are what servers start from',
+  'snapshots keep the log short, and servers restart from them',
   async (cluster) => {
     const { replicas } = cluster;
     await incs(cluster);

@@ -5,7 +5,7 @@ import { scriptedScenario } from '../kv-scripted.ts';
 
 export const kvRaftAnyVersion: Scenario = scriptedScenario({
   name: 'kvraft/any-version',
-  description: 'one client puts at versions that a key has, had, and has not come to',
+  description: 'one client puts with current, past and future versions of a key',
   servers: 3,
   maxRaftState: -1,
   async script({ t, replicas }) {

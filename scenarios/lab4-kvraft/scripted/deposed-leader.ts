@@ -46,14 +46,16 @@ function givenUp(row: GivenUp): Scenario {
 export const rsmGivenUp: readonly Scenario[] = [
   givenUp({
     name: 'rsm/deposed-under-way',
-    description: 'what a deposed leader says is not executed, its successor does not execute',
+    description:
+      'if a deposed leader reports a request as not applied, its successor must not apply it',
     maxRaftState: -1,
     meanwhile: 1,
     isToldByOthers: true,
   }),
   givenUp({
     name: 'rsm/overtaken-by-snapshot',
-    description: 'the same, and what became of it the old leader has only in a snapshot',
+    description:
+      'a deposed leader must not misreport a request whose outcome it receives only in a snapshot',
     maxRaftState: 300,
     meanwhile: 20,
     isToldByOthers: false,
@@ -76,7 +78,7 @@ const SLOWER = { kind: 'clock', driftPpm: -500_000 } as const;
  */
 export const rsmIndexAgain: Scenario = defineScenario({
   name: 'rsm/index-again',
-  description: 'a leader that is back starts requests at the indices of those that it has lost',
+  description: 'a re-elected leader starts new requests at the indices of its overwritten requests',
   params: z.object({}),
   layers: rsmLayers,
   atLeast: { 'leads again': 1 },

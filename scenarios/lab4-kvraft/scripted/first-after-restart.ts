@@ -11,7 +11,7 @@ const QUIET_MS = 500;
  */
 export const kvRestarts: Scenario = scriptedScenario({
   name: 'kvraft/first-after-restart',
-  description: 'the first get and the first put after a restart see all that was answered before',
+  description: 'the first get and put after a restart observe all previously acknowledged writes',
   servers: 3,
   maxRaftState: -1,
   async script({ t, replicas, addClient }) {

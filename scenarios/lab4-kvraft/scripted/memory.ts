@@ -22,7 +22,7 @@ const MOST_BYTES = 250;
  */
 export const kvMemory: Scenario = defineScenario({
   name: 'kvraft/memory',
-  description: 'one client puts thousands of times under one key: the heap does not grow',
+  description: 'one client puts to one key thousands of times; the heap must not grow',
   params: z.object({}),
   layers: replicatedKvLayers,
   once: true,

@@ -11,7 +11,7 @@ const READING_MS = 200;
  */
 export const kvOldLeader: Scenario = scriptedScenario({
   name: 'kvraft/old-leader',
-  description: 'a client that only reaches a deposed leader reads nothing that is out of date',
+  description: 'a client that can reach only a deposed leader never reads stale data',
   servers: 5,
   maxRaftState: -1,
   async script({ t, replicas, addClient }) {

@@ -26,7 +26,7 @@ const MOST_GROWTH = 1.5;
  */
 export const kvSteadyLoad: Scenario = scriptedScenario({
   name: 'kvraft/steady-load',
-  description: 'clients put again and again: a request causes no more work later than at first',
+  description: 'clients put continuously; later requests must cost no more work than early ones',
   servers: 3,
   maxRaftState: -1,
   async script({ t, replicas, addClient }) {

@@ -6,11 +6,11 @@ import { withClerkRule, withCtrlerPort, withCtrlerRule } from './parts.ts';
 export const ctrlerBugs: readonly Bug[] = [
   {
     id: 'S9',
-    title: 'A controller finishes another change than the one that was begun',
-    guarantee: 'a number belongs to one configuration',
+    title: 'A controller replaces the interrupted change with a different one',
+    guarantee: 'each number identifies one configuration',
     lesson:
-      'Some shards have moved for the change that was posted. Whoever takes it back, or replaces ' +
-      'it by one of its own under the same number, leaves them where nobody looks.',
+      'Some shards have already moved for the posted change. Withdrawing that change, or ' +
+      'replacing it under the same number, strands them in groups that clients never contact.',
     scenarios: ['shardkv/recover-ctrler', 'shardkv/chaos-3'],
     layers: withCtrlerRule({
       unfinished(both) {
@@ -22,33 +22,34 @@ export const ctrlerBugs: readonly Bug[] = [
   },
   {
     id: 'S11',
-    title: 'A controller that was held up puts the configuration that it remembers in force',
-    guarantee: 'the present configuration never goes back',
+    title: 'A delayed controller publishes a stale configuration',
+    guarantee: 'the current configuration never moves backwards',
     lesson:
-      'Its own moves had all been made, so that no group refused it anything. Only the store ' +
-      'knows how far the world has gone since.',
+      'The controller had finished all of its moves, so no group rejected its requests. Only ' +
+      'the store shows that later changes have completed since then.',
     scenarios: ['shardkv/late-ctrler'],
     layers: withCtrlerRule({ mayReplace: (current, { num }) => current?.num !== num }),
   },
   {
     id: 'S13',
-    title: 'The clerk forgets what may have happened when it turns to another group',
-    guarantee: 'ErrVersion means that the put was not carried out',
+    title: 'The clerk forgets earlier attempts when it switches groups',
+    guarantee: 'ErrVersion means that the put was not applied',
     lesson:
-      'A put whose answer was lost moves with its shard. The next group refuses the same put ' +
-      'because of it, and the first group is where nobody looks any more.',
+      'A put whose reply was lost moves with its shard. The new group then rejects the retry ' +
+      'because the put was already applied, so the clerk must remember its attempt at the old ' +
+      'group.',
     scenarios: ['shardkv/lost-reply', 'shardkv/chaos-3'],
     layers: withClerkRule({ carriedOver: (_before, here) => here }),
   },
   {
     id: 'S19',
-    title: 'Shards are moved one after the other',
+    title: 'Shards are moved sequentially',
     seam: 'port',
-    guarantee: 'a group that is down holds up nobody but its own shards',
+    guarantee: 'a group that is down delays only its own shards',
     class: 'liveness',
     lesson:
-      'The first move that needs a dead group holds up all that come after it, between groups ' +
-      'that are up. No official test looks before the change is over.',
+      'The first move that needs a dead group blocks all later moves, even those between live ' +
+      'groups. No official test checks shards before the change completes.',
     scenarios: ['shardkv/dead-destination'],
     layers: withCtrlerPort({
       async moveAll(_env, moves, moveOne) {
@@ -60,10 +61,10 @@ export const ctrlerBugs: readonly Bug[] = [
     id: 'S25',
     title: 'A shard is deleted at the source before the destination has it',
     seam: 'port',
-    guarantee: 'at every moment one group at least has the data',
+    guarantee: 'at least one group has the data at all times',
     lesson:
-      'Between the two the only copy is in the memory of a controller, and controllers crash. ' +
-      'Nothing is wrong as long as they do not.',
+      "Between the two steps, the only copy is in the controller's memory. The bug stays " +
+      'hidden until the controller crashes at that point.',
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
     layers: withCtrlerPort({
       async moveOne(_env, move, steps) {

@@ -20,41 +20,42 @@ export const groupBugs: readonly Bug[] = [
   {
     id: 'S1',
     title: 'A group serves a frozen shard',
-    guarantee: 'what is written after a shard was frozen is not lost',
+    guarantee: 'writes after a shard was frozen are not lost',
     lesson:
-      'From the freeze on, the state is on its way. A put that the source answers then is in no ' +
-      'copy, and a get that it answers does not know of what the destination has taken since. ' +
-      'In the official tests only moves of the shard of one key can show it.',
+      'Once a shard is frozen, its state is in transit. A put that the source accepts is ' +
+      'missing from the copy, and a get at the source misses later writes at the destination. ' +
+      'The official tests can expose this only when the shard of one particular key moves.',
     scenarios: ['shardkv/chaos-3'],
     layers: withGroup({ mayServe: ({ status }) => status !== 'absent' }),
   },
   {
     id: 'S3',
-    title: 'An install is carried out whatever its number',
-    guarantee: 'a shard is installed once a configuration, and no older one comes back',
+    title: 'An install is applied regardless of its configuration number',
+    guarantee: 'a shard is installed once per configuration, and older state never returns',
     lesson:
-      'Replies get lost, and controllers crash: the same state is installed again, when clients ' +
-      'have long written on. The number that made the shard serve says that it is here.',
+      'After a lost reply or a controller crash, the same state is installed again and ' +
+      "overwrites newer client writes. The shard's configuration number shows that it is " +
+      'already installed.',
     scenarios: ['shardkv/late-requests', 'shardkv/repeated-requests', 'shardkv/chaos-3'],
     layers: withGroup({ judgeInstall: () => 'OK' }),
   },
   {
     id: 'S5',
-    title: 'A deletion forgets the number of the shard',
-    guarantee: 'numbers never go back',
+    title: 'Deleting a shard also deletes its configuration number',
+    guarantee: 'configuration numbers never decrease',
     lesson:
-      'The number is all that stands between an empty place and a request that was held up: an ' +
-      'old install brings back what others have changed since.',
+      'The configuration number is the only protection against delayed requests. Without it, ' +
+      'an old install restores data that has since been changed elsewhere.',
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
     layers: withGroup({ deleted: () => ({ status: 'absent', num: 0, entries: new Map() }) }),
   },
   {
     id: 'S7',
-    title: 'The number is remembered per group, not per shard',
+    title: 'The configuration number is stored per group instead of per shard',
     guarantee: 'every shard of a change is moved',
     lesson:
-      'A change concerns several shards of a group. When the first of them has brought its ' +
-      'number, the others seem to be there already, and are not.',
+      'A change can affect several shards of one group. Once the first shard has advanced the ' +
+      "group's number, requests for the other shards are mistaken for duplicates.",
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
     layers: withGroup({
       judgeInstall: (_shard, num, all) => {
@@ -65,12 +66,12 @@ export const groupBugs: readonly Bug[] = [
   },
   {
     id: 'S15',
-    title: 'Whether a shard is served is asked before the log, not in it',
+    title: 'Shard ownership is checked before a request is logged, not when it is applied',
     seam: 'contract',
-    guarantee: 'nothing is carried out after a freeze',
+    guarantee: 'no request is applied to a frozen shard',
     lesson:
-      'Between the question and the place in the log there is time for a freeze. Only the log ' +
-      'says what came first.',
+      'A freeze can be logged between the ownership check and the request. Only the log ' +
+      'determines which came first.',
     scenarios: ['shardkv/chaos-3'],
     layers: withGroup(
       { mayServe: () => true },
@@ -84,11 +85,12 @@ export const groupBugs: readonly Bug[] = [
   },
   {
     id: 'S17',
-    title: 'A snapshot holds the keys, and not who owns the shards',
-    guarantee: 'a restarted group owns what it owned before',
+    title: 'A snapshot contains the keys but not shard ownership',
+    guarantee: 'a restarted group owns the same shards as before',
     lesson:
-      'A group that comes up from such a snapshot believes what it was born with. The official ' +
-      'tests never restart a group that has one: published solutions pass them like this.',
+      'A group that restarts from such a snapshot reverts to its initial shards. The official ' +
+      'tests never restart a group that has a snapshot, so published solutions with this bug ' +
+      'pass them.',
     scenarios: ['shardkv/join-leave-basic', 'shardkv/chaos-3'],
     layers: withGroup({
       shardsOf: (snapshot, born) =>
@@ -97,11 +99,12 @@ export const groupBugs: readonly Bug[] = [
   },
   {
     id: 'S23',
-    title: 'What tells a repeated put from a new one does not move with its shard',
-    guarantee: 'a put happens once, wherever its shard is',
+    title: 'Duplicate detection state does not move with its shard',
+    guarantee: 'a put is applied once, wherever its shard is',
     lesson:
-      'Once that was a table of duplicates; today it is the version. The official tests put each ' +
-      'key that they check only once, and cannot tell version 1 from a forgotten one.',
+      'Earlier versions of the lab used a duplicate table, and the current one uses key ' +
+      'versions. The official tests put each checked key only once, so they cannot ' +
+      'distinguish version 1 from a lost version.',
     scenarios: ['shardkv/chaos-3'],
     layers: withGroup({
       entriesOf: (state) =>
@@ -112,12 +115,12 @@ export const groupBugs: readonly Bug[] = [
   },
   {
     id: 'S29',
-    title: 'A frozen shard is handed over, and not kept',
-    guarantee: 'data of an acknowledged put is on at least one group at all times',
+    title: 'The source discards a frozen shard as soon as it returns it',
+    guarantee: 'at least one group stores each acknowledged put at all times',
     lesson:
-      'Until it is installed, the answer to the freeze is the only copy. If that is lost, or its ' +
-      'controller crashes, the next freeze has nothing to answer. Nothing is wrong as long as ' +
-      'neither happens, and whoever reads back sees nothing.',
+      'Until the shard is installed, the reply to the freeze is the only copy. If that reply ' +
+      'is lost or the controller crashes, a repeated freeze has no data to return. Without ' +
+      'those faults, reading the keys back does not reveal the bug.',
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
     layers: withGroup({ frozen: (_shard, num) => ({ status: 'frozen', num, entries: new Map() }) }),
   },

@@ -3,7 +3,7 @@ import { addGroup, begin, type ScriptedTest } from '../scripted.ts';
 
 export const anyVersion: ScriptedTest = {
   name: 'shardkv/any-version',
-  description: 'one client puts at versions that a key has, had, and has not come to',
+  description: 'one client puts with current, past and future versions of a key',
   atLeast: { ErrVersion: 20, 'shards moved': 6 },
   async script(run) {
     const { t, cluster, ctrler } = await begin(run);

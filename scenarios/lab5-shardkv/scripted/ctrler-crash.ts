@@ -40,7 +40,7 @@ type Run = Tester<unknown, Lab5Layers>;
  */
 export const ctrlerCrash: Scenario = defineScenario({
   name: 'shardkv/ctrler-crash',
-  description: 'a controller crashes at one of its steps, and another one finishes the change',
+  description: 'a controller crashes at one of its steps, and another one completes the change',
   params: z.object({}),
   layers: shardLayers,
   checks: [kvIsLinearizable],

@@ -8,7 +8,7 @@ const MOVE_MS = 2000;
 
 export const deadDestination: ScriptedTest = {
   name: 'shardkv/dead-destination',
-  description: 'shards between groups that are up move, whoever else a change is waiting for',
+  description: 'shards move between live groups even while the change waits for a dead group',
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);
     const [leaving, dead] = addGroups(run, 2) as [Gid, Gid];

@@ -24,7 +24,7 @@ const ROUNDS = 2;
  */
 export const deletionBound: ScriptedTest = {
   name: 'shardkv/deletion-bound',
-  description: 'shards move on and on, and the bytes on all disks stay those of three copies',
+  description: 'shards move repeatedly, and total disk usage stays at three copies of the data',
   maxRaftState: MAX_RAFT_STATE,
   atLeast: { changes: 13, 'shards moved': 40, 'snapshots taken': 400, 'sizes checked': 14 },
   async script(run) {

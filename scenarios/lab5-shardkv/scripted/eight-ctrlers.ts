@@ -18,7 +18,7 @@ const ALL_MADE_MS = 20_000;
 
 export const eightCtrlers: ScriptedTest = {
   name: 'shardkv/eight-ctrlers',
-  description: 'eight controllers at once, each for a group of its own; each gets its changes in',
+  description: 'eight concurrent controllers, one per group; all of their changes are applied',
   atLeast: { changes: 12, 'refused changes': 12, 'shards moved': 24, operations: 200 },
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);

@@ -11,7 +11,7 @@ const READ_MS = 5000;
  */
 export const gidAgain: ScriptedTest = {
   name: 'shardkv/gid-again',
-  description: 'a group leaves for good; a new one joins under its gid, with other servers',
+  description: 'a group leaves permanently, and a new group with different servers reuses its gid',
   atLeast: { changes: 5, crashes: 6, 'keys checked': 300, 'shards moved': 18 },
   async script(run) {
     const { t, cluster } = run;

@@ -25,7 +25,8 @@ const putKeys: readonly string[] = keys.map((key) => `put ${key}`);
 /** Checks that while a dead group blocks a migration, all unaffected shards are still served. */
 export const halfMoved: ScriptedTest = {
   name: 'shardkv/half-moved',
-  description: 'a change waits for a dead group; what does not move, or has moved, is served',
+  description:
+    'a change waits for a dead group; unaffected and already moved shards are still served',
   atLeast: {
     'answered: stays': 60,
     'answered: moves': 12,

@@ -14,7 +14,8 @@ const AT_ONCE = 3;
 
 export const joinLeaveMove: ScriptedTest = {
   name: 'shardkv/join-leave-move',
-  description: 'eight groups join, leave and are given shards by hand, some of them at once',
+  description:
+    'eight groups join, leave and are assigned shards explicitly, some of them concurrently',
   atLeast: {
     changes: 26,
     'groups joined': 12,

@@ -9,7 +9,9 @@ const AWAY_MS = 2000;
 
 export const lateCtrler: ScriptedTest = {
   name: 'shardkv/late-ctrler',
-  description: 'a controller has moved all shards, and says so when others have long gone on',
+  description:
+    'a controller moves all shards but records the change only after later changes have ' +
+    'completed',
   async script(run) {
     const { t, cluster, client } = await begin(run);
     const gid = addGroup(run);

@@ -8,7 +8,7 @@ const READ_MS = 2000;
 
 export const lateRequests: ScriptedTest = {
   name: 'shardkv/late-requests',
-  description: 'all that a controller asked groups for arrives again when shards have moved back',
+  description: 'all controller requests to groups are redelivered after the shards have moved back',
   // Use `lan`, because the lab's network profiles never duplicate messages.
   profile: 'lan',
   script: (run) => moveTwice(run, true),

@@ -12,7 +12,9 @@ const MOVE_MS = 20_000;
  */
 export const lateWhileFrozen: ScriptedTest = {
   name: 'shardkv/late-while-frozen',
-  description: 'requests of earlier moves arrive again while their shards are frozen for the next',
+  description:
+    'requests from earlier moves are redelivered while their shards are frozen for the next ' +
+    'move',
   // Use `lan`, because the lab's network profiles never duplicate messages.
   profile: 'lan',
   atLeast: { changes: 2, 'keys checked': 120 },

@@ -12,7 +12,9 @@ const POLL_MS = 10;
 
 export const longShard: ScriptedTest = {
   name: 'shardkv/long-shard',
-  description: 'a shard longer than an entry of a log moves; its controller is cut off over it',
+  description:
+    'a shard larger than a log entry moves, and its controller is partitioned during the ' +
+    'transfer',
   // Use a high threshold, because snapshots that contain this shard are large.
   maxRaftState: 1_000_000,
   async script(run) {

@@ -18,7 +18,7 @@ interface Put {
 
 export const lostReply: ScriptedTest = {
   name: 'shardkv/lost-reply',
-  description: 'a put whose answer is lost moves with its shard, and is sent to the next group',
+  description: "a put's reply is lost, its shard moves, and the put is retried at the new group",
   // Use `lan`. On the lab's network, a cut that starts before the handler runs drops the request
   // too.
   profile: 'lan',

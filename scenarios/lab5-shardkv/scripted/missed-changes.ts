@@ -9,7 +9,7 @@ const BACK_MS = 2000;
 
 export const missedChanges: ScriptedTest = {
   name: 'shardkv/missed-changes',
-  description: 'a server of each group misses changes, and so does a whole group; they catch up',
+  description: 'one server per group misses changes, and so does a whole group; all must catch up',
   atLeast: { changes: 20, crashes: 12, 'shards moved': 50, operations: 300, 'keys checked': 200 },
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);

@@ -11,7 +11,7 @@ const READING_MS = 200;
  */
 export const oldOwner: ScriptedTest = {
   name: 'shardkv/old-owner',
-  description: 'a shard moves, and a client that reaches a deposed leader reads nothing of before',
+  description: 'a shard moves, and a client that reaches a deposed leader must not read stale data',
   async script(run) {
     const { t, cluster, ctrler, client: writer } = await begin(run);
     const gid = addGroup(run);

@@ -3,7 +3,7 @@ import { moveTwice } from './late-requests.ts';
 
 export const repeatedRequests: ScriptedTest = {
   name: 'shardkv/repeated-requests',
-  description: 'all that a controller asked groups for arrives again when keys have been put since',
+  description: 'all controller requests to groups are redelivered after further puts',
   // Use `lan`, because the lab's network profiles never duplicate messages.
   profile: 'lan',
   script: (run) => moveTwice(run, false),

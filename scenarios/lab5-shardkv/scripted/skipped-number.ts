@@ -9,7 +9,7 @@ const TRIED_MS = 20_000;
  */
 export const skippedNumber: ScriptedTest = {
   name: 'shardkv/skipped-number',
-  description: 'a change that is asked for before the one that it follows is refused',
+  description: 'a change that skips a configuration number is rejected',
   atLeast: { changes: 2, 'shards moved': 8, 'keys checked': 120 },
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);

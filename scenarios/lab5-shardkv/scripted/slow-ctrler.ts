@@ -8,7 +8,7 @@ const END_MS = 20_000;
 
 export const slowCtrler: ScriptedTest = {
   name: 'shardkv/slow-ctrler',
-  description: 'whole changes are made between any two looks that a controller takes at the store',
+  description: 'entire changes complete between any two accesses of a slow controller to the store',
   profile: 'lan',
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);
