@@ -172,7 +172,7 @@ function concurrent(
   return {
     name: `shardkv/${name}`,
     test,
-    description: `${clerks === 1 ? 'a client works' : 'ten clients work'} while groups join and leave`,
+    description: `${clerks === 1 ? 'a client works' : 'ten clients work'} while groups change`,
     isUnreliable,
     async script(run) {
       const { t } = run;

@@ -74,7 +74,7 @@ function recovery(
   return {
     name: `shardkv/${name}`,
     test,
-    description: `controllers are partitioned mid-change and return${clerks > 0 ? ', under load' : ''}`,
+    description: `controllers reconnect after a partition${clerks > 0 ? ', under load' : ''}`,
     isUnreliable,
     async script(run) {
       const { t } = run;
