@@ -73,10 +73,15 @@ function checksIn(folder: string): string[] {
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /(?<!\.test)\.ts$/.test(name),
   );
-  const named = /\b(?:expect(?:InTime|Within|Done)?|presume)\(\s*'([^']+)'/g;
-  return files.flatMap((file) =>
-    [...readFileSync(new URL(file, root), 'utf8').matchAll(named)].map((match) => match[1]!),
-  );
+  const named = /\b(?:expect(?:InTime|Within|Done)?|presume)\(\s*(?:'([^']+)'|(\w+),)/g;
+  return files.flatMap((file) => {
+    const source = readFileSync(new URL(file, root), 'utf8');
+    // The name is either a literal or a string constant of the same file.
+    return [...source.matchAll(named)].flatMap(
+      ([, literal, constant]) =>
+        literal ?? new RegExp(`\\bconst ${constant} = '([^']+)';`).exec(source)?.[1] ?? [],
+    );
+  });
 }
 
 /** Returns the names of the Raft invariants, extracted from their source files. */
