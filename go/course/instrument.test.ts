@@ -29,6 +29,7 @@ test.each([
   '<Tick>cfg.mu.Lock()',
   'for atomic.LoadInt32(&done) == 0 {<Pace>}',
   'for true {<Pace>\nselect {\ncase <-done:\n}}',
+  'for true {<Pace>\nerr := ts.PutJson(ck)\n}',
   '<Settle>cfg.endnames[i][j] = randstring(20)',
 ])('instruments the tester as %s', (expected) => {
   expect(hooksIn(expected.replaceAll(/<[A-Z]\w+>/g, ''), 'tester')).toBe(expected);

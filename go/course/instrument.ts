@@ -21,8 +21,12 @@ const LOCK_STATEMENT = /(?<=(?:^|[{;])[ \t]*)[\w.[\]]+\.R?Lock\(\)(?=[ \t\r]*(?:
  */
 const LOGGING_FUNCTION = /print|debug|trace|dump|logg(er|ing)|^(d?log|info|warn|error)(f|ln)?$/i;
 
-/** The two forms of loop in which the tester's clients send requests until they are stopped. */
-const CLIENT_LOOP = /^for (atomic\.LoadInt32\(&\w+\) == 0|[^{]*\{\s*select \{\s*case <-(done|ch):)/;
+/** The forms of loop in which the tester's clients send requests as fast as they can. */
+const CLIENT_LOOPS: readonly RegExp[] = [
+  /^for atomic\.LoadInt32\(&\w+\) == 0/,
+  /^for [^{]*\{\s*select \{\s*case <-(done|ch):/,
+  /^for true \{\s*err := ts\.PutJson\(/,
+];
 
 /** The statement with which the tester names a network endpoint of a new server or clerk. */
 const ENDPOINT_NAME = /^[ \t]*[\w.[\]]*names?\b[\w[\]]* :?= [Rr]andstring\(20\)/gim;
@@ -92,7 +96,8 @@ function waitingLoops(code: string, role: SourceRole): Insertion[] {
     const [, condition = '', post = ''] = loop.header.split(';');
     const isCounting = /[<>]/.test(condition) && /\+\+|--|[-+]=/.test(post);
     if (isCounting) return [];
-    const isClient = role === 'tester' && CLIENT_LOOP.test(code.slice(index, loop.bodyStart + 80));
+    const start = code.slice(index, loop.bodyStart + 80);
+    const isClient = role === 'tester' && CLIENT_LOOPS.some((pattern) => pattern.test(start));
     return [{ offset: loop.bodyStart, hook: isClient ? 'FaultlabPace' : 'FaultlabSpin' }];
   });
 }

@@ -106,8 +106,14 @@ function failureMessage(before: string, stack: string): string {
   // The testing package prints "file.go:12: message". The tester of 2025 prints "Fatal: message".
   const isFromTesting = /^testing\.\(\*common\)\.(Fatal|Error)/m.test(stack);
   const prefix = isFromTesting ? / {4}\S+\.go:\d+: / : /Fatal: /;
-  const message = lines.findLast((line) => prefix.test(line))?.split(prefix)[1];
-  return message?.trim() ?? 'the test failed without a message';
+  const start = lines.findLastIndex((line) => prefix.test(line));
+  if (start === -1) return 'the test failed without a message';
+  // The failure is reported right after the message, so all remaining lines belong to it.
+  const message = [lines[start]!.split(prefix)[1]!, ...lines.slice(start + 1)];
+  return message
+    .filter((line) => !/^\s+\S+\.go:\d+$/.test(line))
+    .map((line) => line.trim())
+    .join(' ');
 }
 
 /** Finds a run that the scheduler or its watchdog stopped. */

@@ -42,7 +42,7 @@ func TestOneVote2B(t *testing.T) {
 		}
 		voters.Wait()
 		if len(rf.votes) != 1 {
-			t.Fatalf("%d votes in round %d", len(rf.votes), round)
+			t.Fatalf("%d votes\nin round %d", len(rf.votes), round)
 		}
 	}
 }
