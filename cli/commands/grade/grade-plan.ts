@@ -190,7 +190,7 @@ function numberingNote(labs: readonly string[], edition: Edition, usesOwnNames: 
   }
   return renamed.map(
     (name) =>
-      `Selected: ${editionPartName(name, edition)} of ${editionName(edition)}, which is now called ` +
+      `Selected: ${editionPartName(name, edition)} of ${editionName(edition)}, now called ` +
       `${name}. --lab takes the current names: Raft is 3, key/value is 4, sharding is 5.`,
   );
 }
