@@ -29,7 +29,7 @@ const lines = text.split('\n').flatMap((line): Line[] => {
     new RegExp(`--${name} (\\S+)`).exec(command)?.[1];
   const [param, value] = option('set')?.split('=') ?? [];
   const params = param === undefined ? {} : { [param]: value === 'true' };
-  const [specimen, seed = '1'] = [option('specimen'), option('seed')];
+  const [specimen, seed = '1'] = [option('bug'), option('seed')];
   return [{ command, scenario, specimen, seed, params, end }];
 });
 
