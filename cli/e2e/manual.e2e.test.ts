@@ -51,7 +51,8 @@ test('docs/commands.md contains the current help of every command', async () => 
   expect(names).toEqual(expect.arrayContaining(['faultlab sweep', 'faultlab bugs matrix']));
   const page = [
     '# Command reference',
-    'This page contains the output of `--help` for every command. It is generated, so do not edit it.\n' +
+    'This page contains the output of `--help` for every command. ' +
+      'It is generated, so do not edit it.\n' +
       `To regenerate it, run \`${UPDATE_COMMAND}\`.`,
     names.map((name) => `- [${name}](#${name.replaceAll(' ', '-')})`).join('\n'),
     ...entries.map(([name, help]) => `## ${name}\n\`\`\`text\n${help}\`\`\``),

@@ -31,7 +31,8 @@ test('the demo starts as the README shows, and stops on Ctrl-C', async () => {
 
 test('the hand-built world in docs/testing.md runs unchanged', () => {
   const page = readFileSync(path.join(root, 'docs/testing.md'), 'utf8');
-  const example = /\n## Using the simulator directly\n[^]*?```js\n([^]*?)\n```/.exec(page)?.[1] ?? '';
+  const section = page.split('\n## Using the simulator directly\n')[1] ?? '';
+  const example = /```js\n([^]*?)\n```/.exec(section)?.[1] ?? '';
   // Write the file inside the package, so that it can import the package by name.
   const file = path.join(root, 'dist', 'readme-example.mjs');
   writeFileSync(file, example);
