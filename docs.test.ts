@@ -1,11 +1,11 @@
-/**
- * What the documentation points to is there: pages, headings, files; and its lines are readable.
- */
+/** Checks the documentation's links, paths, line lengths and counts against the project. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import picomatch from 'picomatch';
 import { describe, expect, test } from 'vitest';
 import { folders } from './cli/folders.mjs';
+import { Registry } from './harness/define/registry.ts';
+import { packs } from './scenarios/catalogue.ts';
 
 const root = import.meta.dirname;
 const COLUMNS = 120;
@@ -26,7 +26,7 @@ const pages = files.filter((name) => name.endsWith('.md'));
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
 const withoutCode = (text: string): string => text.replaceAll(/^```[^]*?^```$/gm, '');
 
-/** The anchors of a page, as GitHub makes them of its headings. */
+/** Returns the anchors that GitHub generates for the headings of a page. */
 function anchorsOf(text: string): string[] {
   const headings = withoutCode(text).matchAll(/^#+ (.+)$/gm);
   return Array.from(headings, ([, heading = '']) =>
@@ -37,7 +37,7 @@ function anchorsOf(text: string): string[] {
   );
 }
 
-/** Links of a page to files of ours. A skeleton's are filled in when it is written. */
+/** Returns a page's links to project files, except the placeholders in skeletons. */
 function linksOf(page: string): { page: string; file: string; anchor: string | undefined }[] {
   return Array.from(withoutCode(read(page)).matchAll(/\]\(([^)\s]+)\)/g), ([, to = '']) => to)
     .filter((to) => !/^https?:|^\{\{/.test(to))
@@ -48,7 +48,7 @@ function linksOf(page: string): { page: string; file: string; anchor: string | u
     });
 }
 
-/** Links that lead nowhere. */
+/** Returns the links whose file or heading does not exist. */
 function deadLinks(page: string): unknown[] {
   return linksOf(page).filter(({ file, anchor }) => {
     if (!existsSync(path.join(root, file))) return true;
@@ -56,7 +56,7 @@ function deadLinks(page: string): unknown[] {
   });
 }
 
-/** Paths in code spans that begin with a folder of ours and are not there. */
+/** Returns the paths in code spans that start with a project folder but do not exist. */
 function deadPaths(page: string): string[] {
   const spans = withoutCode(read(page)).matchAll(/`([\w-]+)(\/[\w./-]*)`/g);
   return Array.from(spans, ([, folder = '', rest = '']) => ({ folder, name: folder + rest }))
@@ -68,15 +68,15 @@ function deadPaths(page: string): string[] {
 }
 
 describe.each(pages)('%s', (page) => {
-  test('links to what is there', () => expect(deadLinks(page)).toEqual([]));
-  test('names files that are there', () => expect(deadPaths(page)).toEqual([]));
-  test('has lines that fit an editor, tables aside', () => {
+  test('has no broken links', () => expect(deadLinks(page)).toEqual([]));
+  test('mentions only files that exist', () => expect(deadPaths(page)).toEqual([]));
+  test('has no overlong lines outside tables', () => {
     const lines = withoutCode(read(page)).split('\n');
     expect(lines.filter((line) => line.length > COLUMNS && !line.startsWith('|'))).toEqual([]);
   });
 });
 
-test('pages of the package link to files of the package', () => {
+test('published pages link only to published files', () => {
   const { files: packed } = JSON.parse(read('package.json')) as { files: string[] };
   const patterns = packed.filter((name) => !name.startsWith('!'));
   const isPacked = picomatch(patterns.flatMap((name) => [name, `${name}/**`]));
@@ -85,18 +85,18 @@ test('pages of the package link to files of the package', () => {
   expect(links.filter(({ file }) => !isPacked(file))).toEqual([]);
 });
 
-test('ARCHITECTURE.md says what each folder is', () => {
+test('ARCHITECTURE.md describes every folder', () => {
   const text = read('ARCHITECTURE.md');
   const present = folders().filter((folder) => existsSync(path.join(root, folder)));
   expect(present.filter((folder) => !text.includes(`\n| \`${folder}/\` |`))).toEqual([]);
 });
 
-test('the README names every page', () => {
+test('the README links to every page', () => {
   const others = pages.filter((page) => /^(docs\/)?[^/]+$/.test(page) && page !== 'README.md');
   expect(others.filter((page) => !read('README.md').includes(`](${page})`))).toEqual([]);
 });
 
-test('messages and comments name pages that there are', () => {
+test('messages and comments mention only pages that exist', () => {
   const sources = files.filter((name) => /\.(tsx?|mjs)$/.test(name));
   const pattern = /\bdocs\/[\w-]+\.md\b|\b[\w-]+\.md(?= §)/g;
   const named = sources.flatMap((name) => read(name).match(pattern) ?? []);
@@ -104,6 +104,18 @@ test('messages and comments name pages that there are', () => {
   expect([...new Set(named)].filter((name) => !files.includes(name))).toEqual([]);
 });
 
-test('anchors are those of GitHub', () => {
+test('docs/figures/ has measurements for every figure, so that the site can plot it', () => {
+  const expected = packs.flatMap(({ name, figures = [] }) =>
+    figures.map((figure) => `docs/figures/${name}-${figure.name}.json`),
+  );
+  expect(filesOf('docs/figures', false).toSorted()).toEqual(expected.toSorted());
+});
+
+test('docs/known-bugs.md gives the current number of known bugs', () => {
+  const count = new Registry(packs).specimens.length;
+  expect(read('docs/known-bugs.md')).toContain(`includes ${count} deliberate bugs`);
+});
+
+test('anchorsOf generates the same anchors as GitHub', () => {
   expect(anchorsOf('# Lab 3\n## `a` of b, c\n```\n# no\n```\n')).toEqual(['lab-3', 'a-of-b-c']);
 });

@@ -12,8 +12,17 @@ import { manual, type Source } from './node-manual.ts';
 import { rendered } from './markdown.ts';
 import { systemPage } from './system-page.ts';
 
-/** The parts of the manual that stand outside of `docs/`. */
-const OUTSIDE = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
+/** The pages that the manual lists first, in the order in which a new user needs them. */
+const FIRST_PAGES = [
+  'README.md',
+  'docs/tutorial.md',
+  'docs/go.md',
+  'docs/commands.md',
+  'docs/glossary.md',
+];
+
+/** The pages about the project itself, which the manual lists last. */
+const LAST_PAGES = ['ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 
 /** All pages of the site that are there to be read, by their place. */
 export function pages(): ReadonlyMap<string, string> {
@@ -43,7 +52,8 @@ interface Measured {
 
 function manualSources(): Source[] {
   const docs = readdirSync(packageFile('docs')).filter((name) => name.endsWith('.md'));
-  return [...OUTSIDE, ...docs.map((name) => `docs/${name}`)].map(source);
+  const files = new Set([...FIRST_PAGES, ...docs.map((name) => `docs/${name}`), ...LAST_PAGES]);
+  return [...files].map(source);
 }
 
 function source(file: string): Source {
