@@ -260,7 +260,7 @@ describe.skipIf(!hasGo)(
       }
       const { verdict, reason, stack } = await run(module, 'raft/basic-agree');
       expect(verdict).toBe('crash');
-      expect(reason).toMatch(/^the process exited with code 1; .*no more$/);
+      expect(reason).toMatch(/^the program ends itself with exit code 1; .*no more$/);
       expect(stack).toMatch(/Start \(.*raft1\/raft\.go:40\)\n +in goroutine/);
     });
 
@@ -469,7 +469,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       const { file, from, to } = mistakesIn(solutions!).find(({ id }) => id.startsWith('r13'))!;
       const params = { clients: 3 };
       const target = await open(edited(right, file, from, to), 'kvraft/chaos-3', { params });
-      const { result } = await target.run({ from: { seed: '2' }, isTraced: false });
+      const { result } = await target.run({ from: { seed: '3' }, isTraced: false });
       expect(result).toMatchObject({ verdict: 'violation', check: 'Commit Rule' });
     });
 

@@ -20,8 +20,9 @@ function sourcesOf(folder: string, isTest: boolean): string {
 
 describe.each(['raft', 'kvsrv', 'mapreduce', 'shardkv'])('%s/README.md', (folder) => {
   const rows = readFileSync(join(root, folder, 'README.md'), 'utf8')
+    .split('\n| rule |')[1]!
     .split('\n')
-    .filter((line) => line.startsWith('| ') && !line.startsWith('| rule |'))
+    .filter((line) => line.startsWith('| '))
     .map((line) => line.slice(1, -1).split(' | '))
     .map(([, code = '', name = '', ids = '']) => {
       return { code: code.trim().replaceAll('`', ''), name: name.trim(), ids: ids.trim() };

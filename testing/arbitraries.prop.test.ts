@@ -97,9 +97,13 @@ describe('fault actions', () => {
     [
       'no node',
       { nodes: [], untilMs: 9, kinds: ['crash'] as const },
-      /nodes: expected 1 or more .* got \[\]/,
+      /nodes: .* needs at least 1, but got \[\]/,
     ],
-    ['nobody to part from', { nodes: ['a'], untilMs: 9 }, /nodes: expected 2 or more .* got \[a\]/],
+    [
+      'nobody to part from',
+      { nodes: ['a'], untilMs: 9 },
+      /nodes: .* needs at least 2, but got \[a\]/,
+    ],
   ])('%s is refused', (_what, options, message) => {
     expect(() => faultActions(options)).toThrow(message);
   });
@@ -239,7 +243,9 @@ describe('params', () => {
   });
 
   test('reject unknown names, and vary only the named ones', () => {
-    expect(() => paramsOf(scenario, ['cuont'])).toThrow(/no param "cuont"; there are count, /);
+    expect(() => paramsOf(scenario, ['cuont'])).toThrow(
+      /no parameter "cuont"; its parameters are: count, /,
+    );
     expect(Object.keys(fc.sample(paramsOf(scenario, ['mode']), 1)[0]!)).toEqual(['mode']);
   });
 });

@@ -38,7 +38,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   'compile.ts': ['export const makeRaft = (;\n', /cannot load compile\.ts:[^]*compile\.ts:1:\d+/],
   'nothing.ts': [
     'export const answer = 42;\n',
-    /nothing\.ts exports answer; the tests of lab 3A are of makeRaft/,
+    /nothing\.ts exports answer; the tests of lab 3A need one of makeRaft/,
   ],
   'text.ts': [`export const makeRaft = 'raft';\n`, /makeRaft: expected a function, got string/],
   'lacks.ts': [

@@ -67,7 +67,7 @@ describe('the page of a history', () => {
     const long = `${'a'.repeat(500)}the end`;
     const data = read_(pictured(model, [write(1, 1, 2, long)], { textMax: 100 }).bytes);
     expect(data.textOf(0)).toMatch(/^write\("x", "aa.* … \(421 characters\) … aa.*the end"\)$/);
-    expect(data.about.remarks).toEqual([expect.stringContaining('more than 100 characters')]);
+    expect(data.about.remarks).toEqual([expect.stringContaining('longer than 100 characters')]);
   });
 
   test('of no operations is one, too', () => {
