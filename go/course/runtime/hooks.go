@@ -18,7 +18,8 @@ func FaultlabTick() {
 // as a busy machine would.
 func FaultlabMaybePreempt() {
 	FaultlabTick()
-	odds := uint64(256)
+	// A whole RPC can complete during a preemption, which is rare on a real machine.
+	odds := uint64(16_384)
 	if faultlabIsStress {
 		odds = 16
 	}

@@ -19,7 +19,7 @@ func DPrintf(format string, state map[int]bool) {
 	if Debug {
 		outputMu.Lock()
 		defer outputMu.Unlock()
-		log.Printf(format, time.Now(), state, len(make([]byte, 1<<22+len(state))))
+		log.Printf(format, time.Now(), state, len(make([]byte, 1<<14+len(state))))
 	}
 }
 

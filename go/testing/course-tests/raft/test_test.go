@@ -30,7 +30,7 @@ func TestBusyWait2A(t *testing.T) {
 }
 
 func TestOneVote2B(t *testing.T) {
-	for round := 0; round < 20; round++ {
+	for round := 0; round < 2000; round++ {
 		rf := &Raft{votes: map[int]bool{}}
 		var voters sync.WaitGroup
 		for candidate := 0; candidate < 3; candidate++ {
