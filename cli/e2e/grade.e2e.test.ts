@@ -52,7 +52,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   ],
   'proxy.ts': [
     'throw new Proxy({}, { getPrototypeOf() { throw 2; } });\n',
-    /cannot load proxy\.ts: it throws/,
+    /cannot load proxy\.ts: it threw an error/,
   ],
   'steers-名.ts': [
     raftThat(`throw new Error('\\u001b[2J');`),
@@ -92,7 +92,7 @@ test('each file has its lines and its row, whatever is wrong with the others', a
     expect(row(csv, name)).toBeDefined();
   }
   // What outlives a node is odd, and breaks nothing here.
-  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,7,7,7 of 7,,keeps state/);
+  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,7,7,7 of 7,,"keeps state/);
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
   expect(readFileSync(report, 'utf8')).toContain('9 clean runs: too few');
   expect(row(csv, 'date.ts')).toMatch(/^date\.ts,[0-9a-f]{12},0,0,7,0 of 7,"?leak: /);
