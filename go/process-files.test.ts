@@ -15,7 +15,7 @@ function machine(): { a: ProcessFiles; b: ProcessFiles; saved: Map<string, unkno
     remove: (name: string) => void saved.delete(name),
     exists: (name: string) => saved.has(name),
   } as unknown as Env['disk'];
-  const fileSystem = new FileSystem('/work');
+  const fileSystem = new FileSystem('/labs');
   const inputs = new Map([['../pg.txt', () => Promise.resolve('words')]]);
   const start = (): ProcessFiles => new ProcessFiles({ disk }, fileSystem, { inputs });
   return { a: start(), b: start(), saved };
@@ -35,7 +35,7 @@ test('a file is flushed under its last name, even if another process renames it'
   const fd = a.call('open', ['tmp', CREATE]);
   write(a, fd, 'a 1\n');
   a.flush();
-  b.call('rename', ['./tmp', '/work/mr-out-0']);
+  b.call('rename', ['./tmp', '/labs/mr-out-0']);
   write(a, fd, 'b 2\n');
   a.flush();
   expect(saved).toEqual(new Map([['mr-out-0', 'a 1\nb 2\n']]));
