@@ -36,7 +36,7 @@ const DIRECTORIES = ['/tmp', '/var/tmp', '/labs/src/main', '/labs/src/mr', '/lab
 const SCRIPT_LAYOUT = { home: '/labs/src/main/mr-tmp', inputPrefix: '../pg-' };
 const LAYOUT_OF_2026 = { home: '/labs/src/mr/mr-tmp', inputPrefix: '../../main/pg-' };
 
-/** What the processes of one run share. */
+/** The state that the processes of one run share. */
 interface Machine {
   readonly fileSystem: FileSystem;
   readonly sockets: SocketTable;

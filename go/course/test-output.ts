@@ -39,7 +39,7 @@ export interface TestOutcome {
   readonly digest?: string;
 }
 
-/** What is needed to interpret the output of a test. */
+/** The facts about a run that are needed to interpret its output. */
 export interface OutputContext {
   readonly test: string;
   /** The import path of the labs, which starts the file names in stacks. */

@@ -4,7 +4,7 @@ import type { Random } from '../random/random.ts';
 import type { Streams } from '../random/streams.ts';
 import type { NetworkProfile, Range } from './profile.ts';
 
-/** What happens to one message. The network draws it, then faults and overrides may change it. */
+/** The outcome for one message. The network draws it, then faults and overrides may change it. */
 export interface Fate {
   isLost: boolean;
   /** One-way latency in µs. For a lost message, the time until it is lost. */

@@ -11,7 +11,7 @@ import type { OnlineOperation } from '../../model/online-operation.ts';
 /** An operation on a key. */
 export type KvOperation = OnlineOperation<VersionedKvInput, VersionedKvOutput>;
 
-/** What the online checker remembers about one version v of a key. */
+/** The state that the online checker keeps for one version v of a key. */
 export class VersionRecord {
   /** The value of v, once only one is possible. Unused for version 0. */
   value: string | undefined;
