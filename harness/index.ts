@@ -12,7 +12,49 @@ export {
 } from './define/chaos.ts';
 export { type Bug, definePack, type PackDefinition } from './define/define-pack.ts';
 export { experiments } from './define/experiments.ts';
-export type { Lesson, LessonStep } from './live/lesson.ts';
+export type { BugDiff, Challenge, Goal } from './live/challenge.ts';
+export type { Highlight, Lesson, LessonStep, Prediction } from './live/lesson.ts';
+export type { Move } from './live/moves.ts';
+export type {
+  ClientOperation,
+  ClusterState,
+  DeliveredMessage,
+  FieldUpdate,
+  NodeState,
+  StoredEntry,
+} from './define/cluster-state.ts';
+export {
+  type ClientRequest,
+  clusterView,
+  type ClusterView,
+  type NodeLook,
+  type NodeTimer,
+} from './define/cluster-view.ts';
+export type {
+  ColorKey,
+  DataCell,
+  DataRow,
+  DataTable,
+  Graph,
+  GraphEdge,
+  GraphVertex,
+  IntervalBar,
+  IntervalMark,
+  IntervalRow,
+  LogCell,
+  LogGrid,
+  LogRow,
+  OwnedShard,
+  Panel,
+  QuorumCounter,
+  QuorumCounters,
+  ShardOwner,
+  ShardOwners,
+  TimeIntervals,
+  Tone,
+  Tree,
+  TreeItem,
+} from './define/panels.ts';
 export type { RunSpec, RunSpec as Wish } from './live/run-spec.ts';
 export type { Figure, FigureCurve, FigurePoint } from './define/figure.ts';
 export type { HistoryLine } from './define/history.ts';

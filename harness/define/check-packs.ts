@@ -53,6 +53,7 @@ const VIEW_BY_KIND: Readonly<Record<string, Needed>> = {
   ownership: { title: 'string' },
   timeline: { title: 'string' },
   messages: { words: 'object' },
+  cluster: {},
 };
 
 /**

@@ -1,15 +1,17 @@
+import type { ClusterView } from './cluster-view.ts';
+import type { Tone } from './panels.ts';
+
+export type { Tone };
+
 /**
  * Describes, as data, how the viewer draws a system. The input of a view is the fields that nodes
  * show (`env.show`), the state that the scenario reports ({@link Tester.reveal}) and the run's
  * spans. The viewer knows these kinds of view, but no protocol.
  */
-export type View = DrawnView | MessagesView;
+export type View = DrawnView | MessagesView | ClusterView;
 
-/** The views that the viewer draws as panels. */
+/** The views that the timeline draws. */
 export type DrawnView = FieldsView | LogView | TableView | OwnershipView | TimelineView;
-
-/** The emphasis with which a value is drawn. */
-export type Tone = 'strong' | 'warn' | 'quiet' | 'good' | 'bad';
 
 /** Shows the fields of each node, and optionally one field as a coloured strip over time. */
 export interface FieldsView {

@@ -7,6 +7,7 @@ import type { Specimen } from '../define/specimen.ts';
 import type { JobReport } from '../run/job.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { runJob, type Platform } from '../run/run-job.ts';
+import { applyMoves, isMessageMove, MOVE_ID, withLateClients } from './moves.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
 
 /** The outcome of running a {@link RunSpec}. */
@@ -36,11 +37,11 @@ export async function executeSpec(
   const implementation = withSpecimen(specimenOf(registry, spec, remarks));
   const asDrawn = planOf(scenario, spec);
   const isSeen = wanted === 'picture';
-  const run = async (drawn: Plan): Promise<SpecOutcome> => {
+  const run = async (drawn: Plan, variant: Scenario = scenario): Promise<SpecOutcome> => {
     const over = overBudget(scenario, drawn);
     const job = { isTraced: isSeen, isPictured: isSeen };
     const report = await runJob(
-      { scenario, implementation, hasBudget: false },
+      { scenario: variant, implementation, hasBudget: false },
       drawn,
       job,
       platform,
@@ -55,10 +56,12 @@ export async function executeSpec(
     }
     return { report, drawn, remarks };
   };
-  if (spec.edits === undefined) return await run(asDrawn);
-  remarks.push(...missing(asDrawn, spec.edits));
+  if (spec.edits === undefined && spec.moves === undefined) return await run(asDrawn);
+  const { edits = {}, moves = [] } = spec;
+  const { plan, starts, warnings } = applyMoves(edited(asDrawn, edits), moves);
+  remarks.push(...missing(asDrawn, edits), ...warnings);
   try {
-    return await run(edited(asDrawn, spec.edits));
+    return await run(plan, withLateClients(scenario, starts));
   } catch (error) {
     if (!(error instanceof PlanError)) throw error;
     remarks.push(
@@ -136,17 +139,20 @@ function overBudget({ budget }: Scenario, { faults, params }: Plan): string | un
 /** Returns warnings for the user's faults and message changes that had no effect. */
 function idleRemarks(
   { faults }: Plan,
-  { edits }: RunSpec,
+  { edits, moves = [] }: RunSpec,
   { idleFaults, unmatchedOverrides, result }: JobReport,
 ): string[] {
   const own = new Set(edits?.faults?.map(({ id }) => id));
-  const idle = faults.filter(({ id }) => own.has(id) && idleFaults.includes(id));
+  const idle = faults.filter(
+    ({ id }) => (own.has(id) || id.startsWith(MOVE_ID)) && idleFaults.includes(id),
+  );
   const remarks = idle.map(({ kind, atMs }) => {
     const when =
       atMs > result.simMs ? 'the run has already ended' : 'the fault phase has already ended';
     const at = (atMs / 1000).toFixed(3);
     return `The ${kind} at ${at} s had no effect: either ${when}, or no node matches its target.`;
   });
-  if (unmatchedOverrides === 0 || edits?.messages === undefined) return remarks;
+  const changesMessages = edits?.messages !== undefined || moves.some(isMessageMove);
+  if (unmatchedOverrides === 0 || !changesMessages) return remarks;
   return [...remarks, 'A message that you changed is no longer sent in this run.'];
 }

@@ -6,6 +6,28 @@ import { RunSpecError, type RunSpec } from './run-spec.ts';
 
 const choice = z.string().optional();
 
+const atMs = z.number().min(0).max(3_600_000);
+const nodes = z.array(z.string());
+
+const move = z.discriminatedUnion('do', [
+  z.strictObject({ do: z.enum(['crash', 'restart', 'pause', 'resume']), node: z.string(), atMs }),
+  z.strictObject({ do: z.literal('partition'), sides: z.tuple([nodes, nodes]), atMs }),
+  z.strictObject({ do: z.literal('heal'), atMs }),
+  z.strictObject({
+    do: z.enum(['drop', 'delay', 'duplicate']),
+    from: z.string(),
+    to: z.string(),
+    type: z.string(),
+    n: z.int().min(0),
+    delayMs: atMs.optional(),
+  }),
+  z.strictObject({
+    do: z.literal('request'),
+    intent: z.object({ op: z.string() }).catchall(z.json()).optional(),
+    atMs,
+  }),
+]);
+
 const schema: z.ZodType<RunSpec> = z.strictObject({
   scenario: z.string(),
   seed: z.string().min(1),
@@ -20,6 +42,7 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
       messages: z.array(messageOverride).optional(),
     })
     .optional(),
+  moves: z.array(move).optional(),
 });
 
 /**

@@ -1,6 +1,7 @@
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
+import { keyOf, type Move } from './moves.ts';
 
 /** The inputs needed to reproduce a run. The same spec gives the same run on every machine. */
 export interface RunSpec {
@@ -13,6 +14,8 @@ export interface RunSpec {
   readonly params?: JsonObject | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
+  /** The user's actions in the cluster view. They are applied after `edits`. */
+  readonly moves?: readonly Move[] | undefined;
 }
 
 /** A user's changes to the plan that a seed produces. */
@@ -47,9 +50,4 @@ export function edited(plan: Plan, { gone = [], faults = [], messages = [] }: Ed
     ],
     overrides: [...plan.overrides.filter((other) => !decided.has(keyOf(other))), ...messages],
   };
-}
-
-/** Returns a key that identifies the message of an override. */
-export function keyOf({ link, type, n }: Omit<MessageOverride, 'fate'>): string {
-  return `${link} ${type} ${n}`;
 }

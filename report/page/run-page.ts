@@ -45,7 +45,7 @@ export function runPage(
     result,
     world: { network: profile, disk, clocks, hardware, ties },
     params: plan?.params ?? {},
-    views: views.filter((view) => view.kind !== 'messages'),
+    views: views.filter((view) => view.kind !== 'messages' && view.kind !== 'cluster'),
     spans,
     records: trace.numbers.event.length,
     strings: trace.strings,

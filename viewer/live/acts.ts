@@ -1,5 +1,6 @@
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
-import { keyOf, type Edits, type RunSpec } from '../../harness/live/run-spec.ts';
+import { keyOf } from '../../harness/live/moves.ts';
+import type { Edits, RunSpec } from '../../harness/live/run-spec.ts';
 
 /** What can be done to a node. */
 export const NODE_ACTS = ['crash', 'pause', 'cut off'] as const;

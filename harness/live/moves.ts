@@ -1,0 +1,199 @@
+/** The actions of a playground user, and their translation into changes of a plan. */
+import type { FaultAction, MessageOverride } from '../../sim/index.ts';
+import type { ClientPlan, Intent, Plan } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+
+/**
+ * One action of a user, at a moment of virtual time in ms. A move changes nothing before that
+ * moment. A crash, pause or partition lasts until a later move ends it, or until the scenario ends
+ * its fault phase and heals everything.
+ */
+export type Move = NodeMove | PartitionMove | HealMove | MessageMove | RequestMove;
+
+/** Crashes or pauses a node, or ends a crash or pause. */
+export interface NodeMove {
+  readonly do: 'crash' | 'restart' | 'pause' | 'resume';
+  readonly node: string;
+  readonly atMs: number;
+}
+
+/**
+ * Splits the network into two sides, replacing any earlier split. A node that is on neither side
+ * can still reach both, so two sides of one node each cut a single link.
+ */
+export interface PartitionMove {
+  readonly do: 'partition';
+  readonly sides: readonly [readonly string[], readonly string[]];
+  readonly atMs: number;
+}
+
+/** Ends all partitions and cut links. */
+export interface HealMove {
+  readonly do: 'heal';
+  readonly atMs: number;
+}
+
+/** Drops, delays or duplicates one message. */
+export interface MessageMove {
+  readonly do: 'drop' | 'delay' | 'duplicate';
+  readonly from: string;
+  readonly to: string;
+  /** The message type or RPC method. Replies have the type `<method>.reply`. */
+  readonly type: string;
+  /** The message's number among those of its type from `from` to `to`, starting at 0. */
+  readonly n: number;
+  /** For `delay`, the time from sending to delivery. Default: {@link DEFAULT_DELAY_MS}. */
+  readonly delayMs?: number | undefined;
+}
+
+/** Starts a new client that performs one operation. Clients are numbered after the plan's own. */
+export interface RequestMove {
+  readonly do: 'request';
+  /** The operation. Default: the first operation of the plan's first client. */
+  readonly intent?: Intent | undefined;
+  readonly atMs: number;
+}
+
+export const DEFAULT_DELAY_MS = 100;
+
+/** The prefix of the IDs of faults that moves add. The number of the move follows it. */
+export const MOVE_ID = 'move-';
+
+/** A plan with moves applied. */
+export interface MovedPlan {
+  readonly plan: Plan;
+  /** The start time in ms of each client that a `request` move added. */
+  readonly starts: ReadonlyMap<string, number>;
+  /** Warnings about moves that could not be applied, one sentence each. */
+  readonly warnings: readonly string[];
+}
+
+export function isMessageMove(move: Move): move is MessageMove {
+  return !('atMs' in move);
+}
+
+/** Applies moves to a plan in order of time. */
+export function applyMoves(plan: Plan, moves: readonly Move[]): MovedPlan {
+  let faults = plan.faults;
+  const clients = [...plan.clients];
+  const starts = new Map<string, number>();
+  const warnings: string[] = [];
+  const timed = moves.flatMap((move, i) => (isMessageMove(move) ? [] : [{ move, i }]));
+  for (const { move, i } of timed.toSorted((a, b) => a.move.atMs - b.move.atMs)) {
+    if (move.do === 'request') {
+      const client = newClient(clients, move);
+      if (client === undefined) warnings.push('This scenario has no clients to send a request.');
+      else starts.set(clients[clients.push(client) - 1]!.id, move.atMs);
+      continue;
+    }
+    const changed = faultsAfter(faults, move, `${MOVE_ID}${i + 1}`);
+    if (changed !== undefined) faults = changed;
+    else warnings.push(`"${describeMove(move)}" had no effect, because it found no fault to end.`);
+  }
+  const overrides = new Map<string, MessageOverride>();
+  for (const override of [...plan.overrides, ...moves.filter(isMessageMove).map(overrideOf)]) {
+    overrides.set(keyOf(override), override);
+  }
+  const moved = { ...plan, faults, clients, overrides: [...overrides.values()] };
+  return { plan: moved, starts, warnings };
+}
+
+/** Returns a key that identifies the message of an override. */
+export function keyOf({ link, type, n }: Omit<MessageOverride, 'fate'>): string {
+  return `${link} ${type} ${n}`;
+}
+
+/** Returns the faults after a move, or undefined if the move should end a fault but finds none. */
+function faultsAfter(
+  faults: readonly FaultAction[],
+  move: NodeMove | PartitionMove | HealMove,
+  id: string,
+): readonly FaultAction[] | undefined {
+  const { atMs } = move;
+  const end = (matches: (fault: FaultAction) => boolean): FaultAction[] | undefined => {
+    const isEnded = (fault: FaultAction): boolean =>
+      matches(fault) && fault.atMs <= atMs && atMs < (fault.untilMs ?? Infinity);
+    if (!faults.some(isEnded)) return undefined;
+    // A fault must last for some time, so one that ends as it starts lasts for a microsecond.
+    return faults.map((fault) =>
+      isEnded(fault) ? { ...fault, untilMs: Math.max(atMs, fault.atMs + 0.001) } : fault,
+    );
+  };
+  switch (move.do) {
+    case 'crash':
+    case 'pause':
+      return [...faults, { id, kind: move.do, node: move.node, atMs }];
+    case 'restart':
+    case 'resume': {
+      const kind = move.do === 'restart' ? 'crash' : 'pause';
+      return end((fault) => fault.kind === kind && [fault.node].flat().includes(move.node));
+    }
+    case 'partition': {
+      const earlier = end((fault) => fault.kind === 'partition' && fault.id.startsWith(MOVE_ID));
+      return [...(earlier ?? faults), { id, kind: 'partition', groups: move.sides, atMs }];
+    }
+    case 'heal':
+      return end(({ kind }) => kind === 'partition' || kind === 'cut');
+  }
+}
+
+function overrideOf(move: MessageMove): MessageOverride {
+  const { from, to, type, n, delayMs = DEFAULT_DELAY_MS } = move;
+  const fate = move.do === 'delay' ? { delayUs: Math.round(delayMs * 1000) } : move.do;
+  return { link: `${from}>${to}`, type, n, fate };
+}
+
+/** Returns a client like the plan's first one, or undefined if there is none to copy. */
+function newClient(clients: readonly ClientPlan[], move: RequestMove): ClientPlan | undefined {
+  const [first] = clients;
+  const intent = move.intent ?? first?.intents[0];
+  if (intent === undefined) return undefined;
+  const prefix = first?.id.replace(/\d+$/, '') ?? 'c';
+  let number = clients.length;
+  while (clients.some(({ id }) => id === `${prefix}${number}`)) number++;
+  return { id: `${prefix}${number}`, settings: first?.settings ?? {}, intents: [intent] };
+}
+
+/** Returns a scenario in which the given clients sleep until their start times. */
+export function withLateClients(scenario: Scenario, starts: ReadonlyMap<string, number>): Scenario {
+  if (starts.size === 0) return scenario;
+  return {
+    ...scenario,
+    setup(t) {
+      const addClient = t.addClient.bind(t);
+      t.addClient = (id, program, options) => {
+        const atMs = starts.get(id);
+        if (atMs === undefined) return addClient(id, program, options);
+        const late: typeof program = async (env) => {
+          await env.sleep(Math.max(0, atMs - env.monotonic()));
+          await program(env);
+        };
+        addClient(id, late, { ...options, isSynchronous: false });
+      };
+      // Some scenarios run their clients on the tester's node, without calling `addClient`.
+      const record = t.record.bind(t);
+      t.record = (client, ...rest) => {
+        const waitMs = 'incarnation' in client ? 0 : (starts.get(client.id) ?? 0) - t.world.now();
+        if (waitMs <= 0) return record(client, ...rest);
+        return t.sleep(waitMs).then(() => record(client, ...rest));
+      };
+      return scenario.setup(t);
+    },
+  };
+}
+
+/** Describes a move as a command, such as `Crash s0`. */
+export function describeMove(move: Move): string {
+  const verb = move.do[0]!.toUpperCase() + move.do.slice(1);
+  if (isMessageMove(move)) return `${verb} ${move.type} from ${move.from} to ${move.to}`;
+  switch (move.do) {
+    case 'partition':
+      return `Partition ${move.sides.map((side) => side.join(' ')).join(' | ')}`;
+    case 'heal':
+      return 'Heal the network';
+    case 'request':
+      return 'Send a request';
+    default:
+      return `${verb} ${move.node}`;
+  }
+}
