@@ -100,14 +100,6 @@ export function suiteRow(
   };
 }
 
-/**
- * Returns true if a failure must be run again under the course's rules, to tell whether only a
- * stricter check caused it. A crash qualifies, because the course's tests may not provoke it.
- */
-export function mayPassCourseRules({ verdict }: { readonly verdict: Verdict }): boolean {
-  return verdict === 'violation' || verdict === 'crash';
-}
-
 /** Combines a test's result under the course's rules with its failure under the stricter ones. */
 export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow {
   const exitCode = worstExitCode([ofCourse.exitCode, stricter.exitCode]);

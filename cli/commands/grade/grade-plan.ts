@@ -17,6 +17,8 @@ import { suiteOf } from '../test/select-tests.ts';
 import { currentPartName, editionPartName, scenariosForGo } from './go-scenarios.ts';
 import type { GradeJob } from './job.ts';
 
+const PORTS = "Faultlab's ports of the course's tests";
+
 /** Tests from the course's own test files, which run on the deterministic Go runtime. */
 export interface CourseStage {
   readonly file: string;
@@ -100,66 +102,91 @@ async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<Gra
   };
 }
 
-function planCopy(job: GradeJob, { module, labs }: LabCopy, code: CodeInfo): GradePlan {
+/** Plans the labs that are taken from one copy of the course's code. */
+function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   const { file } = job;
+  const { module } = copy;
   const { edition } = module;
-  // Before 2024, "lab 2" can only mean Raft.
-  const named = job.labs.map((name) => (name === '2' && edition < 2024 ? '3' : name));
-  const wanted =
-    named.length === 0
-      ? labs.map(String)
-      : named.filter((name) => labs.includes(Number.parseInt(name)));
+  const parts = selectedParts(job, copy);
   const suite = suiteOf(module, job.tests);
-  const unsupported = whyUnsupported(module);
-  const usable = unsupported === undefined ? suite.tests : [];
-  const selected = usable.filter((test) => {
-    const part = currentPartName(test.part, edition);
-    return wanted.includes(part) || wanted.includes(part.charAt(0));
-  });
-  const courseTests = selected.filter(
-    (test) => test.isStarted && !test.isStudentTest && !isChallenge(test.name),
-  );
-  const scenarios = scenariosForGo(gradedTests(packs, wanted, code.exported), edition);
-  // If a started package has no test file, the ports run for its whole lab.
-  const incomplete = untestedPackages(suite).map(({ lab }) => lab);
-  const hasCourseTests = ({ lab = 0 }: GradedTest): boolean =>
-    lab > 1 &&
-    !incomplete.includes(lab) &&
-    usable.some((test) => test.lab === labNumberIn(edition, lab));
-  const ports = scenarios.filter((test) => test.isOfficial && !hasCourseTests(test));
-  const usesOwnNames = usable.length > 0;
-  const rename = (test: GradedTest): GradedTest =>
-    usesOwnNames
-      ? { ...test, lab: labNumberIn(edition, test.lab!), part: editionPartName(test.part, edition) }
-      : test;
-  const [firstLab, laterLabs] = [
-    ports.filter(({ lab }) => lab === 1),
-    ports.filter(({ lab }) => lab !== 1),
-  ];
-  const noFiles = `${job.tests ?? file} has no test file for ${untestedPackages(suite)
-    .map(({ folder }) => folder)
-    .join(', ')}`;
-  const tester =
-    job.tests === undefined ? 'the test files in your folder' : `the test files in ${job.tests}`;
+  const runnable = whyUnsupported(module) === undefined ? suite.tests : [];
+  const selected = runnable.filter((test) => isInParts(test, parts, edition));
+  const courseTests = selected.filter(isRequired);
+
+  const scenarios = scenariosForGo(gradedTests(packs, parts, code.exported), edition);
+  const official = scenarios.filter(({ isOfficial }) => isOfficial);
+  const lab1Ports = official.filter(({ lab }) => lab === 1);
+  // Results use one set of names. They are the edition's own if the course's files can run.
+  const usesEditionNames = runnable.length > 0;
+  const named = (tests: readonly GradedTest[]): readonly GradedTest[] =>
+    usesEditionNames ? tests.map((test) => withEditionNames(test, edition)) : tests;
+  const otherPorts = named(official.filter(({ lab }) => lab !== 1 && !coversLab(suite, lab!)));
+  const additional = named(scenarios.filter(({ isOfficial }) => !isOfficial));
+
   return {
     code,
     stages: [
-      { file, tests: firstLab },
+      { file, tests: lab1Ports },
       { file, suite, tests: courseTests },
-      { file, tests: laterLabs.map(rename) },
-      { file, tests: scenarios.filter(({ isOfficial }) => !isOfficial).map(rename) },
+      { file, tests: otherPorts },
+      { file, tests: additional },
     ],
     notes: [
-      ...noteOn(courseTests, `${tester}, on a virtual clock.`),
-      ...noteOn(firstLab, "Faultlab's ports of the course's tests."),
       ...noteOn(
-        laterLabs.map(rename),
-        `Faultlab's ports of the course's tests, because ${unsupported ?? noFiles}.`,
+        courseTests,
+        `the test files in ${job.tests ?? 'your folder'}, on a virtual clock.`,
       ),
-      ...leftOutNotes(selected.filter((test) => !courseTests.includes(test))),
-      ...numberingNote(job.labs, edition, usesOwnNames),
+      ...noteOn(lab1Ports, `${PORTS}.`),
+      ...noteOn(otherPorts, `${PORTS}, because ${whyPortsRun(job, suite)}.`),
+      ...leftOutNotes(selected.filter((test) => !isRequired(test))),
+      ...numberingNote(job.labs, edition, usesEditionNames),
     ],
   };
+}
+
+/** Returns the labs and parts of a copy that `--lab` selects, by their current names. */
+function selectedParts(job: GradeJob, { module, labs }: LabCopy): string[] {
+  if (job.labs.length === 0) return labs.map(String);
+  // Before 2024, "lab 2" can only mean Raft.
+  return job.labs
+    .map((name) => (name === '2' && module.edition < 2024 ? '3' : name))
+    .filter((name) => labs.includes(Number.parseInt(name)));
+}
+
+function isInParts(test: CourseTest, parts: readonly string[], edition: Edition): boolean {
+  const part = currentPartName(test.part, edition);
+  return parts.includes(part) || parts.includes(part.charAt(0));
+}
+
+/** Returns true if the course grades a test, and the student has started its package. */
+function isRequired({ name, isStarted, isStudentTest }: CourseTest): boolean {
+  return isStarted && !isStudentTest && !isChallenge(name);
+}
+
+/**
+ * Returns true if the course's files can test every started package of a lab. Otherwise the ports
+ * run for the whole lab.
+ * @param lab the lab's current number
+ */
+function coversLab(suite: TestSuite, lab: number): boolean {
+  const { module, tests } = suite;
+  return (
+    whyUnsupported(module) === undefined &&
+    untestedPackages(suite).every((untested) => untested.lab !== lab) &&
+    tests.some((test) => test.lab === labNumberIn(module.edition, lab))
+  );
+}
+
+function whyPortsRun({ tests, file }: GradeJob, suite: TestSuite): string {
+  const folders = untestedPackages(suite).map(({ folder }) => folder);
+  return (
+    whyUnsupported(suite.module) ?? `${tests ?? file} has no test file for ${folders.join(', ')}`
+  );
+}
+
+function withEditionNames(test: GradedTest, edition: Edition): GradedTest {
+  const lab = labNumberIn(edition, test.lab!);
+  return { ...test, lab, part: editionPartName(test.part, edition) };
 }
 
 function noteOn(tests: readonly { readonly lab?: number | undefined }[], source: string): string[] {
@@ -179,11 +206,15 @@ function leftOutNotes(leftOut: readonly CourseTest[]): string[] {
 }
 
 /** Explains `--lab`, which takes the current names even if the edition uses others. */
-function numberingNote(labs: readonly string[], edition: Edition, usesOwnNames: boolean): string[] {
+function numberingNote(
+  labs: readonly string[],
+  edition: Edition,
+  usesEditionNames: boolean,
+): string[] {
   const renamed = labs.filter(
     (name) => /^[345]/.test(name) && editionPartName(name, edition) !== name,
   );
-  if (!usesOwnNames) {
+  if (!usesEditionNames) {
     return edition < 2024
       ? ['Labs and tests have their current names, in which Raft is lab 3.']
       : [];

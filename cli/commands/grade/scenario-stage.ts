@@ -2,23 +2,21 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { diagnose } from '../../../go/diagnosis.ts';
 import { isGoCode } from '../../../go/node-loader.ts';
-import { seedCount, seedsIn, type SeedRange } from '../../../harness/define/seed-range.ts';
+import { seedCount } from '../../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import { FailureKinds } from '../../../report/grade/failure-kinds.ts';
 import { emptyRow, gradeRow, type GradeRow } from '../../../report/grade/grade-rows.ts';
-import { mayPassCourseRules } from '../../../report/grade/suite-rows.ts';
 import { quoted } from '../../../report/shell-word.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { summarise } from '../../../report/sweep/tally.ts';
 import { jobsFor } from '../../options/jobs.ts';
-import { Runs } from '../../runs.ts';
-import { takeWhile } from '../../take-while.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
 import { isUsage } from '../../terminal/errors.ts';
 import type { ScenarioStage } from './grade-plan.ts';
 import type { GradeJob, GradeListener, LastRun } from './job.ts';
 import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
 import { hintFor } from './shrink-failures.ts';
+import { TestRunner, type SeedResults, type TestResults, type TestSpec } from './test-runner.ts';
 
 /** A run that fails after this many events costs as much time as one that hangs. */
 const COSTLY_EVENTS = 5_000_000;
@@ -36,10 +34,7 @@ const QUICK_BUDGET_MS = 60_000;
 const MAX_QUICK_SEEDS = 20;
 
 /** The seeds of one test, and the real time after which no further seed starts. */
-interface Allowance {
-  readonly range: SeedRange;
-  readonly untilMs: number;
-}
+type Allowance = Pick<TestSpec, 'range' | 'untilMs'>;
 
 /** Runs the scenario stages of one grade in shared workers, and collects their failures. */
 export class ScenarioRunner {
@@ -49,7 +44,7 @@ export class ScenarioRunner {
   private readonly interrupted: AbortSignal;
   private readonly listener: GradeListener;
   private readonly explained = new Set<string>();
-  private runs: Runs | undefined;
+  private readonly runner: TestRunner;
   private costlyRuns = 0;
   private deadlineMs: number | undefined;
 
@@ -57,6 +52,7 @@ export class ScenarioRunner {
     this.job = job;
     this.interrupted = interrupted;
     this.listener = listener;
+    this.runner = new TestRunner(interrupted);
   }
 
   /**
@@ -93,7 +89,7 @@ export class ScenarioRunner {
   }
 
   async close(): Promise<void> {
-    await this.runs?.close();
+    await this.runner.close();
   }
 
   /** Returns why a quick grade leaves a test out, or undefined if it runs the test. */
@@ -115,7 +111,7 @@ export class ScenarioRunner {
     const { range, quick } = this.job;
     if (quick === undefined || test.isOfficial) {
       const last = range.first + seedCount(range) * test.weight - 1;
-      return { range: { ...range, last }, untilMs: Infinity };
+      return { range: { ...range, last } };
     }
     const nowMs = performance.now();
     this.deadlineMs ??= nowMs + QUICK_BUDGET_MS;
@@ -128,76 +124,74 @@ export class ScenarioRunner {
     };
   }
 
-  /** An official test counts as failed only if it also fails under the course's own rules. */
   private async runTest(file: string, test: GradedTest, allowance: Allowance): Promise<GradeRow> {
-    const row = await this.runRow(file, test, allowance);
-    if (!test.isOfficial || !row.failures.some(mayPassCourseRules)) return row;
-    const withCourseRules = { ...test, set: [...test.set, 'rules=course'] };
+    const spec = this.specOf(file, test, allowance);
+    const { costlyRuns } = this;
+    this.listener.progress?.(test.name);
+    let outcome = await this.runner.run(spec);
+    if (wasKilled(outcome) && isMachineBusy()) {
+      // A run may have been killed because of the load. Only code that is killed twice has failed.
+      this.costlyRuns = costlyRuns;
+      outcome = await this.runner.run(spec);
+    }
+    const { stricter } = outcome;
+    const strictResults = stricter?.results ?? [];
+    for (const result of strictResults) this.kinds.add(test, result, file);
+    for (const result of outcome.results) {
+      if (!strictResults.includes(result))
+        this.kinds.add(withOptions(test, outcome.options), result, file);
+    }
+    const isTimed = allowance.untilMs !== undefined;
+    if (stricter === undefined) return await this.rowOf(test, outcome, isTimed);
+    const strictRow = await this.rowOf(test, stricter, isTimed);
+    return { ...(await this.rowOf(test, outcome, isTimed)), stricter: strictRow };
+  }
+
+  private specOf(file: string, test: GradedTest, allowance: Allowance): TestSpec {
+    const { quick, range, jobs, pack } = this.job;
+    const { scenario, set, schedule, isOfficial } = test;
+    const seeds = quick === undefined ? seedCount(range) : MAX_QUICK_SEEDS;
     return {
-      ...(await this.runRow(file, withCourseRules, allowance)),
-      set: test.set,
-      stricter: row,
+      scenario,
+      options: { impl: file, set, schedule, pack },
+      ...allowance,
+      workers: Math.min(jobs ?? jobsFor({}, seeds * RUNS_PER_SEED), seeds),
+      isOfficial,
+      isDecided: (results) =>
+        this.costlyRuns >= MAX_COSTLY_RUNS ||
+        results.some(isCostly) ||
+        isHopeless(results.map((result) => !isAsExpected(result))),
+      onResult: (result, options, done) => {
+        this.listener.progress?.(`${test.name}  ${done} seeds`);
+        if (isCostly(result)) this.costlyRuns++;
+        else if (result.digest !== '')
+          this.last = { file, test: withOptions(test, options), result };
+      },
     };
   }
 
-  private async runRow(file: string, test: GradedTest, allowance: Allowance): Promise<GradeRow> {
-    const { job, interrupted, costlyRuns } = this;
-    const { set, schedule } = test;
-    const seeds = job.quick === undefined ? seedCount(job.range) : MAX_QUICK_SEEDS;
-    const workers = Math.min(job.jobs ?? jobsFor({}, seeds * RUNS_PER_SEED), seeds);
-    this.listener.progress?.(test.name);
-    const options = { impl: file, set, schedule, pack: job.pack };
-    const runs = await Runs.next(this.runs, test.scenario, options, interrupted, workers);
-    this.runs = runs;
-    const { name, once, probes } = runs.info;
-    const range = once ? { ...allowance.range, last: allowance.range.first } : allowance.range;
-    let results = await this.runSeeds(runs, test, { ...allowance, range });
-    if (isMachineBusy() && results.some(({ digest }) => digest === '')) {
-      // A run may have been killed because of the load. Only code that is killed twice has failed.
-      this.costlyRuns = costlyRuns;
-      results = await this.runSeeds(runs, test, { ...allowance, range });
-    }
-    for (const result of results) this.kinds.add(test, result, file);
-    const isTimed = allowance.untilMs < Infinity && results.length > 0;
-    const summary = summarise(name, results, isTimed ? [] : probes, false);
-    const row = gradeRow(job.name, test, isTimed ? results.length : seedCount(range), {
-      results,
-      summary,
-    });
+  /** @param isTimed true if the test had a time limit, so that any number of seeds completes it */
+  private async rowOf(test: GradedTest, outcome: SeedResults, isTimed: boolean): Promise<GradeRow> {
+    const { options, range, results } = outcome;
+    const seeds = isTimed && results.length > 0 ? results.length : seedCount(range);
+    const row = gradeRow(this.job.name, test, seeds, outcome);
     const failure = results.find((result) => !isAsExpected(result));
-    if (failure === undefined || !isGoCode(file)) return row;
-    const details = await this.explain(runs, failure);
+    if (failure === undefined || !isGoCode(options.impl!)) return row;
+    const details = await this.explain(test, options, failure);
     return { ...row, failures: row.failures.with(0, { ...row.failures[0]!, details }) };
   }
 
-  private async runSeeds(
-    runs: Runs,
-    test: GradedTest,
-    { range, untilMs }: Allowance,
-  ): Promise<RunResult[]> {
-    const results: RunResult[] = [];
-    const isUndecided = (): boolean =>
-      this.costlyRuns < MAX_COSTLY_RUNS &&
-      !results.some(isCostly) &&
-      !isHopeless(results.map((result) => !isAsExpected(result)));
-    const isWanted = (): boolean =>
-      isUndecided() && (results.length === 0 || performance.now() < untilMs);
-    for await (const result of runs.results(takeWhile(seedsIn(range), isWanted))) {
-      if (result === undefined) break;
-      results.push(result);
-      this.listener.progress?.(`${test.name}  ${results.length} seeds`);
-      if (isCostly(result)) this.costlyRuns++;
-      else if (result.digest !== '') this.last = { file: runs.options.impl!, test, result };
-      if (!isUndecided()) break;
-    }
-    return results;
-  }
-
   /** Repeats the first failure of each kind with a trace, to find the lines that caused it. */
-  private async explain(runs: Runs, failure: RunResult): Promise<string[] | undefined> {
+  private async explain(
+    test: GradedTest,
+    options: TargetOptions,
+    failure: RunResult,
+  ): Promise<string[] | undefined> {
     const { signature = failure.verdict, seed } = failure;
     if (this.explained.has(signature) || isCostly(failure)) return undefined;
     this.explained.add(signature);
+    if (this.interrupted.aborted) return undefined;
+    const runs = await this.runner.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
     // A full grade prints the hint and saves a shrunk run at its end.
@@ -213,8 +207,18 @@ export class ScenarioRunner {
   }
 }
 
+/** Returns a test with the settings that a run used, so that the run can be repeated. */
+function withOptions(test: GradedTest, { set = [] }: TargetOptions): GradedTest {
+  return { ...test, set };
+}
+
 function isMachineBusy(): boolean {
   return loadavg()[0]! > availableParallelism();
+}
+
+/** Returns true if a run's worker was stopped from outside, which leaves the run without a digest. */
+function wasKilled({ results, stricter }: TestResults): boolean {
+  return [...results, ...(stricter?.results ?? [])].some(({ digest }) => digest === '');
 }
 
 /** Returns true if a failed run hung, crashed its worker or produced events endlessly. */

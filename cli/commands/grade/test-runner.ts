@@ -1,0 +1,151 @@
+/** Runs one test with a range of seeds. `suite`, the quick grade and the scored grade all use it. */
+import { seedsIn, type SeedRange } from '../../../harness/define/seed-range.ts';
+import type { RunResult } from '../../../harness/judge/result.ts';
+import type { SweepHeader } from '../../../harness/files/sweep-file.ts';
+import type { SweepSummary } from '../../../report/sweep/summary.ts';
+import { summarise } from '../../../report/sweep/tally.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
+import { Runs } from '../../runs.ts';
+import { takeWhile } from '../../take-while.ts';
+import { sweep, wholeRange } from '../sweep/sweep-runs.ts';
+
+const COURSE_RULES = 'rules=course';
+
+/** A test, its seeds, and the rules for stopping early. */
+export interface TestSpec {
+  readonly scenario: string;
+  readonly options: TargetOptions;
+  readonly range: SeedRange;
+  /** The number of workers that share the seeds. Only a runner's first test decides it. */
+  readonly workers: number;
+  /** True for a test of the course, which counts as failed only by the course's own rules. */
+  readonly isOfficial: boolean;
+  /** True to save the runs and their failures as `sweep` does. All seeds then run. */
+  readonly isSaved?: boolean;
+  /** The `performance.now()` time after which only the first seed starts. Default: no limit. */
+  readonly untilMs?: number | undefined;
+  /** Returns true if the remaining seeds should not run. Default: all seeds run. */
+  isDecided?(results: readonly RunResult[]): boolean;
+  /** Called after each run, with the options that it used and the number of results so far. */
+  onResult(result: RunResult, options: TargetOptions, done: number): void;
+}
+
+/** The results of a test under one set of rules. */
+export interface SeedResults {
+  readonly options: TargetOptions;
+  /** The seeds that were planned. It is a single seed if the scenario needs only one run. */
+  readonly range: SeedRange;
+  /** In the order of the seeds. Shorter than `range` if the test was stopped early. */
+  readonly results: readonly RunResult[];
+  readonly summary: SweepSummary;
+  /** The probes and the minimum activity that `summary` requires. */
+  readonly demands: Pick<SweepHeader, 'probes' | 'atLeast'>;
+}
+
+/** The results that decide whether a test has passed. */
+export interface TestResults extends SeedResults {
+  /** The results with Faultlab's stricter checks. Set only if an official test failed with them. */
+  readonly stricter?: SeedResults;
+}
+
+/** Runs tests one after another in the same workers. */
+export class TestRunner {
+  private readonly interrupted: AbortSignal;
+  private runs: Runs | undefined;
+
+  constructor(interrupted: AbortSignal) {
+    this.interrupted = interrupted;
+  }
+
+  /**
+   * Runs a test with all checks. If an official test fails, its failed seeds run again by the
+   * course's rules, to tell whether only a stricter check caused the failure.
+   * @throws the same errors as {@link open}
+   */
+  async run(test: TestSpec): Promise<TestResults> {
+    const { scenario, options, isOfficial } = test;
+    const { set = [] } = options;
+    const runs = await this.open(scenario, options, test.workers);
+    const strict = await (test.isSaved === true ? this.sweep(runs, test) : runSeeds(runs, test));
+    const isFinal =
+      !isOfficial ||
+      set.includes(COURSE_RULES) ||
+      strict.summary.drift !== undefined ||
+      !strict.results.some(mayPassCourseRules);
+    if (isFinal) return strict;
+    const lenient = await this.open(scenario, { ...options, set: [...set, COURSE_RULES] });
+    return { ...(await runSeeds(lenient, test, strict)), stricter: strict };
+  }
+
+  /**
+   * Opens a scenario in this runner's workers. The result is valid until the next call.
+   * @throws WorkerError if the scenario or the code cannot be loaded
+   * @throws WorkersClosed if interrupted
+   */
+  async open(scenario: string, options: TargetOptions, workers?: number): Promise<Runs> {
+    this.runs = await Runs.next(this.runs, scenario, options, this.interrupted, workers);
+    return this.runs;
+  }
+
+  async close(): Promise<void> {
+    await this.runs?.close();
+  }
+
+  private async sweep(runs: Runs, test: TestSpec): Promise<SeedResults> {
+    const { options } = runs;
+    const results: RunResult[] = [];
+    const { summary, header } = await sweep(runs, wholeRange(test.range), this.interrupted, {
+      result: (result) => test.onResult(result, options, results.push(result)),
+    });
+    return { options, range: plannedRange(runs, test), results, summary, demands: header };
+  }
+}
+
+/**
+ * Returns true if a failure must be run again under the course's rules. A crash qualifies, because
+ * the course's tests may not provoke it.
+ */
+function mayPassCourseRules({ verdict }: RunResult): boolean {
+  return verdict === 'violation' || verdict === 'crash';
+}
+
+function plannedRange({ info }: Runs, { range }: TestSpec): SeedRange {
+  return info.once ? { ...range, last: range.first } : range;
+}
+
+/** @param strict earlier results with all checks. Seeds that passed there do not run again */
+async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promise<SeedResults> {
+  const { options, info } = runs;
+  const { untilMs } = test;
+  const range = plannedRange(runs, test);
+  const earlier = new Map(strict?.results.map((result) => [result.seed, result]));
+  const mustRun = (seed: string): boolean =>
+    !earlier.has(seed) || mayPassCourseRules(earlier.get(seed)!);
+  const results: RunResult[] = [];
+  const isDecided = (): boolean => test.isDecided?.(results) === true;
+  const hasTime = (): boolean => results.length === 0 || performance.now() < (untilMs ?? Infinity);
+  const seeds = seedsWhere(range, mustRun);
+  const fresh = runs.results(takeWhile(seeds, () => !isDecided() && hasTime()));
+  try {
+    for (const seed of seedsIn(range)) {
+      const before = earlier.get(seed);
+      const result = mustRun(seed) ? (await fresh.next()).value : before;
+      if (result === undefined) break;
+      // If the rules make no difference, the strict result has the shorter command to repeat it.
+      results.push(before !== undefined && before.signature === result.signature ? before : result);
+      if (result !== before) test.onResult(result, options, results.length);
+      if (isDecided()) break;
+    }
+  } finally {
+    await fresh.return();
+  }
+  // A test with a time limit may run too few seeds to hit its probes.
+  const probes = untilMs === undefined ? info.probes : [];
+  const demands = strict?.demands ?? { probes, atLeast: {} };
+  const summary = summarise(info.name, results, demands.probes, false, demands.atLeast);
+  return { options, range, results, summary, demands };
+}
+
+function* seedsWhere(range: SeedRange, isWanted: (seed: string) => boolean): Iterable<string> {
+  for (const seed of seedsIn(range)) if (isWanted(seed)) yield seed;
+}
