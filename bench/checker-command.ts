@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { versionedKvHistory, type WorkloadOptions } from './checker-workloads.ts';
+import { withTempFolder } from './measure.ts';
 import { peakMb } from './peak.ts';
 
 /** The resource usage of a whole process. */
@@ -18,30 +18,31 @@ const CHILD_FLAG = '--check';
 const COMMAND = new URL('../cli/main.js', import.meta.url).href;
 
 /** Measures a complete `faultlab check` process on a generated history. */
-export function costOfCommand(options: WorkloadOptions): CommandCost {
-  const folder = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
-  try {
+export function measureCheckCommand(options: WorkloadOptions): Promise<CommandCost> {
+  return withTempFolder((folder) => {
     const file = join(folder, 'history.jsonl');
-    write(file, options);
+    writeHistory(file, options);
     const script = fileURLToPath(import.meta.url);
     const child = spawnSync(process.execPath, [script, CHILD_FLAG, file], { encoding: 'utf8' });
-    if (child.status !== 0) throw new Error(`check failed: ${child.stdout}${child.stderr}`);
+    if (child.status !== 0)
+      throw new Error(
+        `faultlab check exited with code ${child.status}:\n${child.stdout}${child.stderr}`,
+      );
     return JSON.parse(child.stderr) as CommandCost;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }
 
-function write(file: string, options: WorkloadOptions): void {
-  const opened = openSync(file, 'w');
+function writeHistory(file: string, options: WorkloadOptions): void {
+  const descriptor = openSync(file, 'w');
   for (const [id, operation] of versionedKvHistory(options).entries()) {
     const { clientId: client, call: invoked, return: completed, input, output } = operation;
     const line = { id, client, invoked, completed, status: 'ok', input, output };
-    writeSync(opened, `${JSON.stringify(line)}\n`);
+    writeSync(descriptor, `${JSON.stringify(line)}\n`);
   }
-  closeSync(opened);
+  closeSync(descriptor);
 }
 
+// In the child process, run the command and report the resource usage on stderr when it exits.
 const [, , flag, file] = process.argv;
 if (flag === CHILD_FLAG) {
   process.on('exit', () => {

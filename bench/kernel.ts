@@ -1,8 +1,11 @@
+/** Measures the cost of one timer, message and RPC in the simulator's kernel. */
 import { nodeHost } from '../harness/run/node-host.ts';
 import { bulk, World, type Env, type Host } from '../sim/index.ts';
 import { BareHeap, Delays } from './bare-heap.ts';
-import type { Comparison } from './measure.ts';
+import { compare, type Comparison, time } from './measure.ts';
+import type { Table } from './table.ts';
 
+const ROUNDS = 15;
 const NODES = 5;
 const PENDING = 1000;
 const TIMER_EVENTS = 400_000;
@@ -23,7 +26,7 @@ async function runToEnd(world: World): Promise<void> {
 }
 
 /** Runs `events` pops and pushes on a bare heap that always holds `pending` values. */
-export function bareEvents(pending: number, events: number): Promise<number> {
+function bareEvents(pending: number, events: number): Promise<number> {
   const heap = new BareHeap(pending + 1);
   const delays = new Delays();
   const fired = new Float64Array(NODES);
@@ -37,10 +40,18 @@ export function bareEvents(pending: number, events: number): Promise<number> {
   return Promise.resolve(events);
 }
 
+/**
+ * Returns the CPU time of one event on a bare heap, in ns. Other benchmarks print this number next
+ * to their results, to show how fast and how loaded the machine was.
+ */
+export async function timeBaselineEventNs(): Promise<number> {
+  const { cpuMs, value: events } = await time(() => bareEvents(100, 1_000_000));
+  return (cpuMs * 1e6) / events;
+}
+
 export const timers: Comparison = {
-  name: 'timers',
-  unit: 'timer',
-  async ours() {
+  name: 'timer vs. bare heap',
+  async subject() {
     const world = makeWorld();
     const delays = new Delays();
     let left = TIMER_EVENTS;
@@ -59,7 +70,7 @@ export const timers: Comparison = {
     await runToEnd(world);
     return world.events;
   },
-  yardstick: () => bareEvents(PENDING, TIMER_EVENTS),
+  baseline: () => bareEvents(PENDING, TIMER_EVENTS),
 };
 
 /** The payload of the message benchmarks, modelled on a Raft heartbeat. */
@@ -73,20 +84,18 @@ const payload = {
 };
 
 export const messages: Comparison = {
-  name: 'one-way messages',
-  unit: 'message',
-  ours: () => heartbeats('ideal'),
-  yardstick: () => bareEvents(PENDING, MESSAGES),
+  name: 'one-way message vs. bare heap',
+  subject: () => heartbeats('ideal'),
+  baseline: () => bareEvents(PENDING, MESSAGES),
 };
 
 /**
  * Compares messages on simulated hardware, where they queue for CPU and NIC, with ideal hardware.
  */
-export const servedMessages: Comparison = {
-  name: 'one-way messages on hardware',
-  unit: 'message',
-  ours: () => heartbeats('server'),
-  yardstick: () => heartbeats('ideal'),
+const servedMessages: Comparison = {
+  name: 'message on simulated vs. ideal hardware',
+  subject: () => heartbeats('server'),
+  baseline: () => heartbeats('ideal'),
 };
 
 async function heartbeats(hardware: string): Promise<number> {
@@ -112,11 +121,10 @@ async function heartbeats(hardware: string): Promise<number> {
 }
 
 /** Compares a MapReduce shuffle that fetches 1 GB parts with one that fetches empty parts. */
-export const fetches: Comparison = {
-  name: 'fetches of a gigabyte',
-  unit: 'fetch',
-  ours: () => shuffle(1e9),
-  yardstick: () => shuffle(0),
+const fetches: Comparison = {
+  name: 'fetch of 1 GB vs. 0 bytes',
+  subject: () => shuffle(1e9),
+  baseline: () => shuffle(0),
 };
 
 async function shuffle(bytes: number): Promise<number> {
@@ -140,9 +148,8 @@ async function shuffle(bytes: number): Promise<number> {
 }
 
 export const calls: Comparison = {
-  name: 'request and reply, async code',
-  unit: 'call',
-  async ours() {
+  name: 'async RPC vs. bare heap with promises',
+  async subject() {
     const world = makeWorld();
     world.addNode('server', (env) => env.serve({ add: async ({ n }: { n: number }) => n + 1 }));
     for (const id of ids) {
@@ -153,7 +160,7 @@ export const calls: Comparison = {
     await runToEnd(world);
     return world.network.counters.calls;
   },
-  yardstick: () => barePingPong(nodeHost()),
+  baseline: () => barePingPong(nodeHost()),
 };
 
 /** The baseline for RPCs: the same calls on a bare heap, where each event resolves one promise. */
@@ -190,4 +197,19 @@ function barePingPong(host: Host): Promise<number> {
     };
     host.drain(turn);
   });
+}
+
+export async function run(): Promise<Table[]> {
+  const rows = [];
+  for (const comparison of [timers, messages, calls, servedMessages, fetches]) {
+    const { subjectNs, baselineNs, relativeSpeed } = await compare(comparison, ROUNDS);
+    rows.push([comparison.name, subjectNs, baselineNs, relativeSpeed]);
+  }
+  return [
+    {
+      title: `Kernel operations (wall time, median of ${ROUNDS} rounds)`,
+      columns: ['operation and baseline', 'ns', 'baseline ns', ['relative speed', 2]],
+      rows,
+    },
+  ];
 }

@@ -9,22 +9,23 @@ import { runPage } from '../report/page/run-page.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { openPage } from './open-page.ts';
 import { median } from './measure.ts';
+import type { Cell } from './table.ts';
 
 const QUIET = 'raft/initial-election';
 
 /** The scenarios whose live pages are measured, from small to large. */
 const CHANGED = [
-  ['an election', QUIET],
-  ['chaos of five Raft servers', 'raft/chaos-5'],
-  ['chaos of sharded KV', 'shardkv/chaos-3'],
+  ['Raft election', QUIET],
+  ['Raft chaos, 5 servers', 'raft/chaos-5'],
+  ['sharded KV chaos', 'shardkv/chaos-3'],
 ] as const;
 
 const CLICKS = 15;
 const FRAMES = 60;
 
 /** Measures how quickly a live page, which runs simulations in the browser, responds to input. */
-export async function measureLive(browser: Browser, folder: string): Promise<string[][]> {
-  const rows: string[][] = [];
+export async function measureLive(browser: Browser, folder: string): Promise<Cell[][]> {
+  const rows: Cell[][] = [];
   for (const [name, scenario] of CHANGED) {
     const file = join(folder, `${name}.html`);
     writeFileSync(file, await livePageOf(scenario));
@@ -34,9 +35,9 @@ export async function measureLive(browser: Browser, folder: string): Promise<str
     await page.getByRole('tab', { name: 'Try' }).click();
     const changed = await clicks(page);
     // Only drag in the fault-free run, where the added crash appears at a known position.
-    const rate = scenario === QUIET ? (await dragging(page)).toFixed(0) : '';
+    const rate = scenario === QUIET ? await dragging(page) : undefined;
     await page.close();
-    rows.push([name, (opened / 1000).toFixed(2), changed.toFixed(0), rate]);
+    rows.push([name, opened / 1000, changed, rate]);
   }
   return rows;
 }

@@ -1,66 +1,90 @@
+/** The entry point of `npm run bench`. It runs one benchmark and prints the resulting tables. */
+import { availableParallelism, cpus, loadavg } from 'node:os';
+import { Argument, Command, InvalidArgumentError } from 'commander';
+import { examples, rules } from './mutants/subjects.ts';
+import { formatResultTable, type Table, tableToJson } from './table.ts';
+
+const program = new Command('npm run bench --')
+  .description('Run a benchmark. See bench/README.md for the methods and results.')
+  .option('--json', 'print the results as one JSON object');
+
 /**
- * Benchmarks the simulator against baselines that run alternately with it in the same process. Run
- * it with `npm run bench`, and add `-- --json` for JSON output.
+ * Registers a benchmark as a subcommand.
+ * @param load imports the benchmark's module. Its `run` function receives the subcommand's
+ * arguments, followed by its options.
  */
-import { availableParallelism, loadavg } from 'node:os';
-import { calls, fetches, messages, servedMessages, timers } from './kernel.ts';
-import { compare, type Measured } from './measure.ts';
-import { scenarioSpeed, type ScenarioSpeed } from './scenarios.ts';
-import { formatTable } from './table.ts';
-
-const ROUNDS = 15;
-
-interface Results {
-  readonly format: 1;
-  readonly node: string;
-  /** The machine's one-minute load average before and after the benchmark. */
-  readonly load: readonly [before: number, after: number];
-  readonly kernel: readonly Measured[];
-  readonly scenarios: readonly ScenarioSpeed[];
+function addBenchmark(
+  name: string,
+  description: string,
+  load: () => Promise<{ run(...args: never[]): Table[] | Promise<Table[]> }>,
+): Command {
+  return program
+    .command(name, { isDefault: name === 'kernel' })
+    .description(description)
+    .action(async (...args: unknown[]) => {
+      const loadBefore = loadAverage();
+      const tables = await (await load()).run(...(args as never[]));
+      printResults(name, tables, [loadBefore, loadAverage()]);
+    });
 }
 
-async function measureAll(): Promise<Results> {
-  const before = loadOfMinute();
-  const kernel: Measured[] = [];
-  for (const comparison of [timers, messages, calls, servedMessages, fetches]) {
-    kernel.push(await compare(comparison, ROUNDS));
+function printResults(benchmark: string, tables: readonly Table[], load: readonly number[]): void {
+  const node = process.versions.node;
+  const cpu = cpus()[0]?.model ?? 'unknown CPU';
+  const cores = availableParallelism();
+  if (program.opts()['json'] === true) {
+    const machine = { node, cpu, cores, load };
+    console.log(JSON.stringify({ format: 2, benchmark, machine, tables: tables.map(tableToJson) }));
+    return;
   }
-  const scenarios = [
-    await scenarioSpeed('kv/chaos', 20, ROUNDS),
-    await scenarioSpeed('kv/put-concurrent-reliable', 1, ROUNDS),
-  ];
-  const load = [before, loadOfMinute()] as const;
-  return { format: 1, node: process.version, load, kernel, scenarios };
+  const machine = `Node ${node}, ${cpu}, ${cores} cores, load average ${load.join(' to ')}`;
+  console.log([machine, ...tables.map(formatResultTable)].join('\n\n'));
 }
 
-function loadOfMinute(): number {
+/** Returns the machine's one-minute load average, rounded to one decimal. */
+function loadAverage(): number {
   return Math.round((loadavg()[0] ?? 0) * 10) / 10;
 }
 
-function table({ node, load, kernel, scenarios }: Results): string {
-  const rows = [
-    ['', 'ours', 'yardstick', 'ratio'],
-    ...kernel.map(({ name, unit, oursNs, yardstickNs, ratio }) => [
-      name,
-      `${oursNs.toFixed(0)} ns a ${unit}`,
-      `${yardstickNs.toFixed(0)} ns`,
-      ratio.toFixed(2),
-    ]),
-    [],
-    ['', 'events a second', 'runs a second', 'full trace'],
-    ...scenarios.map(({ scenario, eventsPerSecond, runsPerSecond, traceFactor }) => [
-      scenario,
-      Math.round(eventsPerSecond).toLocaleString('en-US'),
-      runsPerSecond.toFixed(1),
-      `${traceFactor.toFixed(2)} times as long`,
-    ]),
-  ];
-  const machine = `load ${load.join(' to ')} on ${availableParallelism()} cores`;
-  const title = `Node ${node.slice(1)}, medians of ${ROUNDS} rounds, ${machine}`;
-  return [title, '', formatTable(rows), ''].join('\n');
+function parsePositiveInteger(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Expected a positive integer.');
+  return Number(text);
 }
 
-const results = await measureAll();
-process.stdout.write(
-  process.argv.includes('--json') ? `${JSON.stringify(results)}\n` : table(results),
+addBenchmark('kernel', 'time timers, messages and RPCs (default)', () => import('./kernel.ts'));
+addBenchmark('scenarios', 'time whole runs and tracing', () => import('./scenarios.ts'));
+addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import('./peers/run.ts'));
+addBenchmark('growth', 'scale simulations up 100 times', () => import('./growth.ts'));
+addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
+addBenchmark('raft', 'time Raft clusters and the lab 3 tests', () => import('./raft.ts'));
+addBenchmark('shardkv', 'time a cluster of 100 shard groups', () => import('./shardkv.ts'));
+addBenchmark('mapreduce', 'time a 1 TB sort and a word count', () => import('./mapreduce.ts'));
+addBenchmark('sweep', 'measure the overhead of sweeps', () => import('./sweep.ts'));
+addBenchmark('shrink', 'shrink failures of every known bug', () => import('./shrink.ts')).argument(
+  '[count]',
+  'number of failing seeds to shrink per bug',
+  parsePositiveInteger,
+  1,
 );
+addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(
+  '[filter]',
+  'measure only the pages whose name contains this word, such as "history" or "live"',
+  '',
+);
+addBenchmark('finds', 'rank scenarios by bugs found', () => import('./finds.ts')).addArgument(
+  new Argument('[labs...]', 'the labs to rank')
+    .choices(['1', '2', '3', '4', '5'])
+    .default(['1', '2', '3', '4', '5'], 'all labs'),
+);
+addBenchmark('reveals', 'list the bugs that each fault exposes', () => import('./reveals.ts'));
+addBenchmark('mutants', 'check that grading detects mutated code', () => import('./mutants/run.ts'))
+  .addArgument(
+    new Argument('[subjects...]', 'the code to mutate')
+      .choices(Object.keys({ ...rules, ...examples }))
+      .default(Object.keys(rules), 'the protocol rules of all labs'),
+  )
+  .option('--count <n>', 'number of seeds per test, as in `grade --count`', parsePositiveInteger, 2)
+  .option('--only <text...>', 'test only mutants whose location or name contains a given string')
+  .option('--all', 'list every mutant, with the test that caught it or the reason it survives');
+
+await program.parseAsync();

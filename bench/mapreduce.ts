@@ -1,128 +1,127 @@
 /**
- * Benchmarks the simulated MapReduce. It runs the paper's sort at full size, one process per run,
- * and compares word count on 100 MB of text with a plain sequential count in the same process. Run
- * it with `npm run bench:mapreduce`, and add `-- --json` for JSON output.
+ * Measures the simulated MapReduce. It runs the paper's sort at full size, and compares word count
+ * on 100 MB of text with a sequential count that does not use the simulator.
  */
-import { spawnSync } from 'node:child_process';
-import { availableParallelism, loadavg } from 'node:os';
-import { fileURLToPath } from 'node:url';
-import {
-  countInCluster,
-  countPlainly,
-  sortOnce,
-  sorts,
-  TextFile,
-  type Sorted,
-} from './mapreduce-cases.ts';
-import { median } from './measure.ts';
-import { formatTable } from './table.ts';
+import { closeSync, openSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import type { JsonObject } from '../harness/define/plan.ts';
+import { readInput } from '../harness/run/node-input.ts';
+import { wordCount } from '../mapreduce/index.ts';
+import { PAPER } from '../scenarios/lab1-mapreduce/figure-3.ts';
+import { ZipfText } from '../scenarios/lab1-mapreduce/zipf-text.ts';
+import { Streams } from '../sim/index.ts';
+import { callInChild, medianBy, repeat, time, withTempFolder } from './measure.ts';
+import { peakMb } from './peak.ts';
+import { FAULT_FREE, runPassing } from './run-passing.ts';
+import type { Cell, Table } from './table.ts';
 
-const CHILD_FLAG = '--sort';
 const MEGABYTES = 100;
 const VOCABULARY = 50_000;
+const SPLIT_KB = 4000;
 const ROUNDS = 3;
 
-interface Counted {
-  /** Median times of the three variants, in ms. */
-  readonly plainMs: number;
-  readonly combinedMs: number;
-  readonly uncombinedMs: number;
-  /** Median ratios of the cluster's time to the plain count's, with and without the combiner. */
-  readonly combined: number;
-  readonly uncombined: number;
+/** The parameters of the three sort runs in Figure 3 of the MapReduce paper. */
+const SORTS: Readonly<Record<string, JsonObject>> = {
+  'normal execution': { ...PAPER, killed: 0 },
+  'no backup tasks': { ...PAPER, killed: 0, backups: false },
+  '200 workers killed': { ...PAPER, killed: 200 },
+};
+
+/** Runs one sort. Returns its wall time and CPU time in s, its events and its peak memory in MB. */
+export async function measureSort(params: JsonObject): Promise<number[]> {
+  const sort = await time(() => runPassing('mapreduce/cluster-sort', 1, { params }));
+  return [sort.wallMs / 1000, sort.cpuMs / 1000, sort.value.result.events, peakMb()];
 }
 
-async function msOf(work: () => unknown): Promise<number> {
-  const startedAt = performance.now();
-  await work();
-  return performance.now() - startedAt;
+interface InputFile {
+  readonly file: string;
+  readonly bytes: number;
 }
 
-async function count(): Promise<Counted> {
-  const file = new TextFile(MEGABYTES, VOCABULARY);
-  try {
-    const expected = countPlainly(file).toSorted();
-    for (const isCombined of [true, false]) {
-      const found = (await countInCluster(file, isCombined)).toSorted();
-      if (found.join('\n') !== expected.join('\n')) throw new Error('the counts differ');
-    }
-    const rounds: (readonly [number, number, number])[] = [];
-    for (let round = 0; round < ROUNDS; round++) {
-      const plain = await msOf(() => countPlainly(file));
-      const combined = await msOf(() => countInCluster(file, true));
-      const uncombined = await msOf(() => countInCluster(file, false));
-      rounds.push([plain, combined, uncombined]);
-    }
-    return {
-      plainMs: median(rounds.map(([plain]) => plain)),
-      combinedMs: median(rounds.map(([, combined]) => combined)),
-      uncombinedMs: median(rounds.map(([, , uncombined]) => uncombined)),
-      combined: median(rounds.map(([plain, combined]) => combined / plain)),
-      uncombined: median(rounds.map(([plain, , uncombined]) => uncombined / plain)),
-    };
-  } finally {
-    file.remove();
-  }
+/** Writes a text file whose word frequencies follow Zipf's law, as in natural language. */
+function writeInput(file: string): InputFile {
+  const zipf = new ZipfText(VOCABULARY);
+  const random = new Streams('text').stream('text');
+  const descriptor = openSync(file, 'w');
+  let bytes = 0;
+  while (bytes < MEGABYTES * 1e6) bytes += writeSync(descriptor, zipf.text(random, 10_000));
+  closeSync(descriptor);
+  return { file, bytes };
 }
 
-type InChild = Sorted & { readonly peakMb: number };
-
-/** Runs sort number `i` in a child process, so that the peak memory reflects that run alone. */
-function sortInChild(i: number): InChild {
-  const child = spawnSync(
-    process.execPath,
-    [fileURLToPath(import.meta.url), CHILD_FLAG, String(i)],
-    { encoding: 'utf8' },
+/** Runs word count on a fault-free simulated cluster, and returns its output lines. */
+async function countInCluster(input: InputFile, useCombiner: boolean): Promise<string[]> {
+  const { map, reduce } = wordCount;
+  const application = useCombiner ? wordCount : { map, reduce };
+  const params = {
+    input: [{ ...input }],
+    splitKB: SPLIT_KB,
+    cpuMsPerMB: 0,
+    compare: false,
+    // Tasks never need to expire, because only a worker's messages take virtual time.
+    expiryMs: 3_600_000,
+  };
+  const { outputs } = await runPassing(
+    'mapreduce/word-count',
+    1,
+    { ...FAULT_FREE, params, hardware: 'ideal' },
+    { readInput, implementation: { name: 'bench', evaluate: () => ({ application }) } },
   );
-  if (child.status !== 0) throw new Error(`the child failed: ${child.stderr}`);
-  return JSON.parse(child.stdout) as InChild;
+  return outputs.flatMap(([, text]) => text.split('\n').filter((line) => line !== ''));
 }
 
-const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
+/** The baseline: counts the same splits sequentially into one map, without the simulator. */
+function countSequentially({ file, bytes }: InputFile): string[] {
+  const counts = new Map<string, number>();
+  for (let from = 0; from < bytes; from += SPLIT_KB * 1000) {
+    const content = readInput(file, from, Math.min(bytes, from + SPLIT_KB * 1000));
+    for (const word of content.match(/\p{L}+/gu) ?? []) {
+      counts.set(word, (counts.get(word) ?? 0) + 1);
+    }
+  }
+  return [...counts].map(([word, count]) => `${word} ${count}`);
+}
 
-function sortTable(sorted: readonly InChild[]): string {
-  return formatTable([
-    ['', 'wall s', 'cpu s', 'events', 'peak MB'],
-    ...sorted.map((run, i) => [
-      sorts[i]!.name,
-      (run.wallMs / 1000).toFixed(1),
-      (run.cpuMs / 1000).toFixed(1),
-      whole(run.events),
-      whole(run.peakMb),
-    ]),
+async function measureWordCount(folder: string): Promise<Cell[][]> {
+  const input = writeInput(join(folder, 'text.txt'));
+  const variants = Object.entries({
+    'sequential baseline': () => Promise.resolve(countSequentially(input)),
+    'cluster with combiner': () => countInCluster(input, true),
+    'cluster without combiner': () => countInCluster(input, false),
+  });
+  // Checking the outputs also warms up the JIT compiler.
+  const expected = countSequentially(input).toSorted().join('\n');
+  for (const [name, count] of variants.slice(1)) {
+    if ((await count()).toSorted().join('\n') === expected) continue;
+    throw new Error(`the word counts of the ${name} differ from the sequential baseline`);
+  }
+  const timeVariants = async (): Promise<number[]> => {
+    const times = [];
+    for (const [, count] of variants) times.push((await time(count)).wallMs);
+    return times;
+  };
+  const rounds = await repeat(ROUNDS, timeVariants, 0);
+  return variants.map(([name], i) => [
+    name,
+    medianBy(rounds, (times) => times[i]!),
+    medianBy(rounds, (times) => times[i]! / times[0]!),
   ]);
 }
 
-function countTable(counted: Counted): string {
-  return formatTable([
-    [`word count, ${MEGABYTES} MB`, 'ms', 'times'],
-    ['plainly, into one map', whole(counted.plainMs), ''],
-    ['in the cluster', whole(counted.combinedMs), counted.combined.toFixed(2)],
-    ['without a combiner', whole(counted.uncombinedMs), counted.uncombined.toFixed(2)],
-  ]);
+export async function run(): Promise<Table[]> {
+  return [
+    {
+      title: "The 1 TB sorts of the paper's Figure 3, one process per run",
+      columns: ['run', ['wall s', 1], ['CPU s', 1], 'events', 'peak MB'],
+      rows: Object.entries(SORTS).map(([name, params]) => [
+        name,
+        ...callInChild(import.meta.url, measureSort, params),
+      ]),
+    },
+    {
+      title: `Word count on ${MEGABYTES} MB of text (median of ${ROUNDS} rounds)`,
+      columns: ['variant', 'wall ms', ['time / baseline', 2]],
+      rows: await withTempFolder(measureWordCount),
+    },
+  ];
 }
-
-async function main(): Promise<void> {
-  const child = process.argv.indexOf(CHILD_FLAG);
-  if (child > 0) {
-    const run = await sortOnce(sorts[Number(process.argv[child + 1])]!.params);
-    const peakMb = (process.resourceUsage().maxRSS * 1024) / 1e6;
-    process.stdout.write(JSON.stringify({ ...run, peakMb }));
-    return;
-  }
-  const load = loadavg()[0] ?? 0;
-  const sorted = sorts.map((_, i) => sortInChild(i));
-  const counted = await count();
-  if (process.argv.includes('--json')) {
-    const results = { format: 1, node: process.version, load, sorted, counted };
-    process.stdout.write(`${JSON.stringify(results)}\n`);
-    return;
-  }
-  const machine = `load ${load.toFixed(1)} on ${availableParallelism()} cores`;
-  process.stdout.write(
-    `Node ${process.version.slice(1)}, ${machine}\n\n` +
-      `${sortTable(sorted)}\n\n${countTable(counted)}\n`,
-  );
-}
-
-await main();

@@ -1,7 +1,6 @@
 /**
  * Measures how far and how fast failing runs are shrunk. Each known bug runs in its first scenario,
- * in a worker as in the CLI. Run `npm run bench:shrink`, and add `-- 25` to shrink 25 failing seeds
- * per bug.
+ * in a worker as in the CLI.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
@@ -11,9 +10,10 @@ import type { PlanSize } from '../harness/shrink/plan-size.ts';
 import { shrinkPlan, type Shrunk } from '../harness/shrink/shrink-plan.ts';
 import type { RunPlan } from '../harness/shrink/trials.ts';
 import { median } from './measure.ts';
+import type { Table } from './table.ts';
 
 /** Maximum number of seeds to try when looking for failures. */
-const MOST_SEEDS = 60;
+const MAX_SEEDS = 60;
 
 interface Sample {
   readonly shrunk: Shrunk;
@@ -22,7 +22,11 @@ interface Sample {
 
 const COUNTS: readonly (keyof PlanSize)[] = ['faults', 'clients', 'intents', 'overrides', 'events'];
 
-async function samplesOf(specimen: string, scenario: string, wanted: number): Promise<Sample[]> {
+async function shrinkFailures(
+  specimen: string,
+  scenario: string,
+  wanted: number,
+): Promise<Sample[]> {
   const workers = new Workers({
     catalogue: new URL('../scenarios/node-on-demand.js', import.meta.url),
     signal: new AbortController().signal,
@@ -34,7 +38,7 @@ async function samplesOf(specimen: string, scenario: string, wanted: number): Pr
     return { ...result, fates };
   };
   const samples: Sample[] = [];
-  for (let seed = 1; seed <= MOST_SEEDS && samples.length < wanted; seed++) {
+  for (let seed = 1; seed <= MAX_SEEDS && samples.length < wanted; seed++) {
     const { plan, result } = await report({ from: { seed: String(seed) }, isTraced: false });
     const { signature, ...failed } = result;
     if (signature === undefined || plan === undefined) continue;
@@ -69,29 +73,32 @@ function row(name: string, samples: readonly Sample[]): string[] {
   ];
 }
 
-const seeds = Number(process.argv[2] ?? 1);
-const rows = [
-  ['', 'seeds', 'fault actions', 'clients', 'intents', 'overrides', 'events', 'runs', 'ms'],
-];
-const all: Sample[] = [];
-for (const { id, scenarios } of new Registry(packs).specimens) {
-  const scenario = scenarios[0]!;
-  const samples = await samplesOf(id, scenario, seeds);
-  rows.push(row(`${id} ${scenario}`, samples));
-  process.stderr.write(`${rows.at(-1)!.join('  ')}\n`);
-  all.push(...samples);
+/** Returns true if a failure was shrunk to a size that is easy to read, in a tolerable time. */
+function meetsGoal({ shrunk: { after }, wallMs }: Sample): boolean {
+  return after.faults <= 3 && after.intents <= 20 && wallMs <= 20_000;
 }
-rows.push(row('all', all));
-const widths = rows[0]?.map((_, i) => Math.max(...rows.map((cells) => cells[i]?.length ?? 0)));
-for (const cells of rows) {
-  const padded = cells.map((cell, i) =>
-    i === 0 ? cell.padEnd(widths?.[i] ?? 0) : cell.padStart(widths?.[i] ?? 0),
-  );
-  process.stdout.write(`${padded.join('  ').trimEnd()}\n`);
+
+/** Shrinks up to `count` failing seeds of each known bug. */
+export async function run(count: number): Promise<Table[]> {
+  const rows = [];
+  const all: Sample[] = [];
+  for (const { id, scenarios } of new Registry(packs).specimens) {
+    const scenario = scenarios[0]!;
+    const samples = await shrinkFailures(id, scenario, count);
+    rows.push(row(`${id} ${scenario}`, samples));
+    console.error(rows.at(-1)!.join('  '));
+    all.push(...samples);
+  }
+  const sizes = ['faults', 'clients', 'operations', 'message overrides', 'events'];
+  return [
+    {
+      title: 'Plan sizes as "median before -> median after (maximum after)", and cost of shrinking',
+      columns: ['bug and scenario', 'seeds', ...sizes, 'runs', 'wall ms'],
+      rows: [...rows, row('all', all)],
+      notes: [
+        `${all.filter(meetsGoal).length} of ${all.length} failures were shrunk to at most ` +
+          '3 faults and 20 operations within 20 s.',
+      ],
+    },
+  ];
 }
-const isOnTarget = ({ shrunk: { after }, wallMs }: Sample): boolean =>
-  after.faults <= 3 && after.intents <= 20 && wallMs <= 20_000;
-process.stdout.write(
-  `\n${all.filter(isOnTarget).length} of ${all.length} within 20 s to at most 3 fault actions ` +
-    `and 20 intents; in brackets: the most\n`,
-);

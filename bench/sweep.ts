@@ -1,20 +1,15 @@
 /**
  * Measures the overhead of sweeps, using whole processes. It compares a one-worker sweep with a
- * plain loop, and a two-worker sweep with two processes that split the seeds. It also measures the
- * time to the first result. Run it with `npm run bench:sweep`.
+ * plain loop, and a two-worker sweep with two processes that split the seeds.
  */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packs } from '../scenarios/catalogue.ts';
-import { Registry } from '../harness/define/registry.ts';
-import { runScenario } from '../testing/run-scenario.ts';
-import { median } from './measure.ts';
-import { formatTable } from './table.ts';
+import { callInChild, median, medianBy, repeat, time, withTempFolder } from './measure.ts';
+import { runPassing } from './run-passing.ts';
+import type { Cell, Table } from './table.ts';
 
-const HERE = fileURLToPath(import.meta.url);
 const COMMAND = fileURLToPath(new URL('../cli/main.js', import.meta.url));
 
 /** Scenarios with seed counts that take about ten seconds, so that startup time is negligible. */
@@ -24,84 +19,75 @@ const SCENARIOS = [
 ] as const;
 const ROUNDS = 3;
 
-/**
- * Runs a Node process to completion. Resolves to its total time and time to first output, in ms.
- */
-async function timed(
-  words: readonly string[],
-  cwd: string,
-): Promise<{ ms: number; first: number }> {
-  const started = performance.now();
-  const child = spawn(process.execPath, words, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
-  let first = 0;
-  child.stdout.on('data', () => (first ||= performance.now() - started));
+/** Runs `faultlab sweep` in a new folder. Resolves to the time until its first output, in ms. */
+async function runSweep(root: string, args: readonly string[]): Promise<number> {
+  const startedAt = performance.now();
+  const child = spawn(process.execPath, [COMMAND, 'sweep', ...args], {
+    cwd: mkdtempSync(join(root, 'sweep-')),
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let firstOutputMs = 0;
+  child.stdout.on('data', () => (firstOutputMs ||= performance.now() - startedAt));
   const code = await new Promise<number | null>((resolve) => child.on('close', resolve));
-  if (code !== 0) throw new Error(`${words.join(' ')} ended with ${code}`);
-  return { ms: performance.now() - started, first };
+  if (code !== 0) throw new Error(`faultlab sweep ${args.join(' ')} exited with code ${code}`);
+  return firstOutputMs;
 }
 
-async function compareSweeps(scenario: string, seeds: number, root: string): Promise<string[]> {
+/** The baseline for a sweep: runs the seeds 1 to `seeds` in a plain loop, and returns `seeds`. */
+export async function runLoop(scenario: string, seeds: number): Promise<number> {
+  for (let seed = 1; seed <= seeds; seed++) await runPassing(scenario, seed);
+  return seeds;
+}
+
+async function measureScenario(root: string, scenario: string, seeds: number): Promise<Cell[]> {
+  const seconds = async (work: () => unknown): Promise<number> => (await time(work)).wallMs / 1000;
+  const sweep = (first: number, last: number, jobs: number): Promise<number> =>
+    runSweep(root, [scenario, '--seeds', `${first}..${last}`, '--jobs', String(jobs)]);
   const half = seeds / 2;
-  const sweep = async (range: string, jobs: number, folder: string): Promise<number> => {
-    const cwd = mkdtempSync(join(root, folder));
-    const words = [COMMAND, 'sweep', scenario, '--seeds', range, '--jobs', String(jobs)];
-    return (await timed(words, cwd)).ms;
+  const measureRound = async (round: number) => {
+    console.error(`${scenario}: round ${round + 1} of ${ROUNDS}`);
+    return {
+      loop: await seconds(() => callInChild(import.meta.url, runLoop, scenario, seeds)),
+      oneWorker: await seconds(() => sweep(1, seeds, 1)),
+      twoWorkers: await seconds(() => sweep(1, seeds, 2)),
+      twoProcesses: await seconds(() =>
+        Promise.all([sweep(1, half, 1), sweep(half + 1, seeds, 1)]),
+      ),
+    };
   };
-  const rows: { loop: number; one: number; two: number; both: number }[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    const loop = (await timed([HERE, 'loop', scenario, String(seeds)], root)).ms;
-    const one = await sweep(`1..${seeds}`, 1, 'one-');
-    const two = await sweep(`1..${seeds}`, 2, 'two-');
-    const halves = [`1..${half}`, `${half + 1}..${seeds}`];
-    const started = performance.now();
-    await Promise.all(halves.map((range) => sweep(range, 1, 'half-')));
-    rows.push({ loop, one, two, both: performance.now() - started });
-    process.stderr.write(`${scenario}, round ${round + 1} of ${ROUNDS}\n`);
-  }
-  const seconds = (of: (row: (typeof rows)[number]) => number): string =>
-    (median(rows.map(of)) / 1000).toFixed(1);
+  const rounds = await repeat(ROUNDS, measureRound, 0);
   return [
-    scenario,
-    String(seeds),
-    seconds(({ loop }) => loop),
-    seconds(({ one }) => one),
-    median(rows.map(({ loop, one }) => one / loop)).toFixed(2),
-    seconds(({ two }) => two),
-    seconds(({ both }) => both),
-    median(rows.map(({ two, both }) => both / two)).toFixed(2),
+    `${scenario}, ${seeds} seeds`,
+    medianBy(rounds, ({ loop }) => loop),
+    medianBy(rounds, ({ oneWorker }) => oneWorker),
+    medianBy(rounds, ({ loop, oneWorker }) => oneWorker / loop),
+    medianBy(rounds, ({ twoProcesses }) => twoProcesses),
+    medianBy(rounds, ({ twoWorkers }) => twoWorkers),
+    medianBy(rounds, ({ twoWorkers, twoProcesses }) => twoWorkers / twoProcesses),
   ];
 }
 
-/** The baseline for a sweep: runs the same seeds in a plain loop. */
-async function runLoop(name: string, seeds: number): Promise<void> {
-  const scenario = new Registry(packs).scenario(name);
-  for (let seed = 1; seed <= seeds; seed++) {
-    const { result } = await runScenario(scenario, seed);
-    if (result.verdict !== 'pass') throw new Error(`${name}, seed ${seed}: ${result.verdict}`);
-  }
-}
-
-async function main(): Promise<void> {
-  const root = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
-  try {
-    const rows = [
-      ['', 'seeds', 'loop s', 'sweep s', 'ratio', '2 workers s', '2 processes s', 'ratio'],
+export function run(): Promise<Table[]> {
+  return withTempFolder(async (root): Promise<Table[]> => {
+    const rows = [];
+    for (const [name, seeds] of SCENARIOS) rows.push(await measureScenario(root, name, seeds));
+    const args = ['raft/chaos-3', '--reporter', 'json'];
+    const firstResultMs = median(await repeat(ROUNDS, () => runSweep(root, args), 0));
+    return [
+      {
+        title: `Sweeps (wall time in s, median of ${ROUNDS} rounds)`,
+        columns: [
+          'sweep',
+          ['plain loop', 1],
+          ['1 worker', 1],
+          ['1 worker / loop', 2],
+          ['2 processes', 1],
+          ['2 workers', 1],
+          ['2 workers / 2 processes', 2],
+        ],
+        rows,
+        notes: [`A sweep prints its first result after ${(firstResultMs / 1000).toFixed(2)} s.`],
+      },
     ];
-    for (const [scenario, seeds] of SCENARIOS) {
-      rows.push(await compareSweeps(scenario, seeds, root));
-    }
-    const words = [COMMAND, 'sweep', 'raft/chaos-3', '--reporter', 'json'];
-    const first = median(
-      [await timed(words, root), await timed(words, root), await timed(words, root)].map(
-        (run) => run.first,
-      ),
-    );
-    process.stdout.write(`${formatTable(rows)}\n`);
-    process.stdout.write(`first result after ${(first / 1000).toFixed(2)} s\n`);
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+  });
 }
-
-const [mode, scenario = '', seeds] = process.argv.slice(2);
-await (mode === 'loop' ? runLoop(scenario, Number(seeds)) : main());

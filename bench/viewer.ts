@@ -1,11 +1,9 @@
 /**
  * Benchmarks the viewer in headless Chromium (FAULTLAB_CHROMIUM, or /usr/bin/chromium). For pages
  * of several sizes, it reports the file size, load time, frame rate while panning and memory. It
- * also measures how fast live pages respond to a click. Run `npm run bench:viewer`, and add a word
- * such as `-- history` or `-- live` to select cases by name.
+ * also measures how fast live pages respond to a click.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, loadavg, tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import {
@@ -22,15 +20,15 @@ import { runPage } from '../report/page/run-page.ts';
 import { Target } from '../harness/run/node-target.ts';
 import { versionedKvHistory } from './checker-workloads.ts';
 import { measureLive } from './live-pages.ts';
-import { median } from './measure.ts';
+import { median, withTempFolder } from './measure.ts';
 import { openPage } from './open-page.ts';
-import { formatTable } from './table.ts';
+import type { Cell, Table } from './table.ts';
 
 /** The runs to view: a name, a scenario, and parameters that make the run long. */
 const CASES = [
-  ['raft, 20 s', 'raft/chaos-5', { chaosMs: 15_000 }],
+  ['Raft, 20 s', 'raft/chaos-5', { chaosMs: 15_000 }],
   ['KV on Raft, 20 s', 'kvraft/chaos-5', { chaosMs: 18_000, operations: 1500 }],
-  ['KV on seven, 200,000 events', 'kvraft/chaos-7', { chaosMs: 22_000, operations: 10_000 }],
+  ['KV on 7 servers, 200,000 events', 'kvraft/chaos-7', { chaosMs: 22_000, operations: 10_000 }],
 ] as const;
 
 /** The histories to view: a name, the number of operations, and whether it has a violation. */
@@ -46,18 +44,18 @@ const FRAMES = 90;
 /** Zoom levels at which panning is measured. Each level halves the visible part of the run. */
 const ZOOMS = [1, 4, 8];
 
-interface Row {
-  readonly cells: readonly string[];
-}
-
 /** A generated page and its number of events or operations. */
-interface Made {
+interface GeneratedPage {
   readonly name: string;
   readonly count: number;
   readonly html: string;
 }
 
-async function runOf([name, scenario, set]: (typeof CASES)[number]): Promise<Made> {
+async function generateRunPage([
+  name,
+  scenario,
+  set,
+]: (typeof CASES)[number]): Promise<GeneratedPage> {
   const registry = new Registry(packs);
   const target = await Target.open(registry, { scenario, overrides: { params: { ...set } } }, {});
   const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
@@ -65,7 +63,11 @@ async function runOf([name, scenario, set]: (typeof CASES)[number]): Promise<Mad
   return { name, count: report.result.events, html };
 }
 
-function historyOf([name, operations, faulty]: (typeof HISTORIES)[number]): Made {
+function generateHistoryPage([
+  name,
+  operations,
+  faulty,
+]: (typeof HISTORIES)[number]): GeneratedPage {
   const keys = 10;
   const history: VersionedKvOperation[] = [];
   for (let key = 0; key < keys; key++) {
@@ -93,8 +95,12 @@ function historyOf([name, operations, faulty]: (typeof HISTORIES)[number]): Made
   return { name, count: history.length, html: htmlPage(name, page) };
 }
 
-async function measure(browser: Browser, folder: string, made: Made): Promise<Row> {
-  const { name, count, html } = made;
+async function measure(
+  browser: Browser,
+  folder: string,
+  generated: GeneratedPage,
+): Promise<Cell[]> {
+  const { name, count, html } = generated;
   const file = join(folder, `${name}.html`);
   writeFileSync(file, html);
   const opened: number[] = [];
@@ -105,16 +111,14 @@ async function measure(browser: Browser, folder: string, made: Made): Promise<Ro
     await page.close();
   }
   const page = await openPage(browser, file);
-  const rates = await panning(page);
-  const memory = await memoryOf(browser);
+  const rates = await measurePanning(page);
+  const memory = await measureMemory(browser);
   await page.close();
-  const megabytes = (Buffer.byteLength(html) / 1e6).toFixed(2);
-  const cells = [name, String(count), megabytes, (median(opened) / 1000).toFixed(2)];
-  return { cells: [...cells, ...rates.map((rate) => rate.toFixed(0)), memory] };
+  return [name, count, Buffer.byteLength(html) / 1e6, median(opened) / 1000, ...rates, memory];
 }
 
 /** Returns the median frame rate while panning, for each zoom level. */
-async function panning(page: Page): Promise<number[]> {
+async function measurePanning(page: Page): Promise<number[]> {
   const rates: number[] = [];
   for (const zoom of ZOOMS) {
     await page.keyboard.press('0');
@@ -139,19 +143,19 @@ async function panning(page: Page): Promise<number[]> {
 }
 
 /** Returns the resident memory of the largest renderer process in MB, or `unknown`. */
-async function memoryOf(browser: Browser): Promise<string> {
+async function measureMemory(browser: Browser): Promise<Cell> {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = await session.send('SystemInfo.getProcessInfo');
   await session.detach();
   const sizes = processInfo
     .filter(({ type }) => type === 'renderer')
-    .map(({ id }) => /VmRSS:\s+(\d+) kB/.exec(statusOf(id))?.[1])
+    .map(({ id }) => /VmRSS:\s+(\d+) kB/.exec(readProcessStatus(id))?.[1])
     .map(Number);
   const largest = Math.max(...sizes);
-  return Number.isFinite(largest) ? (largest / 1024).toFixed(0) : 'unknown';
+  return Number.isFinite(largest) ? largest / 1024 : 'unknown';
 }
 
-function statusOf(id: number): string {
+function readProcessStatus(id: number): string {
   try {
     return readFileSync(`/proc/${id}/status`, 'utf8');
   } catch {
@@ -159,42 +163,42 @@ function statusOf(id: number): string {
   }
 }
 
-async function main(word: string): Promise<void> {
-  const executablePath = process.env['FAULTLAB_CHROMIUM'] ?? '/usr/bin/chromium';
-  const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
-  const folder = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
-  try {
-    const head = [
-      '',
-      'events or operations',
-      'MB',
-      's to use',
-      'fps whole',
-      'fps 1/16',
-      'fps 1/256',
-      'MB memory',
-    ];
-    const rows: Row[] = [];
-    const isWanted = ([name]: readonly [string, ...unknown[]]): boolean => name.includes(word);
-    for (const each of CASES.filter(isWanted)) {
-      rows.push(await measure(browser, folder, await runOf(each)));
-    }
-    for (const each of HISTORIES.filter(isWanted)) {
-      rows.push(await measure(browser, folder, historyOf(each)));
-    }
-    if (rows.length > 0) {
-      process.stdout.write(`${formatTable([head, ...rows.map(({ cells }) => [...cells])])}\n\n`);
-    }
-    if ('live'.includes(word)) {
-      const about = ['after a click', 's to use', 'ms to the new picture', 'fps while dragging'];
-      process.stdout.write(`${formatTable([about, ...(await measureLive(browser, folder))])}\n`);
-    }
-    const load = loadavg()[0]?.toFixed(1);
-    process.stdout.write(`${cpus().length} cores, load ${load}, Node ${process.versions.node}\n`);
-  } finally {
-    await browser.close();
-    rmSync(folder, { recursive: true, force: true });
+async function measurePages(browser: Browser, folder: string, filter: string): Promise<Table[]> {
+  const matches = ([name]: readonly [string, ...unknown[]]): boolean => name.includes(filter);
+  const rows = [];
+  for (const each of CASES.filter(matches)) {
+    rows.push(await measure(browser, folder, await generateRunPage(each)));
   }
+  for (const each of HISTORIES.filter(matches)) {
+    rows.push(await measure(browser, folder, generateHistoryPage(each)));
+  }
+  const frameRates = ZOOMS.map((zoom) => `fps at ${2 ** zoom}x zoom`);
+  const tables: Table[] = [
+    {
+      title: 'Saved pages: size, load time, frame rate while panning, and memory',
+      columns: ['page', 'events or ops', ['file MB', 2], ['load s', 2], ...frameRates, 'memory MB'],
+      rows,
+    },
+    {
+      title: 'Live pages, which rerun the simulation in the browser',
+      columns: ['page', ['load s', 2], 'ms from click to new diagram', 'fps while dragging'],
+      rows: 'live'.includes(filter) ? await measureLive(browser, folder) : [],
+    },
+  ];
+  return tables.filter((table) => table.rows.length > 0);
 }
 
-await main(process.argv[2] ?? '');
+/** Measures the pages whose name contains `filter`. The filter `live` selects the live pages. */
+export async function run(filter: string): Promise<Table[]> {
+  const names = [...[...CASES, ...HISTORIES].map(([name]) => name), 'live'];
+  if (!names.some((name) => name.includes(filter))) {
+    throw new Error(`no page name contains "${filter}"; the pages are: ${names.join('; ')}`);
+  }
+  const executablePath = process.env['FAULTLAB_CHROMIUM'] ?? '/usr/bin/chromium';
+  const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
+  try {
+    return await withTempFolder((folder) => measurePages(browser, folder, filter));
+  } finally {
+    await browser.close();
+  }
+}

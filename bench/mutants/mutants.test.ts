@@ -3,46 +3,49 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { packageFile } from '../../harness/user-code/node-user-code.ts';
-import { Hunt } from './hunt.ts';
+import { MutantTester } from './mutant-tester.ts';
 import { instrument, type Mutant } from './instrument.ts';
 import { rules } from './subjects.ts';
 import { survivors } from './survivors.ts';
 
 /** Returns the outcome of each mutant of a script that must return `expected`. */
-async function fatesOf(source: string, expected: unknown): Promise<Record<string, string>> {
+async function testMutants(source: string, expected: unknown): Promise<Record<string, string>> {
   const mutants: Mutant[] = [];
-  const hunt = new Hunt();
+  const tester = new MutantTester();
   const work = runInNewContext(`(${instrument('a.js', source, mutants)})`, {
-    ...hunt.hooks,
+    ...tester.hooks,
   }) as () => unknown;
   const run = async (): Promise<RunResult> => {
     const value = await Promise.resolve().then(work).catch(String);
     return { verdict: value === expected ? 'pass' : 'violation', events: 1 } as RunResult;
   };
-  await hunt.learn({ test: 'it', seed: 1, run });
-  const fates: Record<string, string> = {};
-  for (const [id, { name }] of mutants.entries()) fates[name] = (await hunt.fateOf(id)).is;
-  return fates;
+  await tester.recordOriginal({ test: 'it', seed: 1, run });
+  const outcomes: Record<string, string> = {};
+  for (const [id, { name }] of mutants.entries())
+    outcomes[name] = (await tester.testMutant(id)).kind;
+  return outcomes;
 }
 
-test('a mutant is caught, never ends, makes no difference, or none that is noticed', async () => {
+test('classifies mutants as caught, hung, unchanged or survived', async () => {
   const source = 'function f() { let n = 0; while (n < 3) n++; return Math.min(n, 3); }';
 
-  expect(await fatesOf(source, 3)).toEqual({
-    'f: n < 3 -> <=': 'unnoticed',
-    'f: n < 3 -> true': 'endless',
+  expect(await testMutants(source, 3)).toEqual({
+    'f: n < 3 -> <=': 'survived',
+    'f: n < 3 -> true': 'hung',
     'f: n < 3 -> false': 'caught',
-    'f: n++; -> left out': 'endless',
-    'f: Math.min(n, 3) -> the first': 'idle',
-    'f: Math.min(n, 3) -> the second': 'idle',
+    'f: n++; -> left out': 'hung',
+    'f: Math.min(n, 3) -> the first': 'unchanged',
+    'f: Math.min(n, 3) -> the second': 'unchanged',
   });
 });
 
-test('no mutant is tried if the right code fails', async () => {
-  await expect(fatesOf('function f() { return 1 + 1; }', 3)).rejects.toThrow('right code fails');
+test('throws if the unmutated code fails', async () => {
+  await expect(testMutants('function f() { return 1 + 1; }', 3)).rejects.toThrow(
+    'unmutated code fails',
+  );
 });
 
-test('each reason is given for exactly one mutant of the rules as they are', () => {
+test('each entry in survivors.ts matches exactly one mutant of the current rules', () => {
   const mutants: Mutant[] = [];
   for (const file of Object.values(rules).flatMap(({ files }) => files)) {
     instrument(file, readFileSync(packageFile(file), 'utf8'), mutants);

@@ -1,7 +1,7 @@
 /** Mutants of the reference rules that no scenario detects, grouped by the reason. */
 const byReason: Readonly<Record<string, readonly string[]>> = {
   // --- Equivalent to the original code
-  'no count is negative or above its total, and no text is less than the empty one': [
+  'equivalent: counts stay between 0 and their total, and no string sorts before the empty one': [
     'mayReduce: completed === total -> >=',
     'isDone: completed === total -> >=',
     'judgePut: version === 0 -> <=',
@@ -9,13 +9,13 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'nextIndexAfterConflict: conflictTerm === 0 -> <=',
     'storedIn: version === 0 -> <=',
   ],
-  'no request or entry of a server is of a later term than the server': [
+  'equivalent: a server never has a request or log entry from a term above its own': [
     'isCurrentReply: term === state.currentTerm -> >=',
     'countsVote: args.term === state.currentTerm -> >=',
     'leaderCommitIndex: log.term(n) === currentTerm -> >=',
     'hasLostLeadership: state.term !== term -> >',
   ],
-  'another condition of the same rule decides this case': [
+  'equivalent: another condition in the same rule already handles the affected case': [
     'wantsBackup: usualMs === undefined -> false',
     'isUpToDate: lastLogTerm > log.lastTerm -> >=',
     'judgeFreeze: num === seen -> <=',
@@ -26,26 +26,26 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'claim: config.num === now -> true',
     'isSame: other !== undefined -> true',
   ],
-  'it comes to the same in the case that is added': [
+  'equivalent: both branches give the same result in the affected case': [
     'passesConsistencyCheck: prevLogIndex < log.snapshotIndex -> <=',
     'conflictAt: Math.min(log.lastIndex, prevLogIndex + entries.length) -> the second',
     'leaderCommitIndex: matchIndex > n -> >=',
     'shardsOf: arriving === undefined -> false',
   ],
-  'no hint of a follower lies beyond the request that it refuses': [
+  'equivalent: the conflict hint of a follower never points past the rejected request': [
     'nextIndexAfterConflict: Math.min(next, args.prevLogIndex) -> the first',
   ],
 
   // --- Different from the original code, but also correct
-  'a time-out ends a moment sooner or later': [
+  'still correct: a timeout only expires slightly earlier or later': [
     'hasExpired: nowMs - sinceMs >= expiryMs -> >',
     'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> >=',
   ],
-  'one more get tells the same': [
+  'still correct: the client learns the same result from one more get': [
     "hasAcquired: outcome === 'OK' -> false",
     "hasReleased: outcome === 'OK' -> false",
   ],
-  'the leader sends entries again that the follower has': [
+  'still correct: the leader only resends entries that the follower already has': [
     'initialProgress: log.lastIndex + 1 -> the first',
     'passesConsistencyCheck: prevLogIndex < log.snapshotIndex -> false',
     'conflictHint: term === undefined -> false',
@@ -58,13 +58,13 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // --- Incorrect, but only in cases that the reference code never reaches or that only cost time
-  'mapreduce/job-table.prop.test.ts fails': [
+  'caught by the unit tests in mapreduce/job-table.prop.test.ts': [
     'wantsBackup: !job.backups || usualMs === undefined -> true',
     'wantsBackup: nowMs - running.sinceMs -> the first',
     'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> true',
     'wantsBackup: nowMs - running.sinceMs > STRAGGLER_FACTOR * usualMs -> false',
   ],
-  'raft/core/rules.test.ts fails': [
+  'caught by the unit tests in raft/core/rules.test.ts': [
     'mayGrantVote: state.votedFor === args.candidateId -> false',
     "countsVote: state.role === 'candidate' -> true",
     'followerCommitIndex: Math.min(leaderCommit, prevLogIndex + entries.length) -> the first',
@@ -75,7 +75,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'acceptsSnapshot: lastIncludedIndex > state.commitIndex -> >=',
     'retainsSuffix: log.term(lastIncludedIndex) === lastIncludedTerm -> >=',
   ],
-  'raft/rsm/rules.test.ts fails': [
+  'caught by the unit tests in raft/rsm/rules.test.ts': [
     'hasLostLeadership: !state.isLeader -> false',
     'hasLostLeadership: state.term !== term -> <',
     'hasLostLeadership: state.term !== term -> false',
@@ -85,7 +85,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'acceptsSnapshot: index > lastApplied -> >=',
     'acceptsSnapshot: index > lastApplied -> true',
   ],
-  'shardkv/group-machine.test.ts fails': [
+  'caught by the unit tests in shardkv/group-machine.test.ts': [
     "judgeFreeze: status !== 'absent' -> true",
     'judgeFreeze: num === seen -> >=',
     'judgeFreeze: num === seen -> true',
@@ -99,7 +99,7 @@ const byReason: Readonly<Record<string, readonly string[]>> = {
     'snapshotOf: arriving === undefined -> false',
     'shardsOf: arriving === undefined -> true',
   ],
-  'shardkv/ctrler-rules.test.ts fails': [
+  'caught by the unit tests in shardkv/ctrler-rules.test.ts': [
     'claim: config.num === now && isSame(config, current.config) -> false',
     'claim: isMaybe -> true',
     'claim: config.num < now -> <=',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { checkOperations, models } from '../../porcupine-ts/index.ts';
 import type { WorkloadOptions } from '../checker-workloads.ts';
 import { calls, messages, timers } from '../kernel.ts';
-import { nsPerOperation, processorTime, type Side } from '../measure.ts';
+import { userCpuNs, type Workload } from '../measure.ts';
 import { generatedHistory, type History, publicHistories } from './histories.ts';
 import { buildChecker, buildHeap, buildSimulators, built, MissingPeer } from './toolchains.ts';
 
@@ -12,13 +12,14 @@ import { buildChecker, buildHeap, buildSimulators, built, MissingPeer } from './
 export interface Row {
   readonly peer: string;
   readonly work: string;
-  /** Runs the workload and resolves to its CPU time in ns. `theirs` does the same for the peer. */
-  readonly ours: () => Promise<number>;
-  readonly theirs: () => number;
+  /** Runs the workload on Faultlab and resolves to its CPU time in ns. */
+  readonly timeFaultlab: () => Promise<number>;
+  /** Runs the workload on the peer and returns its CPU time in ns. */
+  readonly timePeer: () => number;
 }
 
 /** A peer that cannot be measured, and the reason. */
-export interface Missing {
+export interface SkippedPeer {
   readonly peer: string;
   readonly reason: string;
 }
@@ -29,8 +30,8 @@ const groups: readonly { readonly peer: string; readonly rows: () => Row[] }[] =
   { peer: 'Porcupine', rows: checkerRows },
 ];
 
-export function allRows(): (Row | Missing)[] {
-  return groups.flatMap(({ peer, rows }): (Row | Missing)[] => {
+export function allRows(): (Row | SkippedPeer)[] {
+  return groups.flatMap(({ peer, rows }): (Row | SkippedPeer)[] => {
     try {
       return rows();
     } catch (error) {
@@ -47,20 +48,20 @@ const TIMERS = 400_000;
 function simulatorRows(): Row[] {
   const { madsim, turmoil } = buildSimulators();
   const [call, message] = [
-    'a call: 5 clients each call one server and await its reply, in `async` code',
-    'a message: 5 nodes pass 1,000 heartbeats round a ring, each a copy of its own',
+    'one RPC (5 async clients, 1 server)',
+    'one message (1,000 heartbeats circulate among 5 nodes)',
   ];
   return [
-    simulated('MadSim', call, calls.ours, madsim, ['calls', CALLS]),
-    simulated('Turmoil', call, calls.ours, turmoil, ['calls', CALLS]),
-    simulated('MadSim', message, messages.ours, madsim, ['messages', MESSAGES]),
-    simulated('Turmoil', message, messages.ours, turmoil, ['messages', MESSAGES]),
+    simulated('MadSim', call, calls.subject, madsim, ['calls', CALLS]),
+    simulated('Turmoil', call, calls.subject, turmoil, ['calls', CALLS]),
+    simulated('MadSim', message, messages.subject, madsim, ['messages', MESSAGES]),
+    simulated('Turmoil', message, messages.subject, turmoil, ['messages', MESSAGES]),
   ];
 }
 
 function heapRows(): Row[] {
-  const work = 'a timer: pop the earliest of 1,000 and set another one';
-  return [simulated('C++ heap', work, timers.ours, buildHeap(), [1000, TIMERS])];
+  const work = 'one timer (1,000 pending)';
+  return [simulated('C++ heap', work, timers.subject, buildHeap(), [1000, TIMERS])];
 }
 
 /**
@@ -69,20 +70,22 @@ function heapRows(): Row[] {
 function simulated(
   peer: string,
   work: string,
-  ours: Side,
+  workload: Workload,
   program: string,
   args: readonly (string | number)[],
 ): Row {
   return {
     peer,
     work,
-    async ours() {
+    async timeFaultlab() {
       // Run once untimed, so that GC and JIT work from the previous row does not count. Peers start
       // in a fresh process.
-      await ours();
-      return await nsPerOperation(ours, processorTime);
+      await workload();
+      const startNs = userCpuNs();
+      const operations = await workload();
+      return (userCpuNs() - startNs) / operations;
     },
-    theirs: () => Number(outputOf(program, args)) / Number(args.at(-1)),
+    timePeer: () => Number(runProgram(program, args)) / Number(args.at(-1)),
   };
 }
 
@@ -102,51 +105,53 @@ function checkerRows(): Row[] {
   const { program, module } = buildChecker();
   const generated = GENERATED.map((options) => {
     const { clients, operations, keys = 1 } = options;
-    const many = operations.toLocaleString('en-US');
-    const work = `a verdict on ${many} operations; clients: ${clients}, keys: ${keys}`;
+    const count = operations.toLocaleString('en-US');
+    const work = `check ${count} operations (clients: ${clients}, keys: ${keys})`;
     return checked(program, work, [generatedHistory(options)]);
   });
-  const work = "a verdict on each of Porcupine's own histories that it decides within 10 s";
+  const work = "check Porcupine's test histories (those it finishes within 10 s)";
   return [checked(program, work, publicHistories(module)), ...generated];
 }
 
 function checked(program: string, work: string, all: readonly History[]): Row {
-  const verdicts = judgedByPorcupine(program, all).map(({ verdict }) => verdict);
+  const verdicts = checkWithPorcupine(program, all).map(({ verdict }) => verdict);
   const histories = all.filter((_, index) => verdicts[index] !== 'unknown');
   return {
     peer: 'Porcupine',
     work,
-    ours: () => Promise.resolve(sum(histories.map(nsOfVerdict))),
-    theirs: () => sum(judgedByPorcupine(program, histories).map(({ ns }) => ns)),
+    timeFaultlab: () => Promise.resolve(sum(histories.map(timeCheckNs))),
+    timePeer: () => sum(checkWithPorcupine(program, histories).map(({ ns }) => ns)),
   };
 }
 
 /** Short checks are repeated for at least this long, as in `checker/main.go`. */
-const LONG_ENOUGH_NS = 20_000_000n;
+const MIN_MEASURED_NS = 20_000_000;
 
-function nsOfVerdict({ model, operations }: History): number {
-  const start = processorTime();
+function timeCheckNs({ model, operations }: History): number {
+  const start = userCpuNs();
   for (let checks = 1; ; checks++) {
     checkOperations(models[model]!, operations);
-    const ns = processorTime() - start;
-    if (ns >= LONG_ENOUGH_NS) return Number(ns) / checks;
+    const ns = userCpuNs() - start;
+    if (ns >= MIN_MEASURED_NS) return ns / checks;
   }
 }
 
 /** Checks the histories with Porcupine. Throws if one of its verdicts differs from Faultlab's. */
-function judgedByPorcupine(
+function checkWithPorcupine(
   program: string,
   histories: readonly History[],
 ): { readonly verdict: string; readonly ns: number }[] {
   const file = join(built, 'histories.json');
   writeFileSync(file, JSON.stringify(histories));
-  const lines = outputOf(program, [file]).trim().split('\n');
+  const lines = runProgram(program, [file]).trim().split('\n');
   return lines.map((line, index) => {
     const [verdict = '', ns] = line.toLowerCase().split(' ');
     const { model, operations } = histories[index]!;
-    const our = checkOperations(models[model]!, operations).verdict;
-    if (verdict !== 'unknown' && verdict !== our) {
-      throw new Error(`history ${index}: Porcupine says ${verdict}, we say ${our}`);
+    const ownVerdict = checkOperations(models[model]!, operations).verdict;
+    if (verdict !== 'unknown' && verdict !== ownVerdict) {
+      throw new Error(
+        `history ${index}: Porcupine's verdict is ${verdict}, but Faultlab's is ${ownVerdict}`,
+      );
     }
     return { verdict, ns: Number(ns) };
   });
@@ -156,10 +161,11 @@ function sum(values: readonly number[]): number {
   return values.reduce((a, b) => a + b, 0);
 }
 
-function outputOf(program: string, args: readonly (string | number)[]): string {
+function runProgram(program: string, args: readonly (string | number)[]): string {
   const { status, stdout, stderr, error } = spawnSync(program, args.map(String), {
     encoding: 'utf8',
   });
-  if (status !== 0) throw error ?? new Error(`${program} ${args.join(' ')}: ${stderr}`);
+  if (status !== 0)
+    throw error ?? new Error(`${program} ${args.join(' ')} exited with code ${status}: ${stderr}`);
   return stdout;
 }

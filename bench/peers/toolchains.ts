@@ -37,7 +37,8 @@ export function buildHeap(): string {
 function run(command: string, args: readonly string[], folder: string): string {
   const options = { cwd: join(sources, folder), encoding: 'utf8' } as const;
   const { error, status, stdout, stderr } = spawnSync(command, args, options);
-  if (error !== undefined) throw new MissingPeer(`no ${command}: ${error.message}`);
+  if (error !== undefined)
+    throw new MissingPeer(`cannot run ${command}; is it installed? ${error.message}`);
   if (status === 0) return stdout;
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const reason = lines.find((line) => line.includes('error')) ?? lines.at(-1);
