@@ -40,6 +40,7 @@ export default defineConfig({
   resolve: {
     alias: [
       { find: /^faultlab\/([^/]+)$/, replacement: `${root}/$1/index.ts` },
+      { find: /^faultlab\/(systems\/[^/]+)$/, replacement: `${root}/$1/contract.ts` },
       { find: /^faultlab\/(.+\/.+)$/, replacement: `${root}/$1.ts` },
     ],
   },

@@ -56,10 +56,10 @@ export type {
   TreeItem,
 } from './define/panels.ts';
 export type { RunSpec, RunSpec as Wish } from './live/run-spec.ts';
-export type { Figure, FigureCurve, FigurePoint } from './define/figure.ts';
+export type { Figure, FigureCurve, FigureKind, FigurePoint } from './define/figure.ts';
 export type { HistoryLine } from './define/history.ts';
 export { addFleet, fleet } from './define/fleet.ts';
-export type { Pack } from './define/pack.ts';
+export type { Hint, Pack } from './define/pack.ts';
 export {
   expectClientsDone,
   expectPrompt,
@@ -79,6 +79,7 @@ export {
   type Selector,
 } from './define/scenario.ts';
 export type { Specimen } from './define/specimen.ts';
+export type { FieldsView, View as PackView } from './define/view.ts';
 export type { Tester } from './define/tester.ts';
 export type { LastEntry, MessageLabel, MessagesView, Said, Sent } from './define/view.ts';
 export { linearizable } from './judge/linearizable.ts';
@@ -86,6 +87,34 @@ export { judgedOn } from './judge/part-of-history.ts';
 export { chaosProbes, seen, withFault } from './judge/probes.ts';
 export type { Check } from './judge/check.ts';
 export { witnessed, type Witnessed } from './judge/witness.ts';
+export { defineSystem } from './system/define-system.ts';
+export type {
+  ClientSide,
+  Cluster,
+  CrashTolerance,
+  NodeContext,
+  Role,
+  StandardScenarioName,
+  SystemDefinition,
+  SystemParams,
+  SystemScenario,
+} from './system/definition.ts';
+export type {
+  EventCheck,
+  EventInvariant,
+  EventSource,
+  Report,
+  SystemEvent,
+} from './system/events.ts';
+export { bankWorkload } from './workload/bank-workload.ts';
+export { stringWorkload } from './workload/string-workload.ts';
+export {
+  type ClientLoad,
+  type ClientNeeds,
+  loadOfClient,
+  type ParamFields,
+  type Workload,
+} from './workload/workload.ts';
 export { drawClients } from './workload/clients.ts';
 export { addClosedLoop } from './workload/closed-loop.ts';
 export { drawKeyed, keyedIntent, workFields } from './workload/keyed.ts';

@@ -28,7 +28,7 @@ export async function packWith(scenario: string): Promise<Pack | undefined> {
   const lab = labs[word];
   try {
     const exported = (await (lab === undefined
-      ? import(`../systems/${systems[word] ?? word}/pack.ts`)
+      ? import(`../systems/${systems[word] ?? word}/system.ts`)
       : import(`./${lab}/pack.ts`))) as Readonly<Record<string, Pack>>;
     const packs = Object.values(exported);
     return packs.find(({ scenarios }) => scenarios.some(({ name }) => name === scenario));

@@ -1,6 +1,7 @@
 import { createGoLoader } from '../go/node-loader.ts';
 import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
 import { Watch } from './lab3-raft/invariants/watch.ts';
+import { systemNames } from './node-system-names.ts';
 
 /** Loaders for implementations that are written in other languages. */
 export const loaders: readonly CodeLoader[] = [createGoLoader((t, ids) => new Watch(t, ids))];
@@ -14,5 +15,10 @@ export const userModules: UserModules = {
   'faultlab/shardkv': () => import('../shardkv/index.ts'),
   'faultlab/porcupine-ts': () => import('../porcupine-ts/index.ts'),
   'faultlab/systems': () => import('../systems/index.ts'),
+  ...Object.fromEntries(systemNames().map(contractModule)),
   'faultlab/scenarios': () => import('./index.ts'),
 };
+
+function contractModule(system: string): [string, () => Promise<unknown>] {
+  return [`faultlab/systems/${system}`, () => import(`../systems/${system}/contract.ts`)];
+}

@@ -1,5 +1,6 @@
 /**
- * @module What the systems of the reading list are built from, for systems of your own.
+ * @module Building blocks of the reading list's systems, for use in your own systems. The contract
+ *   of each system is a separate module, such as `faultlab/systems/paxos`.
  */
 export { busy, processor } from './parts/busy.ts';
 export { Connection, Connections, type Receiver } from './parts/connection.ts';
@@ -14,7 +15,15 @@ export {
   type Texts,
 } from './parts/group-client.ts';
 export { IdealHash } from './parts/ideal-hash.ts';
-export { GroupAsker, insist, type Insistence } from './parts/insist.ts';
+export { JsonMachine } from './parts/json-machine.ts';
+export {
+  GroupCaller,
+  GroupCaller as GroupAsker,
+  type RetryOptions,
+  type RetryOptions as Insistence,
+  retryUntilReply,
+  retryUntilReply as insist,
+} from './parts/retry.ts';
 export { isOver, Lease } from './parts/lease.ts';
 export { type LockMode, LockTable } from './parts/locks.ts';
 export { type InEpoch, Member, type Participant, participate } from './parts/member.ts';
@@ -22,5 +31,5 @@ export { type Group, nodeOf, serveMembership, type View } from './parts/membersh
 export { GroupWatch } from './parts/roles.ts';
 export { serveMachine, ServiceClient, type ServiceReplica } from './parts/service.ts';
 export { type Sign, Signatures, type Signed } from './parts/signatures.ts';
-export { type Numbered, Stream } from './parts/stream.ts';
+export { type Numbered, Stream, StreamReceiver } from './parts/stream.ts';
 export { WriteAheadLog } from './parts/write-ahead-log.ts';

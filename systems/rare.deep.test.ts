@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { proveBug } from '../testing/index.ts';
-import { chardonnay } from './chardonnay/pack.ts';
-import { farm } from './farm/pack.ts';
+import { chardonnay } from './chardonnay/system.ts';
+import { farm } from './farm/system.ts';
 
 /** Known mistakes that need many seeds, or long runs. */
 test.each([

@@ -11,6 +11,7 @@ export function addFigure(root: Command): void {
     .description('reproduce a figure from a paper and compare the values')
     .argument('[name]', 'a figure, such as chain-replication/4; omit it to list the figures')
     .option('--runs <n>', 'number of runs to average per point (default: set by the figure)')
+    .option('--bug <id>', 'enable a known bug, to see that it changes the figure')
     .option('--jobs <n>', JOBS)
     .option('--points', 'also print a table of the points of each curve')
     .option('--svg <file>', 'also write the plot as SVG')

@@ -1,14 +1,14 @@
 /** Options and help of the commands that set up a project, a machine or a shell. */
 import { Argument, type Command } from 'commander';
+import { templateNames } from '../commands/init/template-names.ts';
 import { completionHelp, completionScripts, shells, type Shell } from '../completion/scripts.ts';
 
-const TEMPLATES = ['raft', 'kv', 'mapreduce', 'shardkv', 'system'];
-
 export function addInit(root: Command): void {
+  const what = 'a lab, a system of the reading list, or "system" for your own';
   root
     .command('init')
-    .description('create starter code for a lab or your own system')
-    .addArgument(new Argument('<lab>', 'a lab, or "system" for your own').choices(TEMPLATES))
+    .description('create starter code for a lab, a system of the reading list or your own system')
+    .addArgument(new Argument('<lab>', what).choices(templateNames()))
     .argument('<folder>', 'a new or empty folder for the TypeScript files')
     .option('--json', 'print the list of created files as one line of JSON')
     .action(async (kind, folder, options) => {

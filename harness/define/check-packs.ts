@@ -103,7 +103,14 @@ export function checkPacks(packs: readonly Pack[]): void {
 }
 
 /** Checks that a figure refers to an existing scenario and parameters, and has reference values. */
-function checkFigure(file: string, { name, scenario, vary, curves }: Figure, pack: Pack): void {
+function checkFigure(file: string, figure: Figure, pack: Pack): void {
+  const { name, scenario, vary, curves, kind, calibratedOn, brokenBy } = figure;
+  const ids = pack.specimens.map(({ id }) => id);
+  const unknownBug = strangerIn(brokenBy === undefined ? [] : [brokenBy], ids, 'the list of bugs');
+  throwIfProblem(file, `figure ${name}: "brokenBy"`, unknownBug);
+  if (kind === 'calibrated' && calibratedOn === undefined) {
+    throwIfProblem(file, `figure ${name}`, '"calibratedOn" is missing: say what was fitted');
+  }
   const { params } = scenarioOf(file, `figure ${name}: "scenario"`, scenario, pack);
   const known = Object.keys(params.shape);
   throwIfProblem(file, `figure ${name}: "vary"`, strangerIn(vary ? [vary] : [], known, scenario));

@@ -27,7 +27,8 @@ export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
   readonly bugs?: readonly Bug[];
 }
 
-const FIELDS: readonly (keyof PackDefinition)[] = [
+/** The names of the fields that {@link definePack} accepts. */
+export const PACK_FIELDS: readonly (keyof PackDefinition)[] = [
   ...(['name', 'title', 'file', 'scenarios', 'bugs', 'views', 'figures', 'lessons'] as const),
   ...(['lab', 'courseFigures', 'beyond', 'contracts', 'hints', 'courseCatches'] as const),
 ];
@@ -41,7 +42,7 @@ export function definePack({ bugs = [], ...definition }: PackDefinition): Pack {
     if (problem === undefined) return;
     throw new PackError(definition.file ?? `pack ${definition.name}`, problem);
   };
-  throwIfProblem(strangerIn(Object.keys(definition), FIELDS, 'a pack'));
+  throwIfProblem(strangerIn(Object.keys(definition), PACK_FIELDS, 'a pack'));
   const ofLab = definition.lab === undefined ? {} : { lab: definition.lab };
   const scenarios = definition.scenarios?.map((scenario) => ({ ...scenario, ...ofLab }));
   const specimens = bugs.map((bug): Specimen => {

@@ -3,6 +3,15 @@ import type { JsonObject } from './plan.ts';
 /** A point of a curve in the paper: the x value and the paper's y value. */
 export type FigurePoint = readonly [x: number, expected: number];
 
+/**
+ * The source of a figure's reference values, and how the simulation relates to them.
+ * - `predicted`: the paper's measurements, reproduced without fitting any constant.
+ * - `calibrated`: the paper's measurements, after fitting constants to some of them.
+ * - `formula`: values of a formula, which the simulator's counts must match.
+ * - `bound`: a limit that the simulator's measurements must respect.
+ */
+export type FigureKind = 'predicted' | 'calibrated' | 'formula' | 'bound';
+
 export interface FigureCurve {
   readonly name: string;
   /** The scenario parameters that distinguish this curve from the others. */
@@ -26,6 +35,15 @@ export interface Figure {
   readonly title: string;
   /** Citation for the reference values. */
   readonly source: string;
+  /** How much the figure proves. Figures of the built-in systems must state it. */
+  readonly kind?: FigureKind | undefined;
+  /** For a `calibrated` figure, the end of the sentence "Calibrated on ...": what was fitted. */
+  readonly calibratedOn?: string | undefined;
+  /**
+   * The ID of a known bug that pushes the figure out of tolerance. This shows that the figure
+   * measures the protocol. `figure --bug ID` demonstrates it.
+   */
+  readonly brokenBy?: string | undefined;
   /** Name of the scenario to run. It must belong to the same pack. */
   readonly scenario: string;
   /** Name of the counter to plot; see {@link Tester.count}. */
@@ -41,4 +59,20 @@ export interface Figure {
   /** Number of runs per point (per curve for a distribution), unless the curve overrides it. */
   readonly runs: number;
   readonly curves: readonly FigureCurve[];
+}
+
+/** Returns the label of a figure's reference values. Only the paper's own are called "paper". */
+export function referenceLabel({ kind }: Pick<Figure, 'kind'>): 'paper' | 'formula' | 'bound' {
+  return kind === 'formula' || kind === 'bound' ? kind : 'paper';
+}
+
+/** Returns a sentence that says how much a figure proves, or undefined if it has no kind. */
+export function describeKind({ kind, calibratedOn }: Figure): string | undefined {
+  const sentences: Readonly<Record<FigureKind, string>> = {
+    predicted: "Predicted: no constant was fitted to the paper's results.",
+    calibrated: `Calibrated on ${calibratedOn}.`,
+    formula: 'Formula: counts from the simulator are compared with a formula.',
+    bound: 'Bound: measurements from the simulator are compared with a limit.',
+  };
+  return kind === undefined ? undefined : sentences[kind];
 }

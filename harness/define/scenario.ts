@@ -58,6 +58,10 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly layers: L;
   /** If set, `--impl` is rejected for this scenario, and this string gives the reason. */
   readonly onlyOurs?: string | undefined;
+  /** The exports that a user's implementation must provide together. Default: any subset. */
+  readonly contract?: ScenarioContract | undefined;
+  /** False if `grade` leaves out this scenario of a system. Default: true. */
+  readonly isGraded?: boolean | undefined;
   /** Virtual time after which the run fails for not finishing, in ms; see {@link timeLimit}. */
   readonly maxSimMs: number;
   /** True if a sweep needs only one seed, for example because the scenario measures memory. */
@@ -91,6 +95,15 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   setup(t: Tester<P, L>): C;
   /** Drives the test. The run ends when this returns. Default: wait for all clients. */
   run(t: Tester<P, L>, cluster: C): Promise<void>;
+  /** Describes the checks that could not be applied to the finished run. Default: none. */
+  unchecked?(cluster: C): readonly string[];
+}
+
+/** The layers of a scenario that make up its system's contract. */
+export interface ScenarioContract {
+  readonly exports: readonly string[];
+  /** True if the scenario replaces one of these layers itself, so that a user's file must not. */
+  readonly isVariant: boolean;
 }
 
 /**

@@ -19,13 +19,14 @@ export interface GradedTest {
 }
 
 /**
- * Returns the labs that a solution with these exported layers implements. Each layer counts for the
- * first lab that uses it, because later labs build on earlier ones.
+ * Returns the labs and systems that a solution with these exported layers implements. Each layer
+ * counts for the first lab that uses it, because later labs build on earlier ones.
  */
 export function labsOf(packs: readonly Pack[], exported: readonly string[]): readonly string[] {
   const labs = exported.flatMap((layer) => {
     const first = packs.find((pack) => pack.scenarios.some((one) => has(one, [layer])));
-    return first?.lab === undefined ? [] : [String(first.lab)];
+    if (first?.lab !== undefined) return [String(first.lab)];
+    return packs.filter(({ contracts = {} }) => layer in contracts).map(({ name }) => name);
   });
   return [...new Set(labs)].toSorted();
 }
@@ -65,11 +66,18 @@ export function gradedTests(
   });
 }
 
-/** Returns the tests for a system that is not a lab: the scenarios that are expected to pass. */
+/** The seeds of a system's scenarios differ widely, so each runs more of them than a course test. */
+const SYSTEM_WEIGHT = 4;
+
+/** Returns the tests for a system that is not a lab: its graded scenarios that should pass. */
 function systemTests({ name: part, scenarios }: Pack, exported: readonly string[]): GradedTest[] {
   return scenarios
-    .filter((scenario) => scenario.expect === 'pass' && has(scenario, exported))
-    .map(({ name }) => ({ name, scenario: name, part, isOfficial: false, set: [], weight: 1 }));
+    .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
+    .filter((scenario) => has(scenario, exported))
+    .map(({ name, contract }) => {
+      const weight = contract === undefined ? 1 : SYSTEM_WEIGHT;
+      return { name, scenario: name, part, isOfficial: false, set: [], weight };
+    });
 }
 
 /**
@@ -103,7 +111,9 @@ export function hintOn(
 ): Hint | undefined {
   const { stack = '' } = run;
   const check = name.startsWith(PREMISE) ? name.slice(PREMISE.length) : name;
-  const own = packs.filter((pack) => pack.lab === lab);
+  const own = packs.filter((pack) =>
+    lab === undefined ? pack.scenarios.some((one) => one.name === run.scenario) : pack.lab === lab,
+  );
   // Include the hints of earlier labs, because later labs build on them and run their checks.
   const others = packs.filter((pack) => pack.lab !== undefined && pack.lab < (lab ?? 0));
   const all = [...[...own, ...others].flatMap(({ hints = [] }) => hints), ...worldHints];

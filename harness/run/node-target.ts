@@ -271,6 +271,7 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
       `${code.name}: expected at least one export of ${known.join(', ')} for ${scenario.name}`,
     );
   }
+  requireWholeContract(code, scenario, given);
   const odd = given.find((name) => typeof exported[name] !== typeof ownLayers[name]);
   if (odd !== undefined) {
     const expected = typeof ownLayers[odd];
@@ -288,6 +289,24 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
     return Object.fromEntries(layers) as Record<string, unknown>;
   };
   return { name: code.name, isSlow: code.isSlow, evaluate };
+}
+
+/** Rejects a file that implements only a part of a contract, which would mix two protocols. */
+function requireWholeContract(code: UserCode, scenario: Scenario, given: readonly string[]): void {
+  const { exports = [], isVariant = false } = scenario.contract ?? {};
+  const missing = exports.filter((name) => !given.includes(name));
+  if (missing.length === exports.length) return;
+  if (isVariant) {
+    throw new UserCodeError(
+      `${code.name}: ${scenario.name} runs a variant of the reference implementation, so it ` +
+        'cannot run this file. Choose another scenario, or leave out --impl.',
+    );
+  }
+  if (missing.length === 0) return;
+  throw new UserCodeError(
+    `${code.name}: the export ${missing.join(' and ')} is missing. ` +
+      `An implementation for ${scenario.name} must export ${exports.join(' and ')}.`,
+  );
 }
 
 function evaluatedOnce(implementation: Implementation): Implementation {

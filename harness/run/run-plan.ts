@@ -116,9 +116,11 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
   options.judging?.();
   const finding = verdictOf(scenario, tester);
+  const result = resultOf(scenario, tester, finding);
+  const unchecked = finding === undefined ? uncheckedOf(scenario, tester, options) : [];
   return {
     plan: asStarted(plan, tester.world.faultsStarted),
-    result: resultOf(scenario, tester, finding),
+    result: unchecked.length === 0 ? result : { ...result, unchecked },
     history: tester.history.lines,
     unmatchedOverrides: tester.world.network.overrides.unmatched,
     idleFaults: tester.world.idleFaults,
@@ -128,6 +130,15 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     spans: tester.timeline(),
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
   };
+}
+
+/** The reference implementation reports every event, so only other code leaves checks out. */
+function uncheckedOf(
+  scenario: Scenario,
+  { cluster }: ScenarioTester,
+  { implementation = ours }: RunOptions,
+): readonly string[] {
+  return implementation === ours ? [] : (scenario.unchecked?.(cluster) ?? []);
 }
 
 /** Returns the plan with each fault's selector replaced by the nodes that it actually targeted. */

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { Figure } from '../../harness/define/figure.ts';
+import { describeKind, type Figure, referenceLabel } from '../../harness/define/figure.ts';
 import type { MeasuredCurve, MeasuredPoint } from './measured.ts';
 
 /** Formats a value with at least three significant digits. */
@@ -40,19 +40,29 @@ export function verdictOf({ curve, worst, tolerance, isWithin }: MeasuredCurve):
 
 /** Formats the overall verdict, one line per curve and, optionally, each curve's points. */
 export function figureText(
-  { title, axes, source }: Figure,
+  figure: Figure,
   curves: readonly MeasuredCurve[],
   withPoints: boolean,
+  bug?: string,
 ): string {
+  const { title, axes, source, brokenBy } = figure;
+  const reference = referenceLabel(figure);
+  const notes = [
+    describeKind(figure),
+    bug === undefined
+      ? brokenBy && `Add --bug ${brokenBy} to see a bug change the result.`
+      : pc.yellow(`Known bug ${bug.toUpperCase()} is enabled.`),
+  ];
   const checked = curves.filter(({ worst }) => worst !== undefined);
   const matching = checked.filter(({ isWithin }) => isWithin).length;
   const summary = [
-    `${pc.bold(title)}: ${matching} of ${checked.length} curves match the paper`,
+    `${pc.bold(title)}: ${matching} of ${checked.length} curves match the ${reference}`,
     ...curves.map(verdictOf),
-    pc.dim(`paper: ${source}`),
+    pc.dim(`${reference}: ${source}`),
+    ...notes.filter((note) => note !== undefined),
   ];
   if (!withPoints) return [...summary, pc.dim('Add --points to see the values.')].join('\n');
-  const heading = ['', 'measured', 'paper', 'deviation'].map((word, i) =>
+  const heading = ['', 'measured', reference, 'deviation'].map((word, i) =>
     word.padStart(i ? 10 : 8),
   );
   const tables = curves.flatMap((curve) => [

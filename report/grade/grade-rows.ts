@@ -185,8 +185,11 @@ function remarkOn(ran: number, seeds: number, summary: SweepSummary): string | u
   if (ran === 0) return 'not run';
   if (ran < seeds) return `only ${ran} of ${seeds} seeds were run`;
   const never = summary.probes.filter(({ status }) => status === 'never');
-  if (never.length === 0) return undefined;
-  return never.map(({ name, within }) => `"${name}" never, in ${within} seeds`).join('; ');
+  const remarks = [
+    ...never.map(({ name, within }) => `"${name}" did not happen in ${within} seeds`),
+    ...(summary.unchecked ?? []).map((invariant) => `not checked: ${invariant}`),
+  ];
+  return remarks.length === 0 ? undefined : remarks.join('; ');
 }
 
 /** The inputs of {@link gradeOf}. */

@@ -44,6 +44,8 @@ export interface SweepSummary {
   readonly tooLow: readonly string[];
   /** IDs of the faults from `--faults` that had no effect in any seed. */
   readonly idleFaults?: readonly string[];
+  /** The invariants that no seed checked, because the code did not report their events. */
+  readonly unchecked?: readonly string[];
   /** A hash of the digests of all runs, in seed order. */
   readonly digest: string;
   readonly simMs: number;

@@ -57,6 +57,8 @@ export class SweepTally {
   private readonly probes: readonly { seeds: number; awaiting: number }[];
   /** The faults that have had no effect in any run so far. Undefined before the first run. */
   private idleFaults: readonly string[] | undefined = undefined;
+  /** The invariants that no passing run has checked so far. Undefined before the first one. */
+  private unchecked: readonly string[] | undefined = undefined;
   private seeds = 0;
   private failures = 0;
   /** Total virtual time in µs. Integers add up without rounding errors. */
@@ -83,6 +85,10 @@ export class SweepTally {
       const { idleFaults: idle = [] } = result;
       this.idleFaults = this.idleFaults?.filter((id) => idle.includes(id)) ?? idle;
     }
+    if (result.verdict === 'pass') {
+      const { unchecked = [] } = result;
+      this.unchecked = this.unchecked?.filter((name) => unchecked.includes(name)) ?? unchecked;
+    }
     this.demands.probes.forEach(({ name }, i) => {
       const row = this.probes[i]!;
       if ((result.probes[name] ?? 0) > 0) row.seeds++;
@@ -103,7 +109,7 @@ export class SweepTally {
     const codes = [...this.codes];
     if (isVacuous) codes.push(ExitCode.undecided);
     if (isInterrupted) codes.push(ExitCode.interrupted);
-    const { idleFaults = [] } = this;
+    const { idleFaults = [], unchecked = [] } = this;
     return {
       format: 1,
       scenario,
@@ -116,6 +122,7 @@ export class SweepTally {
       probes,
       tooLow,
       ...(idleFaults.length > 0 && { idleFaults }),
+      ...(unchecked.length > 0 && { unchecked }),
       digest: this.digest.hex(),
       simMs: this.simUs / 1000,
       wallMs: this.wallMs,

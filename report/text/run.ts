@@ -28,6 +28,7 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
     `  ${activityText(Object.entries(result.activity))}`,
     ...latencyLines(result.latency, 'latency'),
     ...lateLines(result.activity[ANSWERED_LATE], '  '),
+    ...uncheckedLines(result.unchecked),
     `  digest ${digest}`,
     ...tableLines(result.table ?? []),
   ].join('\n');
@@ -35,6 +36,10 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
 
 function checkName({ check = '' }: RunResult): string {
   return pc.bold(clean(check));
+}
+
+function uncheckedLines(invariants: readonly string[] = []): string[] {
+  return invariants.map((invariant) => pc.yellow(`  not checked: ${clean(invariant)}`));
 }
 
 function bugLines(bug: string | undefined, indent: string): string[] {
@@ -128,6 +133,7 @@ export function sweepBlock(
     ...(seeds === 0 ? [] : wrap(`median per run: ${activityText(medians)}`, '  ', width)),
     ...latencyLines(summary.latency, 'median latency', width),
     ...probeLines(summary, width),
+    ...uncheckedLines(summary.unchecked),
     ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),
     `  digest ${digest}`,
   ];

@@ -1,54 +1,77 @@
 import type { Bug } from '../../harness/index.ts';
-import type { ChainLayers } from './cluster.ts';
+import type { Reply } from '../parts/group-client.ts';
+import { ChainServer, type Update } from './chain.ts';
+import type { ChainLayers } from './reference.ts';
 
-/** Known mistakes of chain replication, each one decision replaced. */
+class GapSkippingServer extends ChainServer {
+  protected override onForward(update: Update): void {
+    if (update.sn > this.sn) this.received.delivered = update.sn - 1;
+    super.onForward(update);
+  }
+}
+
+class EagerHeadServer extends ChainServer {
+  protected override onRepeatedUpdate(client: string, reply: Reply): void {
+    this.reply(client, reply);
+  }
+}
+
 export const bugs: readonly Bug<ChainLayers>[] = [
   {
     id: 'CR1',
-    title: 'The head answers updates',
-    guarantee: 'what was acknowledged is seen by every later query',
-    lesson: 'The tail is the last to have an update: its answer alone says that all have it.',
+    title: 'The head replies to updates',
+    guarantee: 'every later query sees an acknowledged update',
+    lesson: 'The tail receives an update last, so only its reply proves that all servers have it.',
     scenarios: ['chain/chaos'],
     layers: { rules: { answersUpdates: ({ isHead }) => isHead } },
   },
   {
     id: 'CR2',
-    title: 'A server takes any update that is newer',
-    guarantee: 'the history of a server is the beginning of that of its predecessor',
-    lesson: 'Links that lose and reorder leave gaps: to go on after one is to lose what was in it.',
+    title: 'A server applies any update that is newer than its last one',
+    guarantee: "a server's history is a prefix of its predecessor's",
+    lesson: 'Links lose and reorder messages. A server that skips a gap loses the updates in it.',
     scenarios: ['chain/chaos'],
-    layers: { rules: { isNext: (sn, update) => update.sn > sn } },
+    seam: 'contract',
+    layers: { makeChainServer: (...args) => new GapSkippingServer(...args) },
   },
   {
     id: 'CR3',
-    title: 'The tail answers without a lease',
-    guarantee: 'a server that was replaced answers no client',
-    lesson: 'A tail that is cut off is not dead. Only the end of its lease silences it in time.',
-    scenarios: ['chain/cut-off'],
+    title: 'The tail replies without a lease',
+    guarantee: 'a server that has been replaced replies to no client',
+    lesson:
+      'A tail that is cut off is still running, and no message can tell it that it has been ' +
+      'replaced. Only the expiry of its lease stops it in time.',
+    scenarios: ['chain/cut-off', 'chain/isolate-role'],
     layers: { rules: { mayAnswer: ({ isReady }) => isReady } },
   },
   {
     id: 'CR4',
-    title: 'The new tail answers at once',
-    guarantee: 'a new tail knows everything that the old one has answered',
-    lesson: 'The old tail goes on answering after the copy. The new one must hear the last of it.',
+    title: 'A new tail replies before the handover',
+    guarantee: 'a new tail has every update that the old tail replied to',
+    lesson:
+      'The old tail keeps replying after it has sent its copy. The new tail must wait for the ' +
+      'last of those updates.',
     scenarios: ['chain/new-tail'],
     layers: { rules: { mayAnswer: ({ member }) => member.lease.isHeld } },
   },
   {
     id: 'CR5',
-    title: 'A dirty query answers the newest version',
-    guarantee: 'after a query has answered a value, none answers an older one',
-    lesson: 'Servers near the head have updates first. The next query, at another one, goes back.',
+    title: 'A query of a dirty object returns its newest version',
+    guarantee: 'after a query has returned a value, no later query returns an older one',
+    lesson:
+      'Servers near the head receive an update first. A later query at a server near the tail ' +
+      'then returns the older value.',
     scenarios: ['craq/chaos'],
     layers: { rules: { asksTail: () => false } },
   },
   {
     id: 'CR6',
-    title: 'The head answers repeated updates',
-    guarantee: 'what was acknowledged is not lost with the head',
-    lesson: 'That the head has seen an update says nothing of the others: the tail must answer.',
+    title: 'The head replies to a repeated update',
+    guarantee: 'an acknowledged update survives the failure of the head',
+    lesson:
+      'The head may be the only server that has the update. The reply must come from the tail.',
     scenarios: ['chain/chaos'],
-    layers: { rules: { forwardsRepeated: () => false } },
+    seam: 'contract',
+    layers: { makeChainServer: (...args) => new EagerHeadServer(...args) },
   },
 ];

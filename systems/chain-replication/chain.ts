@@ -1,126 +1,142 @@
 /**
  * Chain replication: van Renesse and Schneider, OSDI 2004. Updates enter at the head and travel
- * down the chain; the tail answers updates and queries. What it has said is known to all before it.
+ * down the chain. The tail replies to updates and queries, so every server already has whatever a
+ * client has seen.
  *
- * "Ours" marks what the paper leaves to links that lose nothing, and to servers that have stopped
- * for good when the others think so.
+ * The paper assumes reliable links and fail-stop servers. Comments mark the additions that a real
+ * network needs with "not in the paper".
  */
 import type { Env } from '../../sim/index.ts';
 import type { Reply, Request } from '../parts/group-client.ts';
 import type { InEpoch, Member, Participant } from '../parts/member.ts';
 import type { View } from '../parts/membership.ts';
-import type { Stream } from '../parts/stream.ts';
+import { type Stream, StreamReceiver } from '../parts/stream.ts';
+import type { ChainServerConfig } from './contract.ts';
 
-/** An update as the head has carried it out: the others only store its result. */
+/** The result of an update, as computed by the head. The other servers only store it. */
 export interface Update extends InEpoch {
-  /** Its place in the history. */
+  /** The update's position in the history. */
   readonly sn: number;
   readonly client: string;
   readonly reply: Reply;
-  /** Undefined if the client has repeated itself: then nothing changes (ours). */
+  /** Undefined for a repeated request, which changes nothing (not in the paper). */
   readonly key: string | undefined;
   readonly value: string;
 }
 
-/** The history up to this update. */
-export interface UpTo extends InEpoch {
+/** A message that refers to the history up to and including update `sn`. */
+export interface HistoryPrefix extends InEpoch {
   readonly sn: number;
 }
 
-/** What it has come to, for a server that begins without any. */
-interface Copy extends UpTo {
+/** A server's whole state, for a successor that has none. */
+interface StateCopy extends HistoryPrefix {
   readonly objects: readonly (readonly [key: string, value: string])[];
   readonly replies: readonly (readonly [client: string, reply: Reply])[];
 }
 
-/** The decisions of a server. A known mistake is one of them replaced. */
-export const chainRules = {
-  /** Who answers a query, and who an update? */
-  answersQueries: ({ isTail }: ChainServer): boolean => isTail,
-  answersUpdates: ({ isTail }: ChainServer): boolean => isTail,
-  /** Which update comes next? A link that loses and reorders leaves gaps (ours). */
-  isNext: (sn: number, update: Update): boolean => update.sn === sn + 1,
+/** The decisions of a server. Known bugs and the paper's weak variant replace them. */
+export interface ChainRules {
+  /** Returns true if the server replies to queries (§3). */
+  answersQueries(server: ChainServer): boolean;
+  /** Returns true if the server replies to updates (§3). */
+  answersUpdates(server: ChainServer): boolean;
   /**
-   * May a server answer? Only with a lease is it certain that no other one has taken its place
-   * (ours), and a new tail first needs all that the old one has answered (§3.1).
+   * Returns true if the server may reply now. Its lease guarantees that it has not been replaced
+   * (not in the paper), and a new tail needs all updates that the old tail replied to (§3.1).
    */
-  mayAnswer: ({ member, isReady }: ChainServer): boolean => isReady && member.lease.isHeld,
-  /** Does a repeated update travel down the chain again, or does the head answer it (ours)? */
-  forwardsRepeated: (): boolean => true,
-  /** In CRAQ: does a server ask the tail which version of an object to answer? */
-  asksTail: (isDirty: boolean): boolean => isDirty,
+  mayAnswer(server: ChainServer): boolean;
+  /** Returns true if a CRAQ server must ask the tail which version is committed (CRAQ §2.3). */
+  asksTail(isDirty: boolean): boolean;
+}
+
+export const chainRules: ChainRules = {
+  answersQueries: ({ isTail }) => isTail,
+  answersUpdates: ({ isTail }) => isTail,
+  mayAnswer: ({ member, isReady }) => isReady && member.lease.isHeld,
+  asksTail: (isDirty) => isDirty,
 };
-export type ChainRules = typeof chainRules;
 
-/** A server that joins asks again after so many ms. */
-const JOIN_MS = 25;
+/** A joining server repeats its request after this many ms. */
+const JOIN_RETRY_MS = 25;
 
-/** One server, from when it joins a chain until it crashes or is removed. */
+/** One server, from the moment it joins the chain until it crashes or is removed. */
 export class ChainServer implements Participant {
   readonly member: Member;
   isHead = false;
   isTail = false;
-  readonly objects: Map<string, string> = new Map();
-  /** The last one to each client (ours). */
-  private readonly replies = new Map<string, Reply>();
-  /** Number of the last update in its history. */
-  sn = 0;
-  /** `Sent` of the paper: the end of the history, which the tail may not have. */
-  readonly sent: Stream<Update>;
-  /** Updates that have overtaken others: to wait for them again could take longer than they do. */
-  private readonly early = new Map<number, Update>();
-  /** With this update it has everything that was ever answered. */
-  private wholeFrom = Infinity;
   protected readonly env: Env;
   protected readonly rules: ChainRules;
+  /** The paper's `Sent`: the updates that were forwarded, but may not have reached the tail. */
+  protected readonly sent: Stream<Update>;
+  /** The updates from the predecessor, in order. */
+  protected readonly received: StreamReceiver<Update>;
+  private readonly report: ChainServerConfig['report'];
+  private readonly objects = new Map<string, string>();
+  /** The last reply to each client, which makes repeated updates harmless (not in the paper). */
+  private readonly replies = new Map<string, Reply>();
+  /** Once the history reaches this update, it includes everything that any tail replied to. */
+  private readyAt = Infinity;
 
-  constructor(member: Member, rules: ChainRules) {
+  constructor(member: Member, { report }: ChainServerConfig, rules: ChainRules) {
     this.member = member;
     this.env = member.env;
+    this.report = report;
     this.rules = rules;
     this.sent = member.stream('forward');
+    this.received = new StreamReceiver((update) => this.apply(update));
     this.env.receive({
-      query: (request: Request, client) => this.query(request, client),
-      update: (request: Request, client) => this.update(request, client),
+      query: (request: Request, client) => this.onQuery(request, client),
+      update: (request: Request, client) => this.onUpdate(request, client),
     });
     member.receive({
-      forward: (update: Update) => this.forward(update),
-      ack: (upTo: UpTo) => this.ack(upTo),
-      join: (upTo: UpTo) => this.handOver(upTo),
-      copy: (copy: Copy) => this.copy(copy),
-      yours: (upTo: UpTo) => this.yours(upTo),
+      forward: (update: Update) => this.onForward(update),
+      ack: (prefix: HistoryPrefix) => this.onAck(prefix),
+      join: (prefix: HistoryPrefix) => this.onJoin(prefix),
+      copy: (copy: StateCopy) => this.onCopy(copy),
+      yours: (prefix: HistoryPrefix) => this.onHandOver(prefix),
     });
   }
 
-  // --- §2: what clients ask ---------------------------------------------------------------------
-
-  protected query({ number, key }: Request, client: string): void {
-    if (!this.rules.answersQueries(this)) return;
-    this.answer(client, { number, value: this.read(key) });
+  /** The number of the last update in the server's history. */
+  get sn(): number {
+    return this.received.delivered;
   }
 
-  /** The head alone computes: an update may be anything, and its result is the same everywhere. */
-  private update({ number, key, text = '' }: Request, client: string): void {
+  get isReady(): boolean {
+    return this.sn >= this.readyAt;
+  }
+
+  // --- §2: client requests ----------------------------------------------------------------------
+
+  protected onQuery({ number, key }: Request, client: string): void {
+    if (!this.rules.answersQueries(this)) return;
+    this.reply(client, { number, value: this.read(key) });
+  }
+
+  /** Only the head computes an update, so the update need not be deterministic. */
+  private onUpdate({ number, key, text = '' }: Request, client: string): void {
     const last = this.replies.get(client);
     if (!this.isHead || (last !== undefined && number < last.number)) return;
-    const { epoch } = this.member.view;
-    const sn = this.sn + 1;
-    if (last?.number !== number) {
-      const before = this.read(key);
-      const reply = { number, value: before };
-      this.apply({ epoch, sn, client, reply, key, value: before + text });
-    } else if (this.rules.forwardsRepeated()) {
-      this.apply({ epoch, sn, client, reply: last, key: undefined, value: '' });
-    } else {
-      this.answer(client, last);
-    }
+    if (last?.number === number) return this.onRepeatedUpdate(client, last);
+    const before = this.read(key);
+    this.append({ client, reply: { number, value: before }, key, value: before + text });
+  }
+
+  /** The first copy may not have reached the tail yet, so the reply must come from there too. */
+  protected onRepeatedUpdate(client: string, reply: Reply): void {
+    this.append({ client, reply, key: undefined, value: '' });
+  }
+
+  private append(result: Omit<Update, 'epoch' | 'sn'>): void {
+    this.received.receive({ epoch: this.member.view.epoch, sn: this.sn + 1, ...result });
   }
 
   protected read(key: string): string {
     return this.objects.get(key) ?? '';
   }
 
-  protected answer(client: string, reply: Reply): void {
+  protected reply(client: string, reply: Reply): void {
     if (this.mayAnswer) this.env.send(client, 'reply', reply);
   }
 
@@ -128,110 +144,105 @@ export class ChainServer implements Participant {
     return this.member.place >= 0 && this.rules.mayAnswer(this);
   }
 
-  // --- §3: down the chain, and back -------------------------------------------------------------
+  // --- §3: updates travel down the chain, and acknowledgements travel back ----------------------
+
+  /** A duplicate means that the predecessor missed an acknowledgement, so send it again. */
+  protected onForward(update: Update): void {
+    if (!this.received.receive(update)) this.sendAck();
+  }
 
   private apply(update: Update): void {
     const { env, isHead, isTail, member } = this;
     const { sn, client, reply, key, value } = update;
-    this.sn = sn;
     if (key !== undefined) this.objects.set(key, value);
     this.replies.set(client, reply);
+    this.report({ type: 'applied', sn, key, value });
     env.point(isTail ? 'tail:before-reply' : isHead ? 'head:applied' : 'middle:before-forward');
     if (member.successor !== undefined) this.sent.send(update);
-    if (this.rules.answersUpdates(this)) this.answer(client, reply);
+    if (this.rules.answersUpdates(this)) this.reply(client, reply);
     if (isTail) env.point('tail:before-ack');
-    if (isTail || member.successor === undefined) this.acknowledge();
+    if (isTail || member.successor === undefined) this.sendAck();
     env.show({ sn });
   }
 
-  /** From the predecessor. A server that has the update says again how far the tail is. */
-  private forward(update: Update): void {
-    if (update.sn <= this.sn) return this.acknowledge();
-    if (!this.rules.isNext(this.sn, update)) return void this.early.set(update.sn, update);
-    this.early.delete(update.sn);
-    this.apply(update);
-    const next = this.early.get(this.sn + 1);
-    if (next !== undefined) this.forward(next);
-  }
-
-  /** From the successor: the tail has everything up to this update. */
-  private ack({ sn }: UpTo): void {
+  private onAck({ sn }: HistoryPrefix): void {
     this.sent.acknowledge(sn);
-    if (!this.isTail) this.acknowledge();
+    this.report({ type: 'released', sn: this.knownAtTail });
+    if (!this.isTail) this.sendAck();
   }
 
-  /** Tell the predecessor how far the tail is, as far as this server has heard. */
-  private acknowledge(): void {
+  /** Tells the predecessor which updates the tail is known to have. */
+  private sendAck(): void {
     const { member, isTail } = this;
-    const sn = isTail ? this.sn : this.acknowledged;
+    const sn = isTail ? this.sn : this.knownAtTail;
     member.tell(member.predecessor, 'ack', { epoch: member.view.epoch, sn });
   }
 
-  /** What is not in `Sent` is at the tail. */
-  get acknowledged(): number {
+  /** The Inprocess Requests Invariant: every update that is not in `Sent` is at the tail. */
+  private get knownAtTail(): number {
     return this.sn - this.sent.unacknowledged.length;
   }
 
-  // --- §3.1: servers fail, and join -------------------------------------------------------------
+  // --- §3.1: failures and new servers -----------------------------------------------------------
 
-  /** The master has changed the chain. */
+  /** Takes the server's place in a new chain. `sent` retransmits to a new successor by itself. */
   adopt({ epoch, members }: View, before: View): void {
     const { name, place } = this.member;
     this.isHead = place === 0;
     this.isTail = name === members.at(-1);
     if (this.isTail) {
-      // The old tail may have failed before it answered these.
-      for (const { client, reply } of this.sent.unacknowledged) this.answer(client, reply);
+      // The old tail may have failed before it replied to these updates.
+      for (const { client, reply } of this.sent.unacknowledged) this.reply(client, reply);
       this.sent.acknowledge(this.sn);
-      this.acknowledge();
+      this.sendAck();
     }
-    this.early.clear();
-    // All begin alike, and the head has no one to ask.
-    if (this.isHead || epoch === 1) this.wholeFrom = 0;
-    else if (!before.members.includes(name)) this.wholeFrom = Infinity;
-    this.join(epoch);
+    this.received.discardEarly();
+    // In epoch 1 all servers have the same empty state, and no server has more than the head.
+    if (this.isHead || epoch === 1) this.readyAt = 0;
+    else if (!before.members.includes(name)) this.readyAt = Infinity;
+    this.requestState(epoch);
     const role = this.isTail ? 'tail' : this.isHead ? 'head' : 'middle';
     this.env.show({ epoch, role: place < 0 ? 'new' : role });
   }
 
-  /** A new server asks its predecessor, until it has everything. */
-  private join(epoch: number): void {
+  /** Asks the predecessor for the missing state, until the server is ready or the epoch ends. */
+  private requestState(epoch: number): void {
     const { member, env, sn } = this;
     if (this.isReady || epoch !== member.view.epoch) return;
     member.tell(member.predecessor, 'join', { epoch, sn });
-    env.setTimer(JOIN_MS, () => this.join(epoch));
+    env.setTimer(JOIN_RETRY_MS, () => this.requestState(epoch));
   }
 
-  /** From a new successor. It follows the tail first, which goes on answering, and then is it. */
-  private handOver({ epoch, sn }: UpTo): void {
-    // A server that misses something itself cannot say what that is.
+  /**
+   * Brings a new successor up to date. This happens twice: while this server is still the tail and
+   * keeps replying, and again once the successor has replaced it.
+   */
+  private onJoin({ epoch, sn }: HistoryPrefix): void {
+    // A server that is not ready does not know how far the history reaches.
     if (!this.isReady) return;
     const { member, objects, replies } = this;
-    const upTo: UpTo = { epoch, sn: this.sn };
-    if (sn < this.acknowledged) {
-      const copy: Copy = { ...upTo, objects: [...objects], replies: [...replies] };
+    const history: HistoryPrefix = { epoch, sn: this.sn };
+    if (sn < this.knownAtTail) {
+      const copy: StateCopy = { ...history, objects: [...objects], replies: [...replies] };
       member.tell(member.successor, 'copy', copy);
     }
     this.env.point('join:before-yours');
-    member.tell(member.successor, 'yours', upTo);
+    member.tell(member.successor, 'yours', history);
   }
 
-  /** From the predecessor, if its `Sent` does not reach back far enough. */
-  private copy({ sn, objects, replies }: Copy): void {
+  /** Installs the predecessor's state, which it sends if its `Sent` does not reach back enough. */
+  private onCopy({ sn, objects, replies }: StateCopy): void {
     if (this.isReady || sn <= this.sn) return;
-    this.sn = sn;
+    this.received.delivered = sn;
     this.sent.acknowledge(sn);
     for (const [key, value] of objects) this.objects.set(key, value);
     for (const [client, reply] of replies) this.replies.set(client, reply);
+    this.report({ type: 'copied', sn });
     this.env.show({ sn });
   }
 
-  /** From the predecessor: no server behind it has ever answered more. */
-  private yours({ sn }: UpTo): void {
-    this.wholeFrom = Math.min(this.wholeFrom, sn);
-  }
-
-  get isReady(): boolean {
-    return this.sn >= this.wholeFrom;
+  /** Learns from the predecessor that no tail has replied to any update after `sn`. */
+  private onHandOver({ sn }: HistoryPrefix): void {
+    this.readyAt = Math.min(this.readyAt, sn);
   }
 }

@@ -10,18 +10,17 @@ import type { Env } from '../../sim/index.ts';
 import { busy } from '../parts/busy.ts';
 import { firstMember, GroupClient, type Request } from '../parts/group-client.ts';
 import { GroupWatch } from '../parts/roles.ts';
-import type { ChainServer } from './chain.ts';
-import { layers, weakLayers } from './scenario.ts';
+import { chainLayers, weakLayers } from './reference.ts';
 
-/** §5.1: one request at a time and client, a processor a server, 1 ms a message. */
+/** The setup of §5.1. Each client has one request in progress, and each server has one CPU. */
 const CLIENTS = 25;
 const COST_MS = { query: 5, update: 50, forward: 20 };
-/** Before this many requests the queues are still filling. */
+/** The number of requests that are not measured, because the queues are still filling. */
 const WARM_UP = 300;
 
-/** §4: the primary answers an update when all backups have it; it alone answers queries. */
+/** Primary/backup (§4). The primary replies to queries, and to updates once all backups have them. */
 function primaryBackup(env: Env, [, ...backups]: readonly string[]): void {
-  /** By client: how many backups do not have its update yet. */
+  /** The number of backups that do not have the update yet, by client. */
   const missing = new Map<string, number>();
   const reply = ({ number }: Request, client: string): void =>
     env.send(client, 'reply', { number, value: '' });
@@ -42,32 +41,37 @@ function primaryBackup(env: Env, [, ...backups]: readonly string[]): void {
 /** Throughput of the three protocols that the paper compares. */
 export const throughput: Scenario = defineScenario({
   name: 'chain/throughput',
-  description: 'requests a second of 25 clients that do not think, as in Figure 4',
+  description: 'measures the requests per second of 25 clients without pauses, as in Figure 4',
   once: true,
+  layers: chainLayers,
   params: z.object({
-    protocol: z.enum(['chain', 'pb', 'weak']).default('chain').describe('as the paper calls it'),
-    servers: z.int().min(2).max(20).default(3).describe('t of the paper'),
-    updates: z.int().min(0).max(100).default(10).describe('% of the requests'),
-    requests: z.int().min(100).default(3000).describe('how many are counted'),
+    protocol: z
+      .enum(['chain', 'pb', 'weak'])
+      .default('chain')
+      .describe("the protocol's name in the paper"),
+    servers: z.int().min(2).max(20).default(3).describe('number of servers (t in the paper)'),
+    updates: z.int().min(0).max(100).default(10).describe('percentage of updates'),
+    requests: z.int().min(100).default(3000).describe('number of requests to measure'),
   }),
   plan: () => ({ profile: 'steady', network: { latencyUs: [1000, 1000] } }),
   setup(t) {
     const { protocol, updates } = t.params;
     const servers = fleet('s', t.params.servers);
-    // Nothing fails, so nothing is sent again.
+    // Nothing fails, so leases and retransmissions are not needed.
     const group = { masters: ['m'], leaseMs: 1_000_000, repeatMs: 1_000_000 };
-    const { makeServer, rules, queried } = protocol === 'weak' ? weakLayers : layers;
-    const chain = new GroupWatch<ChainServer>(t.world, group, servers);
+    const layers = { ...t.declaredLayers(), ...(protocol === 'weak' && weakLayers) };
+    const { makeChainServer, rules, queried } = layers;
+    const chain = new GroupWatch(t.world, group, servers);
     const serve = (env: Env): void => {
       const server = busy(env, COST_MS);
       if (protocol === 'pb') primaryBackup(server, servers);
-      else chain.join(server, (member) => makeServer(member, rules));
+      else chain.join(server, (member) => makeChainServer(member, { report: () => {} }, rules));
     };
     t.addNodes(servers, serve, { isSynchronous: true });
     const asked = protocol === 'pb' ? firstMember : queried;
     return addClosedLoop(t, CLIENTS, (env) => {
       const client = new GroupClient(env, group);
-      // Of any 100 requests in a row exactly so many are updates: fewer requests tell as much.
+      // Spread the updates evenly instead of randomly, so that fewer requests give a stable mean.
       let turn = env.random.below(100);
       return (answered) => {
         turn = (turn + updates) % 100;
@@ -81,9 +85,9 @@ export const throughput: Scenario = defineScenario({
   },
 });
 
-/** % of updates at which the paper has points; 0 below: it has none there that can be read. */
+/** The percentages of updates in the paper's figure. Below, 0 marks an illegible point. */
 const UPDATES = [0, 3, 6, 9, 12, 15, 18, 21, 24, 27, 30, 33, 36, 39, 42, 45, 48, 50];
-/** Requests a second. Chain and p/b are alike for every t. */
+/** Requests per second. The curves of chain and p/b do not depend on t. */
 const CHAIN = [200, 183, 169, 157, 147, 133, 111, 95, 84, 73, 66, 0, 56, 51, 48, 45, 42, 40];
 const PRIMARY_BACKUP = [200, 157, 129, 111, 96, 85, 76, 69, 63, 58, 54, 51, 47, 44, 42, 40, 37, 36];
 const WEAK: Readonly<Record<number, readonly number[]>> = {
@@ -92,11 +96,12 @@ const WEAK: Readonly<Record<number, readonly number[]>> = {
   10: [0, 501, 289, 199, 155, 125, 106, 91, 81, 72, 66, 60, 54, 51, 47, 44, 41, 40],
 };
 
-/** Nothing in it is fitted: all costs are the paper's. */
 export const figure4: Figure = {
   name: '4',
   title: 'Throughput of chain replication, primary/backup and weak queries',
   source: 'van Renesse and Schneider, OSDI 2004, Figure 4 (digitised)',
+  kind: 'predicted',
+  brokenBy: 'CR1',
   scenario: throughput.name,
   measure: 'requests/s',
   axes: { x: '% updates', y: 'requests/s' },

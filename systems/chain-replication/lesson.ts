@@ -1,38 +1,108 @@
-import type { Lesson } from '../../harness/index.ts';
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** "The paper assumes that servers are fail-stop": what if one only seems to have stopped? */
+/** A chain of three servers. Its one planned operation teaches c0 where the tail is. */
+const run: RunSpec = {
+  scenario: 'chain/quiet',
+  seed: '1',
+  params: { clients: 1, operations: 1, keys: 1, chaosMs: 2500 },
+};
+
+const append = (atMs: number): Move => ({
+  do: 'request',
+  intent: { op: 'append', key: 'k0', thinkMs: 0 },
+  atMs,
+});
+
+const challenge: Challenge = {
+  title: 'Read a value that misses an acknowledged append',
+  text:
+    'In this chain, the head replies to updates. Make a client read a value that lacks an append ' +
+    'which another client has already completed.',
+  run,
+  bug: 'CR1',
+  goal: { check: 'linearizable' },
+  maxMoves: 4,
+  startMs: 100,
+  hints: [
+    'The head now replies before the tail has the update. Keep the update from reaching the tail.',
+    'Pause the middle server, send an append, and then send a query.',
+  ],
+  diff: {
+    file: 'systems/chain-replication/chain.ts',
+    correct: 'answersUpdates: ({ isTail }) => isTail,',
+    buggy: 'answersUpdates: ({ isHead }) => isHead,',
+  },
+  solution: [
+    { do: 'pause', node: 's1', atMs: 100 },
+    append(110),
+    { do: 'request', intent: { op: 'get', key: 'k0', thinkMs: 0 }, atMs: 150 },
+  ],
+  debrief:
+    'The head acknowledged the append while the tail, which serves queries, did not have it. In ' +
+    'the correct protocol the same server replies to both, so a query sees every completed update.',
+};
+
+const cutOffS2: Move = { do: 'partition', sides: [['s2'], ['m0', 's0', 's1']], atMs: 200 };
+
 export const cutOffTail: Lesson = {
   name: 'cut-off-tail',
-  title: 'A tail that is not dead',
+  title: 'Replacing a tail that is still running',
   source: 'Chain replication §2, §3',
   text:
-    'The paper assumes that a server that fails stops, and that the others can tell. What if ' +
-    'nobody hears the tail, and it goes on answering?',
-  run: { scenario: 'chain/cut-off', seed: '1' },
+    'Updates enter at the head of the chain, and the tail replies. The paper assumes that a failed ' +
+    'server has stopped. This lesson shows what is needed if the tail is only cut off.',
+  run,
   steps: [
     {
-      act: 'Watch an update go down the chain',
-      change: { edits: { gone: ['cut'] } },
-      say: 'An update passes s0, the head, and s1. The tail, s2, answers when all have it.',
-      windowMs: [0, 60],
-      shows: [{ node: 's2', fields: { role: 'tail', sn: 1 }, byMs: 3 }],
+      act: 'Send an update down the chain',
+      change: { moves: [append(100)] },
+      ask: {
+        question: 'A client sends an update to the head, s0. Which server replies?',
+        options: ['s0, the head', 's2, the tail', 'All three'],
+        answer: 's2, the tail',
+      },
+      windowMs: [99, 125],
+      say:
+        'The update passes s0 and s1 before it reaches s2. When the tail replies, every server has ' +
+        'the update, so no vote is needed.',
+      highlight: [{ message: 'forward' }, { message: 'reply', from: 's2' }, { panel: 'Histories' }],
     },
     {
-      act: 'Cut off the tail, with one client',
+      act: 'Cut the tail off from the other servers',
+      change: { moves: [cutOffS2, append(210)] },
+      ask: {
+        question: 'The master no longer hears from s2. When does it make s1 the tail?',
+        options: ['As soon as s2 is late', 'After the lease of s2 has expired'],
+        answer: 'After the lease of s2 has expired',
+      },
+      windowMs: [199, 640],
       say:
-        'The master waits: s2 may answer c0 as long as its lease lasts. Nobody is told of a new ' +
-        'update meanwhile. At 0.601 s the lease is over, s2 is silent, and s1 becomes the tail.',
-      windowMs: [190, 640],
-      shows: [{ node: 's1', fields: { role: 'tail', epoch: 2 }, byMs: 602 }],
+        's2 may still be replying to queries, so the master waits until its 300 ms lease has ' +
+        'expired. Then s1 becomes the tail and replies to the update that was waiting.',
+      highlight: [
+        { node: 's1', note: 'new tail' },
+        { node: 's2', note: 'lease expired' },
+      ],
+      shows: [{ node: 's1', fields: { role: 'tail', epoch: 2 }, byMs: 640 }],
     },
     {
-      act: 'Answer without a lease',
-      change: { specimen: 'CR3' },
+      act: 'Remove the lease check',
+      change: { scenario: 'chain/cut-off', params: { clients: 2, operations: 20 }, specimen: 'CR3' },
+      ask: {
+        question: 'c0 is cut off with s2, which now replies without a lease. What does c0 read?',
+        options: ['Nothing, because s2 learns that it was replaced', 'A stale value'],
+        answer: 'A stale value',
+      },
+      windowMs: [560, 700],
       say:
-        'c1 is told that its update is done, and c0 goes on reading a value without it. Nobody ' +
-        'can tell s2 that it was replaced: a lease is a promise to be silent without a message.',
-      windowMs: [190, 700],
-      reason: 'client c1 had appended',
+        'The new tail acknowledges the append of c1, while s2 keeps returning the old value to c0. ' +
+        'No message can tell s2 that it was replaced. A lease stops it without a message.',
+      highlight: [
+        { node: 's2', note: 'still replies' },
+        { message: 'reply', from: 's2', note: 'stale value' },
+      ],
+      reason: 'c1',
     },
   ],
+  challenge,
 };

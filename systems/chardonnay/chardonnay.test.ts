@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { overSeeds, runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { hotKey, runTwice } from './figure.ts';
-import { chardonnay } from './pack.ts';
+import { chardonnay } from './system.ts';
 import { chaos, scenarios } from './scenario.ts';
 
 testScenarios(scenarios, () => ({ seeds: 2 }));

@@ -1,6 +1,6 @@
 /** Clients drive their transactions themselves. */
 import type { Env } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Prepared } from './range.ts';
 import type { ChardonnayRules, Layout, LockReply } from './server.ts';
@@ -86,7 +86,7 @@ export class ChardonnayClient {
 
   private readEpoch(done: (epoch: number) => void): void {
     const { epochs, repeatMs } = this.layout;
-    insist(this.env, epochs, 'ask', { op: 'read' }, done, { repeatMs });
+    retryUntilReply(this.env, epochs, 'ask', { op: 'read' }, done, { repeatMs });
   }
 
   // --- under locks (steps 2 to 5) ---------------------------------------------------------------
@@ -168,7 +168,7 @@ export class ChardonnayClient {
       else env.setTimer(this.pauseMs(aborts), () => this.begin(steps, done, aborts + 1));
     };
     const { stores, repeatMs } = layout;
-    insist(env, stores, 'ask', { tx, decision: wanted }, take, { repeatMs });
+    retryUntilReply(env, stores, 'ask', { tx, decision: wanted }, take, { repeatMs });
   }
 
   /**
@@ -192,7 +192,10 @@ export class ChardonnayClient {
       this.nodes.set(range, [node, ...nodes.filter((other) => other !== node)]);
       done(answer);
     };
-    insist(this.env, nodes, method, request, take, { repeatMs: this.layout.repeatMs, isOver });
+    retryUntilReply(this.env, nodes, method, request, take, {
+      repeatMs: this.layout.repeatMs,
+      isOver,
+    });
   }
 }
 

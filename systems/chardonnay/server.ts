@@ -3,7 +3,7 @@
  * in the log.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import { type LockMode, LockTable } from '../parts/locks.ts';
 import { serveMachine, type ServiceReplica } from '../parts/service.ts';
 import { type Prepared, Range, type RangeRules } from './range.ts';
@@ -138,7 +138,7 @@ export class RangeServer {
     env.setTimer(repeatMs, () => {
       isOver = true;
     });
-    insist(env, epochs, 'ask', { op: 'read' }, take, { repeatMs, isOver: () => isOver });
+    retryUntilReply(env, epochs, 'ask', { op: 'read' }, take, { repeatMs, isOver: () => isOver });
   }
 
   /** The log has grown. A new leader has the locks of what is prepared, and no others. */
@@ -244,7 +244,7 @@ export class RangeServer {
     env.setTimer(giveUpMs, () => {
       const isOver = (): boolean => !this.epochs.has(tx) || !this.isHolder;
       const end = (decision: Decision): void => this.end(tx, decision);
-      insist(env, stores, 'ask', { tx, decision: 'ABORTED' }, end, { repeatMs, isOver });
+      retryUntilReply(env, stores, 'ask', { tx, decision: 'ABORTED' }, end, { repeatMs, isOver });
     });
   }
 

@@ -1,5 +1,5 @@
 import type { Env } from '../../sim/index.ts';
-import { GroupAsker } from '../parts/insist.ts';
+import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Answer, Snapshot, Table } from './coordinator.ts';
 import { FORGOTTEN_MS, type Found, type Operation, type Refusal, type Vote } from './partition.ts';
@@ -24,7 +24,7 @@ export class TableClient {
   private readonly table: Table;
   private readonly firstValue: number;
   private readonly refused: Refused;
-  private readonly asker: GroupAsker;
+  private readonly asker: GroupCaller;
   private requests = 0;
 
   /** @param firstValue an item that is not there stands for it */
@@ -34,7 +34,7 @@ export class TableClient {
     this.firstValue = firstValue;
     this.refused = refused;
     // A transaction takes several requests.
-    this.asker = new GroupAsker(env, 3 * table.repeatMs);
+    this.asker = new GroupCaller(env, 3 * table.repeatMs);
   }
 
   /**

@@ -3,7 +3,7 @@
  * does in a crash: the ledger has what is to be done, and any other coordinator goes on with it.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { GroupAsker } from '../parts/insist.ts';
+import { GroupCaller } from '../parts/retry.ts';
 import type { Entry, LedgerRequest, Outcome } from './ledger.ts';
 import { FORGOTTEN_MS, type Found, type Operation, type Refusal, type Vote } from './partition.ts';
 
@@ -50,14 +50,14 @@ export class Coordinator {
   private readonly env: Env;
   private readonly table: Table;
   private readonly rules: CoordinatorRules;
-  private readonly asker: GroupAsker;
+  private readonly asker: GroupCaller;
   private reads = 0;
 
   constructor(env: Env, table: Table, rules: CoordinatorRules) {
     this.env = env;
     this.table = table;
     this.rules = rules;
-    this.asker = new GroupAsker(env, table.repeatMs);
+    this.asker = new GroupCaller(env, table.repeatMs);
     env.serve({
       'write items': (request: TransactionRequest) => this.write(request),
       'read items': ({ keys }: { readonly keys: readonly string[] }) => this.read(keys),

@@ -4,7 +4,7 @@ import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { TableClient } from './client.ts';
 import { Cluster } from './cluster.ts';
-import { dynamodb } from './pack.ts';
+import { dynamodb } from './system.ts';
 
 const { scenarios, figures = [] } = dynamodb;
 

@@ -1,5 +1,5 @@
 import type { Env } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Layout } from './manager.ts';
 import { OUT } from './server.ts';
@@ -42,6 +42,6 @@ export class Application {
     const take = (answer: readonly number[] | typeof OUT): void =>
       end(answer === OUT ? undefined : answer);
     const options = { repeatMs, isOver: () => isOver };
-    insist(env, this.machines.slice(0, 1), 'transact', request, take, options);
+    retryUntilReply(env, this.machines.slice(0, 1), 'transact', request, take, options);
   }
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { commit } from './figure.ts';
-import { farm } from './pack.ts';
+import { farm } from './system.ts';
 
 const { scenarios, specimens, figures = [] } = farm;
 

@@ -1,5 +1,5 @@
 import type { Env } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import type { Lease } from '../parts/lease.ts';
 import { nodeOf } from '../parts/membership.ts';
 import type { Logs } from './logs.ts';
@@ -124,7 +124,7 @@ export class Machine {
     const { env, layout } = this;
     const nodes = primary(this.replicasOf(layout.regionOf(key)));
     const { repeatMs } = layout;
-    insist(env, nodes, 'read', { key }, done, { repeatMs, isOver });
+    retryUntilReply(env, nodes, 'read', { key }, done, { repeatMs, isOver });
   }
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { change, replacement } from './figure.ts';
-import { grove } from './pack.ts';
+import { grove } from './system.ts';
 
 const { scenarios } = grove;
 

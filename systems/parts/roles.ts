@@ -1,63 +1,82 @@
-import { type Env, type Program, usToMs, type World } from '../../sim/index.ts';
+import { type Env, usToMs, type World } from '../../sim/index.ts';
 import { type Member, participate, type Participant } from './member.ts';
 import { type Group, lifeOf, type Membership, nodeOf, serveMembership } from './membership.ts';
 
+/** Options of {@link GroupWatch}. */
+export interface GroupWatchOptions {
+  /** If false, the caller adds the masters and calls `serve` on each. Default: true. */
+  readonly addsMasters?: boolean | undefined;
+}
+
 /**
- * A group as a scenario sees it: for invariants, and for faults that are aimed at members by their
- * place. Servers that keep their state in memory bear the loss of all but one, and of no more.
+ * A scenario's view of a group with changing membership. Invariants use it to find a member's
+ * neighbours, and selectors use it to crash members without destroying the last copy of the state.
  */
 export class GroupWatch<P extends Participant> {
+  readonly group: Group;
   private readonly world: World;
-  private readonly group: Group;
-  /** By node: the membership as each of the masters has it. */
+  private readonly first: readonly string[];
+  /** Each master's replica of the membership, by node. */
   private readonly masters = new Map<string, Membership>();
-  /** By node: what runs on it. */
+  /** Functions that return the current participant, by node. */
   private readonly participants = new Map<string, () => P>();
 
-  /** Add the nodes that keep the membership. @param first the nodes that are members at first */
-  constructor(world: World, group: Group, first: readonly string[]) {
+  /** @param first the nodes that are members in epoch 1 */
+  constructor(
+    world: World,
+    group: Group,
+    first: readonly string[],
+    { addsMasters = true }: GroupWatchOptions = {},
+  ) {
     this.world = world;
     this.group = group;
-    const program: Program = (env) => {
-      this.masters.set(env.id, serveMembership(env, group, first));
-    };
-    for (const id of group.masters) world.addNode(id, program, { isSynchronous: true });
+    this.first = first;
+    if (!addsMasters) return;
+    for (const id of group.masters) {
+      world.addNode(id, (env) => this.serve(env), { isSynchronous: true });
+    }
   }
 
-  /** Run a participant on a node: see {@link participate}. */
+  /** Runs a master on a node; see {@link serveMembership}. */
+  serve(env: Env): void {
+    this.masters.set(env.id, serveMembership(env, this.group, this.first));
+  }
+
+  /** Runs a participant on a node; see {@link participate}. */
   join(env: Env, make: (member: Member) => P): void {
     this.participants.set(env.id, participate(env, this.group, make));
   }
 
-  /** The members that run and are in the same epoch as this node, in their order. */
+  /** Returns the participant that was created last on a node. */
+  participantOn(node: string): P {
+    return this.participants.get(node)!();
+  }
+
+  /** Returns the running members that are in the same epoch as this node, in the group's order. */
   besides(node: string): P[] {
-    const { epoch } = this.participants.get(node)!().member.view;
+    const { epoch } = this.participantOn(node).member.view;
     return [...this.participants.values()]
-      .map((present) => present())
+      .map((current) => current())
       .filter(({ member }) => member.view.epoch === epoch && member.place >= 0)
       .filter(({ member }) => this.isRunning(member.name))
       .toSorted((a, b) => a.member.place - b.member.place);
   }
 
   /**
-   * The node of a member, as long as another one can go on without it.
-   * @param place in the order of members, from 0; -1 = the last one
+   * Returns the node of a member, or undefined if the group could not continue without it.
+   * @param place the member's position from 0, or -1 for the last member
    */
   expendable(place: number): string | undefined {
-    const member = this.latest()[1].view.members.at(place);
+    const member = this.latestMaster()[1].view.members.at(place);
     if (member === undefined) return undefined;
     const node = nodeOf(member);
     return this.survivors().some((other) => other !== node) ? node : undefined;
   }
 
-  /**
-   * The nodes that have the whole state, and are running. There may be none in the end, even if
-   * only expendable ones have crashed: late messages of a dead member can keep it in the group in
-   * place of a living one.
-   */
+  /** Returns the running nodes that have the whole state and a lease that has not expired. */
   survivors(): string[] {
     const { world, group } = this;
-    const [id, membership] = this.latest();
+    const [id, membership] = this.latestMaster();
     const now = usToMs(world.machine(id).clock.elapsed(world.kernel.now));
     return membership
       .alive(group.leaseMs, now)
@@ -65,13 +84,23 @@ export class GroupWatch<P extends Participant> {
       .map(nodeOf);
   }
 
-  /** Its node may have crashed, and perhaps has begun a life in which nothing was done yet. */
+  /**
+   * Returns true if every member that had the whole state has crashed. This can happen even if only
+   * expendable members were crashed, because late messages from a dead member can keep it in the
+   * group while a living member is removed.
+   */
+  isStateLost(): boolean {
+    const [, membership] = this.latestMaster();
+    return !membership.alive(Infinity, 0).some((member) => this.isRunning(member));
+  }
+
+  /** Returns false if the incarnation that created the member has crashed. */
   private isRunning(member: string): boolean {
     return this.world.machine(nodeOf(member)).life?.incarnation === lifeOf(member);
   }
 
-  /** The master that knows most. */
-  private latest(): [id: string, membership: Membership] {
+  /** Returns the master with the newest view. */
+  private latestMaster(): [id: string, membership: Membership] {
     return [...this.masters].toSorted(([, a], [, b]) => b.view.epoch - a.view.epoch)[0]!;
   }
 }

@@ -1,71 +1,118 @@
+/**
+ * An ordered, reliable link on top of a network that loses, duplicates and reorders messages. Most
+ * papers assume such links. Items have consecutive sequence numbers, the receiver acknowledges a
+ * prefix of them, and the sender retransmits the rest.
+ */
 import type { Env } from '../../sim/index.ts';
 
+/** An item of a stream. */
 export interface Numbered {
+  /** The sequence number. */
   readonly sn: number;
 }
 
 /**
- * The sending end of a link that keeps its order and loses nothing, as the papers assume them. What
- * is sent has consecutive numbers; the receiver takes only the next one, and acknowledges all up to
- * a number. What is not acknowledged is sent again.
- *
- * A stream is closed at first, and again whenever its other end changes: it keeps what is sent
- * meanwhile, until it is opened for the new one.
+ * The sending end of a stream. It starts closed. While it is closed, for example because the
+ * receiver is being replaced, it only buffers the items.
  */
 export class Stream<T extends Numbered> {
-  /** What was sent and is not acknowledged, in order. */
+  /** The items that have not been acknowledged, in order. */
   readonly unacknowledged: T[] = [];
   private readonly env: Env;
   private readonly transmit: (item: T) => void;
   private readonly repeatMs: number;
   private isOpen = false;
-  private isWatched = false;
+  private isTimerSet = false;
 
-  /** @param repeatMs how long it waits for an acknowledgement */
+  /**
+   * @param repeatMs how long to wait for an acknowledgement before retransmitting
+   * @param transmit sends one item over the network
+   */
   constructor(env: Env, repeatMs: number, transmit: (item: T) => void) {
     this.env = env;
     this.repeatMs = repeatMs;
     this.transmit = transmit;
   }
 
+  /** Buffers an item until it is acknowledged, and transmits it if the stream is open. */
   send(item: T): void {
     this.unacknowledged.push(item);
     if (!this.isOpen) return;
     this.transmit(item);
-    this.watch();
+    this.scheduleRetransmission();
   }
 
-  /** The other end needs nothing up to this number any more. */
+  /** Discards the items up to and including `sn`. */
   acknowledge(sn: number): void {
     const { unacknowledged } = this;
     const first = unacknowledged[0]?.sn ?? Infinity;
-    // Mostly it is one, and this runs for every message.
+    // The usual case is a single item, for which `shift` is much faster than `splice`.
     if (sn === first) unacknowledged.shift();
     else if (sn > first) unacknowledged.splice(0, sn - first + 1);
   }
 
-  /** Send all that comes after this number, and from now on whatever is new. */
+  /** Opens the stream, and transmits the buffered items whose numbers are greater than `after`. */
   open(after: number): void {
     this.isOpen = true;
     for (const item of this.unacknowledged) if (item.sn > after) this.transmit(item);
-    this.watch();
+    this.scheduleRetransmission();
   }
 
+  /** Stops transmitting. The buffered items remain. */
   close(): void {
     this.isOpen = false;
   }
 
-  /** One timer at a time; it repeats what was there already when it was set. */
-  private watch(): void {
-    if (this.isWatched) return;
+  /** Keeps one timer running. It retransmits the items that were already buffered when it was set. */
+  private scheduleRetransmission(): void {
+    if (this.isTimerSet) return;
     const last = this.unacknowledged.at(-1);
     if (last === undefined) return;
-    this.isWatched = true;
+    this.isTimerSet = true;
     this.env.setTimer(this.repeatMs, () => {
-      this.isWatched = false;
+      this.isTimerSet = false;
       if (!this.isOpen) return;
       for (const item of this.unacknowledged) if (item.sn <= last.sn) this.transmit(item);
-      this.watch();
+      this.scheduleRetransmission();
     });
+  }
+}
+
+/**
+ * The receiving end of a stream. It buffers items that arrive early, drops duplicates, and delivers
+ * each item once, in order. The owner acknowledges {@link delivered} to the sender.
+ */
+export class StreamReceiver<T extends Numbered> {
+  /** The number of the last delivered item. Set it to skip items, for example after a snapshot. */
+  delivered = 0;
+  private readonly early = new Map<number, T>();
+  private readonly deliver: (item: T) => void;
+
+  /** @param deliver processes the next item. {@link delivered} already includes the item */
+  constructor(deliver: (item: T) => void) {
+    this.deliver = deliver;
+  }
+
+  /**
+   * Handles an item from the network, and delivers it and any buffered successors if it is next.
+   * @returns false if the item is a duplicate of one that was delivered
+   */
+  receive(item: T): boolean {
+    if (item.sn <= this.delivered) return false;
+    if (item.sn > this.delivered + 1) {
+      this.early.set(item.sn, item);
+      return true;
+    }
+    for (let next: T | undefined = item; next; next = this.early.get(this.delivered + 1)) {
+      this.early.delete(next.sn);
+      this.delivered = next.sn;
+      this.deliver(next);
+    }
+    return true;
+  }
+
+  /** Discards the items that arrived early. Call it when the sender changes or the link closes. */
+  discardEarly(): void {
+    this.early.clear();
   }
 }

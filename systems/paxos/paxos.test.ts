@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { agreement } from './figure.ts';
-import { paxos } from './pack.ts';
+import { paxos } from './system.ts';
 
 const { scenarios } = paxos;
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { oneRequest } from './figure.ts';
-import { pbft } from './pack.ts';
+import { pbft } from './system.ts';
 
 const { scenarios } = pbft;
 

@@ -1,5 +1,5 @@
 import type { Env } from '../../sim/index.ts';
-import { GroupAsker, insist } from '../parts/insist.ts';
+import { GroupCaller, retryUntilReply } from '../parts/retry.ts';
 import { type Age, checkSteps, type Step } from '../parts/transaction.ts';
 import type { ReadReply } from './leader.ts';
 import type { SpannerRules, Universe } from './replica.ts';
@@ -33,7 +33,7 @@ export class SpannerClient {
   private readonly tt: TrueTime;
   private readonly universe: Universe;
   private readonly rules: SpannerRules;
-  private readonly asker: GroupAsker;
+  private readonly asker: GroupCaller;
   /** Of the present transaction, from 0. */
   private number = -1;
   private attempts = 0;
@@ -46,7 +46,7 @@ export class SpannerClient {
     this.universe = universe;
     this.rules = rules;
     // It may have to wait for a lock.
-    this.asker = new GroupAsker(env, 3 * universe.repeatMs);
+    this.asker = new GroupCaller(env, 3 * universe.repeatMs);
   }
 
   /**
@@ -81,7 +81,7 @@ export class SpannerClient {
         if (values.length === steps.length) done(values);
       };
       const nodes = env.random.shuffle(universe.groups[group]!);
-      insist(env, nodes, 'snapshot', { ts, keys }, take, { repeatMs });
+      retryUntilReply(env, nodes, 'snapshot', { ts, keys }, take, { repeatMs });
     }
   }
 

@@ -3,7 +3,7 @@
  * it is lost with the leader, but for what is in the log.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import { type LockMode, LockTable } from '../parts/locks.ts';
 import type { ServiceReplica } from '../parts/service.ts';
 import { type Age, isOlder } from '../parts/transaction.ts';
@@ -314,7 +314,7 @@ export class Leader {
   private ask(group: string, vote: Vote, done: (outcome: Outcome) => void): void {
     const { env, nodesOf, repeatMs } = this.office;
     const isOver = (): boolean => this.isOver;
-    insist(env, nodesOf(group), 'vote', vote, done, { repeatMs, isOver });
+    retryUntilReply(env, nodesOf(group), 'vote', vote, done, { repeatMs, isOver });
   }
 
   /**

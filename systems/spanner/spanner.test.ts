@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { figure5, leaderHard } from './figure.ts';
-import { spanner } from './pack.ts';
+import { spanner } from './system.ts';
 
 const { scenarios } = spanner;
 

@@ -1,16 +1,16 @@
 import type { Env } from '../../sim/index.ts';
-import { GroupAsker } from '../parts/insist.ts';
+import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { TransactionRequest } from './coordinator.ts';
 
 /** A client of one coordinator, with one transaction at a time. */
 export class TransactionClient {
-  private readonly asker: GroupAsker;
+  private readonly asker: GroupCaller;
   private readonly nodes: readonly string[];
   private number = 0;
 
   constructor(env: Env, nodes: readonly string[], repeatMs: number) {
-    this.asker = new GroupAsker(env, repeatMs);
+    this.asker = new GroupCaller(env, repeatMs);
     this.nodes = nodes;
   }
 

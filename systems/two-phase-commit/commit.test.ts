@@ -4,7 +4,7 @@ import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { TransactionClient } from './client.ts';
 import { Outcomes } from './outcomes.ts';
-import { twoPhaseCommit } from './pack.ts';
+import { twoPhaseCommit } from './system.ts';
 
 const { scenarios, figures = [] } = twoPhaseCommit;
 

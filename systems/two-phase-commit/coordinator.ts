@@ -4,7 +4,7 @@
  * the answer (presumed abort, ours).
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import { serveMachine, type ServiceReplica } from '../parts/service.ts';
 import type { Age, Step } from '../parts/transaction.ts';
 import { type AgreedVote, type Committed, Outcomes } from './outcomes.ts';
@@ -204,7 +204,7 @@ export class Coordinator {
     };
     const { repeatMs } = this.patience;
     const isOver = (): boolean => !this.open.has(attempt.tid);
-    insist(this.env, [worker], method, request, take, { repeatMs, isOver });
+    retryUntilReply(this.env, [worker], method, request, take, { repeatMs, isOver });
   }
 
   /** The workers hear of it at once, or when they ask. The client's order is tried again. */
@@ -271,7 +271,7 @@ export class Coordinator {
         missing.delete(worker);
         if (missing.size === 0) this.finished.push(tid);
       };
-      insist(env, [worker], 'commit', { tid }, take, { repeatMs, isOver });
+      retryUntilReply(env, [worker], 'commit', { tid }, take, { repeatMs, isOver });
       env.point('coordinator:after-first-commit');
     }
   }

@@ -6,7 +6,7 @@
  * "Ours" marks what the book leaves open.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { insist } from '../parts/insist.ts';
+import { retryUntilReply } from '../parts/retry.ts';
 import { type LockMode, LockTable } from '../parts/locks.ts';
 import { type Age, isOlder, type Step } from '../parts/transaction.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
@@ -211,7 +211,7 @@ export class Worker {
     };
     const isOver = (): boolean => !this.isHere(part);
     const { repeatMs } = this.patience;
-    insist(this.env, coordinator, 'vote', vote, take, { repeatMs, isOver });
+    retryUntilReply(this.env, coordinator, 'vote', vote, take, { repeatMs, isOver });
   }
 
   /** Ask how it has ended. A prepared transaction can do nothing else: its keys are blocked. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { logging } from './figure.ts';
-import { vmFt } from './pack.ts';
+import { vmFt } from './system.ts';
 
 const { scenarios } = vmFt;
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
 import { throughput } from './figure.ts';
-import { zookeeper } from './pack.ts';
+import { zookeeper } from './system.ts';
 
 const { scenarios } = zookeeper;
 

@@ -20,6 +20,7 @@ import { print, printJson, StatusLine } from '../../terminal/output.ts';
 
 export interface FigureOptions extends JobsOption, PackOptions {
   readonly runs?: string;
+  readonly bug?: string;
   readonly svg?: string;
   readonly csv?: string;
   readonly html?: string;
@@ -43,8 +44,8 @@ export async function figureCommand(
   if (svg !== undefined) writeExport(svg, [figureSvg(figure, curves)]);
   if (csv !== undefined) writeExport(csv, [figureCsv(curves)]);
   if (html !== undefined) writeExport(html, [figurePage(figure, curves)]);
-  if (json) printJson({ format: 1, figure: name, curves });
-  else print(figureText(figure, curves, options.points === true));
+  if (json) printJson({ format: 1, figure: name, kind: figure.kind, bug: options.bug, curves });
+  else print(figureText(figure, curves, options.points === true, options.bug));
   return curves.every(({ isWithin }) => isWithin) ? ExitCode.asExpected : ExitCode.violation;
 }
 
@@ -97,7 +98,7 @@ async function measure(
   count: number | undefined,
   options: FigureOptions,
 ): Promise<number[][] | undefined> {
-  const { pack } = options;
+  const { pack, bug: specimen } = options;
   const batches = batchesOf(figure, count);
   const interrupted = onInterrupt();
   const lanes = Array.from({ length: jobsFor(options, batches.length * BATCH) }, () => {
@@ -109,7 +110,8 @@ async function measure(
   try {
     const work = async (lane: (typeof lanes)[number], batch: Batch): Promise<number[]> => {
       const set = Object.entries(batch.params).map(([key, value]) => `${key}=${String(value)}`);
-      lane.runs = await Runs.next(lane.runs, figure.scenario, { set, pack }, interrupted);
+      const target = { set, pack, ...(specimen !== undefined && { specimen }) };
+      lane.runs = await Runs.next(lane.runs, figure.scenario, target, interrupted);
       return await valuesOf(figure, lane.runs, batch);
     };
     for await (const values of inOrder(lanes, batches, work)) {

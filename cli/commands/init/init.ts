@@ -4,7 +4,8 @@ import { ExitCode } from '../../../report/exit-code.ts';
 import { packs } from '../../packs.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { print, printJson } from '../../terminal/output.ts';
-import { skeletons, writeSkeleton } from './skeletons.ts';
+import { writeSkeleton } from './skeletons.ts';
+import { firstParts, OWN_SYSTEM } from './template-names.ts';
 
 export interface InitOptions {
   readonly json?: boolean;
@@ -12,17 +13,17 @@ export interface InitOptions {
 
 /**
  * `init <lab> <folder>`: writes a skeleton with its first test, and prints the next steps.
- * @param kind a key of {@link skeletons}
+ * @param kind a lab, a system of the reading list, or `system`
  */
 export function initCommand(kind: string, folder: string, { json }: InitOptions): number {
-  const lab = skeletons[kind]!;
+  const part = firstParts[kind];
   const name = basename(resolve(folder));
-  const isOfLab = lab !== '';
+  const isOfLab = kind !== OWN_SYSTEM;
   if (!isOfLab) checkName(name);
   const files = writeSkeleton(kind, folder);
   const file = join(folder, `${kind}.ts`);
   const next = isOfLab
-    ? `npx faultlab grade --impl ${quoted(file)} --lab ${lab}`
+    ? `npx faultlab grade ${part === undefined ? quoted(file) : `--impl ${quoted(file)} --lab ${part}`}`
     : `npx faultlab sweep ${quoted(`${name}/chaos`)} --pack ${quoted(file)}`;
   if (json === true) printJson({ format: 1, kind, folder, files, next });
   else {

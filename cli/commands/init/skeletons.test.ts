@@ -6,8 +6,11 @@ import { packs } from '../../../scenarios/catalogue.ts';
 import { Registry } from '../../../harness/define/registry.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
-import { Target } from '../../../harness/run/node-target.ts';
-import { skeletons, writeSkeleton } from './skeletons.ts';
+import { inspectCode, Target } from '../../../harness/run/node-target.ts';
+import { gradedTests, hintOn, labsOf } from '../../../harness/grade/grading.ts';
+import { systemNames } from '../../../scenarios/node-system-names.ts';
+import { writeSkeleton } from './skeletons.ts';
+import { firstParts } from './template-names.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-init-'))));
@@ -130,7 +133,7 @@ describe('a skeleton', () => {
     expect((await target.run(job)).result).toMatchObject({ check: 'linearizable' });
   });
 
-  test.each(Object.keys(skeletons).filter((kind) => skeletons[kind] !== ''))(
+  test.each(Object.keys(firstParts))(
     'of %s loads unchanged, but does not pass yet',
     async (kind) => {
       const own = join(folder, kind);
@@ -145,6 +148,20 @@ describe('a skeleton', () => {
       expect(result!.verdict).not.toBe('pass');
     },
   );
+
+  test.each(systemNames())('of %s is recognized, and fails with a hint', async (system) => {
+    const own = join(folder, system);
+    writeSkeleton(system, own);
+    const file = join(own, `${system}.ts`);
+    const { exported } = await inspectCode(file, userModules);
+    const [first] = gradedTests(packs, labsOf(packs, exported), exported);
+    const [result] = await runs(file, first!.scenario, [1]);
+
+    expect(first!.part).toBe(system);
+    expect(readFileSync(join(own, 'README.md'), 'utf8')).toMatch(/^# Lab: [^{]*(?:\{[^{][^{]*)*$/);
+    expect(result!.verdict).toBe('violation');
+    expect(hintOn(packs, undefined, result!.check!, result)?.questions).not.toHaveLength(0);
+  });
 
   test('of raft passes the election tests once elections are implemented', async () => {
     const own = join(folder, 'elects');

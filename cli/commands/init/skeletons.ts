@@ -6,23 +6,16 @@ import { VERSION } from '../../../harness/define/version.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
 import { packageFile } from '../../../harness/user-code/node-user-code.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { packs } from '../../packs.ts';
 import { ownSpec } from './own-spec.ts';
-
-/**
- * The available skeletons, each with the part of its lab to grade first, or '' if it is not a lab.
- */
-export const skeletons: Readonly<Record<string, string>> = {
-  raft: '3A',
-  kv: '2',
-  mapreduce: '1',
-  shardkv: '5A',
-  system: '',
-};
+import { firstParts, OWN_SYSTEM } from './template-names.ts';
 
 /** The folder of the skeletons, where they are type-checked with the other sources. */
 const FOLDER = 'examples/skeletons';
 /** The README that all lab skeletons share. */
 const README = `${FOLDER}/README.md`;
+/** The files that the skeletons of all reading-list systems share. */
+const SHARED_BY_SYSTEMS = `${FOLDER}/reading-list`;
 
 /**
  * Writes a skeleton into a new or empty folder.
@@ -30,20 +23,29 @@ const README = `${FOLDER}/README.md`;
  * @throws UsageError, FileError if the folder cannot be used
  */
 export function writeSkeleton(kind: string, folder: string): readonly string[] {
-  const source = packageFile(`${FOLDER}/${kind}`);
   requireEmptyFolder(folder);
   const values = valuesFor(kind, folder);
-  const own = readdirSync(source).map((name) => join(source, name));
-  const paths = own.some((path) => path.endsWith('.md')) ? own : [packageFile(README), ...own];
-  const files = paths.map((path) => {
-    return { name: basename(path), text: filledIn(readFileSync(path, 'utf8'), values) };
-  });
+  const templates = new Map<string, string>();
+  for (const path of templatePaths(kind)) {
+    // A system's handout and the shared instructions are both called README.md, and are joined.
+    const name = basename(path);
+    templates.set(name, (templates.get(name) ?? '') + readFileSync(path, 'utf8'));
+  }
+  const files = [...templates].map(([name, text]) => ({ name, text: filledIn(text, values) }));
   orFileError(folder, () => makeFolder(folder));
   for (const { name, text } of files) {
     // `wx` never overwrites a file that appeared after the folder was checked.
     orFileError(join(folder, name), (file) => writeFileSync(file, text, { flag: 'wx' }));
   }
   return files.map(({ name }) => name);
+}
+
+function templatePaths(kind: string): string[] {
+  const filesIn = (source: string): string[] =>
+    readdirSync(packageFile(source)).map((name) => packageFile(`${source}/${name}`));
+  const own = filesIn(`${FOLDER}/${kind}`);
+  if (kind in firstParts) return [packageFile(README), ...own];
+  return kind === OWN_SYSTEM ? own : [...own, ...filesIn(SHARED_BY_SYSTEMS)];
 }
 
 function requireEmptyFolder(folder: string): void {
@@ -65,10 +67,11 @@ function valuesFor(kind: string, folder: string): ReadonlyMap<string, string> {
   const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     devDependencies: Readonly<Record<string, string>>;
   };
-  const first = skeletons[kind]!;
+  const first = firstParts[kind] ?? '';
   return new Map([
     ['KIND', kind],
     ['NAME', basename(resolve(folder))],
+    ['SCENARIO', packs.find(({ name }) => name === kind)?.scenarios[0]?.name ?? ''],
     ['PART', first],
     ['LAB', first.slice(0, 1)],
     ['DIR', slashed(folder)],

@@ -104,7 +104,10 @@ async function skipIncompatible(
   const skipped = packs
     .flatMap((pack) => pack.scenarios)
     .filter(({ name }) => scenarios.includes(name) && !words.includes(name))
-    .filter(({ layers, onlyOurs }) => onlyOurs !== undefined || !exported.some((n) => n in layers))
+    .filter(({ layers, onlyOurs, contract }) => {
+      const isReplaced = contract?.isVariant && contract.exports.some((n) => exported.includes(n));
+      return onlyOurs !== undefined || isReplaced || !exported.some((n) => n in layers);
+    })
     .map(({ name }) => name);
   if (skipped.length === scenarios.length) {
     throw new UsageError(

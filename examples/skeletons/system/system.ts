@@ -1,99 +1,73 @@
 /**
- * A system of your own: a server that keeps texts, clients that append to them, and an experiment
- * that crashes the server and disturbs the network. It has a mistake. The README says how to find
- * it.
+ * A small system to start from: one server that stores strings, and clients that append to them.
+ * It contains a deliberate bug. README.md explains how to find it.
  */
-import {
-  addTextClient,
-  definePack,
-  defineScenario,
-  drawTextClients,
-  finishAfterHealing,
-  phaseFields,
-  planChaos,
-  textsAreLinearizable,
-  workFields,
-  z,
-  type TextClerk,
-} from 'faultlab/scenarios';
+import { defineSystem, stringWorkload, type TextClerk } from 'faultlab/scenarios';
 import type { Env } from 'faultlab/sim';
 
-// --- the protocol -------------------------------------------------------------------------------
+/** A client waits this long for a reply before it sends its request again. */
+const RETRY_MS = 100;
 
 interface Request {
   readonly key: string;
   readonly text?: string;
 }
 
-/** Keeps all texts on its disk, so that they survive crashes. */
-function textServer(env: Env): void {
-  const texts = new Map(env.disk.load<[string, string][]>('texts', []));
+/** Serves the strings, and saves them on disk so that they survive a crash. */
+function startServer(env: Env): void {
+  const strings = new Map(env.disk.load<[string, string][]>('strings', []));
   env.serve({
-    get: ({ key }: Request) => texts.get(key) ?? '',
+    get: ({ key }: Request) => strings.get(key) ?? '',
     append({ key, text = '' }: Request) {
-      texts.set(key, (texts.get(key) ?? '') + text);
-      env.disk.save('texts', JSON.stringify([...texts]));
+      strings.set(key, (strings.get(key) ?? '') + text);
+      env.disk.save('strings', JSON.stringify([...strings]));
+      env.point('before-reply');
       return 'done';
     },
   });
 }
 
-/** Asks again until there is an answer. */
-function textClerk(env: Env): TextClerk {
-  const ask = async (method: string, request: Request): Promise<string> => {
+/** Creates a client that repeats each request until it gets a reply. */
+function makeClient(env: Env): TextClerk {
+  const call = async (method: string, request: Request): Promise<string> => {
     for (;;) {
-      const answer = await env.call('server', method, request);
-      if (answer !== undefined) return String(answer);
-      await env.sleep(20);
+      const reply = await env.call('server', method, request, { timeoutMs: RETRY_MS });
+      if (reply !== undefined) return String(reply);
+      await env.sleep(10);
     }
   };
   return {
-    get: (key) => ask('get', { key }),
-    append: async (key, text) => void (await ask('append', { key, text })),
+    get: (key) => call('get', { key }),
+    append: async (key, text) => void (await call('append', { key, text })),
   };
 }
 
-// --- the experiment -----------------------------------------------------------------------------
-
-const chaos = defineScenario({
-  name: '{{NAME}}/chaos',
-  description: 'clients append and read while the server crashes and messages get lost',
-  isChaos: true,
-  params: z.object({
-    ...workFields,
-    ...phaseFields,
-  }),
-  // What --impl and known mistakes may replace.
-  layers: { textServer, textClerk },
-  checks: [textsAreLinearizable],
-  atLeast: { operations: 70, 'under faults': 5 },
-  plan: (stream, params) =>
-    planChaos(stream, params, {
-      profiles: ['lan', 'lab-unreliable'],
-      clients: drawTextClients(stream, params),
-      servers: ['server'],
-    }),
-  setup(t) {
-    t.addNode('server', (env) => t.layers(env).textServer(env));
-    for (const client of t.clients) {
-      addTextClient(t, client, (env) => t.layers(env).textClerk(env));
-    }
-  },
-  run: (t) => finishAfterHealing(t),
-});
-
-export default definePack({
+export default defineSystem({
   name: '{{NAME}}',
-  scenarios: [chaos],
-  // Known mistakes: each replaces a layer, and says in which scenario it shows.
+  // The code that --impl and known bugs can replace.
+  layers: { startServer, makeClient },
+  // The functions that another implementation must export, with the methods of their results.
+  contract: { startServer: [], makeClient: ['get', 'append'] },
+  workload: stringWorkload(),
+  // Faultlab generates the standard scenarios from the roles and the timeouts.
+  roles: {
+    server: {
+      nodes: () => ['server'],
+      start: (env, { layers }) => layers.startServer(env),
+      crashPoints: ['before-reply'],
+    },
+  },
+  client: (env, { layers }) => layers.makeClient(env),
+  timeouts: () => ({ retry: RETRY_MS }),
+  // A known bug replaces a layer, and names the scenarios that catch it.
   bugs: [
     // {
     //   id: 'OWN1',
-    //   title: 'The server carries out a request that comes again',
-    //   guarantee: 'each append happens once',
-    //   lesson: 'A client without an answer cannot know whether its request has arrived.',
+    //   title: 'The server executes a repeated request again',
+    //   guarantee: 'each append takes effect once',
+    //   lesson: 'A client that gets no reply cannot know whether its request was executed.',
     //   scenarios: ['{{NAME}}/chaos'],
-    //   layers: { textServer: forgetfulServer },
+    //   layers: { startServer: startForgetfulServer },
     // },
   ],
 });

@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const dynamodb: Pack = definePack({
   name: 'dynamodb',
-  file: 'systems/dynamodb/pack.ts',
+  file: 'systems/dynamodb/system.ts',
   title: 'DynamoDB',
   scenarios: [...scenarios, steps, hotPartition],
   figures: [stepsInARow, admission],

@@ -3,7 +3,7 @@ import { compare } from './compare.ts';
 
 export const transactions: Pack = definePack({
   name: 'transactions',
-  file: 'systems/transactions/pack.ts',
+  file: 'systems/transactions/system.ts',
   title: 'Transaction systems, compared',
   scenarios: [compare],
 });

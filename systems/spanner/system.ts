@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const spanner: Pack = definePack({
   name: 'spanner',
-  file: 'systems/spanner/pack.ts',
+  file: 'systems/spanner/system.ts',
   title: 'Spanner',
   scenarios: [...scenarios, leaderHard],
   bugs,

@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const chardonnay: Pack = definePack({
   name: 'chardonnay',
-  file: 'systems/chardonnay/pack.ts',
+  file: 'systems/chardonnay/system.ts',
   title: 'Chardonnay',
   scenarios: [...scenarios, hotKey],
   figures: [runTwice],

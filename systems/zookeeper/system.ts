@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const zookeeper: Pack = definePack({
   name: 'zookeeper',
-  file: 'systems/zookeeper/pack.ts',
+  file: 'systems/zookeeper/system.ts',
   title: 'ZooKeeper',
   scenarios: [...scenarios, throughput],
   bugs,

@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const grove: Pack = definePack({
   name: 'grove',
-  file: 'systems/grove/pack.ts',
+  file: 'systems/grove/system.ts',
   title: "Grove's key/value store",
   scenarios: [...scenarios, replacement],
   bugs,

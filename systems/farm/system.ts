@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const farm: Pack = definePack({
   name: 'farm',
-  file: 'systems/farm/pack.ts',
+  file: 'systems/farm/system.ts',
   title: 'FaRM',
   scenarios: [...scenarios, commit],
   bugs,

@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const twoPhaseCommit: Pack = definePack({
   name: 'two-phase-commit',
-  file: 'systems/two-phase-commit/pack.ts',
+  file: 'systems/two-phase-commit/system.ts',
   title: 'Two-phase commit with two-phase locking',
   scenarios: [...scenarios, costs],
   bugs,

@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const paxos: Pack = definePack({
   name: 'paxos',
-  file: 'systems/paxos/pack.ts',
+  file: 'systems/paxos/system.ts',
   title: 'Paxos',
   scenarios: [...scenarios, agreement],
   bugs,

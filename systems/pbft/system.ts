@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const pbft: Pack = definePack({
   name: 'pbft',
-  file: 'systems/pbft/pack.ts',
+  file: 'systems/pbft/system.ts',
   title: 'Practical Byzantine fault tolerance',
   scenarios: [...scenarios, oneRequest],
   bugs,

@@ -7,7 +7,7 @@ import { words } from './words.ts';
 
 export const vmFt: Pack = definePack({
   name: 'vm-ft',
-  file: 'systems/vm-ft/pack.ts',
+  file: 'systems/vm-ft/system.ts',
   title: 'VMware FT',
   scenarios: [...scenarios, logging],
   bugs,

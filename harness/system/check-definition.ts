@@ -1,0 +1,135 @@
+/** Validates the argument of `defineSystem`, because a user's file is not type-checked. */
+import { fieldProblem, strangerIn, type Needed } from '../define/needed.ts';
+import { standardScenarios } from './standard-scenarios.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const REQUIRED: Needed = {
+  name: 'string',
+  layers: 'object',
+  contract: 'object',
+  roles: 'object',
+  workload: 'object',
+  client: 'function',
+  timeouts: 'function',
+};
+
+/** The optional fields that describe the system. All others are passed on to `definePack`. */
+const OPTIONAL: Needed = {
+  prefix: 'string',
+  params: 'object',
+  defaults: 'object',
+  sizes: 'object',
+  observer: 'function',
+  recoveryMs: 'function',
+  invariants: 'object',
+  checks: 'object',
+  selectors: 'object',
+  world: 'object',
+  chaos: 'function',
+  serverPlans: 'function',
+  afterHealing: 'function',
+  unrecoverable: 'function',
+  count: 'function',
+  scenarios: 'object',
+  without: 'object',
+  measurements: 'object',
+};
+
+const ROLE: Needed = { nodes: 'function', start: 'function' };
+const ROLE_FIELDS = [...Object.keys(ROLE), 'crashes', 'crashPoints', 'isSynchronous', 'options'];
+const TOLERANCES = ['any', 'one-at-a-time', 'never'];
+const INVARIANT: Needed = { name: 'string', needs: 'object', start: 'function' };
+const WORKLOAD: Needed = {
+  params: 'object',
+  checks: 'object',
+  drawClients: 'function',
+  addClient: 'function',
+  audit: 'function',
+  minimumActivity: 'function',
+};
+
+/** Returns the fields of a definition that `definePack` handles, such as the title and the bugs. */
+export function packFieldsOf(definition: object): Fields {
+  const isOfPack = (field: string): boolean => !(field in REQUIRED || field in OPTIONAL);
+  return Object.fromEntries(Object.entries(definition).filter(([field]) => isOfPack(field)));
+}
+
+/**
+ * Describes the first invalid field of a definition, or returns undefined if all are valid.
+ * @param packFields the names of the fields that `definePack` accepts
+ */
+export function definitionProblem(
+  definition: object,
+  packFields: readonly string[],
+): string | undefined {
+  const fields = definition as Fields;
+  const known = new Set([...Object.keys(REQUIRED), ...Object.keys(OPTIONAL), ...packFields]);
+  const given = Object.entries(OPTIONAL).filter(([field]) => fields[field] !== undefined);
+  return (
+    strangerIn(Object.keys(fields), [...known], 'a system') ??
+    fieldProblem(fields, { ...REQUIRED, ...Object.fromEntries(given) }) ??
+    inField('workload', fieldProblem(fields['workload'] as object, WORKLOAD)) ??
+    rolesProblem(fields['roles'] as Fields) ??
+    entryProblem('invariants', fields['invariants'], (entry) => fieldProblem(entry, INVARIANT)) ??
+    entryProblem('scenarios', fields['scenarios'], (entry) => {
+      return fieldProblem(entry, { name: 'string' });
+    }) ??
+    namesProblem(fields)
+  );
+}
+
+function rolesProblem(roles: Fields): string | undefined {
+  if (Object.keys(roles).length === 0) return '"roles" is empty; add at least one role';
+  return entryProblem('roles', roles, (role) => {
+    const { crashes = 'any' } = role as { crashes?: string };
+    const badTolerance = TOLERANCES.includes(crashes)
+      ? undefined
+      : `"crashes" is "${crashes}"; choose one of ${TOLERANCES.join(', ')}`;
+    return (
+      strangerIn(Object.keys(role), ROLE_FIELDS, 'a role') ??
+      fieldProblem(role, ROLE) ??
+      badTolerance
+    );
+  });
+}
+
+/** Checks the fields whose keys must refer to something that exists. */
+function namesProblem({ contract, layers, without = {} }: Fields): string | undefined {
+  const keysOf = (value: unknown): string[] => Object.keys(value as object);
+  return (
+    inField('contract', strangerIn(keysOf(contract), keysOf(layers), '"layers"')) ??
+    inField(
+      'without',
+      strangerIn(keysOf(without), keysOf(standardScenarios), 'the list of standard scenarios'),
+    )
+  );
+}
+
+/** Returns the first problem among the entries of an array or a record. */
+function entryProblem(
+  field: string,
+  entries: unknown,
+  problemOf: (entry: object) => string | undefined,
+): string | undefined {
+  for (const [key, entry] of Object.entries(entries ?? {})) {
+    const isObject = typeof entry === 'object' && entry !== null;
+    const problem = isObject ? problemOf(entry as object) : 'must be an object';
+    const path = Array.isArray(entries) ? `${field}[${key}]` : `${field}.${key}`;
+    if (problem !== undefined) return inField(path, problem);
+  }
+  return undefined;
+}
+
+function inField(path: string, problem: string | undefined): string | undefined {
+  return problem === undefined ? undefined : `${path}: ${problem}`;
+}
+
+/** Describes what is wrong with the result of a system's `timeouts`, if anything is. */
+export function timeoutsProblem(timeouts: unknown): string | undefined {
+  const values: unknown[] = Object.values(timeouts ?? {});
+  if (values.length > 0 && values.every((ms) => typeof ms === 'number' && ms >= 1))
+    return undefined;
+  const example = 'at least one duration of 1 ms or more, such as { retry: 100 }';
+  return `"timeouts" must return ${example}, but it returned ${JSON.stringify(timeouts)}`;
+}

@@ -1,0 +1,90 @@
+import type { Env } from '../../sim/index.ts';
+import { expectClientsDone, type Phases } from '../define/phases.ts';
+import type { Layers } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
+import type { ClientSide, Cluster, NodeContext, SystemModel } from './definition.ts';
+import { EventDispatcher, type SystemEvent } from './events.ts';
+
+/** A system with the overrides of one scenario applied. Its specific types are erased. */
+export interface ResolvedSystem
+  extends
+    SystemModel<Phases, Layers, unknown, SystemEvent>,
+    ClientSide<Phases, Layers, unknown, SystemEvent, unknown, unknown> {
+  readonly layers: Layers;
+  readonly contract: Readonly<Record<string, readonly string[]>>;
+  observer?(t: Tester<Phases, Layers>): unknown;
+}
+
+/** Builds the servers and clients of a system, and implements the usual endings of a run. */
+export class SystemCluster implements Cluster {
+  readonly observer: unknown;
+  private readonly t: Tester<Phases, Layers>;
+  private readonly system: ResolvedSystem;
+  private readonly events: EventDispatcher<SystemEvent, unknown, Phases>;
+
+  constructor(t: Tester<Phases, Layers>, system: ResolvedSystem) {
+    this.t = t;
+    this.system = system;
+    this.observer = system.observer?.(t);
+    this.events = new EventDispatcher(t, this.observer, system.invariants ?? []);
+    const servers = this.addServers();
+    const clients = t.clients.filter(({ id }) => !servers.includes(id));
+    for (const [index, client] of clients.entries()) {
+      system.workload.addClient(t, client, (env) => this.connect(env, index));
+    }
+  }
+
+  async audit(): Promise<void> {
+    await this.t.clientsDone();
+    await this.system.workload.audit(this.t, (env) => this.connect(env, 0));
+  }
+
+  async healAndFinish(atMs?: number): Promise<void> {
+    const { t, system } = this;
+    const { warmUpMs, chaosMs, convergeMs, safetyOnly } = t.params;
+    await t.sleep(Math.max(0, (atMs ?? warmUpMs + chaosMs) - t.world.now()));
+    if (safetyOnly) return;
+    t.world.heal();
+    const areDone = await t.inTime(convergeMs, this.audit());
+    const excuse = system.unrecoverable?.(t, this);
+    if (excuse !== undefined) return t.count(excuse);
+    expectClientsDone(t, areDone);
+    await system.afterHealing?.(t, this);
+  }
+
+  uncheckedInvariants(): string[] {
+    return this.events.unchecked();
+  }
+
+  /** Adds the nodes of all roles, and returns their names. */
+  private addServers(): string[] {
+    const { t, system } = this;
+    const isReference = this.runsReference();
+    return Object.values(system.roles).flatMap((role) =>
+      role.nodes(t.params).map((id, index) => {
+        const isSynchronous = isReference && role.isSynchronous === true;
+        const options = { isSynchronous, ...role.options?.(id, t.params) };
+        t.addNode(id, (env) => role.start(env, this.contextOf(env, index)), options);
+        return id;
+      }),
+    );
+  }
+
+  /** Returns true if none of the contract's exports has been replaced. */
+  private runsReference(): boolean {
+    const reference = new Map(Object.entries(this.system.layers));
+    const running = new Map(Object.entries(this.t.declaredLayers()));
+    const names = Object.keys(this.system.contract);
+    return names.every((name) => running.get(name) === reference.get(name));
+  }
+
+  private connect(env: Env, index: number): unknown {
+    return this.system.client(env, this.contextOf(env, index));
+  }
+
+  private contextOf(env: Env, index: number): NodeContext<Phases, Layers, unknown, SystemEvent> {
+    const { t, observer } = this;
+    const report = this.events.reporterFor(env);
+    return { params: t.params, layers: t.layers(env), observer, report, index, t };
+  }
+}

@@ -1,0 +1,127 @@
+import { z } from 'zod';
+import { definePack, PACK_FIELDS, type PackDefinition } from '../define/define-pack.ts';
+import type { Hint, Pack } from '../define/pack.ts';
+import { PackError } from '../define/pack-error.ts';
+import { type ParamsSchema, withDefaults } from '../define/params.ts';
+import { phaseFields, type Phases } from '../define/phases.ts';
+import { defineScenario, type Layers, type Scenario } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
+import { definitionProblem, packFieldsOf, timeoutsProblem } from './check-definition.ts';
+import { type ResolvedSystem, SystemCluster } from './cluster.ts';
+import type { Cluster, SystemDefinition, SystemScenario } from './definition.ts';
+import type { SystemEvent } from './events.ts';
+import { type StandardScenario, standardScenarios } from './standard-scenarios.ts';
+
+/** A definition whose specific types are erased. The scenarios validate their parameters. */
+type AnyDefinition = SystemDefinition<object, object, unknown, Layers, unknown, SystemEvent> &
+  ResolvedSystem;
+
+/** A standard or special scenario, before the system's parts are filled in. */
+type ScenarioSpec = SystemScenario<Phases, Layers, unknown> &
+  Partial<Pick<StandardScenario, 'planFor'>>;
+
+const livenessHint: Hint = {
+  checks: ['clients finish once the world has healed'],
+  guarantee: 'once the faults have ended, every operation returns',
+  source: "the system's handout",
+  tests: [],
+  questions: [
+    'Does a server reply to every kind of request? A new skeleton does not reply yet.',
+    'Which message, if it is lost, is never sent again?',
+    'After a restart, does a node resume the work that it had started?',
+  ],
+};
+
+/**
+ * Defines a system from its roles, its workload and its timeouts. The result is a pack with the
+ * standard scenarios, in which `--impl` and `grade` can test any implementation of the contract.
+ * @throws PackError that names the field if the definition is invalid
+ */
+export function defineSystem<
+  W,
+  C,
+  L extends Layers,
+  Own = object,
+  O = undefined,
+  E extends SystemEvent = SystemEvent,
+>(definition: SystemDefinition<Own, W, C, L, O, E>): Pack {
+  const system = definition as unknown as AnyDefinition;
+  rejectIf(system, definitionProblem(system, PACK_FIELDS));
+  const fields = { ...system.params, ...system.workload.params, ...phaseFields };
+  const params = withDefaults(z.object(fields) as ParamsSchema, system.defaults ?? {});
+  rejectIf(system, timeoutsProblem(system.timeouts(params.parse({}) as unknown as Phases)));
+  return definePack({
+    ...(packFieldsOf(system) as Partial<PackDefinition>),
+    name: system.name,
+    scenarios: [
+      ...scenarioSpecsOf(system).map((spec) => buildScenario(system, params, spec)),
+      ...(system.measurements ?? []).map((scenario) => ({ ...scenario, isGraded: false })),
+    ],
+    contracts: system.contract,
+    hints: [...(system.hints ?? []), ...(system.workload.hints ?? []), livenessHint],
+  });
+}
+
+/** Returns the standard scenarios with the system's modifications, followed by its special ones. */
+function scenarioSpecsOf(system: AnyDefinition): ScenarioSpec[] {
+  const { prefix = system.name, without = {} } = system;
+  const canCrash = Object.values(system.roles).some(({ crashes }) => crashes !== 'never');
+  const specs = new Map<string, ScenarioSpec>();
+  for (const [kind, { needsCrashes = false, ...standard }] of Object.entries(standardScenarios)) {
+    const name = `${prefix}/${kind}`;
+    if (!(kind in without) && (canCrash || !needsCrashes)) specs.set(name, { ...standard, name });
+  }
+  const unmodified = new Set(specs.keys());
+  for (const own of (system.scenarios ?? []) as readonly ScenarioSpec[]) {
+    const { name, basedOn } = own;
+    const isModification = unmodified.delete(name);
+    rejectIf(system, specs.has(name) && !isModification && `two scenarios are called "${name}"`);
+    const base = specs.get(basedOn ?? name);
+    const unknownBase = `scenario ${name}: "basedOn": no earlier scenario is called "${basedOn}"`;
+    rejectIf(system, basedOn !== undefined && base === undefined && unknownBase);
+    specs.set(name, { ...base, ...own, defaults: { ...base?.defaults, ...own.defaults } });
+  }
+  return [...specs.values()];
+}
+
+function buildScenario(shared: AnyDefinition, params: ParamsSchema, spec: ScenarioSpec): Scenario {
+  const { basedOn: _, clientSide, invariants, layers, planFor, plan, run, ...fields } = spec;
+  const system: ResolvedSystem = {
+    ...shared,
+    ...clientSide,
+    layers: { ...shared.layers, ...layers },
+    invariants: invariants ?? shared.invariants ?? [],
+  };
+  const exports = Object.keys(system.contract);
+  const defaults = { ...params.parse({}), ...spec.defaults };
+  // A special scenario may draw any clients, so only the standard ones have a known activity.
+  const activity = planFor === undefined ? {} : system.workload.minimumActivity(defaults);
+  return defineScenario<z.ZodObject, Layers, Cluster>({
+    isGraded: layers === undefined,
+    checks: [...(system.checks ?? []), ...system.workload.checks],
+    ...(fields as object),
+    name: spec.name,
+    description: spec.description!,
+    params,
+    layers: system.layers,
+    contract: { exports, isVariant: exports.some((name) => name in (layers ?? {})) },
+    atLeast: { ...activity, ...spec.atLeast },
+    selectors: system.selectors,
+    sizes: shared.sizes,
+    world: { profile: 'lan', ...system.world },
+    clients: (stream, drawn) => system.workload.drawClients(stream, drawn),
+    plan: (stream, drawn) =>
+      plan?.(stream, drawn as never) ?? planFor?.(system, stream, drawn as never) ?? {},
+    setup: (t) => new SystemCluster(t as Tester<never, Layers>, system),
+    async run(t, cluster) {
+      await (run?.(t as Tester<never, Layers>, cluster) ?? cluster.audit());
+      system.count?.(t as Tester<never, Layers>, cluster);
+    },
+    unchecked: (cluster) => cluster.uncheckedInvariants(),
+  });
+}
+
+function rejectIf(system: AnyDefinition, problem: string | false | undefined): void {
+  if (problem === undefined || problem === false) return;
+  throw new PackError(system.file ?? `system ${system.name ?? ''}`.trim(), problem);
+}

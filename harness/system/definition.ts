@@ -1,0 +1,204 @@
+/** The types of {@link defineSystem}'s argument. CONTRIBUTING.md has a guide. */
+import type { Env, NodeOptions } from '../../sim/index.ts';
+import type { ChaosPlan } from '../define/chaos.ts';
+import type { Bug, PackDefinition } from '../define/define-pack.ts';
+import type { Phases } from '../define/phases.ts';
+import type { ClientPlan, Decisions } from '../define/plan.ts';
+import type { DrawStream, Layers, Scenario, Selector } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
+import type { Check, Probe } from '../judge/check.ts';
+import type { ParamFields, Workload } from '../workload/workload.ts';
+import type { EventInvariant, Report, SystemEvent } from './events.ts';
+
+/** What the code that starts a server or a client receives. */
+export interface NodeContext<P, L, O, E> {
+  readonly params: P;
+  /** The implementation under test, evaluated afresh for this incarnation. */
+  readonly layers: L;
+  readonly observer: O;
+  /** Pass this to the implementation, so that it can report events to the invariants. */
+  readonly report: Report<E>;
+  /** The node's position among the nodes of its role, or among the clients. */
+  readonly index: number;
+  readonly t: Tester<P, L>;
+}
+
+/**
+ * The crashes that a role tolerates.
+ * - `any`: any number of its nodes may crash at once, because their state is on disk.
+ * - `one-at-a-time`: its state is in memory, so the system needs `recoveryMs` between two crashes.
+ * - `never`: the protocol assumes that these nodes do not crash.
+ */
+export type CrashTolerance = 'any' | 'one-at-a-time' | 'never';
+
+/** A kind of node, such as an acceptor or a master. */
+export interface Role<P, L, O, E> {
+  /** Returns the names of the role's nodes; see {@link fleet}. */
+  nodes(params: P): readonly string[];
+  /** Starts a node. It is called once per incarnation. */
+  start(env: Env, context: NodeContext<P, L, O, E>): void | Promise<void>;
+  /** Default: `any`. */
+  readonly crashes?: CrashTolerance | undefined;
+  /** The names that the role's code passes to `env.point`. Default: none. */
+  readonly crashPoints?: readonly string[] | undefined;
+  /**
+   * True if the reference implementation of the role creates no promises, which makes it many times
+   * faster. Code that replaces one of the contract's exports may always use promises.
+   */
+  readonly isSynchronous?: boolean | undefined;
+  /** Returns a node's labels, disk or hardware. Default: no options. */
+  options?(id: string, params: P): NodeOptions;
+}
+
+/** A running system. Scenarios, checks, probes and selectors receive it. */
+export interface Cluster<O = unknown> {
+  /** The value that {@link SystemDefinition.observer} returned for this run. */
+  readonly observer: O;
+  /** Waits for all clients, and then lets the workload read the final state. */
+  audit(): Promise<void>;
+  /**
+   * Waits until the fault phase is over and heals the world. Then asserts that the clients and the
+   * audit finish within `convergeMs`, and calls {@link SystemDefinition.afterHealing}.
+   * @param atMs when to heal. Default: `warmUpMs + chaosMs`
+   */
+  healAndFinish(atMs?: number): Promise<void>;
+  /** Describes the invariants that this run could not check so far. */
+  uncheckedInvariants(): string[];
+}
+
+/** The client side of a system. */
+export interface ClientSide<P, L, O, E, W, C> {
+  /** What the clients do, such as {@link stringWorkload} or {@link bankWorkload}. */
+  readonly workload: Workload<W, C>;
+  /** Creates the client that the workload calls. It is called once per incarnation. */
+  client(env: Env, context: NodeContext<P, L, O, E>): NoInfer<C>;
+}
+
+/**
+ * A scenario of a system. It gets the system's nodes, parameters, clients, checks and invariants,
+ * and states only what differs. If it has the name of a standard scenario, it modifies that one.
+ */
+export interface SystemScenario<
+  P,
+  L extends Layers,
+  O,
+  E extends SystemEvent = SystemEvent,
+> extends Partial<
+  Pick<Scenario<P, L, Cluster<O>>, 'expect' | 'atLeast' | 'isChaos' | 'once' | 'maxSimMs'>
+> {
+  /** The full name, such as `paxos/rivals`. */
+  readonly name: string;
+  /** Required, unless the scenario modifies a standard one. */
+  readonly description?: string;
+  /** The name of a standard or earlier scenario whose fields are the defaults of this one. */
+  readonly basedOn?: string;
+  /** Overrides the defaults of some parameters. */
+  readonly defaults?: Partial<P>;
+  /** Replaces layers, to run a variant of the protocol. `grade` leaves such a scenario out. */
+  readonly layers?: Partial<L>;
+  /** Set this to false if a correct implementation of the contract may fail the scenario. */
+  readonly isGraded?: boolean;
+  /** Replaces the system's workload and client. The workload must use the same parameters. */
+  readonly clientSide?: ClientSide<P, L, O, E, Partial<P>, unknown>;
+  /** Replaces the checks of the workload and the system. */
+  readonly checks?: readonly Check<Cluster<O>>[];
+  /** Replaces the system's invariants. */
+  readonly invariants?: readonly EventInvariant<E, O, P>[];
+  readonly probes?: readonly Probe<Cluster<O>>[];
+  /** Draws the faults and the profiles. If it returns no clients, the workload draws them. */
+  plan?(stream: DrawStream, params: P): Partial<Decisions>;
+  /** Drives the test. Default: `cluster.audit()`, without healing. */
+  run?(t: Tester<P, L>, cluster: Cluster<O>): Promise<void>;
+}
+
+/** The scenarios that {@link defineSystem} generates. docs/systems.md describes them. */
+export type StandardScenarioName =
+  | 'chaos'
+  | 'crash-at-point'
+  | 'isolate-role'
+  | 'late-duplicates'
+  | 'near-timeouts'
+  | 'delay-then-cut'
+  | 'replace-servers'
+  | 'slow-network';
+
+/** The parts of a system that describe its nodes and faults. `P` is the type of all parameters. */
+export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
+  /** The kinds of node, by name. Their nodes start in this order. */
+  readonly roles: Readonly<Record<string, Role<P, L, O, E>>>;
+  /**
+   * Returns the protocol's timeouts in ms, by name, such as `{ lease: 300 }`. The standard
+   * scenarios derive the lengths of their faults from them.
+   */
+  timeouts(params: P): Readonly<Record<string, number>>;
+  /**
+   * Returns the time in ms in which a restarted node regains its state on a healthy network. It
+   * matters only for `one-at-a-time` roles. Default: five times the longest timeout.
+   */
+  recoveryMs?(params: P): number;
+  /** Properties of the reported events. Default: none. */
+  readonly invariants?: readonly EventInvariant<E, O, P>[];
+  /** Checks in addition to the workload's. They run first. Default: none. */
+  readonly checks?: readonly Check<Cluster<O>>[];
+  /** Roles that a fault can target with `{select: name}`, such as the current leader. */
+  readonly selectors?: Readonly<Record<string, Selector<Cluster<O>>>>;
+  /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
+  readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
+  /** Returns settings that replace those of the standard `chaos` scenario. */
+  chaos?(stream: DrawStream, params: P): Partial<ChaosPlan>;
+  /**
+   * Draws plan entries for the servers of a standard scenario, such as the lies of a Byzantine
+   * replica. An entry has the ID of its server, which finds it in `t.clients`. Shrinking removes
+   * its intents like those of a client.
+   */
+  serverPlans?(stream: DrawStream, params: P): readonly ClientPlan[];
+  /** Asserts the system's own liveness properties, after the clients have finished. */
+  afterHealing?(t: Tester<P, L>, cluster: Cluster<O>): Promise<void>;
+  /**
+   * Returns why the faults of this run exceeded what the protocol promises to survive, or undefined
+   * if they did not. Liveness is then not checked, and the reason appears as an activity counter.
+   */
+  unrecoverable?(t: Tester<P, L>, cluster: Cluster<O>): string | undefined;
+  /** Records activity counters with `t.count` at the end of a run. */
+  count?(t: Tester<P, L>, cluster: Cluster<O>): void;
+}
+
+/** All parameters of a system's scenarios: its own, its workload's and the phases of a run. */
+export type SystemParams<Own, W> = Own & W & Phases;
+
+/** The argument of {@link defineSystem}. */
+export interface SystemDefinition<Own, W, C, L extends Layers, O, E extends SystemEvent>
+  extends
+    Omit<PackDefinition, 'scenarios' | 'bugs' | 'contracts' | `course${string}` | 'lab' | 'beyond'>,
+    ClientSide<NoInfer<SystemParams<Own, W>>, NoInfer<L>, NoInfer<O>, NoInfer<E>, W, C>,
+    SystemModel<NoInfer<SystemParams<Own, W>>, NoInfer<L>, O, E> {
+  /** The prefix of the standard scenarios' names. Default: the system's name. */
+  readonly prefix?: string;
+  /** The system's own parameters. Default: none. */
+  readonly params?: ParamFields<Own>;
+  /** Overrides the defaults of the workload's and the phases' parameters. */
+  readonly defaults?: Partial<NoInfer<W> & Phases>;
+  /** The parameters that set the number of nodes. Shrinking tries smaller values. */
+  readonly sizes?: readonly (keyof NoInfer<Own> & string)[];
+  /** The reference implementation: the contract's exports, and any rules that bugs replace. */
+  readonly layers: L;
+  /**
+   * The functions that a user's implementation must export. Each maps to the methods that its
+   * result must have. The names must differ from those of other systems, because `grade` detects
+   * the system by them.
+   */
+  readonly contract: { readonly [Name in keyof NoInfer<L>]?: readonly string[] };
+  /**
+   * Creates the state that the roles, invariants and scenarios of one run share. If it has a method
+   * `onEvent(event, source)`, that receives every reported event before the invariants do.
+   */
+  observer?(t: Tester<NoInfer<SystemParams<Own, W>>, NoInfer<L>>): O;
+  /** Scenarios in addition to the standard ones. Default: none. */
+  readonly scenarios?: readonly SystemScenario<NoInfer<SystemParams<Own, W>>, NoInfer<L>, O, E>[];
+  /** Standard scenarios that the protocol cannot pass, each with the reason. Default: none. */
+  readonly without?: Readonly<Partial<Record<StandardScenarioName, string>>>;
+  /** Scenarios with their own setup, such as those of figures. `grade` leaves them out. */
+  readonly measurements?: readonly Scenario[];
+  /** Known bugs that `--bug` can enable. Default: none. */
+  readonly bugs?: readonly Bug<NoInfer<L>>[];
+}

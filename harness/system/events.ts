@@ -1,0 +1,96 @@
+/**
+ * Invariants on reported events. An implementation reports the steps of its protocol, such as "I
+ * accepted this value", and invariants check those reports. They never read the implementation's
+ * fields, so they work for any implementation of a contract.
+ */
+import type { Env, Problem } from '../../sim/index.ts';
+import type { Tester } from '../define/tester.ts';
+
+/** A step of a protocol that a node reports. A system's contract lists its event types. */
+export interface SystemEvent {
+  readonly type: string;
+}
+
+/** Reports an event to the invariants. It does not affect the run. */
+export type Report<Event> = (event: Event) => void;
+
+/** The incarnation that reported an event. */
+export interface EventSource {
+  readonly node: string;
+  readonly incarnation: number;
+}
+
+/** Checks one event. Returns a description of the violation, or undefined if there is none. */
+export type EventCheck<Event> = (event: Event, source: EventSource) => Problem | undefined;
+
+/** A safety property of the events that nodes report. */
+export interface EventInvariant<Event extends SystemEvent, Observer = unknown, Params = unknown> {
+  /** The name of the check in results. */
+  readonly name: string;
+  /**
+   * The event types without which the invariant cannot judge a run. Reporting is optional, so a
+   * violation counts only once each of these types has been reported. If one of them never is, the
+   * result says that the invariant was not checked.
+   */
+  readonly needs: readonly Event['type'][];
+  /** Called once per run. Returns the function that receives every event, in order. */
+  start(observer: Observer, t: Tester<Params, unknown>): EventCheck<Event>;
+}
+
+interface RunningInvariant<Event extends SystemEvent> {
+  readonly name: string;
+  readonly check: EventCheck<Event>;
+  /** The needed event types that have not been reported yet. */
+  readonly missing: Set<string>;
+  /** The first violation. It is held back while event types are missing. */
+  problem: Problem | undefined;
+}
+
+/** Passes the events of one run to the system's observer and then to its invariants. */
+export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
+  private readonly t: Tester<Params, unknown>;
+  private readonly observer: Observer;
+  private readonly invariants: readonly RunningInvariant<Event>[];
+
+  constructor(
+    t: Tester<Params, unknown>,
+    observer: Observer,
+    invariants: readonly EventInvariant<Event, Observer, Params>[],
+  ) {
+    this.t = t;
+    this.observer = observer;
+    this.invariants = invariants.map((invariant) => ({
+      name: invariant.name,
+      check: invariant.start(observer, t),
+      missing: new Set(invariant.needs),
+      problem: undefined,
+    }));
+  }
+
+  /** Returns the function with which an incarnation reports its events. */
+  reporterFor({ id: node, incarnation }: Env): Report<Event> {
+    const source: EventSource = { node, incarnation };
+    return (event) => this.dispatch(event, source);
+  }
+
+  /** Describes each invariant that could not be checked, because its events were not reported. */
+  unchecked(): string[] {
+    return this.invariants
+      .filter(({ missing }) => missing.size > 0)
+      .map(({ name, missing }) => `${name} (no "${[...missing].join('" or "')}" event)`);
+  }
+
+  private dispatch(event: Event, source: EventSource): void {
+    if (typeof event?.type !== 'string') {
+      throw new TypeError(`report() needs an object with a "type", not ${JSON.stringify(event)}`);
+    }
+    const observer = this.observer as { onEvent?(event: Event, source: EventSource): void };
+    observer?.onEvent?.(event, source);
+    for (const invariant of this.invariants) {
+      const { name, missing } = invariant;
+      if (missing.size > 0) missing.delete(event.type);
+      const problem = (invariant.problem ??= invariant.check(event, source));
+      if (problem !== undefined && missing.size === 0) this.t.expect(name, false, () => problem);
+    }
+  }
+}

@@ -1,0 +1,192 @@
+/** The scenarios that every system gets. docs/systems.md describes them for users. */
+import type { AimedFaults } from '../../sim/index.ts';
+import { lastingKinds, planChaos, replicatedKinds } from '../define/chaos.ts';
+import type { Phases } from '../define/phases.ts';
+import type { ClientPlan, Decisions } from '../define/plan.ts';
+import type { DrawStream, Layers } from '../define/scenario.ts';
+import { chaosProbes } from '../judge/probes.ts';
+import { drawCrashes } from '../workload/crash-table.ts';
+import type { ClientNeeds } from '../workload/workload.ts';
+import type { ResolvedSystem } from './cluster.ts';
+import type { StandardScenarioName, SystemScenario } from './definition.ts';
+import * as schedules from './standard-faults.ts';
+
+/** A standard scenario, before it gets its name. */
+export interface StandardScenario extends Omit<
+  SystemScenario<Phases, Layers, unknown>,
+  'name' | 'plan'
+> {
+  /** True if the scenario makes sense only for a system with a role that may crash. */
+  readonly needsCrashes?: boolean;
+  /** Draws a plan. It receives the system, because a scenario may replace the workload. */
+  planFor(system: ResolvedSystem, stream: DrawStream, params: Phases): Partial<Decisions>;
+}
+
+export const standardScenarios: Readonly<Record<StandardScenarioName, StandardScenario>> = {
+  chaos: {
+    description: 'random crashes, partitions, pauses and message faults, all at once',
+    isChaos: true,
+    atLeast: { 'under faults': 5 },
+    probes: chaosProbes,
+    planFor: planStandardChaos,
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  'crash-at-point': {
+    description: 'servers crash between two steps of the protocol',
+    needsCrashes: true,
+    atLeast: { crashes: 1 },
+    ...scheduled(schedules.crashesAtPoints),
+  },
+  'isolate-role': {
+    description: 'servers of one role are cut off together with a client that keeps reading',
+    atLeast: { lost: 1 },
+    ...scheduled(schedules.isolatedRoles, { hasReader: true }),
+  },
+  'late-duplicates': {
+    description: 'duplicated messages arrive late, after their receiver has restarted',
+    ...scheduled(schedules.lateDuplicates),
+  },
+  'near-timeouts': {
+    description: 'links hold their messages for just under or just over a timeout',
+    atLeast: { 'under faults': 1 },
+    ...scheduled(schedules.linksHeldNearTimeouts),
+  },
+  'delay-then-cut': {
+    description: 'messages to a server are delayed, and the server is cut off when they arrive',
+    atLeast: { 'under faults': 1 },
+    ...scheduled(schedules.delaysThenCuts),
+  },
+  'replace-servers': {
+    description: 'every server restarts, one after the other, while a client is away',
+    needsCrashes: true,
+    atLeast: { crashes: 1 },
+    ...scheduled(schedules.serversReplaced),
+  },
+  'slow-network': {
+    description: 'every message takes up to an eighth of the shortest timeout, for the whole run',
+    planFor: planSlowNetwork,
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+};
+
+/** Returns the parts of a scenario that runs a fault schedule, and heals when it is over. */
+function scheduled(
+  drawFaults: schedules.DrawFaults,
+  needs: ClientNeeds = {},
+): Pick<StandardScenario, 'planFor' | 'run'> {
+  return {
+    planFor(system, stream, params) {
+      const targets = targetsOf(system, stream, params);
+      const faults = drawFaults(stream('faults'), targets);
+      const spanMs = schedules.lastFaultEndMs(faults);
+      return {
+        ...drawProfiles(system, stream, params),
+        clients: drawPlanEntries(system, stream, params, { ...needs, spanMs }),
+        faults: [...schedules.randomPhases(stream('phases'), targets), ...faults],
+      };
+    },
+    run({ plan, params }, cluster) {
+      // Crash points have no end time. They stay armed for the usual fault phase.
+      const usualEndMs = params.warmUpMs + params.chaosMs;
+      return cluster.healAndFinish(Math.max(usualEndMs, schedules.lastFaultEndMs(plan.faults)));
+    },
+  };
+}
+
+/** Draws the disk and the event order. The network is the system's default. */
+function drawProfiles(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+): Partial<Decisions> {
+  const { disks = DISKS } = system.chaos?.(stream, params) ?? {};
+  return {
+    disk: stream('scheduled/disk').pick(disks),
+    ties: stream('scheduled/ties').pick(['fifo', 'random'] as const),
+  };
+}
+
+const DISKS: readonly string[] = ['perfect', 'lossy', 'torn'];
+
+function planStandardChaos(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+): Partial<Decisions> {
+  const targets = targetsOf(system, stream, params);
+  const { roles } = targets;
+  const durable = roles.filter(({ crashes }) => crashes === 'any');
+  const areAllDurable = durable.length === roles.length;
+  const points = durable.flatMap(({ crashPoints }) => crashPoints);
+  const durableNodes = durable.flatMap(({ nodes }) => nodes);
+  const clients = system.workload.drawClients(stream, params);
+  const plan = planChaos(stream, params, {
+    profiles: ['lan', 'madsim', 'vopr'],
+    disks: DISKS,
+    clients,
+    servers: schedules.serversOf(targets),
+    kinds: areAllDurable ? replicatedKinds : lastingKinds,
+    aimed: areAllDurable ? [] : toleratedCrashes(roles),
+    faults: points.length === 0 ? [] : drawCrashes(stream, params, durableNodes, points, 6),
+    ...system.chaos?.(stream, params),
+  });
+  return { ...plan, clients: [...plan.clients!, ...(system.serverPlans?.(stream, params) ?? [])] };
+}
+
+/** Returns any number of crashes for durable roles, and at most one for all in-memory roles. */
+function toleratedCrashes(roles: readonly schedules.RoleNodes[]): AimedFaults[] {
+  const nodesWith = (tolerance: string): string[] =>
+    roles.filter(({ crashes }) => crashes === tolerance).flatMap(({ nodes }) => nodes);
+  return [
+    { name: 'durable', node: { oneOf: nodesWith('any') }, counts: [0, 2, 4, 6] },
+    { name: 'in-memory', node: { oneOf: nodesWith('one-at-a-time') }, counts: [0, 1, 1] },
+  ].filter(({ node }) => node.oneOf.length > 0);
+}
+
+/** The latency is part of the network profile, not a fault, so healing does not end it. */
+function planSlowNetwork(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+): Partial<Decisions> {
+  const targets = targetsOf(system, stream, params);
+  const shortestMs = Math.min(...targets.timeoutsMs);
+  const slowestUs = Math.ceil((1000 * shortestMs) / 8);
+  const fastestUs = stream('latency').pick([1, Math.ceil(slowestUs / 2), slowestUs]);
+  return {
+    network: { latencyUs: [fastestUs, slowestUs], callTimeoutMs: Math.max(50, shortestMs) },
+    clients: drawPlanEntries(system, stream, params, {}),
+    faults: schedules.randomPhases(stream('phases'), targets),
+  };
+}
+
+function drawPlanEntries(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+  needs: ClientNeeds,
+): ClientPlan[] {
+  const servers = system.serverPlans?.(stream, params) ?? [];
+  return [...system.workload.drawClients(stream, params, needs), ...servers];
+}
+
+function targetsOf(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+): schedules.FaultTargets {
+  const timeoutsMs = Object.values(system.timeouts(params)).map(Math.ceil);
+  const roles = Object.values(system.roles).map((role) => {
+    const { crashes = 'any', crashPoints = [] } = role;
+    return { nodes: role.nodes(params), crashes, crashPoints };
+  });
+  // Only the names are needed here. Separate streams leave the real clients' draws unchanged.
+  const clients = system.workload.drawClients((name) => stream(`names/${name}`), params);
+  return {
+    roles: roles.filter(({ nodes }) => nodes.length > 0),
+    clients: clients.map(({ id }) => id),
+    timeoutsMs,
+    recoveryMs: system.recoveryMs?.(params) ?? 5 * Math.max(...timeoutsMs),
+    fromMs: params.warmUpMs,
+  };
+}

@@ -1,0 +1,56 @@
+import { z } from 'zod';
+import type { Hint } from '../define/pack.ts';
+import { settableMs } from '../define/phases.ts';
+import { drawClients } from './clients.ts';
+import { workFields } from './keyed.ts';
+import {
+  accounts,
+  addTransactionClient,
+  auditAtEnd,
+  drawTransactions,
+  MAX_STEPS,
+  type Transact,
+  transactionsAreSerializable,
+} from './transactions.ts';
+import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
+
+const serializabilityHint: Hint = {
+  checks: [transactionsAreSerializable.name],
+  guarantee: 'each transaction appears to take effect atomically between its call and its return',
+  source: 'Papadimitriou, "The serializability of concurrent database updates", 1979',
+  tests: [],
+  questions: [
+    'Can another transaction change an account after this one has read it, but before it commits?',
+    'Which locks, versions or decisions does a server forget when it restarts?',
+    'What happens to a transaction that a client sends again because the reply was lost?',
+  ],
+};
+
+/**
+ * Returns a workload whose clients transfer money between accounts and audit them. Its history must
+ * be strictly serializable.
+ */
+export function bankWorkload(): Workload<ClientLoad, Transact> {
+  return {
+    params: {
+      clients: workFields.clients,
+      keys: z.int().min(2).max(MAX_STEPS).default(5).describe('number of accounts'),
+      operations: z.int().min(1).default(25).describe('number of transactions per client'),
+      thinkMs: settableMs(0, 40, 'longest pause between two transactions'),
+    },
+    checks: [transactionsAreSerializable],
+    hints: [serializabilityHint],
+    drawClients: (stream, params, needs = {}) =>
+      drawClients(stream, params.clients, (random, i) => {
+        const intents = drawTransactions(random, loadOfClient(params, i, needs));
+        if (i > 0 || needs.hasReader !== true) return intents;
+        const keys = accounts(params.keys);
+        return intents.map((intent) => {
+          return { ...intent, op: 'read', steps: [{ key: random.pick(keys) }] };
+        });
+      }),
+    addClient: addTransactionClient,
+    audit: (t, connect) => auditAtEnd(t, t.params.keys, connect),
+    minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
+  };
+}

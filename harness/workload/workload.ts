@@ -1,0 +1,70 @@
+import type { z } from 'zod';
+import type { Env } from '../../sim/index.ts';
+import type { Hint } from '../define/pack.ts';
+import type { ClientPlan } from '../define/plan.ts';
+import type { DrawStream } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
+import type { Check } from '../judge/check.ts';
+
+/** One schema per parameter. Each schema has a default and a description. */
+export type ParamFields<P> = { readonly [Name in keyof P]: z.ZodType<P[Name]> };
+
+/** What a scenario's fault schedule needs from the clients. */
+export interface ClientNeeds {
+  /** Some clients must stay active for about this long, in ms. Default: no minimum. */
+  readonly spanMs?: number | undefined;
+  /**
+   * If true, the first client only reads, so that it does not block on a write while it is cut off
+   * with a stale server. A workload without reads ignores this. Default: false.
+   */
+  readonly hasReader?: boolean | undefined;
+}
+
+/**
+ * The client side of a test: which operations the clients perform, and how their results are
+ * checked. A workload knows nothing about the servers, so any system that provides a `Client` can
+ * use it.
+ */
+export interface Workload<P, Client> {
+  /** The parameters that the workload adds to every scenario, such as the number of clients. */
+  readonly params: ParamFields<P>;
+  /** Checks on the recorded history. They apply to every implementation. */
+  readonly checks: readonly Check[];
+  /** Hints that `grade` prints when one of the checks fails. Default: none. */
+  readonly hints?: readonly Hint[] | undefined;
+  /** Draws the clients of a plan, named `c0`, `c1`, ..., with their operations. */
+  drawClients(stream: DrawStream, params: P, needs?: ClientNeeds): ClientPlan[];
+  /** Adds a node that performs one client's planned operations and records them. */
+  addClient(t: Tester<P, unknown>, client: ClientPlan, connect: (env: Env) => Client): void;
+  /**
+   * Reads the final state through a new client, so that a lost write appears in the history even if
+   * no planned operation would have read it. It is called after all other clients have finished.
+   */
+  audit(t: Tester<P, unknown>, connect: (env: Env) => Client): Promise<void>;
+  /** Returns lower bounds on the activity counters of a run in which all clients finish. */
+  minimumActivity(params: P): Readonly<Record<string, number>>;
+}
+
+/** The parameters of a workload in which each client performs a fixed number of operations. */
+export interface ClientLoad {
+  readonly clients: number;
+  readonly keys: number;
+  /** The number of operations per client. */
+  readonly operations: number;
+  /** The longest pause between two operations, in ms. */
+  readonly thinkMs: number;
+}
+
+/**
+ * Returns the load of one client. Clients with an even index pause for longer if necessary, so that
+ * their operations cover `spanMs`. The others keep their pace, because races need dense operations.
+ */
+export function loadOfClient(
+  load: ClientLoad,
+  index: number,
+  { spanMs = 0 }: ClientNeeds = {},
+): ClientLoad {
+  if (index % 2 === 1) return load;
+  // Pauses are uniform, so their mean is half of `thinkMs`.
+  return { ...load, thinkMs: Math.max(load.thinkMs, Math.ceil((2 * spanMs) / load.operations)) };
+}

@@ -1,0 +1,10 @@
+import { readdirSync } from 'node:fs';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
+
+/** Returns the names of the systems that a user can implement, which are those with a skeleton. */
+export function systemNames(): string[] {
+  const skeletons = readdirSync(packageFile('examples/skeletons'));
+  return readdirSync(packageFile('systems'))
+    .filter((name) => skeletons.includes(name) && !name.endsWith('.md'))
+    .toSorted();
+}

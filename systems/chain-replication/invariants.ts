@@ -1,0 +1,91 @@
+/** The two invariants of §3, checked on the events that servers report. */
+import type { EventInvariant, EventSource } from '../../harness/index.ts';
+import type { Member, Participant } from '../parts/member.ts';
+import { GroupWatch } from '../parts/roles.ts';
+import type { ChainEvent } from './contract.ts';
+
+/** What one server has reported about its history. */
+interface ReportedHistory {
+  /** The number of its last update. */
+  sn: number;
+  /** The number of the last update that it removed from `Sent`. */
+  released: number;
+  /** The effect of each update that it applied itself, by number. */
+  readonly effects: Map<number, string>;
+}
+
+/** The chain as the invariants and scenarios see it. It reads nothing but the contract's members. */
+export class ChainObserver extends GroupWatch<Participant> {
+  private readonly histories = new Map<Member, ReportedHistory>();
+
+  historyOf({ member }: Participant): ReportedHistory {
+    let history = this.histories.get(member);
+    if (history === undefined) {
+      history = { sn: 0, released: 0, effects: new Map() };
+      this.histories.set(member, history);
+    }
+    return history;
+  }
+
+  onEvent(event: ChainEvent, { node }: EventSource): void {
+    const history = this.historyOf(this.participantOn(node));
+    if (event.type === 'released') history.released = Math.max(history.released, event.sn);
+    else history.sn = event.sn;
+    if (event.type === 'copied') history.effects.set(event.sn, COPIED);
+    if (event.type === 'applied') history.effects.set(event.sn, describeEffect(event));
+  }
+}
+
+/** Stands for the effect of an update that a server received as part of a copy. */
+const COPIED = 'copied';
+
+function describeEffect({ key, value }: ChainEvent & { type: 'applied' }): string {
+  return key === undefined ? 'no change' : `${key} = "${value}"`;
+}
+
+const updatePropagation: EventInvariant<ChainEvent, ChainObserver> = {
+  name: 'Update Propagation Invariant',
+  needs: ['applied'],
+  start:
+    (chain) =>
+    (event, { node }) => {
+      if (event.type !== 'applied') return undefined;
+      const server = chain.participantOn(node);
+      const { sn } = event;
+      const { effects } = chain.historyOf(server);
+      // A server that joins later may have received a copy without reporting it.
+      if (effects.size > 1 && !effects.has(sn - 1) && server.member.view.epoch === 1) {
+        return `${node} applied update ${sn} without update ${sn - 1}`;
+      }
+      const members = chain.besides(node);
+      const predecessor = members[members.indexOf(server) - 1];
+      const theirs = predecessor && chain.historyOf(predecessor).effects.get(sn);
+      if (theirs === undefined || theirs === COPIED || theirs === effects.get(sn)) return undefined;
+      const other = predecessor!.member.env.id;
+      const message = `update ${sn} is ${effects.get(sn)} on ${node}, but ${theirs} on ${other}`;
+      return { message, kind: 'two servers disagree about an update' };
+    },
+};
+
+const inprocessRequests: EventInvariant<ChainEvent, ChainObserver> = {
+  name: 'Inprocess Requests Invariant',
+  needs: ['applied', 'released'],
+  start:
+    (chain) =>
+    (event, { node }) => {
+      if (event.type !== 'released') return undefined;
+      const tail = chain.besides(node).at(-1);
+      if (tail === undefined || !tail.isReady) return undefined;
+      const { env, name, view } = tail.member;
+      const { sn } = chain.historyOf(tail);
+      // A tail that joined later may have received a copy without reporting it.
+      const isKnown = name === view.members.at(-1) && (sn > 0 || view.epoch === 1);
+      if (!isKnown || event.sn <= sn) return undefined;
+      return `${node} removed update ${event.sn} from Sent, but the tail ${env.id} is at update ${sn}`;
+    },
+};
+
+export const invariants: readonly EventInvariant<ChainEvent, ChainObserver>[] = [
+  updatePropagation,
+  inprocessRequests,
+];

@@ -1,0 +1,110 @@
+/** The scenarios that chain replication has in addition to the standard ones. */
+import {
+  chaosProbes,
+  type ClientLoad,
+  drawReaderAndWriters,
+  expectPrompt,
+  fleet,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import { chainRules } from './chain.ts';
+import type { ChainEvent } from './contract.ts';
+import type { ChainObserver } from './invariants.ts';
+import { type ChainLayers, craqLayers, weakLayers } from './reference.ts';
+
+export type ChainParams = SystemParams<
+  { readonly servers: number; readonly masters: number; readonly leaseMs: number },
+  ClientLoad
+>;
+
+type ChainScenario = SystemScenario<ChainParams, ChainLayers, ChainObserver, ChainEvent>;
+
+export const scenarios: readonly ChainScenario[] = [
+  {
+    name: 'chain/chaos',
+    probes: [
+      ...chaosProbes,
+      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+    ],
+  },
+  {
+    name: 'craq/chaos',
+    basedOn: 'chain/chaos',
+    description: 'random faults, with CRAQ: every server replies to queries',
+    layers: craqLayers,
+  },
+  {
+    name: 'chain/quiet',
+    description: 'clients append and query without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'chain/one-left',
+    description: 'all servers but one crash permanently, and updates must resume soon',
+    atLeast: { operations: 150, crashes: 2 },
+    plan(stream, { servers }) {
+      const [, ...node] = stream('survivor').shuffle(fleet('s', servers));
+      const atMs = stream('crash').between(100, 600);
+      return { faults: [{ id: 'all but one', kind: 'crash', node, atMs }] };
+    },
+    async run(t, cluster) {
+      await cluster.audit();
+      // One lease must expire, and the master needs about as long again to notify the survivor.
+      expectPrompt(t, 'updates go on with one server', 2 * t.params.leaseMs + 1000);
+    },
+  },
+  {
+    name: 'chain/new-tail',
+    description: 'the tail restarts, and joins over a slow link while clients append',
+    defaults: { keys: 1 },
+    atLeast: { operations: 150, crashes: 1 },
+    plan(_, { servers }) {
+      const [tail, ...others] = fleet('s', servers).toReversed();
+      return {
+        faults: [
+          { id: 'restart', kind: 'crash', node: tail!, atMs: 100, untilMs: 120 },
+          { id: 'slow', kind: 'delay', atMs: 120, from: others, to: tail!, extraMs: [400, 400] },
+        ],
+      };
+    },
+  },
+  {
+    name: 'chain/cut-off',
+    description: 'the tail is cut off with a client, and must stop replying before it is replaced',
+    defaults: { keys: 1 },
+    plan(stream, params) {
+      const [reader, ...writers] = fleet('c', params.clients);
+      const [tail, ...others] = fleet('s', params.servers).toReversed();
+      const groups = [
+        [tail!, reader!],
+        [...others, ...fleet('m', params.masters), ...writers],
+      ];
+      return {
+        profile: 'steady',
+        clients: drawReaderAndWriters(stream, params, { operations: 2 * params.operations }),
+        faults: [{ id: 'cut', kind: 'partition', atMs: 200, untilMs: 3000, groups }],
+      };
+    },
+  },
+  {
+    name: 'chain/weak',
+    description: 'any server replies to queries from its own state, so reads return older values',
+    expect: 'violation',
+    defaults: { keys: 1 },
+    layers: weakLayers,
+    plan: () => ({
+      faults: [{ id: 'slow', kind: 'delay', atMs: 0, from: 's0', to: 's1', extraMs: [100, 100] }],
+    }),
+  },
+  {
+    name: 'chain/fail-stop',
+    basedOn: 'chain/cut-off',
+    description:
+      "the paper's protocol without leases fails, because a cut-off tail has not stopped",
+    expect: 'violation',
+    layers: { rules: { ...chainRules, mayAnswer: ({ isReady }) => isReady } },
+  },
+];

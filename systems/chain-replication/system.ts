@@ -1,0 +1,118 @@
+import { z } from 'zod';
+import {
+  defineSystem,
+  drawCrashes,
+  fleet,
+  lastingKinds,
+  type Pack,
+  roles,
+  settableMs,
+  stringWorkload,
+} from '../../harness/index.ts';
+import { GroupClient } from '../parts/group-client.ts';
+import { bugs } from './bugs.ts';
+import { crashPoints } from './contract.ts';
+import { figure4, throughput } from './figure.ts';
+import { ChainObserver, invariants } from './invariants.ts';
+import { cutOffTail } from './lesson.ts';
+import { chainLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+
+/** Servers retransmit an update after this many ms. */
+const RETRANSMIT_MS = 100;
+
+export const chainReplication: Pack = defineSystem({
+  name: 'chain-replication',
+  prefix: 'chain',
+  file: 'systems/chain-replication/system.ts',
+  title: 'Chain replication and CRAQ',
+  params: {
+    servers: z.int().min(1).max(20).default(3).describe('length of the chain'),
+    masters: z.int().min(1).max(7).default(1).describe('number of masters; several run Raft'),
+    leaseMs: settableMs(4, 300, 'how long a server may reply without hearing from the master'),
+  },
+  sizes: ['servers', 'masters'],
+  layers: chainLayers,
+  contract: { makeChainServer: ['adopt'] },
+  workload: stringWorkload(),
+  observer({ world, params: { masters, servers, leaseMs } }) {
+    const group = { masters: fleet('m', masters), leaseMs, repeatMs: RETRANSMIT_MS };
+    return new ChainObserver(world, group, fleet('s', servers), { addsMasters: false });
+  },
+  invariants,
+  roles: {
+    master: {
+      nodes: ({ masters }) => fleet('m', masters),
+      start: (env, { observer }) => observer.serve(env),
+      isSynchronous: true,
+    },
+    server: {
+      nodes: ({ servers }) => fleet('s', servers),
+      start: (env, { observer, layers, report }) =>
+        observer.join(env, (member) => layers.makeChainServer(member, { report }, layers.rules)),
+      crashes: 'one-at-a-time',
+      crashPoints,
+      isSynchronous: true,
+    },
+  },
+  client: (env, { observer, layers }) =>
+    new GroupClient(env, observer.group).texts(layers.queried, 'query', 'update'),
+  timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRANSMIT_MS }),
+  selectors: {
+    head: (_, { observer }) => observer.expendable(0),
+    middle: (_, { observer }) => observer.expendable(1),
+    tail: (_, { observer }) => observer.expendable(-1),
+  },
+  // The selectors spare the last server that has the state, so chaos can crash several servers.
+  chaos: (stream, params) => ({
+    disks: ['perfect'],
+    servers: fleet('s', params.servers),
+    others: fleet('m', params.masters),
+    kinds: { ...lastingKinds, clock: 1 },
+    faults: drawCrashes(stream, params, fleet('s', params.servers), crashPoints, 1),
+    aimed: [
+      { name: 'crash', node: roles('head', 'middle', 'tail'), counts: [0, 1, 2, 4] },
+      { name: 'master', node: { oneOf: fleet('m', params.masters) }, counts: [0, 0, 1, 2] },
+    ],
+  }),
+  unrecoverable: (_, { observer }) => (observer.isStateLost() ? 'every copy was lost' : undefined),
+  async afterHealing(t, { observer }) {
+    const { servers, leaseMs } = t.params;
+    const missing = (): number => servers - observer.survivors().length;
+    const allJoin = async (): Promise<void> => {
+      while (missing() > 0) await t.sleep(leaseMs);
+    };
+    await t.expectDone('all servers are members again', 10 * leaseMs, allJoin(), () => {
+      return `${missing()} of ${servers} servers have not rejoined after ${10 * leaseMs} ms`;
+    });
+  },
+  scenarios,
+  measurements: [throughput],
+  bugs,
+  hints: [
+    {
+      checks: ['all servers are members again'],
+      guarantee: 'a restarted server rejoins the chain',
+      source: 'Chain replication §3.1',
+      tests: [],
+      questions: [
+        'When does isReady become true on a newcomer?',
+        'What happens if the copy of the state, or the request for it, is lost?',
+      ],
+    },
+    {
+      checks: invariants.map(({ name }) => name),
+      guarantee: "a server's history is its successor's history plus the updates in Sent",
+      source: 'Chain replication §3',
+      tests: [],
+      questions: [
+        'What does a server do with an update that arrives early, twice or from an old epoch?',
+        'Which server must have an update before the others may forget it?',
+      ],
+    },
+  ],
+  figures: [figure4],
+  lessons: [cutOffTail],
+  views,
+});

@@ -1,0 +1,100 @@
+import {
+  type ClusterView,
+  clusterView,
+  type FieldsView,
+  type MessagesView,
+  type PackView,
+  type Tone,
+} from '../../harness/index.ts';
+import type { Reply, Request } from '../parts/group-client.ts';
+import type { MembershipRequest, View } from '../parts/membership.ts';
+import type { HistoryPrefix } from './chain.ts';
+
+/** The fields that a server shows. */
+interface ShownServer {
+  readonly role: 'head' | 'middle' | 'tail' | 'new';
+  readonly epoch: number;
+  readonly sn: number;
+}
+
+const TONES: Readonly<Record<ShownServer['role'], Tone>> = {
+  head: 'strong',
+  tail: 'good',
+  middle: 'quiet',
+  new: 'warn',
+};
+const ORDER: readonly string[] = ['head', 'middle', 'tail', 'new'];
+
+const chain: ClusterView = clusterView<ShownServer>({
+  layout: 'chain',
+  background: ['ask'],
+  isHidden: (id) => id === 'auditor',
+  node({ id, isClient, fields: { role, epoch } }) {
+    if (isClient) return {};
+    if (id.startsWith('m')) return { role: 'master' };
+    const place = 100 * ORDER.indexOf(role ?? 'new') + Number(id.slice(1));
+    return {
+      role,
+      place,
+      tone: TONES[role ?? 'new'],
+      detail: `epoch ${epoch ?? 0}`,
+    };
+  },
+  narrate({ id, fields: { role, epoch } }, before) {
+    if (epoch === before.epoch) return undefined;
+    if (role === 'new') return `${id} joins in epoch ${epoch}, and asks the tail for a copy.`;
+    const position = role === 'middle' ? 'in the middle' : `the ${role}`;
+    return `${id} learns that it is ${position} in epoch ${epoch}.`;
+  },
+  requests: [
+    { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
+    { label: 'Query k0', intent: { op: 'get', key: 'k0', thinkMs: 0 } },
+  ],
+  panels: [
+    {
+      kind: 'log',
+      title: 'Histories',
+      caption: 'one box per update; dashed = not yet at the tail',
+      read({ servers }) {
+        const chained = servers.filter(({ id }) => id.startsWith('s'));
+        const tails = chained.filter(({ fields }) => fields.role === 'tail');
+        const atTail = Math.max(0, ...tails.map(({ fields }) => fields.sn ?? 0));
+        const cellsOf = (count: number) =>
+          Array.from({ length: count }, (_, i) => {
+            return { index: i + 1, text: String(i + 1), color: i + 1, isFinal: i < atTail };
+          });
+        return { rows: chained.map(({ id, fields }) => ({ id, cells: cellsOf(fields.sn ?? 0) })) };
+      },
+    },
+  ],
+});
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Servers',
+  fields: [{ name: 'role' }, { name: 'epoch' }, { name: 'sn', title: 'updates' }],
+  strip: { field: 'role', tones: TONES, beside: { name: 'epoch' } },
+  story: [{ field: 'epoch', words: 'starts epoch' }],
+};
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    query: ({ key }: Request) => `get ${key}`,
+    update: ({ key }: Request) => `append to ${key}`,
+    reply: ({ value }: Reply) => `reply (${value.split(' ').length - 1} items)`,
+    forward: ({ sn }: HistoryPrefix) => `update ${sn}`,
+    ack: ({ sn }: HistoryPrefix) => `ack ${sn}`,
+    join: ({ sn }: HistoryPrefix) => `join, have ${sn}`,
+    yours: ({ sn }: HistoryPrefix) => `hand over at ${sn}`,
+    copy: ({ sn }: HistoryPrefix) => `state up to ${sn}`,
+    ask: ({ op }: MembershipRequest) => op,
+    'ask.reply': ({ epoch }: View) => `epoch ${epoch}`,
+  },
+};
+
+export const views: readonly PackView[] = [
+  chain,
+  timeline,
+  messageLabels,
+];

@@ -1,0 +1,78 @@
+import type { Env } from '../../sim/index.ts';
+
+/** Options of {@link retryUntilReply}. */
+export interface RetryOptions {
+  /** The time after which the request is sent again, to the next node if there are several. */
+  readonly repeatMs: number;
+  /** Returns true if the reply is no longer needed, which ends the retries. Default: never. */
+  readonly isOver?: (() => boolean) | undefined;
+}
+
+/**
+ * Sends a request until a node replies with something other than undefined. A node that replies
+ * with undefined, such as one that is not the leader, makes the next node be tried soon. The request
+ * may be delivered several times, even after the reply, so its handler must be idempotent.
+ * @param done receives the first reply and the node that sent it
+ */
+export function retryUntilReply<Reply>(
+  env: Env,
+  nodes: readonly string[],
+  method: string,
+  request: object,
+  done: (reply: Reply, node: string) => void,
+  { repeatMs, isOver = () => false }: RetryOptions,
+): void {
+  let hasReply = false;
+  let attempts = 0;
+  const send = (attempt: number): void => {
+    if (hasReply || isOver() || attempt < attempts) return;
+    attempts = attempt + 1;
+    const node = nodes[attempt % nodes.length]!;
+    const onReply = (reply: unknown): void => {
+      if (hasReply || isOver()) return;
+      if (reply === undefined) {
+        if (nodes.length > 1) env.setTimer(repeatMs / 10, () => send(attempt + 1));
+        return;
+      }
+      hasReply = true;
+      retry.cancel();
+      done(reply as Reply, node);
+    };
+    const retry = env.setTimer(repeatMs, () => send(attempt + 1));
+    env.request(node, method, request, onReply, { timeoutMs: 10 * repeatMs });
+  };
+  send(0);
+}
+
+/** Calls replicated groups, such as Raft groups. It first tries the node that replied last. */
+export class GroupCaller {
+  private readonly env: Env;
+  private readonly repeatMs: number;
+  /** The order in which each group's nodes are tried. */
+  private readonly orders = new Map<readonly string[], readonly string[]>();
+
+  constructor(env: Env, repeatMs: number) {
+    this.env = env;
+    this.repeatMs = repeatMs;
+  }
+
+  /**
+   * Sends a request to a group; see {@link retryUntilReply}.
+   * @param group the group's nodes. Pass the same array each time, because it identifies the group
+   */
+  ask<Reply>(
+    group: readonly string[],
+    method: string,
+    request: object,
+    done: (reply: Reply) => void,
+    isOver?: () => boolean,
+  ): void {
+    const { env, repeatMs, orders } = this;
+    const nodes = orders.get(group) ?? group;
+    const onReply = (reply: Reply, node: string): void => {
+      orders.set(group, [node, ...nodes.filter((other) => other !== node)]);
+      done(reply);
+    };
+    retryUntilReply(env, nodes, method, request, onReply, { repeatMs, isOver });
+  }
+}
