@@ -48,12 +48,12 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
   },
   'near-timeouts': {
     description: 'links hold their messages for just under or just over a timeout',
-    atLeast: { 'under faults': 1 },
+    atLeast: { 'under faults': 10 },
     ...scheduled(schedules.linksHeldNearTimeouts),
   },
   'delay-then-cut': {
     description: 'messages to a server are delayed, and the server is cut off when they arrive',
-    atLeast: { 'under faults': 1 },
+    atLeast: { 'under faults': 10 },
     ...scheduled(schedules.delaysThenCuts),
   },
   'replace-servers': {

@@ -1,5 +1,5 @@
 import type { Bug } from '../../harness/index.ts';
-import type { Reply } from '../parts/group-client.ts';
+import { firstMember, type Reply } from '../parts/group-client.ts';
 import { ChainServer, type Update } from './chain.ts';
 import type { ChainLayers } from './reference.ts';
 
@@ -73,5 +73,15 @@ export const bugs: readonly Bug<ChainLayers>[] = [
     scenarios: ['chain/chaos'],
     seam: 'contract',
     layers: { makeChainServer: (...args) => new EagerHeadServer(...args) },
+  },
+  {
+    id: 'CR7',
+    title: 'The head replies to queries',
+    guarantee: 'a query returns only updates that survive the failure of a server',
+    lesson:
+      'The head has updates that no other server has yet. If it fails, a value that a client has ' +
+      'read disappears. The head also does all the work, so throughput drops.',
+    scenarios: ['chain/chaos'],
+    layers: { rules: { answersQueries: ({ isHead }) => isHead }, queried: firstMember },
   },
 ];

@@ -101,7 +101,7 @@ export const figure4: Figure = {
   title: 'Throughput of chain replication, primary/backup and weak queries',
   source: 'van Renesse and Schneider, OSDI 2004, Figure 4 (digitised)',
   kind: 'predicted',
-  brokenBy: 'CR1',
+  brokenBy: 'CR7',
   scenario: throughput.name,
   measure: 'requests/s',
   axes: { x: '% updates', y: 'requests/s' },

@@ -87,7 +87,11 @@ export const cutOffTail: Lesson = {
     },
     {
       act: 'Remove the lease check',
-      change: { scenario: 'chain/cut-off', params: { clients: 2, operations: 20 }, specimen: 'CR3' },
+      change: {
+        scenario: 'chain/cut-off',
+        params: { clients: 2, operations: 20 },
+        specimen: 'CR3',
+      },
       ask: {
         question: 'c0 is cut off with s2, which now replies without a lease. What does c0 read?',
         options: ['Nothing, because s2 learns that it was replaced', 'A stale value'],

@@ -93,8 +93,4 @@ const messageLabels: MessagesView = {
   },
 };
 
-export const views: readonly PackView[] = [
-  chain,
-  timeline,
-  messageLabels,
-];
+export const views: readonly PackView[] = [chain, timeline, messageLabels];
