@@ -10,6 +10,9 @@ function atStartOf(signature: string, statement: string): readonly [RegExp, stri
   return [new RegExp(String.raw`^func ${signature}\(.*\{$`, 'm'), `$& ${statement};`];
 }
 
+/** Maps each folder of Go files to the package of the standard library that they are added to. */
+const ADDED_FILES = { 'go/course/runtime': 'runtime', 'go/course/gob': 'encoding/gob' };
+
 const PATCHES: readonly Patch[] = [
   {
     file: 'runtime/proc.go',
@@ -87,8 +90,17 @@ func init() { Reader = faultlabReader{} }
   {
     file: 'encoding/gob/encoder.go',
     edits: [
-      [/^package gob$/m, '$&; import "runtime"'],
-      atStartOf(String.raw`\(enc \*Encoder\) writeMessage`, 'runtime.FaultlabEncoded(b.Len())'),
+      [/^type Encoder struct \{$/m, '$& faultlabWork int'],
+      atStartOf(String.raw`\(enc \*Encoder\) writeMessage`, 'enc.faultlabWrote(b.Len())'),
+    ],
+  },
+  {
+    file: 'encoding/gob/encode.go',
+    edits: [
+      [
+        'if helper != nil && helper(state, value)',
+        '$& || enc.faultlabEncodeCached(state, value, op, elemIndir)',
+      ],
     ],
   },
   // The tester of 2025 catches Ctrl-C. Signals arrive in real time, on a thread of their own.
@@ -105,10 +117,12 @@ func init() { Reader = faultlabReader{} }
  */
 export function deterministicRuntime(toolchain: Toolchain): Map<string, string> {
   const files = applyPatches(toolchain, PATCHES);
-  const folder = packageFile('go/course/runtime');
-  for (const name of readdirSync(folder)) {
-    const target = path.join(toolchain.root, 'src', 'runtime', `faultlab_${name}`);
-    files.set(target, readFileSync(path.join(folder, name), 'utf8'));
+  for (const [source, goPackage] of Object.entries(ADDED_FILES)) {
+    const folder = packageFile(source);
+    for (const name of readdirSync(folder)) {
+      const target = path.join(toolchain.root, 'src', goPackage, `faultlab_${name}`);
+      files.set(target, readFileSync(path.join(folder, name), 'utf8'));
+    }
   }
   return files;
 }

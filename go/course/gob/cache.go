@@ -1,0 +1,222 @@
+// Reuses the encoding of unchanged slice elements. A build overlay adds this file to encoding/gob,
+// and ../node-runtime-patches.ts inserts the calls to it.
+//
+// Solutions encode their whole log whenever they persist it, although most changes only append an
+// entry. The cache produces the same bytes as gob, and reports the same work to the scheduler, so a
+// run does not depend on what is cached. Only one goroutine runs at a time, so there are no locks.
+
+package gob
+
+import (
+	"reflect"
+	"runtime"
+	"slices"
+	"unsafe"
+)
+
+const (
+	// Shorter slices are not cached. A longer one is recognized by its element before this index.
+	faultlabMinLength = 16
+	// Each server's log needs a cache, and the sharded tests run about 25 servers.
+	faultlabMaxCaches     = 48
+	faultlabMaxCacheBytes = 8 << 20
+)
+
+// faultlabCache holds the encoded elements of one slice.
+type faultlabCache struct {
+	// A copy of the slice. It also keeps the memory that the elements point to from being reused.
+	values   reflect.Value
+	elements []faultlabElement
+	// The encodings and the regions of all elements.
+	bytes   []byte
+	regions []faultlabRegion
+	// The types that were found in interfaces. The index of a type is its bit in a mask.
+	types []reflect.Type
+	// True while an encoder uses the cache. It may block in a custom GobEncode or in its writer.
+	isInUse bool
+}
+
+type faultlabElement struct {
+	// The element's part of the cache's bytes and regions. It is not cached if it has no bytes.
+	start, end, firstRegion, endRegion int
+	// The mask of the types in the element's interfaces, which the encoder must have defined.
+	types uint64
+	// The number of bytes that were reported to the scheduler for the element.
+	work int
+}
+
+// faultlabRegion is memory that an element points to, and that the program may change.
+type faultlabRegion struct {
+	address, copy unsafe.Pointer
+	size          uintptr
+}
+
+// The caches, with the most recently used one first.
+var faultlabCaches []*faultlabCache
+
+// faultlabWrote is called for each message. The content of an interface is a message of its own.
+func (enc *Encoder) faultlabWrote(bytes int) {
+	enc.faultlabWork += bytes
+	runtime.FaultlabEncoded(bytes)
+}
+
+// faultlabEncodeCached encodes the elements of a long slice. It returns false, and writes nothing,
+// if the slice has no cache.
+func (enc *Encoder) faultlabEncodeCached(state *encoderState, slice reflect.Value, op encOp, indirections int) bool {
+	if slice.Kind() != reflect.Slice || slice.Len() < faultlabMinLength {
+		return false
+	}
+	cache := faultlabCacheFor(slice)
+	if cache == nil {
+		return false
+	}
+	cache.isInUse = true
+	defer func() { cache.isInUse = false }()
+	state.b.data = slices.Grow(state.b.data, len(cache.bytes))
+
+	size := slice.Type().Elem().Size()
+	present, previous := slice.UnsafePointer(), cache.values.UnsafePointer()
+	// The types that this encoder is known to have defined.
+	var defined uint64
+	reusedWork := 0
+	for i := range cache.elements[:slice.Len()] {
+		element, offset := &cache.elements[i], uintptr(i)*size
+		if element.start < element.end && element.types&^defined == 0 &&
+			faultlabEqual(unsafe.Add(present, offset), unsafe.Add(previous, offset), size) &&
+			cache.hasSameRegions(element) {
+			state.b.Write(cache.bytes[element.start:element.end])
+			reusedWork += element.work
+			continue
+		}
+		start, work, definitions := state.b.Len(), enc.faultlabWork, len(enc.sent)
+		value := encIndirect(slice.Index(i), indirections)
+		if indirections > 0 && !valid(value) {
+			errorf("encodeArray: nil element")
+		}
+		op(nil, state, value)
+		// The first use of a type writes the type's definition in the middle of the element.
+		if len(enc.sent) == definitions {
+			defined |= cache.store(slice, i, state.b.Bytes()[start:], enc.faultlabWork-work)
+		}
+	}
+	enc.faultlabWrote(reusedWork)
+	return true
+}
+
+func (cache *faultlabCache) hasSameRegions(element *faultlabElement) bool {
+	for _, region := range cache.regions[element.firstRegion:element.endRegion] {
+		if !faultlabEqual(region.address, region.copy, region.size) {
+			return false
+		}
+	}
+	return true
+}
+
+// store caches an element if that is possible, and returns the mask of its types.
+func (cache *faultlabCache) store(slice reflect.Value, i int, encoding []byte, work int) uint64 {
+	element := faultlabElement{start: len(cache.bytes), firstRegion: len(cache.regions), work: work}
+	if !cache.inspect(slice.Index(i), &element) {
+		cache.regions = cache.regions[:element.firstRegion]
+		return 0
+	}
+	cache.bytes = append(cache.bytes, encoding...)
+	element.end, element.endRegion = len(cache.bytes), len(cache.regions)
+	cache.elements[i] = element
+	cache.values.Index(i).Set(slice.Index(i))
+	return element.types
+}
+
+// inspect records the regions and the types that the encoding of a value depends on. Strings and
+// the contents of interfaces are immutable, so they need no region. It returns false if the value
+// cannot be cached: a map has no fixed order, and a type that encodes itself may read anything.
+func (cache *faultlabCache) inspect(value reflect.Value, element *faultlabElement) bool {
+	t := value.Type()
+	if userType(t).externalEnc != 0 {
+		return false
+	}
+	switch t.Kind() {
+	case reflect.Map:
+		return value.IsNil()
+	case reflect.Interface:
+		return value.IsNil() || cache.addType(value.Elem().Type(), element) && cache.inspect(value.Elem(), element)
+	case reflect.Pointer:
+		if value.IsNil() {
+			return true
+		}
+		clone := reflect.New(t.Elem())
+		clone.Elem().Set(value.Elem())
+		cache.addRegion(value, clone, t.Elem().Size())
+		return cache.inspect(value.Elem(), element)
+	case reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			if t.Field(i).IsExported() && !cache.inspect(value.Field(i), element) {
+				return false
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		if t.Kind() == reflect.Slice && value.Len() > 0 {
+			clone := reflect.MakeSlice(t, value.Len(), value.Len())
+			reflect.Copy(clone, value)
+			cache.addRegion(value, clone, uintptr(value.Len())*t.Elem().Size())
+		}
+		if t.Elem() == reflect.TypeOf(byte(0)) {
+			return true
+		}
+		for i := 0; i < value.Len(); i++ {
+			if !cache.inspect(value.Index(i), element) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (cache *faultlabCache) addRegion(value, clone reflect.Value, size uintptr) {
+	cache.regions = append(cache.regions, faultlabRegion{value.UnsafePointer(), clone.UnsafePointer(), size})
+}
+
+// addType adds a type to an element's mask. It returns false if the mask has no bit left.
+func (cache *faultlabCache) addType(t reflect.Type, element *faultlabElement) bool {
+	bit := slices.Index(cache.types, t)
+	if bit < 0 {
+		bit, cache.types = len(cache.types), append(cache.types, t)
+	}
+	element.types |= 1 << bit
+	return bit < 64
+}
+
+// faultlabCacheFor returns the cache of a slice, with room for all of its elements. It searches by
+// content, because appending to a slice may move it. The result is nil when a slice is first seen,
+// because many slices, such as the entries of an RPC, are encoded only once.
+func faultlabCacheFor(slice reflect.Value) *faultlabCache {
+	size := slice.Type().Elem().Size()
+	key := (faultlabMinLength - 1) * size
+	index := slices.IndexFunc(faultlabCaches, func(cache *faultlabCache) bool {
+		return !cache.isInUse && len(cache.bytes) < faultlabMaxCacheBytes && cache.values.Type() == slice.Type() &&
+			faultlabEqual(unsafe.Add(cache.values.UnsafePointer(), key), unsafe.Add(slice.UnsafePointer(), key), size)
+	})
+	if index < 0 {
+		others := faultlabCaches[:min(len(faultlabCaches), faultlabMaxCaches-1)]
+		cache := &faultlabCache{values: faultlabResized(slice, faultlabMinLength)}
+		faultlabCaches = slices.Insert(others, 0, cache)
+		return nil
+	}
+	cache := faultlabCaches[index]
+	copy(faultlabCaches[1:], faultlabCaches[:index])
+	faultlabCaches[0] = cache
+	if missing := slice.Len() - len(cache.elements); missing > 0 {
+		cache.elements = append(cache.elements, make([]faultlabElement, missing+slice.Len()/2)...)
+		cache.values = faultlabResized(cache.values, len(cache.elements))
+	}
+	return cache
+}
+
+func faultlabResized(slice reflect.Value, length int) reflect.Value {
+	resized := reflect.MakeSlice(slice.Type(), length, length)
+	reflect.Copy(resized, slice)
+	return resized
+}
+
+func faultlabEqual(a, b unsafe.Pointer, size uintptr) bool {
+	return unsafe.String((*byte)(a), size) == unsafe.String((*byte)(b), size)
+}

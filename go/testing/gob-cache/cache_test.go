@@ -1,0 +1,83 @@
+package raft
+
+import (
+	"bytes"
+	"encoding/gob"
+	"reflect"
+	"testing"
+)
+
+type entry struct {
+	Term    int
+	Command interface{}
+}
+
+type put struct {
+	Key   string
+	Value []byte
+	Inner interface{}
+}
+
+type config struct{ Groups map[int]string }
+
+// counter encodes itself from a field that gob does not see.
+type counter struct{ n *byte }
+
+func (c counter) GobEncode() ([]byte, error) { return []byte{*c.n}, nil }
+
+func (c *counter) GobDecode(data []byte) error {
+	n := data[0]
+	c.n = &n
+	return nil
+}
+
+// TestGobCache changes a log in every way that the cache in encoding/gob must notice.
+func TestGobCache(t *testing.T) {
+	gob.Register(&put{})
+	gob.Register(config{})
+	gob.Register(counter{})
+	var log []entry
+	for i := 0; i < 40; i++ {
+		log = append(log, entry{1, &put{"k", []byte{1}, i}})
+	}
+	groups, count := map[int]string{1: "a"}, byte(1)
+	log = append(log, entry{2, config{groups}}, entry{2, config{groups}})
+	log = append(log, entry{2, counter{&count}}, entry{2, counter{&count}})
+
+	// A slice is cached at its second encoding, and reused from the third on.
+	uncached := encode(t, log)
+	for i := 0; i < 2; i++ {
+		if !bytes.Equal(encode(t, log), uncached) {
+			t.Fatal("the cached encoding differs")
+		}
+	}
+	changes := []struct {
+		name  string
+		apply func()
+	}{
+		{"a field", func() { log[20].Term = 7 }},
+		{"a pointer's target", func() { log[21].Command.(*put).Key = "other" }},
+		{"a nested slice", func() { log[22].Command.(*put).Value[0] = 9 }},
+		{"a nested interface", func() { log[23].Command.(*put).Inner = "text" }},
+		{"a map", func() { groups[1] = "b" }},
+		{"a custom encoding", func() { count++ }},
+		{"the entry that defines a type", func() { log[0].Command = 5 }},
+		{"the length", func() { log = append(log[:30], entry{3, 1}) }},
+	}
+	for _, change := range changes {
+		change.apply()
+		var decoded []entry
+		err := gob.NewDecoder(bytes.NewReader(encode(t, log))).Decode(&decoded)
+		if err != nil || !reflect.DeepEqual(decoded, log) {
+			t.Fatalf("wrong encoding after changing %s: %v", change.name, err)
+		}
+	}
+}
+
+func encode(t *testing.T, log []entry) []byte {
+	var buffer bytes.Buffer
+	if err := gob.NewEncoder(&buffer).Encode(log); err != nil {
+		t.Fatal(err)
+	}
+	return buffer.Bytes()
+}
