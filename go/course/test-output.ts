@@ -135,8 +135,13 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
     case 'goroutines':
       return { status: 'failed', reason: 'more than 200,000 goroutines piled up', stack, blocked };
     case 'loop': {
-      const reason = 'endless loop: a goroutine ran for 20 s of real time without blocking';
+      const reason = 'endless loop: a goroutine used 20 s of CPU time without blocking';
       return { status: 'failed', reason, stack: running, blocked: [] };
+    }
+    case 'stalled': {
+      const reason =
+        'stopped after 5 minutes without progress: a system call blocks, or the machine is overloaded';
+      return { status: 'inconclusive', reason, stack: running, blocked: [] };
     }
     case 'memory': {
       const reason = 'stopped because the test used more than 3 GB of memory';

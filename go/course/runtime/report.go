@@ -4,9 +4,6 @@
 package runtime
 
 const (
-	// The watchdog stops a goroutine that has kept the turn for this many seconds of real time.
-	faultlabMaxTurnSeconds = 20
-	faultlabMaxHeapBytes   = 3 << 30
 	// A stopped run prints at most this many stacks.
 	faultlabMaxStacks = 5_000
 	// A failed test prints the goroutines that have waited for a lock or a send for this long.
@@ -80,40 +77,4 @@ func faultlabPrintTotals() {
 	digest := faultlabStream{faultlabSchedule.state ^ uint64(faketime)}
 	print("\nfaultlab: ended after ", faultlabElapsedMs(), " ms, ", faultlab.switches, " switches")
 	print(", digest ", hex(digest.next()), "\n")
-}
-
-// faultlabStartWatchdog starts the only code that looks at real time. It runs on a thread of its
-// own, and never affects a run that it does not end.
-func faultlabStartWatchdog() {
-	systemstack(func() { newm(faultlabWatch, nil, -1) })
-}
-
-//go:nowritebarrierrec
-func faultlabWatch() {
-	lock(&sched.lock)
-	sched.nmsys++
-	unlock(&sched.lock)
-
-	const checksPerSecond = 4
-	switches, stalledChecks := faultlab.switches, 0
-	for stalledChecks < faultlabMaxTurnSeconds*checksPerSecond {
-		usleep(1_000_000 / checksPerSecond)
-		if gcController.heapLive.Load() > faultlabMaxHeapBytes {
-			faultlabAbort("memory")
-		}
-		if stalledChecks++; switches != faultlab.switches {
-			switches, stalledChecks = faultlab.switches, 0
-		}
-	}
-	faultlabAbort("loop")
-}
-
-// faultlabAbort ends the process with SIGQUIT, for which Go prints the running goroutine's stack.
-func faultlabAbort(reason string) {
-	print("\nfaultlab: stopped ", reason, "\n")
-	signalM(faultlab.thread.ptr(), _SIGQUIT)
-	for range [10]struct{}{} {
-		usleep(500_000)
-	}
-	exit(1)
 }
