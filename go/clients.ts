@@ -1,4 +1,5 @@
 import type { KvClerk, KvLayers, PutOutcome } from '../kvsrv/index.ts';
+import { perRun } from '../harness/define/per-run.ts';
 import {
   configText,
   type MakeGroupClerk,
@@ -18,6 +19,9 @@ export const SINGLE_STORE_ONLY =
 
 /** Starts the outcome of a put if an older clerk's Put is broken. See shims/versions/clerk.go. */
 const PUT_FAILED = 'failed: ';
+
+/** Records whether a controller of the run has stored the first configuration. */
+const firstConfigOf = perRun(() => ({ isStored: false }));
 
 /** A client node: one Go program with any number of clerks, locks and controllers. */
 class Client {
@@ -93,7 +97,13 @@ class Client {
     };
     return {
       query,
-      initConfig: (config) => initialize('initConfig', JSON.stringify(config)),
+      initConfig: async (config) => {
+        // The course calls InitConfig once, so a solution may treat a second call as an error.
+        const firstConfig = firstConfigOf(this.env);
+        if (firstConfig.isStored) return;
+        await initialize('initConfig', JSON.stringify(config));
+        firstConfig.isStored = true;
+      },
       changeConfigTo: async (config) => {
         if (!isInitialized) await initialize('initController');
         await this.ask('changeConfigTo', id, JSON.stringify(config));

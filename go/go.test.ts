@@ -395,6 +395,19 @@ describe.skipIf(solutions === undefined || !hasGo)(
       expect(await run(module, 'shardkv/join-leave')).toMatchObject({ verdict: 'pass' });
     });
 
+    test('may treat a second InitConfig as an error', async () => {
+      const start = 'InitConfig(cfg *shardcfg.ShardConfig) {';
+      const check = 'if cfg != nil && sck.isStored() { panic("initialized twice") };';
+      const file = 'shardkv1/shardctrler/shardctrler.go';
+      const module = withFiles(edited(right, file, start, `${start} ${check}`), {
+        'shardkv1/shardctrler/stored.go':
+          'package shardctrler\nfunc (sck *ShardCtrler) isStored() bool {\n' +
+          'sck.Put("stored", "", 0); _, n, _ := sck.Get("stored"); sck.Put("stored", "", n)\n' +
+          'return n > 1 }',
+      });
+      expect(await run(module, 'shardkv/slow-ctrler')).toMatchObject({ verdict: 'pass' });
+    });
+
     test('concurrent loads infer the same fields', async () => {
       const copy = edited(right, 'go.mod', 'module 6.5840', `module 6.5840 // ${randomUUID()}`);
       const opened = await Promise.all([open(copy, basic), open(copy, basic)]);

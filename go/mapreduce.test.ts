@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { RunResult } from '../harness/judge/result.ts';
-import { hasGo, run } from './testing/node-solutions.ts';
+import { hasGo, open, run, withFiles } from './testing/node-solutions.ts';
 
 /** A 2020 module that writes one output file in place, and whose master calls its workers. */
 const oneWorker = path.join(import.meta.dirname, 'testing/one-worker');
@@ -33,6 +33,15 @@ describe.skipIf(!hasGo)('lab 1 in Go (skipped without Go)', () => {
   test('names an output file that the course would not read', async () => {
     const { reason } = await wordCount('misnames the output', 'course');
     expect(reason).toMatch(/There is no output file\. Not read, .*: output$/);
+  });
+
+  test.each([
+    ['rpc.NewClient', 'is not supported: it is valid Go'],
+    ['rpc.Misspelled', 'does not compile'],
+  ])('blames the solution for %s only if Go does', async (name, message) => {
+    const source = `package mr\nimport "net/rpc"\nvar _ = ${name}`;
+    const module = withFiles(oneWorker, { 'mr/more.go': source });
+    await expect(open(module, 'mapreduce/wc')).rejects.toThrow(message);
   });
 
   test('gets more time in chaos while the job makes progress', async () => {

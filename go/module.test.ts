@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { assignLabs } from './node-copies.ts';
-import { filesOf, findModule, findModules } from './node-module.ts';
+import { filesOf, findModule, findModules, findRenamedPackages } from './node-module.ts';
 
 const temporary = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-modules-')));
 afterAll(() => rmSync(temporary, { recursive: true }));
@@ -55,6 +55,15 @@ test('with one copy per lab, each lab comes from its own copy', () => {
     ['lab2b', [3]],
     ['lab3', [4]],
   ]);
+});
+
+test('a lab in a folder with another name is found, so that it can be reported', () => {
+  const folder = folderWith({
+    'Lab2/server.go': `package kvsrv\n${HANDLER}`,
+    'Lab3/raft/raft.go': `package raft\n${RAFT}`,
+  });
+  const renamed = [{ folder: path.join(folder, 'Lab2'), name: 'kvsrv' }];
+  expect(findRenamedPackages(folder)).toEqual(renamed);
 });
 
 test('two solutions of the same lab are not taken for one', () => {

@@ -7,12 +7,12 @@ import { Borrower } from './borrower.ts';
 import { cacheFolder, deleteUnused, keep } from './node-cache.ts';
 import { passedVariables } from './node-environment.ts';
 import { idCounterFiles } from './node-counters.ts';
-import type { Lab, LabModule } from './node-module.ts';
+import { sourcesOf, type Lab, type LabModule } from './node-module.ts';
 import { createOverlay, readTesterFiles, rewriteSource } from './node-overlay.ts';
-import { buildWithOverlay, type Overlay } from './node-overlay-build.ts';
+import { buildWithOverlay, withModuleImports, type Overlay } from './node-overlay-build.ts';
 import { patchedLibrary } from './node-patches.ts';
 import { hashSources } from './node-source-hash.ts';
-import { findToolchain, type Toolchain } from './node-toolchain.ts';
+import { findToolchain, NATIVE_TARGET, type Toolchain } from './node-toolchain.ts';
 
 const PROGRAM_FILE = 'main.wasm';
 
@@ -121,7 +121,10 @@ async function buildIntoCache(module: LabModule, lab: Lab, recipe: Recipe): Prom
       });
       errors = await compile(new Map([...overlay, ...borrowed]));
     }
-    if (errors !== undefined) throw compileError(module, errors, borrower);
+    if (errors !== undefined) {
+      const isValidGo = await compilesNatively(module, errors, inputFolder);
+      throw compileError(module, errors, borrower, isValidGo);
+    }
     rmSync(inputFolder, { recursive: true });
     if (!existsSync(folder)) renameSync(workFolder, folder);
   } finally {
@@ -132,8 +135,45 @@ async function buildIntoCache(module: LabModule, lab: Lab, recipe: Recipe): Prom
 /** Matches compiler errors about system calls that Go does not have for WebAssembly. */
 const UNSUPPORTED_SYSCALL = /undefined: ((?:syscall|unix)\.\w+)/;
 
-/** Creates the error for a failed build. It says so if the cause is a limit of Faultlab. */
-function compileError({ root }: LabModule, errors: string, borrower: Borrower): UserCodeError {
+/**
+ * Returns true if the student's packages that a build has rejected compile without Faultlab's
+ * replacements. The replacements then lack something that the solution uses.
+ * @param errors the messages of the failed build
+ */
+async function compilesNatively(
+  module: LabModule,
+  errors: string,
+  workFolder: string,
+): Promise<boolean> {
+  // The check is slow the first time, so it is skipped unless an error names part of a package.
+  if (!/\w\.[A-Z]/.test(errors)) return false;
+  const rejected = [...errors.matchAll(/^# (\S+)/gm)].map(([, name]) => name!);
+  const isStudents = (name: string): boolean =>
+    name.startsWith(`${module.name}/`) && !name.startsWith(`${module.name}/faultlab/`);
+  if (rejected.length === 0 || !rejected.every(isStudents)) return false;
+  const overlay = new Map(
+    sourcesOf(module).map((file): [string, string] => {
+      const absolute = path.join(module.root, file);
+      return [absolute, withModuleImports(readFileSync(absolute, 'utf8'), file, module)];
+    }),
+  );
+  const build = { module, overlay, workFolder, command: ['build'], variables: NATIVE_TARGET };
+  for (const target of rejected) {
+    if ((await buildWithOverlay({ ...build, target })) !== undefined) return false;
+  }
+  return true;
+}
+
+/**
+ * Creates the error for a failed build. It says so if the cause is a limit of Faultlab.
+ * @param isValidGo true if the solution compiles outside of Faultlab
+ */
+function compileError(
+  { root }: LabModule,
+  errors: string,
+  borrower: Borrower,
+  isValidGo: boolean,
+): UserCodeError {
   const unsupported = (cause: string): UserCodeError =>
     new UserCodeError(`${root} is not supported: ${cause}. The compiler reports:\n${errors}`);
   if (errors.includes('GOPROXY=off')) {
@@ -150,6 +190,11 @@ function compileError({ root }: LabModule, errors: string, borrower: Borrower): 
   if (field !== undefined) {
     return unsupported(
       `Faultlab replaces ${field.file} with its own version, which has no field ${field.name}`,
+    );
+  }
+  if (isValidGo) {
+    return unsupported(
+      "it is valid Go, but uses something that Faultlab's simulated packages lack",
     );
   }
   return new UserCodeError(`${root} does not compile:\n${errors}`);

@@ -85,6 +85,23 @@ function rootsBelow(folder: string, depth: number): string[] {
     .flatMap((name) => rootsBelow(path.join(folder, name), depth - 1));
 }
 
+/** A package of the labs in a folder with another name, such as package kvsrv in `Lab2`. */
+export interface RenamedPackage {
+  readonly folder: string;
+  readonly name: string;
+}
+
+/** Finds the packages of the labs below a folder that belong to none of its modules. */
+export function findRenamedPackages(folder: string, depth: number = MAX_DEPTH): RenamedPackage[] {
+  if (depth < 0 || isRoot(folder)) return [];
+  const clauses = readPackage(folder, '').map((source) => /^package (\w+)/m.exec(source)?.[1]);
+  const name = LAB_FOLDERS.find((lab) => clauses.includes(lab));
+  if (name !== undefined) return path.basename(folder) === name ? [] : [{ folder, name }];
+  return subfoldersOf(folder)
+    .toSorted()
+    .flatMap((subfolder) => findRenamedPackages(path.join(folder, subfolder), depth - 1));
+}
+
 function isRoot(folder: string): boolean {
   return LAB_FOLDERS.some((name) => goFilesIn(folder, name).length > 0);
 }

@@ -33,7 +33,19 @@ export async function buildWithOverlay(build: OverlayBuild): Promise<string | un
   // Go wants every required module to be downloaded, even one that only an unrelated test imports
   // or that an editor has added. Most labs import none of them.
   const retried = await runBuild(build, false);
-  return retried?.includes('GOPROXY=off') === true ? errors : retried;
+  if (retried?.includes('GOPROXY=off') !== true) return retried;
+  return explainMissingPackages(errors, build.module);
+}
+
+/** Go tries to download a package that is missing from the module itself, which hides the cause. */
+function explainMissingPackages(errors: string, { name }: LabModule): string {
+  return errors.replace(
+    /cannot find module providing package (\S+): .*/g,
+    (message, missing: string) =>
+      missing.startsWith(`${name}/`)
+        ? `cannot import ${missing}: there is no folder ${missing.slice(name.length + 1)} with Go files`
+        : message,
+  );
 }
 
 /** Matches a `require` directive of go.mod, with or without parentheses. */

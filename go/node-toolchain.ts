@@ -24,6 +24,12 @@ export type GoVariables = Readonly<Record<string, string | undefined>>;
 /** Selects WebAssembly, the target for programs that run as nodes of the simulator. */
 const WASM_TARGET: GoVariables = { GOOS: 'js', GOARCH: 'wasm' };
 
+/** Selects this machine, whatever the user has configured for cross-compiling. */
+export const NATIVE_TARGET: GoVariables = {
+  GOOS: process.platform === 'win32' ? 'windows' : process.platform,
+  GOARCH: { x64: 'amd64', ia32: '386' }[process.arch as string] ?? process.arch,
+};
+
 /**
  * Overrides the user's settings that would break a build or download something. Every value is
  * non-empty, because Go treats an empty variable as unset and then reads the `go env -w` file.

@@ -36,6 +36,13 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     expect(outcome).toMatchObject({ status: 'passed' });
   });
 
+  test('gob encodes a log correctly when it reuses unchanged entries', async () => {
+    const source = readFileSync(path.join(courseTests, '../gob-cache/cache_test.go'), 'utf8');
+    const module = withFiles(courseTests, { 'raft/cache_test.go': source });
+    const [outcome] = await runsOf(module, '--run', 'GobCache');
+    expect([outcome!.status, outcome!.reason]).toEqual(['passed', undefined]);
+  });
+
   test('a rare race fails with the same seeds after prints are added', async () => {
     const args = ['--lab', '2B', '--count', '40'];
     const quiet = await runsOf(courseTests, ...args);
@@ -79,6 +86,12 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     expect(code).toBe(1);
   });
 
+  test('grade names an official test that skips itself', async () => {
+    const skipping = edited(courseTests, 'raft/test_test.go', '(&Raft{}).Vote(1)', 't.Skip()');
+    const { out } = await faultlab('grade', skipping, '--lab', '2D');
+    expect(out).toContain('2 failed, 1 not run (TestPanic2D: the test called t.Skip)');
+  });
+
   test('grade does not score scenarios that cannot run with the solution', async () => {
     const { code, out } = await faultlab('grade', courseTests, '--lab', '2A', '--count', '1');
     expect(out).toMatch(/^ raft\/election-chaos +unsupported$/m);
@@ -88,7 +101,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
 
   test.each([
     [{ 'raft/more.go': 'package raft\nvar _ = lost' }, [], 'raft/more.go:2:9: undefined: lost'],
-    [{ 'raft/more.go': 'package raft\nimport _ "6.824/lost"' }, [], 'raft does not compile'],
+    [{ 'raft/more.go': 'package raft\nimport _ "6.824/lost"' }, [], 'there is no folder lost'],
     [{ 'raft/test_test.go': 'package raft' }, [], 'has no _test.go files'],
     [{ 'go.mod': 'module 6.824\ngo 1.999' }, [], 'Install Go 1.999 or newer'],
     [{}, ['--lab', '3C'], 'Choose from 2A, 2B, 2D, raft'],

@@ -38,6 +38,14 @@ test.skipIf(!hasGo)('grade reports an interrupt', async () => {
   rmSync(here, { recursive: true });
 });
 
+test.skipIf(!hasGo)('grade continues after a lab that does not compile', async () => {
+  const here = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+  const module = withFiles(labsOf2024, { 'kvraft/more.go': 'package kvraft\nvar _ = lost' });
+  const { out } = await run(['grade', module, '--lab', '2,4C'], { cwd: here });
+  expect(out).toMatch(/Lab 4, official tests: \d+ not compiled\nLab 2, Faultlab's scenarios: /);
+  rmSync(here, { recursive: true });
+});
+
 test.skipIf(!hasGo || solutions === undefined)(
   'grade says what has passed before a lab that does not compile',
   async () => {

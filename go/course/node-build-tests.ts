@@ -5,7 +5,7 @@ import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { UnsupportedGoError } from '../node-library-patch.ts';
 import { filesOf } from '../node-module.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from '../node-overlay-build.ts';
-import type { GoVariables, Toolchain } from '../node-toolchain.ts';
+import { NATIVE_TARGET, type Toolchain } from '../node-toolchain.ts';
 import { replaceImportPaths } from '../imports.ts';
 import { roleOf } from './course-packages.ts';
 import { instrument } from './instrument.ts';
@@ -27,12 +27,6 @@ export interface TestBuild {
   onDownload(): void;
 }
 
-/** Builds for this machine, whatever the user has configured for cross-compiling. */
-const NATIVE: GoVariables = {
-  GOOS: process.platform,
-  GOARCH: { x64: 'amd64', ia32: '386' }[process.arch as string] ?? process.arch,
-};
-
 /**
  * Builds the tests of one package. Go's build cache makes a rebuild take about a second.
  * @throws UnsupportedGoError if the runtime patches do not fit the installed Go
@@ -50,12 +44,12 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
     target: `./${folder}`,
     signal,
   };
-  let errors = await buildWithOverlay({ ...options, variables: NATIVE });
+  let errors = await buildWithOverlay({ ...options, variables: NATIVE_TARGET });
   // The tester of 2025 requires Porcupine. Like `go test`, download it through the user's proxy.
-  const isOwnPackage = errors?.includes(`providing package ${suite.module.name}/`) === true;
+  const isOwnPackage = errors?.includes(`cannot import ${suite.module.name}/`) === true;
   if (errors?.includes('GOPROXY=off') === true && !isOwnPackage) {
     build.onDownload();
-    const variables = { ...NATIVE, GOPROXY: process.env['GOPROXY'] };
+    const variables = { ...NATIVE_TARGET, GOPROXY: process.env['GOPROXY'] };
     errors = await buildWithOverlay({ ...options, variables });
     if (errors !== undefined && /\b(dial tcp|reading https?:|GOPROXY=off)/.test(errors)) {
       throw new UserCodeError(`cannot download the modules that the tests require:\n${errors}`);

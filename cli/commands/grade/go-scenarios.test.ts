@@ -15,6 +15,21 @@ test('a controller in Go may move one shard after the other', () => {
   expect(leftOut('5B', layers, 2026)).toContain('shardkv/dead-destination');
 });
 
+test('since 2025, a clerk may assume that a gid always has the same servers', () => {
+  const layers = ['makeRaft', 'makeShardGroup', 'makeShardCtrler', 'makeShardClerk'];
+  expect(leftOut('5', layers, 2024)).not.toContain('shardkv/gid-again');
+  expect(leftOut('5', layers, 2025)).toContain('shardkv/gid-again');
+});
+
+test('the tests of the lock and the replicated state machine start in 2025', () => {
+  const added = expect.arrayContaining(['TestOneClientReliable', 'TestSnapshot4C']);
+  const layers = ['makeRaft', 'makeKvServer', 'makeReplicatedKvServer'];
+  const leftOutIn = (edition: Edition): string[] =>
+    ['2', '4'].flatMap((lab) => leftOut(lab, layers, edition));
+  expect(leftOutIn(2024)).toEqual(added);
+  expect(leftOutIn(2025)).not.toContain('TestOneClientReliable');
+});
+
 test('a Raft of 2020 is not tested for snapshots', () => {
   expect(leftOut('3', ['makeRaft'], 2020)).toContain('TestSnapshotBasic3D');
   expect(leftOut('3', ['makeRaft'], 2021)).not.toContain('TestSnapshotBasic3D');

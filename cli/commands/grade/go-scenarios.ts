@@ -20,6 +20,9 @@ const NOT_FOR_GO = [
   'shardkv/half-moved',
   'shardkv/ctrler-crash',
   'shardkv/dead-destination',
+  // This one demands agreement of all servers while it holds one follower's messages back. A
+  // correct Raft fails if that follower keeps winning the elections.
+  'raft/late-replies',
 ];
 
 /** Lab 2 keeps its data in memory, so its chaos scenarios are replaced by ones without crashes. */
@@ -43,10 +46,19 @@ const FIRST_EDITION: Readonly<Record<string, Edition>> = {
   TestReliableNested: 2026,
 };
 
+/** The last edition to which a scenario applies, if it does not apply to the current one. */
+const LAST_EDITION: Readonly<Record<string, Edition>> = {
+  // The tester now derives a group's server names from its gid, and the skeleton's clerk caches
+  // its group clerks by gid.
+  'shardkv/gid-again': 2024,
+};
+
 /** Selects the tests that apply to a Go solution of an edition, with the settings that Go needs. */
 export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): GradedTest[] {
   return tests
-    .filter((test) => !NOT_FOR_GO.includes(test.scenario) && firstEditionOf(test) <= edition)
+    .filter(({ scenario }) => !NOT_FOR_GO.includes(scenario))
+    .filter((test) => firstEditionOf(test) <= edition)
+    .filter(({ scenario }) => edition <= (LAST_EDITION[scenario] ?? edition))
     .map((test) => {
       const schedule = test.schedule && 'switches';
       const scenario = IN_MEMORY[test.scenario];
@@ -62,6 +74,9 @@ function firstEditionOf(test: GradedTest): Edition {
   if (test.part === '3D') return 2021;
   // Part 5C tests concurrent controllers.
   if (test.part === '5C' && !isShardChaos(test)) return 2025;
+  // The lock and the replicated state machine were added to the labs in 2025.
+  const isNewLayer = test.isOfficial && /^(lock|rsm)\//.test(test.scenario);
+  if (isNewLayer) return FIRST_EDITION[test.name] ?? 2025;
   return FIRST_EDITION[test.name] ?? FIRST_EDITION[test.scenario] ?? 2020;
 }
 

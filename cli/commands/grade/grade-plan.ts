@@ -1,13 +1,19 @@
 /** Decides which tests grade a solution, before any of them runs. */
 import { createHash } from 'node:crypto';
-import { relative } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { relative, sep } from 'node:path';
 import { isChallenge } from '../../../go/course/course-packages.ts';
 import { untestedPackages, whyUnsupported } from '../../../go/course/node-test-suite.ts';
 import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
 import { editionName, labNumberIn, type Edition } from '../../../go/edition.ts';
 import { assignLabs, type LabCopy } from '../../../go/node-copies.ts';
 import { isGoCode } from '../../../go/node-loader.ts';
-import { aboutOf, findModules } from '../../../go/node-module.ts';
+import {
+  aboutOf,
+  findModules,
+  findRenamedPackages,
+  type LabModule,
+} from '../../../go/node-module.ts';
 import { gradedTests, labsOf, layersOf, type GradedTest } from '../../../harness/grade/grading.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
 import { packs } from '../../packs.ts';
@@ -96,6 +102,7 @@ async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<Gra
       ...(unused.length > 0
         ? [`Not graded, because a later copy has the same labs: ${unused.join(', ')}`]
         : []),
+      ...renamedPackageNotes(job, modules),
       ...new Set(plans.flatMap(({ notes }) => notes)),
       ...unstartedNote(job, copies),
     ],
@@ -223,6 +230,16 @@ function numberingNote(
     (name) =>
       `Selected: ${editionPartName(name, edition)} of ${editionName(edition)}, now called ` +
       `${name}. --lab takes the current names: Raft is 3, key/value is 4, sharding is 5.`,
+  );
+}
+
+function renamedPackageNotes({ file }: GradeJob, modules: readonly LabModule[]): string[] {
+  // If the user has named a package inside a module, its folder has nothing else to grade.
+  if (modules.some(({ root }) => realpathSync(file).startsWith(root + sep))) return [];
+  return findRenamedPackages(file).map(
+    ({ folder, name }) =>
+      `Not graded: ${folder}. It contains package ${name}, which Faultlab finds only in a ` +
+      'folder that is named as in the course, next to labrpc.',
   );
 }
 

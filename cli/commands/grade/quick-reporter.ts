@@ -114,7 +114,7 @@ export class QuickReporter implements GradeReporter {
     const { group } = this;
     const counts = STATUS_ORDER.flatMap((status) => {
       const rows = group.filter((row) => statusOf(row) === status);
-      const reasons = [...new Set(rows.flatMap(({ notRun }) => notRun ?? []))].join('; ');
+      const reasons = [...new Set(rows.flatMap(whyNotRun))].join('; ');
       return rows.length === 0 ? [] : [`${rows.length} ${status}${reasons && ` (${reasons})`}`];
     });
     const hasPassed = group.every((row) => statusOf(row) === 'passed');
@@ -122,6 +122,11 @@ export class QuickReporter implements GradeReporter {
     print(hasPassed ? pc.green(line) : pc.bold(line));
     this.group = [];
   }
+}
+
+function whyNotRun({ test, ran, notRun, remark }: GradeRow): string[] {
+  if (notRun !== undefined) return [notRun];
+  return ran === 0 && remark !== undefined ? [`${test}: ${remark}`] : [];
 }
 
 function titleOf({ lab, isOfficial }: Pick<GradeRow, 'lab' | 'isOfficial'>): string {

@@ -83,7 +83,15 @@ export class TestRunner {
    * @throws WorkersClosed if interrupted
    */
   async open(scenario: string, options: TargetOptions, workers?: number): Promise<Runs> {
-    this.runs = await Runs.next(this.runs, scenario, options, this.interrupted, workers);
+    const previous = this.runs;
+    // Workers close themselves if they cannot open a scenario. The next test then needs new ones.
+    this.runs = undefined;
+    this.runs = await Runs.next(previous, scenario, options, this.interrupted, workers).catch(
+      async (error: unknown) => {
+        await previous?.close();
+        throw error;
+      },
+    );
     return this.runs;
   }
 
