@@ -84,7 +84,9 @@ function scenarioSpecsOf(system: AnyDefinition): ScenarioSpec[] {
   return [...specs.values()];
 }
 
-function buildScenario(shared: AnyDefinition, params: ParamsSchema, spec: ScenarioSpec): Scenario {
+function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): Scenario {
+  const params = spec.params === undefined ? common : common.extend(spec.params);
+  const isMeasured = shared.figures?.some(({ scenario }) => scenario === spec.name) === true;
   const { basedOn: _, clientSide, invariants, layers, planFor, plan, run, ...fields } = spec;
   const system: ResolvedSystem = {
     ...shared,
@@ -97,7 +99,7 @@ function buildScenario(shared: AnyDefinition, params: ParamsSchema, spec: Scenar
   // A special scenario may draw any clients, so only the standard ones have a known activity.
   const activity = planFor === undefined ? {} : system.workload.minimumActivity(defaults);
   return defineScenario<z.ZodObject, Layers, Cluster>({
-    isGraded: layers === undefined,
+    isGraded: layers === undefined && !isMeasured,
     checks: [...(system.checks ?? []), ...system.workload.checks],
     ...(fields as object),
     name: spec.name,

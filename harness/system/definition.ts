@@ -92,6 +92,8 @@ export interface SystemScenario<
   readonly description?: string;
   /** The name of a standard or earlier scenario whose fields are the defaults of this one. */
   readonly basedOn?: string;
+  /** Parameters that only this scenario has, or whose limits differ in it. */
+  readonly params?: Partial<ParamFields<P>>;
   /** Overrides the defaults of some parameters. */
   readonly defaults?: Partial<P>;
   /** Replaces layers, to run a variant of the protocol. `grade` leaves such a scenario out. */
