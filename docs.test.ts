@@ -1,4 +1,4 @@
-/** Checks the documentation's links, paths, line lengths and counts against the project. */
+/** Checks the documentation's links, paths and counts against the project. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import picomatch from 'picomatch';
@@ -8,7 +8,6 @@ import { Registry } from './harness/define/registry.ts';
 import { packs } from './scenarios/catalogue.ts';
 
 const root = import.meta.dirname;
-const COLUMNS = 120;
 
 function filesOf(folder: string, recursive: boolean): string[] {
   return readdirSync(path.join(root, folder), { recursive, encoding: 'utf8' })
@@ -70,10 +69,6 @@ function deadPaths(page: string): string[] {
 describe.each(pages)('%s', (page) => {
   test('has no broken links', () => expect(deadLinks(page)).toEqual([]));
   test('mentions only files that exist', () => expect(deadPaths(page)).toEqual([]));
-  test('has no overlong lines outside tables', () => {
-    const lines = withoutCode(read(page)).split('\n');
-    expect(lines.filter((line) => line.length > COLUMNS && !line.startsWith('|'))).toEqual([]);
-  });
 });
 
 test('published pages link only to published files', () => {

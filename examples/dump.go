@@ -26,14 +26,14 @@ type dumpedOperation struct {
 	Output  dumpedOutput `json:"output"`
 }
 
-// DumpHistory writes the operations to a file, one JSON object a line.
+// DumpHistory writes the operations to a file, one JSON object per line.
 func DumpHistory(path string, operations []porcupine.Operation) error {
 	file, err := os.Create(path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	// JSON numbers have 53 bits: count the nanoseconds from the first call.
+	// JSON numbers have only 53 bits, so make all times relative to the first call.
 	var origin int64
 	for i, op := range operations {
 		if i == 0 || op.Call < origin {

@@ -5,7 +5,7 @@ const FAILURES_BEFORE_SKIP = 2;
 
 /** Tracks the records on which attempts have reported failures (§4.6). */
 export class BadRecords {
-  /** The attempts that failed, by task and record. A set, because a report may arrive twice. */
+  /** The numbers of the failed attempts, by task and record. A set ignores duplicate reports. */
   private readonly failed = new Map<string, Map<BadRecord, Set<number>>>();
 
   report({ kind, task, attempt, records: reported }: GaspArgs): void {

@@ -2,9 +2,8 @@ import type { CallHandler, Env, Peer } from '../sim/index.ts';
 import type { Files } from './files.ts';
 
 /**
- * The interfaces of lab 1, based on "MapReduce: Simplified Data Processing on Large Clusters" (OSDI
- * 2004). The reference coordinator, worker and applications, and any replacement, must provide
- * them.
+ * The interfaces that the coordinator, workers and applications of lab 1 must implement. Section
+ * numbers refer to "MapReduce: Simplified Data Processing on Large Clusters" (OSDI 2004).
  */
 
 export interface KeyValue {
@@ -102,9 +101,11 @@ export type AssignReply =
       readonly kind: 'reduce';
       /** The keys to skip. Absent if the job does not allow skipping. */
       readonly skip?: readonly BadRecord[] | undefined;
-      /** Use the map outputs that were valid after this many changes. See {@link OutputChange}. */
+      /**
+       * The version of the coordinator's list of map outputs that this reduce attempt must read.
+       */
       readonly asOf: number;
-      /** The nodes that store those map outputs. */
+      /** The nodes that store the map outputs which this reduce attempt must fetch. */
       readonly holders: readonly string[];
     })
   /** No task is available right now. */
@@ -114,7 +115,7 @@ export type AssignReply =
 
 export interface CompleteArgs extends Attempt {
   readonly worker: string;
-  /** The node that serves the attempt's output. See {@link WorkerHost.holder}. */
+  /** The node from which reduce tasks can fetch this attempt's output. */
   readonly holder: string;
 }
 
@@ -124,8 +125,9 @@ export interface CompleteReply {
 }
 
 /**
- * Records that a map output became valid (`counts` is true) or invalid. Changes are numbered across
- * the whole job, starting at 1, so a change number identifies a fixed set of valid outputs.
+ * An entry in the coordinator's log of map outputs. It records that an output became valid
+ * (`counts` is true) or invalid. Entries are numbered from 1, and each number is a version of the
+ * list of valid outputs.
  */
 export interface OutputChange {
   readonly at: number;
@@ -133,32 +135,36 @@ export interface OutputChange {
   readonly counts: boolean;
 }
 
-/** A holder's request for the changes to the map outputs that it stores. */
+/**
+ * The request with which a node that stores map outputs asks the coordinator which ones are valid.
+ */
 export interface ChangesArgs {
   readonly holder: string;
-  /** Number of its changes that the holder already knows. */
+  /** The number of log entries about this node's outputs that the node has already received. */
   readonly known: number;
 }
 
 export interface ChangesReply {
-  /** The holder's remaining changes, in order. */
+  /** The log entries about the requesting node's outputs that it has not received yet, in order. */
   readonly changes: readonly OutputChange[];
-  /** The number of the latest change across all holders. */
+  /** The current version of the coordinator's list of map outputs. */
   readonly asOf: number;
 }
 
 /** A record on which the application fails: a zero-based line number in a split, or a key. */
 export type BadRecord = number | string;
 
-/** The report from a failing attempt (the "last gasp" of §4.6). */
+/** A worker's report of the record on which the application threw (the "last gasp" of §4.6). */
 export interface GaspArgs extends Attempt {
   readonly records: readonly BadRecord[];
 }
 
-/** Map outputs that could not be fetched from a holder. */
+/** Map outputs that a reduce task could not fetch from the node that stores them. */
 export interface Loss {
   readonly holder: string;
-  /** The map attempts whose outputs are missing. Absent if the holder did not reply at all. */
+  /**
+   * The map attempts whose outputs are missing. Absent if the storing node did not reply at all.
+   */
   readonly gone?: readonly number[] | undefined;
 }
 
@@ -184,7 +190,7 @@ export interface JobCounts {
   readonly skipped: number;
 }
 
-/** A coordinator, given as its RPC handlers and a few methods for the tester. */
+/** A running coordinator: its RPC handlers, and the methods that the test harness calls. */
 export interface Coordinator {
   readonly handlers: Readonly<Record<string, CallHandler>>;
   /** Returns true once all output is written. Polled periodically, as by the lab's main program. */
@@ -217,7 +223,7 @@ export interface WorkerHost {
    */
   readonly holder: string;
   /**
-   * Returns the peer to fetch a holder's outputs from, or undefined if they are on the local disk.
+   * Returns the peer for fetching map outputs from a node, or undefined if the node is this one.
    */
   readonly peer: (holder: string) => Peer | undefined;
   /**
@@ -229,11 +235,13 @@ export interface WorkerHost {
   readonly splits?: readonly Split[] | undefined;
   /** The shared file system for final outputs, which plays the role of GFS. */
   readonly files: Files;
-  /** Used only by workers that have an {@link MakeWorker.outputPattern}. */
+  /** Callbacks to the test harness, for workers that write their output files directly. */
   readonly events?: WorkerEvents | undefined;
 }
 
-/** Events that a worker reports if it runs as a process with its own file system calls. */
+/**
+ * The callbacks with which a worker that writes its own files, as in Go, reports to the harness.
+ */
 export interface WorkerEvents {
   /** The worker has given an output file its final name. */
   outputRenamed(name: string): void;
@@ -245,8 +253,8 @@ export interface WorkerEvents {
 export interface MakeWorker {
   (env: Env, host: WorkerHost, app: Application): Promise<void>;
   /**
-   * Set if the worker writes to the shared disk directly instead of committing its outputs through
-   * {@link WorkerHost.files}, as solutions in Go do. Matches the names of its output files.
+   * A pattern that matches the names of the worker's output files. Set it only if the worker writes
+   * to the shared disk directly, as Go solutions do, instead of using {@link WorkerHost.files}.
    */
   readonly outputPattern?: RegExp;
 }

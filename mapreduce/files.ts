@@ -21,8 +21,8 @@ export function sharedFiles({ disk }: Pick<Env, 'disk'>): Files {
       disk.write(name, content);
       await disk.fsync(name);
     },
-    // Commit in a single step so that no other node can interleave, and durably, because a file
-    // that others have seen must not disappear if this node crashes.
+    // Commit synchronously, so that no other node can interleave. The commit must also be durable,
+    // because a file that other nodes have seen must survive a crash of this node.
     commit: (from, to) => Promise.resolve(commitOn(disk, from, to)),
   };
 }

@@ -2,21 +2,25 @@ import type { Peer } from '../sim/index.ts';
 import type { ChangesArgs, ChangesReply, MapOutput, OutputChange } from './contract.ts';
 import { outputsAsOf } from './locations.ts';
 
-/** A reduce task's request to a holder for all the map output that belongs to the task. */
+/** A reduce task's request for its input, sent to a node that stores map outputs. */
 export interface FetchArgs {
   readonly reduce: number;
   readonly asOf: number;
 }
 
-/** The reply to a fetch. Neither field is set if the holder could not reach the coordinator. */
+/**
+ * The reply to a fetch. Neither field is set if the storing node could not reach the coordinator.
+ */
 export interface FetchReply {
-  /** The content of one file per map output that the holder stores. */
+  /** The reduce task's intermediate files, one per map output that the replying node stores. */
   readonly contents?: readonly string[];
-  /** The map attempts whose outputs are missing from the holder's disk. */
+  /** The map attempts whose outputs are missing from the replying node's disk. */
   readonly gone?: readonly number[];
 }
 
-/** A holder's copy of the coordinator's list of its valid map outputs, updated incrementally. */
+/**
+ * A node's cached list of which of its map outputs are valid. It is updated from the coordinator.
+ */
 export class HeldOutputs {
   private readonly coordinator: Peer;
   private readonly holder: string;
@@ -33,8 +37,8 @@ export class HeldOutputs {
   }
 
   /**
-   * Returns the outputs that were valid after `asOf` changes, or undefined if the coordinator did
-   * not reply.
+   * Returns this node's valid outputs in version `asOf` of the coordinator's list. Returns
+   * undefined if the coordinator did not reply.
    */
   async asOf(asOf: number): Promise<readonly MapOutput[] | undefined> {
     if (this.version < asOf) {

@@ -21,7 +21,9 @@ interface Row extends Task {
   attempts: number;
 }
 
-/** All map tasks or all reduce tasks. No operation's cost grows with the number of tasks. */
+/**
+ * The state of all tasks of one phase (map or reduce). Each method takes amortized constant time.
+ */
 class Tasks {
   readonly rows: readonly Row[];
   /** The queue of idle tasks. Tasks that complete while they are queued are skipped. */
@@ -101,7 +103,7 @@ export class JobTable {
     return { asOf: this.locations.version, holders: this.locations.holders };
   }
 
-  /** Returns the changes to a holder's outputs that it does not know yet. */
+  /** Returns the log entries about a node's map outputs that the node has not received yet. */
   changes({ holder, known }: ChangesArgs): ChangesReply {
     const { locations } = this;
     return { changes: locations.changesOf(holder, known), asOf: locations.version };
@@ -132,7 +134,7 @@ export class JobTable {
     if (row === undefined) return false;
     const running = this.end(attempt);
     if (!this.rules.counts(row, attempt)) {
-      // The winning attempt may report again if our first reply was lost.
+      // The winning attempt may report again if the coordinator's first reply was lost.
       const isFirst = row.completed?.attempt === attempt;
       if (!isFirst) this.count.refused++;
       return isFirst;
@@ -150,7 +152,9 @@ export class JobTable {
     if (running !== undefined) this.putBack(running);
   }
 
-  /** Marks a holder's lost map outputs as idle again, so that they are re-executed (§3.3). */
+  /**
+   * Makes the map tasks whose outputs were lost idle again, so that they are re-executed (§3.3).
+   */
   lose({ holder, gone }: Loss, asOf: number): void {
     for (const { map, attempt } of outputsAsOf(this.locations.changesOf(holder, 0), asOf)) {
       if (gone?.includes(attempt) !== false) this.loseOne(map, attempt);

@@ -20,18 +20,16 @@ interface Placed {
 }
 
 /**
- * Tracks the locations of map outputs (§3.2) as a log of changes.
- *
- * Sending the full list with every reduce task would cost maps × reduces entries. Instead, a reduce
- * task names a position in the log, and each holder fetches its own changes once. As in the paper,
- * locations are sent incrementally, but to the holders rather than to the reducers.
+ * Tracks which node stores each map output (§3.2), as a log of changes. Sending all locations with
+ * every reduce task would cost maps × reduces entries. Instead, a reduce task receives only a
+ * position in the log, and each storing node fetches the log entries about its own outputs once.
  */
 export class Locations {
-  /** Number of changes so far. */
+  /** The number of entries in the log of changes. */
   version = 0;
   private readonly changes = new Map<string, OutputChange[]>();
   private readonly byMap = new Map<number, Placed>();
-  /** Number of valid outputs that each holder stores. */
+  /** The number of valid map outputs that each node stores. */
   private readonly held = new Map<string, number>();
 
   /** The nodes that store valid outputs, in order of their first output. */
@@ -59,7 +57,7 @@ export class Locations {
     this.change(holder, output, false);
   }
 
-  /** Returns a holder's changes, skipping the first `known`. */
+  /** Returns the log entries about one node's outputs, skipping the first `known` entries. */
   changesOf(holder: string, known: number): readonly OutputChange[] {
     return this.changes.get(holder)?.slice(known) ?? [];
   }

@@ -99,7 +99,7 @@ describe('the buckets of a map task', () => {
       const app = { ...plain, partition: () => answer };
 
       expect(() => bucketsOf([{ key: 'k', value: '' }], app, 2)).toThrow(
-        `partition("k", 2) gave ${answer}, which is no reduce task`,
+        `partition("k", 2) returned ${answer}; expected an integer from 0 to 1`,
       );
     },
   );

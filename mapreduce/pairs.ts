@@ -1,3 +1,4 @@
+import { withKind } from '../sim/index.ts';
 import type { Application, KeyValue } from './contract.ts';
 import { partitionOf } from './partition.ts';
 import { invalidResultError } from './user-code.ts';
@@ -29,7 +30,11 @@ export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: 
   for (const [key, values] of groups) {
     const reduce = app.partition?.(key, reduces) ?? partitionOf(key, reduces);
     if (!Number.isInteger(reduce) || reduce < 0 || reduce >= reduces) {
-      throw invalidResultError(
+      throw withKind(
+        invalidResultError(
+          `partition("${key}", ${reduces}) returned ${reduce}; expected an integer from 0 ` +
+            `to ${reduces - 1}`,
+        ),
         `partition("${key}", ${reduces}) gave ${reduce}, which is no reduce task`,
       );
     }
@@ -42,7 +47,10 @@ export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: 
 
 function combined(found: unknown): string {
   if (typeof found === 'string') return found;
-  throw invalidResultError(`combine must give a text, not ${JSON.stringify(found)}`);
+  throw withKind(
+    invalidResultError(`combine must return a string, but it returned ${JSON.stringify(found)}`),
+    `combine must give a text, not ${JSON.stringify(found)}`,
+  );
 }
 
 /** Returns the keys sorted by UTF-16 code units. Output files must be sorted by key (§4.2). */
@@ -67,7 +75,10 @@ export function encode(groups: Iterable<readonly [string, readonly string[]]>): 
 export function decodeInto(groups: Groups, content: string): void {
   const lines = content.split('\n');
   if (lines.pop() !== '' || lines.pop() !== END) {
-    throw new SyntaxError('a file of intermediate pairs is not whole');
+    throw withKind(
+      new SyntaxError('an intermediate file is truncated: its end marker is missing'),
+      'a file of intermediate pairs is not whole',
+    );
   }
   for (const line of lines) {
     const [key, ...values] = JSON.parse(line) as [string, ...string[]];

@@ -44,7 +44,9 @@ export interface CoordinatorRules {
    * Returns true if an attempt has run for too long. Its worker may be dead or just slow (§3.3).
    */
   hasExpired(running: Running, nowMs: number, expiryMs: number): boolean;
-  /** Returns true if an attempt's output should be used. Only the first to complete is (§3.3). */
+  /**
+   * Returns true if an attempt's output should be used, which holds for the first to finish (§3.3).
+   */
   counts(task: Task, attempt: number): boolean;
   /**
    * Returns true if a task with one running attempt should get a backup (§3.6). After a false

@@ -14,11 +14,11 @@ const split = { file: 'notes.txt' };
 
 describe("an application's result", () => {
   test.each([
-    [5, 'map must give a list of {key, value}, not 5'],
-    [undefined, 'map must give a list of {key, value}, not undefined'],
-    [[{ key: 'k', value: 1 }], 'of two texts, not {"key":"k","value":1}'],
-    [['k'], 'of two texts, not "k"'],
-    [[undefined], 'of two texts, not undefined'],
+    [5, 'map must return a list of {key, value} objects, but it returned 5'],
+    [undefined, 'map must return a list of {key, value} objects, but it returned undefined'],
+    [[{ key: 'k', value: 1 }], 'must be strings, but map returned {"key":"k","value":1}'],
+    [['k'], 'must be strings, but map returned "k"'],
+    [[undefined], 'must be strings, but map returned undefined'],
   ])('map: %j is rejected with the value and the file', async (given, why) => {
     const found = mapOf(untyped(given), split, '');
     await expect(found).rejects.toThrow(/^map of notes\.txt: /);
@@ -26,10 +26,10 @@ describe("an application's result", () => {
   });
 
   test.each([
-    ['k', 5, 'reduce must give a text, not 5'],
-    ['k', undefined, 'reduce must give a text, not undefined'],
-    ['k', 'two\nlines', 'may have a line end'],
-    ['two\nlines', 'v', 'may have a line end'],
+    ['k', 5, 'reduce must return a string, but it returned 5'],
+    ['k', undefined, 'reduce must return a string, but it returned undefined'],
+    ['k', 'two\nlines', 'must not contain line breaks'],
+    ['two\nlines', 'v', 'must not contain line breaks'],
   ])('reduce of %j: %j is rejected with the value and the key', async (key, given, why) => {
     const found = reduceOf(untyped([], given), key, ['v']);
     await expect(found).rejects.toThrow(`reduce of ${JSON.stringify(key)}: `);
@@ -37,8 +37,8 @@ describe("an application's result", () => {
   });
 
   test.each([
-    [{ combine: () => 7 }, /combine must give a text, not 7/],
-    [{ partition: () => 2 }, /partition\("k", 2\) gave 2, which is no reduce task/],
+    [{ combine: () => 7 }, /combine must return a string, but it returned 7/],
+    [{ partition: () => 2 }, /partition\("k", 2\) returned 2; expected an integer from 0 to 1/],
   ])('%o: the error names the map task and has no internal stack frames', (parts, why) => {
     const app = { ...untyped([]), ...parts } as unknown as Application;
     const place = (): unknown => bucketsOf([{ key: 'k', value: 'v' }], app, 2);

@@ -11,10 +11,7 @@ export interface Kept {
   readonly reduces: number;
 }
 
-/**
- * How a worker uses its disk, other workers and the file system. A known bug can replace any of
- * these.
- */
+/** A worker's disk, network and file operations. A known bug can replace any of these functions. */
 export interface WorkerPorts {
   /** Returns how long to wait before asking the coordinator again, in ms. */
   waitMs(env: Env): number;
@@ -25,15 +22,14 @@ export interface WorkerPorts {
   /** Durably stores a map attempt's output on this worker's disk (§3.1, step 4). */
   keep(env: Env, output: Kept, buckets: Buckets): Promise<void>;
   /**
-   * Fetches a reduce task's input from another holder. Resolves with undefined if it is
-   * unreachable.
+   * Fetches a reduce task's input from another node. Resolves with undefined if it is unreachable.
    */
   fetch(env: Env, holder: Peer, args: FetchArgs): Promise<FetchReply | undefined>;
   /** Writes an output file atomically, unless another attempt has already committed it (§3.3). */
   commit(host: WorkerHost, temporary: string, final: string, content: string): Promise<void>;
 }
 
-/** Number of tries to fetch from a holder before its outputs are reported as lost. */
+/** Number of attempts to fetch from a node before its map outputs are reported as lost. */
 const MAX_FETCH_ATTEMPTS = 5;
 
 export const workerPorts: WorkerPorts = {

@@ -91,17 +91,18 @@ class Worker {
     const { env, host, ports } = this;
     const groups: Groups = new Map();
     const losses: Loss[] = [];
-    // Start at a random holder, so that the reducers do not all queue at the same one.
+    // Start with a random node, so that the reduce tasks do not all queue at the same one.
     const first = env.random.below(Math.max(1, holders.length));
     for (const holder of [...holders.slice(first), ...holders.slice(0, first)]) {
       const args = { reduce: task, asOf };
       const peer = host.peer(holder);
       const isHere = peer === undefined;
       const found = isHere ? await this.heldHere(args) : await ports.fetch(env, peer, args);
-      // Without the coordinator's list we cannot say what is missing, so let the task expire.
+      // The coordinator did not reply, so it is unknown which outputs are missing. Let the task
+      // expire.
       if (isHere && found?.contents === undefined && found?.gone === undefined) return undefined;
       if (found?.contents === undefined) losses.push({ holder, gone: found?.gone });
-      // After a loss, only keep fetching to find further losses.
+      // The attempt has already failed. Continue fetching only to report all lost outputs at once.
       if (losses.length > 0) continue;
       for (const content of found?.contents ?? []) decodeInto(groups, content);
     }

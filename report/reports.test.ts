@@ -86,7 +86,9 @@ describe('GitHub', () => {
     expect(lines[0]).toMatch(
       /^::error title=a\/b seed <i>7%3A <\/pre>.*%250A::<\/pre>.*%0A::error::no%0A1 of 2/,
     );
-    expect(lines[1]).toBe('::warning title=a/b%3A too little happened::"p<" never happened');
+    expect(lines[1]).toBe(
+      '::warning title=a/b%3A too little activity to trust the result::"p<" never happened',
+    );
   });
 
   test('what was not deterministic is an error', () => {

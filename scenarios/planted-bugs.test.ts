@@ -132,7 +132,7 @@ const planted: readonly Planted[] = [
     find: '    // "Set commitIndex = min(leaderCommit, index of last new entry)".\n',
     replace: `    this.commit(Math.min(leaderCommit, log.lastIndex));
     log.from = (index) => Log.prototype.from.call(log, index).slice(0, 256);
-    this.nextAfter = ({ xIndex }) => xIndex;\n`,
+    this.nextIndexAfterConflict = ({ xIndex }) => xIndex;\n`,
     shows: ['raft/long-logs', 1, 'agreement'],
     params: { view: false },
   },
@@ -155,10 +155,10 @@ const planted: readonly Planted[] = [
   {
     bug: 'entries that take the place of others are not persisted',
     file: raft,
-    find: `log.replaceFrom(first + news, entries.slice(news));
+    find: `log.replaceFrom(first + firstNew, entries.slice(firstNew));
       this.persist();`,
-    replace: `const isLonger = first + news > log.lastIndex;
-      log.replaceFrom(first + news, entries.slice(news));
+    replace: `const isLonger = first + firstNew > log.lastIndex;
+      log.replaceFrom(first + firstNew, entries.slice(firstNew));
       if (isLonger) this.persist();`,
     shows: ['raft/forgotten-entry', 1, 'agreement'],
     params: { view: false },
@@ -370,7 +370,7 @@ const planted: readonly Planted[] = [
   {
     bug: 'the mutex is let go of for a moment between start and registration',
     file: kvraft,
-    find: '    // No await between start and this: the reader must not come in between.\n',
+    find: '    // Do not await before registering, or the reader could apply it first.\n',
     replace: '    this.mu.unlock();\n    await this.env.sleep(0);\n    await this.mu.lock();\n',
     shows: ['kvraft/chaos-3', 1, 'clients finish once the world has healed'],
     schedule: 'late-wakes',
@@ -494,7 +494,7 @@ const planted: readonly Planted[] = [
     find: "    if (num === own.num && own.pieces === undefined) return { err: 'OK' };\n",
     replace: `    if (num === own.num && own.pieces === undefined) {
       const entries = new Map(JSON.parse(state) as [string, Row][]);
-      this.become(shard, { status: 'serving', num, entries });
+      this.setShard(shard, { status: 'serving', num, entries });
       return { err: 'OK' };
     }\n`,
     shows: ['shardkv/chaos-3', 2, 'what is acknowledged is kept'],
@@ -509,8 +509,8 @@ const planted: readonly Planted[] = [
   {
     bug: 'a way to a group counts what was lost, and not what a deposed leader may have started',
     file: shardkv,
-    find: 'if (refused === undefined || refused.isMaybe === true) failed++;',
-    replace: 'if (refused === undefined) failed++;',
+    find: 'if (rejection === undefined || rejection.isMaybe === true) failed++;',
+    replace: 'if (rejection === undefined) failed++;',
     shows: ['shardkv/chaos-5', 22, 'linearizable'],
   },
   {

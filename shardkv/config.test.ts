@@ -13,10 +13,10 @@ describe('an invalid configuration is rejected with a reason', () => {
     // oxlint-disable-next-line no-sparse-arrays
     [{ ...good, shards: [1, , 2] as number[] }, 'configuration 1: shard 1 has no owner'],
     [{ ...good, shards: [] }, 'configuration 1: it has no shards'],
-    [{ ...good, num: 0 }, 'configuration 0: its number must be a whole one, 1 or more'],
-    [{ ...good, num: 1.5 }, 'configuration 1.5: its number must be a whole one, 1 or more'],
+    [{ ...good, num: 0 }, 'configuration 0: the number must be an integer of at least 1'],
+    [{ ...good, num: 1.5 }, 'configuration 1.5: the number must be an integer of at least 1'],
     [{ ...good, groups: { 1: ['a'], 2: [] } }, 'configuration 1: group 2 has no servers'],
-    [{ ...good, groups: { ...good.groups, [-1]: ['c'] } }, '-1 is no number of a group'],
+    [{ ...good, groups: { ...good.groups, [-1]: ['c'] } }, 'group id -1 is not a positive integer'],
   ])('%j', (config, reason) => {
     expect(() => checkConfig(config)).toThrow(InvalidConfig);
     expect(() => checkConfig(config)).toThrow(reason);

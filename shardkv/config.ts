@@ -1,6 +1,6 @@
 /** Shard configurations, which say which group serves each shard. Plain data and pure functions. */
 
-import { fnv1a } from '../sim/index.ts';
+import { fnv1a, withKind } from '../sim/index.ts';
 
 /** The id of a replica group, starting at 1. */
 export type Gid = number;
@@ -49,22 +49,28 @@ export function gidsOf({ groups }: Pick<ShardConfig, 'groups'>): Gid[] {
  */
 export function checkConfig(config: ShardConfig): void {
   const { num, shards, groups } = config;
-  const refuse = (reason: string): never => {
-    throw new InvalidConfig(`configuration ${String(num)}: ${reason}`);
+  const reject = (reason: string, kind: string = reason): never => {
+    const prefix = `configuration ${String(num)}: `;
+    throw withKind(new InvalidConfig(prefix + reason), prefix + kind);
   };
   if (!Number.isSafeInteger(num) || num < FIRST_NUM) {
-    refuse(`its number must be a whole one, ${FIRST_NUM} or more`);
+    reject(
+      `the number must be an integer of at least ${FIRST_NUM}`,
+      `its number must be a whole one, ${FIRST_NUM} or more`,
+    );
   }
-  if (shards.length === 0) refuse('it has no shards');
+  if (shards.length === 0) reject('it has no shards');
   for (const gid of gidsOf(config)) {
-    if (!Number.isSafeInteger(gid) || gid < 1) refuse(`${gid} is no number of a group`);
-    if (groups[gid]!.length === 0) refuse(`group ${gid} has no servers`);
+    if (!Number.isSafeInteger(gid) || gid < 1) {
+      reject(`group id ${gid} is not a positive integer`, `${gid} is no number of a group`);
+    }
+    if (groups[gid]!.length === 0) reject(`group ${gid} has no servers`);
   }
   // Loop by index, so that a hole in the array is reported as a shard without an owner.
   for (let shard = 0; shard < shards.length; shard++) {
     const gid = shards[shard];
-    if (gid === undefined || gid === 0) refuse(`shard ${shard} has no owner`);
-    else if (!(gid in groups)) refuse(`shard ${shard} belongs to group ${gid}, which is missing`);
+    if (gid === undefined || gid === 0) reject(`shard ${shard} has no owner`);
+    else if (!(gid in groups)) reject(`shard ${shard} belongs to group ${gid}, which is missing`);
   }
 }
 

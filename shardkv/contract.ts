@@ -55,7 +55,10 @@ export interface InstallArgs {
   readonly part?: Part;
 }
 
-/** Identifies piece `index` (from 0) out of `of`. Pieces are sent in order and may be repeated. */
+/**
+ * The position of one piece of a large shard. `index` starts at 0, and `of` is the total number of
+ * pieces. Pieces are sent in order and may be repeated.
+ */
 export interface Part {
   readonly index: number;
   readonly of: number;
@@ -91,7 +94,9 @@ export interface GroupView {
   readonly shards: readonly ShardView[];
 }
 
-/** One server of a group, given as its RPC handlers for clients, controllers and other servers. */
+/**
+ * One running server of a shard group: its RPC handlers, and the methods that the harness calls.
+ */
 export interface ShardGroup {
   readonly handlers: Readonly<Record<string, (args: never) => unknown>> & {
     get(args: GetArgs): unknown;
@@ -159,8 +164,8 @@ export type ChangeResult =
   | {
       readonly err: 'OK';
       /**
-       * True if the tester inferred this result, because the controller returns none, as in the
-       * course.
+       * True if the harness inferred this result because the controller, as in Go, returns no
+       * result.
        */
       readonly isUntold?: boolean;
     }
@@ -172,7 +177,7 @@ export type ChangeResult =
   | {
       readonly err: 'ErrMaybe';
       /**
-       * True if the outcome is only unknown because the controller returns none, as in the course.
+       * True if the outcome is unknown only because the controller, as in Go, returns no result.
        */
       readonly isUntold?: boolean;
     };
@@ -207,8 +212,9 @@ export interface ShardCtrler {
 export interface MakeShardCtrler {
   (env: Env, store: KvClerk, groups: GroupClerks): ShardCtrler;
   /**
-   * True for the lab's design up to 2024, in which a change only lists groups and a service assigns
-   * the shards. Such changes have no number, so late ones are not rejected.
+   * True if the controller follows the lab's design up to 2024, in which clients only name the
+   * groups and the controller assigns the shards. Such requests carry no configuration number, so
+   * the controller cannot reject a delayed one.
    */
   readonly choosesOwners?: boolean;
   /** True if clerks and controllers must not be used before `initConfig` has returned. */

@@ -30,13 +30,15 @@ export type Claim =
 /** The controller's decisions, as pure functions. A known bug can replace any of them. */
 export interface CtrlerRules {
   /**
-   * Decides whether `config` can be installed. `isMaybe` is true if an earlier put may have
-   * succeeded.
+   * Decides whether the controller may use the number of `config`. `isMaybe` is true if its earlier
+   * put of `config` may have succeeded.
    */
   claim(config: ShardConfig, both: Both, isMaybe: boolean): Claim;
   /** Returns the configuration of an incomplete change that must be finished, if any. */
   unfinished(both: Both): ShardConfig | undefined;
-  /** Returns true if a group's number `seen` shows that the change to `num` is already complete. */
+  /**
+   * Returns true if a group has seen a later configuration than `num`, so the change is complete.
+   */
   isSuperseded(num: number, seen: number): boolean;
   /**
    * Returns true if `config`, whose shards have all moved, may replace the current configuration.
@@ -45,26 +47,33 @@ export interface CtrlerRules {
 }
 
 export const ctrlerRules: CtrlerRules = {
-  // The versioned put of `next` gives each number to exactly one configuration. Two controllers may
-  // work on the same configuration, because moves are idempotent.
+  // Storing `next` is a versioned put, so only one configuration can get each number. Two
+  // controllers may work on the same configuration, because moves are idempotent.
   claim(config, { current, next }, isMaybe) {
     const now = current.config?.num ?? 0;
     if (config.num === now && isSame(config, current.config)) return 'in force';
     if (config.num <= now) {
       if (isMaybe && config.num < now) return { err: 'ErrMaybe' };
-      return taken(`configuration ${now} is in force, so that ${config.num} is taken`);
+      return taken(
+        `cannot change to configuration ${config.num}, because the current one is already ${now}`,
+      );
     }
-    if (config.num > now + 1) return taken(`configuration ${now} is in force: ${now + 1} is next`);
+    if (config.num > now + 1)
+      return taken(
+        `cannot change to configuration ${config.num}, because the next number is ${now + 1}`,
+      );
     if ((next.config?.num ?? 0) <= now) return 'free';
     if (isSame(config, next.config)) return 'posted';
-    return taken(`shards are being moved to another configuration ${config.num}`);
+    return taken(
+      `another controller is already moving shards for a different configuration ${config.num}`,
+    );
   },
 
   // Always finish the stored configuration, because some of its moves may already have happened.
   unfinished: ({ current, next }) =>
     (next.config?.num ?? 0) > (current.config?.num ?? 0) ? next.config : undefined,
 
-  // A newer change only starts once this one is current, so another controller has finished it.
+  // A later change starts only after this one is complete, so another controller has completed it.
   isSuperseded: (num, seen) => seen > num,
 
   // A delayed controller must not roll the configuration back.

@@ -1,5 +1,5 @@
 import type { KvClerk } from '../kvsrv/index.ts';
-import type { Env } from '../sim/index.ts';
+import { type Env, withKind } from '../sim/index.ts';
 import { checkConfig, configText, FIRST_NUM, InvalidConfig, type ShardConfig } from './config.ts';
 import type {
   ChangeResult,
@@ -20,7 +20,7 @@ const CURRENT = 'config/current';
 const NEXT = 'config/next';
 
 /**
- * Rounds through a group's servers before checking whether another controller finished the change.
+ * Number of times to try all servers of a group before checking if another controller has finished.
  */
 const ROUNDS = 4;
 
@@ -55,7 +55,8 @@ export const ctrlerPorts: CtrlerPorts = {
   moveAll: async (_env, moves, moveOne) => {
     await Promise.all(moves.map(moveOne));
   },
-  // In this order, at least one group always has the data, and at most one serves it.
+  // Freeze, install, delete. This order ensures that at least one group always has the data, and
+  // that at most one group serves it.
   moveOne: async (_env, move, steps) => {
     const state = await steps.freeze(move);
     if (state === undefined) return;
@@ -91,10 +92,16 @@ class Controller implements ShardCtrler {
   async initConfig(config: ShardConfig): Promise<void> {
     checkConfig(config);
     if (config.num !== FIRST_NUM) {
-      throw new InvalidConfig(`the first configuration has number ${FIRST_NUM}, not ${config.num}`);
+      throw withKind(
+        new InvalidConfig(
+          `the first configuration must have number ${FIRST_NUM}, but this one ` +
+            `has ${config.num}`,
+        ),
+        `the first configuration has number ${FIRST_NUM}, not ${config.num}`,
+      );
     }
     await this.store.put(NEXT, configText(config), 0);
-    // The first put wins, so complete whichever configuration was stored.
+    // Only the first put of the initial configuration succeeds, so finish whichever one was stored.
     await this.initController();
   }
 
@@ -125,7 +132,8 @@ class Controller implements ShardCtrler {
       }
       const outcome = await this.store.put(NEXT, configText(config), both.next.version);
       if (outcome === 'OK') {
-        // No other configuration can be stored as the next one until this one is current.
+        // This controller now owns the number, because `next` cannot change until this change
+        // completes.
         await this.complete(both.current.config, config);
         return { err: 'OK' };
       }
@@ -166,9 +174,13 @@ class Controller implements ShardCtrler {
     const { num } = config;
     const source = ({ from }: Move) => this.groups(from, before.groups[from]!);
     const destination = ({ to }: Move) => this.groups(to, config.groups[to]!);
-    const moveError = ({ shard, from, to }: Move, what: string): Error =>
-      new Error(
-        `configuration ${num}: ${what} shard ${shard}, which is to go from ${from} to ${to}`,
+    const moveError = ({ shard, from, to }: Move, step: string, kind: string): Error =>
+      withKind(
+        new Error(
+          `cannot move shard ${shard} from group ${from} to group ${to} for configuration ` +
+            `${num}: group ${from} replied ErrWrongGroup to ${step}`,
+        ),
+        `configuration ${num}: ${kind} shard ${shard}, which is to go from ${from} to ${to}`,
       );
     return {
       freeze: async (move) => {
@@ -178,7 +190,8 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, servers, (givesUp) =>
           group.freezeShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'the source has never had');
+        if (reply.err === 'ErrWrongGroup')
+          throw moveError(move, 'freezeShard', 'the source has never had');
         return reply.err === 'OK' ? reply.state : undefined;
       },
       install: async (move, state) => {
@@ -196,7 +209,8 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, before.groups[from]!.length, (givesUp) =>
           group.deleteShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'the source has not frozen');
+        if (reply.err === 'ErrWrongGroup')
+          throw moveError(move, 'deleteShard', 'the source has not frozen');
       },
     };
   }
@@ -225,16 +239,23 @@ class Controller implements ShardCtrler {
 
   /** Throws InvalidConfig if there is no current configuration, or if the shard counts differ. */
   private checkSuccessor(current: ShardConfig | undefined, { num, shards }: ShardConfig): void {
-    const reason =
-      current === undefined
-        ? 'there is no first one'
-        : current.shards.length === shards.length
-          ? undefined
-          : `it has ${shards.length} shards, and there are ${current.shards.length}`;
-    if (reason !== undefined) throw new InvalidConfig(`configuration ${num}: ${reason}`);
+    if (current?.shards.length === shards.length) return;
+    const prefix = `configuration ${num}: `;
+    if (current === undefined) {
+      const error = new InvalidConfig(`${prefix}no configuration exists yet; call initConfig`);
+      throw withKind(error, `${prefix}there is no first one`);
+    }
+    const [given, expected] = [shards.length, current.shards.length];
+    throw withKind(
+      new InvalidConfig(`${prefix}it has ${given} shards, but the current one has ${expected}`),
+      `${prefix}it has ${given} shards, and there are ${expected}`,
+    );
   }
 
-  /** Reads `next` first. In the other order, a whole change could happen between the two reads. */
+  /**
+   * Reads the next and the current configuration. It reads `next` first, because otherwise a whole
+   * change could complete between the two reads.
+   */
   private async readBoth(): Promise<Both> {
     const next = await this.read(NEXT);
     const current = await this.read(CURRENT);

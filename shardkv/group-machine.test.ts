@@ -72,7 +72,9 @@ describe('a shard that moves', () => {
     const first = machine([]);
     run(first, piece(0), piece(1), piece(0), piece(1));
     expect(run(first, get)).toEqual([{ err: 'ErrWrongGroup' }]);
-    expect(() => run(machine([]), piece(1))).toThrow('expected piece 0 of a shard, got 1');
+    expect(() => run(machine([]), piece(1))).toThrow(
+      'piece 1 of a shard arrived out of order; expected piece 0',
+    );
     const second = machine([]);
     second.restore(first.snapshot());
 

@@ -1,3 +1,4 @@
+import { withKind } from '../sim/index.ts';
 import type { GetArgs, PutArgs } from '../kvsrv/index.ts';
 import type { StateMachine } from '../raft/index.ts';
 import { shardOf } from './config.ts';
@@ -56,7 +57,13 @@ export class GroupMachine implements StateMachine, GroupView {
       case 'deleteShard':
         return this.delete(args);
       default:
-        throw new Error('expected get, put, freezeShard, installShard or deleteShard');
+        throw withKind(
+          new Error(
+            `unknown operation ${JSON.stringify((args as { op?: unknown }).op)}; expected get, ` +
+              'put, freezeShard, installShard or deleteShard',
+          ),
+          'expected get, put, freezeShard, installShard or deleteShard',
+        );
     }
   }
 
@@ -136,7 +143,10 @@ function piecesWith({ arriving }: Shard, { state, num, part }: InstallArgs): rea
   const before = arriving?.num === num ? arriving.pieces : [];
   const { index } = part ?? { index: 0 };
   if (index > before.length) {
-    throw new Error(`expected piece ${before.length} of a shard, got ${index}`);
+    throw withKind(
+      new Error(`piece ${index} of a shard arrived out of order; expected piece ${before.length}`),
+      `expected piece ${before.length} of a shard, got ${index}`,
+    );
   }
   // Ignore a repeated piece from another controller. The frozen state cannot have changed.
   return index < before.length ? before : [...before, state];

@@ -47,7 +47,7 @@ type Row = readonly [
   status: Shard['status'],
   num: ConfigNum,
   state: string,
-  // Only present while the shard is being installed.
+  // The pieces received so far. Present only while the shard is being installed.
   ...arriving: Arriving[],
 ];
 
@@ -57,12 +57,12 @@ export const groupRules: GroupRules = {
   // A frozen shard is moving. A write accepted here would be missing at its destination.
   mayServe: ({ status }) => status === 'serving',
 
-  // Numbers are tracked per shard, because one change moves a group's shards one by one. Repeated
-  // requests are allowed, because replies get lost and controllers crash.
+  // Each shard has its own configuration number, because a change moves a group's shards one at a
+  // time. A repeated freeze succeeds, because replies can be lost and controllers can crash.
   judgeFreeze({ status, num: seen }, num) {
     if (num < seen) return 'ErrOldConfig';
     if (status !== 'absent') return 'OK';
-    // A controller only deletes a shard after it has installed it elsewhere.
+    // If the shard was deleted for this configuration, the destination has already installed it.
     return num === seen ? 'ErrDeleted' : 'ErrWrongGroup';
   },
 

@@ -12,7 +12,7 @@ export interface GroupPorts {
 }
 
 export const groupPorts: GroupPorts = {
-  // Reads and shard moves go through the log too, because only the log orders them.
+  // Gets and shard moves also go through the log, so that they are ordered with respect to puts.
   submit: (rsm, request) => throughTheLog(rsm, request),
 };
 

@@ -93,5 +93,5 @@ test('moving one shard manually leaves the others in place', () => {
 });
 
 test('rebalancing without groups throws', () => {
-  expect(() => rebalance([1, 1], [])).toThrow('expected at least one group');
+  expect(() => rebalance([1, 1], [])).toThrow('the list of groups is empty');
 });

@@ -1,3 +1,4 @@
+import { withKind } from '../sim/index.ts';
 import { type Gid, gidsOf, type ShardConfig } from './config.ts';
 
 /**
@@ -11,7 +12,11 @@ import { type Gid, gidsOf, type ShardConfig } from './config.ts';
 export function rebalance(shards: readonly Gid[], gids: readonly Gid[]): Gid[] {
   const owned = new Map<Gid, number[]>();
   for (const gid of gids.toSorted((a, b) => a - b)) owned.set(gid, []);
-  if (owned.size === 0) throw new RangeError('expected at least one group');
+  if (owned.size === 0)
+    throw withKind(
+      new RangeError('cannot assign shards because the list of groups is empty'),
+      'expected at least one group',
+    );
   const orphans: number[] = [];
   for (const [shard, gid] of shards.entries()) (owned.get(gid) ?? orphans).push(shard);
   for (const shard of orphans) leastLoaded(owned).push(shard);

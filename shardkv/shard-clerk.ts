@@ -1,5 +1,5 @@
 import { clerkRules, type ClerkRules, type GetReply, type PutReply } from '../kvsrv/index.ts';
-import type { Env } from '../sim/index.ts';
+import { type Env, withKind } from '../sim/index.ts';
 import { type Gid, ownerOf, type ShardConfig } from './config.ts';
 import type { GivesUp, GroupClerk, MakeShardClerk, Tried, WrongGroup } from './contract.ts';
 import { knownGroups } from './known-groups.ts';
@@ -8,9 +8,7 @@ import { knownGroups } from './known-groups.ts';
 export const MAX_KEY = 1024;
 export const MAX_VALUE = 65_536;
 
-/**
- * Rounds through a group's servers before rereading the configuration, in case the group has left.
- */
+/** Number of times to try all servers of a group before rereading the configuration. */
 const ROUNDS = 2;
 
 /** Pause before retrying groups that do not serve the shard, in ms. Moves are usually quick. */
@@ -131,5 +129,8 @@ function isWrongGroup(reply: object): reply is WrongGroup {
 
 function checkLength(what: string, text: string, most: number): void {
   if (text.length <= most) return;
-  throw new RangeError(`a ${what} of ${text.length} characters; at most ${most} are taken`);
+  throw withKind(
+    new RangeError(`the ${what} has ${text.length} characters, but the limit is ${most}`),
+    `a ${what} of ${text.length} characters; at most ${most} are taken`,
+  );
 }

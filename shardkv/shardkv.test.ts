@@ -116,13 +116,16 @@ describe('the controller', () => {
     await cluster.until(5000);
 
     expect(reasons).toEqual([
-      'configuration 2: there is no first one',
-      'the first configuration has number 1, not 2',
+      'configuration 2: no configuration exists yet; call initConfig',
+      'the first configuration must have number 1, but this one has 2',
       'configuration 2: shard 2 belongs to group 7, which is missing',
       'configuration 2: shard 3 has no owner',
-      'configuration 2: it has 3 shards, and there are 4',
-      { err: 'ErrTaken', reason: 'configuration 1 is in force, so that 1 is taken' },
-      { err: 'ErrTaken', reason: 'configuration 1 is in force: 2 is next' },
+      'configuration 2: it has 3 shards, but the current one has 4',
+      {
+        err: 'ErrTaken',
+        reason: 'cannot change to configuration 1, because the current one is already 1',
+      },
+      { err: 'ErrTaken', reason: 'cannot change to configuration 3, because the next number is 2' },
     ]);
   });
 
@@ -398,9 +401,9 @@ describe('the clerk', () => {
     await cluster.until(5000);
 
     expect(errors).toEqual([
-      'RangeError: a value of 65537 characters; at most 65536 are taken',
-      'RangeError: a key of 1025 characters; at most 1024 are taken',
-      'RangeError: a key of 1025 characters; at most 1024 are taken',
+      'RangeError: the value has 65537 characters, but the limit is 65536',
+      'RangeError: the key has 1025 characters, but the limit is 1024',
+      'RangeError: the key has 1025 characters, but the limit is 1024',
     ]);
   });
 

@@ -11,10 +11,12 @@ export {
   describeFailure,
   invariant,
   InvariantViolation,
+  kindOfError,
   LeakError,
   placeOf,
   type Failure,
   type Problem,
+  withKind,
 } from './kernel/failure.ts';
 export { Digest, hashString } from './kernel/digest.ts';
 export { fnv1a } from './random/fnv-1a.ts';

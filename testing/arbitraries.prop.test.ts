@@ -93,7 +93,7 @@ describe('fault actions', () => {
   });
 
   test.each([
-    ['no time', { nodes, untilMs: 0 }, /untilMs: expected 1 ms or more, not 0/],
+    ['no time', { nodes, untilMs: 0 }, /untilMs must be at least 1, got 0/],
     [
       'no node',
       { nodes: [], untilMs: 9, kinds: ['crash'] as const },

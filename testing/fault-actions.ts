@@ -89,7 +89,7 @@ export const bearableKinds: readonly FaultKindName[] = (
 export function faultActions(options: FaultActionOptions): fc.Arbitrary<FaultAction[]> {
   const { nodes, untilMs, only = {}, most = 5 } = options;
   const { kinds = bearableKinds } = options;
-  if (!(untilMs >= 1)) throw new RangeError(`untilMs: expected 1 ms or more, not ${untilMs}`);
+  if (!(untilMs >= 1)) throw new RangeError(`untilMs must be at least 1, got ${untilMs}`);
   const actions = kinds.map((kind) => actionOf(kind, only[kind] ?? nodes, Math.floor(untilMs)));
   return fc.uniqueArray(fc.oneof(...actions), {
     selector: (action) => action.id,

@@ -15,7 +15,11 @@ const right: Guard = {
 
 test.each<[string, Partial<Guard>, RegExp[]]>([
   ['nothing speaks against what is so', {}, []],
-  ['layers with nothing wrong are told', { layers: {} }, [/^the broken layers pass every seed$/]],
+  [
+    'layers with nothing wrong are told',
+    { layers: {} },
+    [/^the deliberately broken code passed every seed$/],
+  ],
   ['another check is told', { check: 'x' }, [/^broken: violation, safety, mutual exclusion, /]],
   ['another class is told', { class: 'liveness' }, [/^broken: violation, safety, /]],
   [

@@ -31,7 +31,8 @@ export function titled(guards: readonly Guard[]): [title: string, guard: Guard][
  */
 export async function objections(scenario: Scenario, guard: Guard): Promise<string[]> {
   const { broken, ours } = await firstFailure(scenario, guard);
-  if (broken === undefined || ours === undefined) return ['the broken layers pass every seed'];
+  if (broken === undefined || ours === undefined)
+    return ['the deliberately broken code passed every seed'];
   const { check, class: kind = 'safety', says = /./ } = guard;
   const trips = broken.verdict === 'violation' && broken.check === check && broken.class === kind;
   return [

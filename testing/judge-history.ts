@@ -54,7 +54,7 @@ export function judgeHistory<S, I, O>(
       attempt.prefix.slice(-SHOWN_MAX).map(lineOf),
     ),
     ...titled('   this operation cannot come next:', [lineOf(index)]),
-    ...titled('   nor can these concurrent operations:', others.map(lineOf)),
+    ...titled('   these concurrent operations cannot come next either:', others.map(lineOf)),
   );
   return { isLinearizable: false, text: lines.join('\n') };
 }

@@ -43,7 +43,7 @@ describe('a scenario over many seeds, as one test', () => {
       `VIOLATION  lock/chaos  seed ${first}  mutual exclusion\n`,
       '  <- here\n',
       `rerun    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,
-      `${first - 1} seeds before it passed`,
+      `${first - 1} seeds passed before this failure`,
     ]) {
       await expect(failed).rejects.toThrow(part);
     }
@@ -81,7 +81,8 @@ describe('a sweep in which too little happened fails', () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
     await expect(bounded).rejects.toThrow(
-      'too little happened: median of 1 done, expected at least 2',
+      'too little activity to trust the result: the median run ' +
+        'had 1 "done", but at least 2 must occur',
     );
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
@@ -91,7 +92,7 @@ describe('a sweep in which too little happened fails', () => {
     const seeds = Array.from({ length: 20 }, (_, i) => `${i}1`);
 
     await expect(overSeeds(demanding, { seeds })).rejects.toThrow(
-      'median of 1 done, expected at least 2',
+      'the median run had 1 "done", but at least 2 must occur',
     );
     await expect(overSeeds(demanding, { seeds: dull })).resolves.toBeDefined();
     await expect(overSeeds(demanding, { seeds, profile: 'lan' })).resolves.toBeDefined();

@@ -36,7 +36,7 @@ export async function overSeeds(
     results.push(run.result);
     if (!isAsExpected(run.result)) {
       const before = counted(results.length - 1, 'seed');
-      throw new SeedsFailed(`${failureText(run)}\n   ${before} before it passed`);
+      throw new SeedsFailed(`${failureText(run)}\n   ${before} passed before this failure`);
     }
     // The result of such a scenario does not depend on the seed.
     if (scenario.once === true) break;

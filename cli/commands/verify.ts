@@ -124,7 +124,10 @@ function printTrials(
       print(`  ${report.result.digest || '-'.padEnd(16)}  ${report.result.verdict}  ${way}${mark}`);
     }
     if (differs.length > 0) {
-      print(`the first event that differs, ${first.way} and ${mismatch?.way ?? ''}:`);
+      print(
+        `the first event that differs between the runs "${first.way}" and ` +
+          `"${mismatch?.way ?? ''}":`,
+      );
       for (const record of differs) print(traceLine(record, textWidth()));
     }
     if (!isAsExpected(result)) print(failureBlock(result, undefined, textWidth()));

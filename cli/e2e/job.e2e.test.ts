@@ -155,8 +155,8 @@ describe('a job over files', () => {
     ['--input binary', 'binary: is not a text file: it has a zero byte at offset 4'],
     ['--input latin', 'latin: cannot be read: the line at byte 2 is not valid UTF-8'],
     ['--input in/1.txt --impl combine.ts', 'map of in/1.txt, bytes 0 to 16230: no 2'],
-    ['--input in/1.txt --impl lame.ts', 'application: expected a function "reduce"'],
-    ['--input in/1.txt --impl deaf.ts', 'application: expected a function "map"'],
+    ['--input in/1.txt --impl lame.ts', '"reduce" must be a function'],
+    ['--input in/1.txt --impl deaf.ts', '"map" must be a function'],
   ])('%s is refused', async (options, message) => {
     const { code, out, err } = await faultlab(`run mapreduce/word-count ${options}`);
 

@@ -118,7 +118,7 @@ describe('shrink', () => {
   test('of user code prints a replay command that uses that code', async () => {
     const cwd = home();
     const wrong = readFileSync(`${EXAMPLES}kv-async.ts`, 'utf8').replace(
-      '      // The test above and the write below stand under one lock.\n',
+      '      // The mutex must stay locked from the version check to the write.\n',
       '      this.mutex.unlock();\n      await this.mutex.lock();\n',
     );
     writeFileSync(join(cwd, 'wrong.ts'), wrong);

@@ -1,4 +1,4 @@
-/** The official tests as the command shows them. */
+/** Tests the output of `faultlab suite`. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -106,7 +106,7 @@ describe('suite', () => {
     const row = rows.find((line) => line['test'] === 'TestReElection3A');
 
     for (const figure of ['simMs', 'calls', 'bytes']) expect(row?.[figure]).toBe(alone?.[figure]);
-    expect(table.out).toMatch(/^The official tests with also=drift, seed 3; /);
+    expect(table.out).toMatch(/^Official tests with also=drift, seed 3\. /);
   });
 
   test('refuses a param that a test does not have', async () => {
@@ -178,7 +178,7 @@ describe('suite', () => {
 
     expect(code).toBe(130);
     expect(out).toMatch(/^ TestInitialElection3A +10\/10 +10\/10 /m);
-    expect(out).toMatch(/^interrupted: this is what was done$/m);
+    expect(out).toMatch(/^interrupted; these results are incomplete$/m);
     expect(out).not.toContain('TestSnapshotInit3D');
   });
 

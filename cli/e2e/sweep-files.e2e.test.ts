@@ -76,7 +76,7 @@ test('a killed sweep resumes and gives the same result', async () => {
   expect(left).toBeLessThan(150);
   expect(shown).toMatchObject({ code: 130, out: expect.stringContaining('interrupted') as string });
   expect(other.code).toBe(64);
-  expect(other.err).toMatch(/cannot be resumed: it had settings: none .*, but now --profile lan/);
+  expect(other.err).toMatch(/its options differ: settings: none .*, but now --profile lan/);
   expect(resumed.code).toBe(0);
   expect(kept('killed/.faultlab/kv/chaos/sweep.jsonl')).toBe(
     kept('whole/.faultlab/kv/chaos/sweep.jsonl'),
@@ -123,7 +123,7 @@ test('a sweep that cannot be resumed is reported before any other is resumed', a
   const { code, out, err } = await on('a', 'sweep lock/chaos kv/chaos --count 2 --resume');
 
   expect([code, out]).toEqual([64, '']);
-  expect(err).toContain('cannot be resumed: it had seed range: 1..1, but now 1..2');
+  expect(err).toContain('its options differ: seed range: 1..1, but now 1..2');
   expect(kept('a/.faultlab/kv/chaos/sweep.jsonl')).toBe(before);
 });
 
@@ -137,7 +137,7 @@ test('a changed scenario file counts as a different scenario', async () => {
   const { code, err } = await on('a', 'sweep ./own.scenario.ts --count 1 --resume');
 
   expect(code).toBe(64);
-  expect(err).toMatch(/cannot be resumed: it had code under test: \S+, but now \S+\. Omit/);
+  expect(err).toMatch(/its options differ: code under test: \S+, but now \S+\. Omit/);
 });
 
 test('--bail stops at the n-th failure for any number of workers', async () => {

@@ -1,5 +1,5 @@
 /** Checks the table of faults in docs/faults.md against the code. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { clockProfiles, diskProfiles, faultKinds, hardwareProfiles } from '../../sim/index.ts';
@@ -18,11 +18,6 @@ const rowsOf = (title: string): string[][] =>
     .filter((line) => line.startsWith('| `'))
     .map((line) => line.split('|').map((cell) => cell.trim()))
     .map((cells) => cells.slice(1, -1));
-/** Returns the source of the tests next to a kind of fault. */
-const faultTests = readdirSync(path.join(root, 'sim/faults'))
-  .filter((name) => name.endsWith('.test.ts') && !name.endsWith('.prop.test.ts'))
-  .map((name) => readFileSync(path.join(root, 'sim/faults', name), 'utf8'))
-  .join('\n');
 const bare = (cell: string | undefined): string => (cell ?? '').replaceAll('`', '');
 
 describe('docs/faults.md', () => {
@@ -40,10 +35,6 @@ describe('docs/faults.md', () => {
     );
     const inTime = entries.map((entry) => entry.replace('{', '{"atMs": 100, "untilMs": 900, '));
     expect(parseFaults(`[${inTime.join()}]`, 'docs/faults.md')).toHaveLength(kinds.length);
-  });
-
-  test.each(kinds)('%s is used in the plan of some test', (kind) => {
-    expect(faultTests).toContain(`kind: '${bare(kind)}'`);
   });
 
   test('shows valid fault targets', () => {

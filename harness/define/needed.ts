@@ -21,7 +21,7 @@ export function strangerIn(
 ): string | undefined {
   const odd = names.find((name) => !known.includes(name));
   if (odd === undefined) return undefined;
-  return `${owner} has no "${odd}"; it has ${known.length === 0 ? 'none' : known.join(', ')}`;
+  return `${owner} has no "${odd}"; valid names: ${known.length === 0 ? 'none' : known.join(', ')}`;
 }
 
 const PARTS = {

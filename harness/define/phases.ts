@@ -32,7 +32,7 @@ export const phaseFields: {
 } = {
   warmUpMs: settableMs(0, 50, 'time before the first fault'),
   chaosMs: settableMs(1, 1500, 'length of the phase with faults'),
-  convergeMs: settableMs(1, 30_000, 'time to finish after healing'),
+  convergeMs: settableMs(1, 30_000, 'time allowed for clients to finish after the faults end'),
   safetyOnly: z
     .boolean()
     .default(false)
@@ -51,7 +51,9 @@ export function refuseLong<Name extends string>(
 ): void {
   const { convergeMs, [name]: ms } = t.params;
   if (2 * ms <= convergeMs) return;
-  const time = `convergeMs (${convergeMs}), the time to recover; lower it or raise convergeMs`;
+  const time =
+    `convergeMs (${convergeMs} ms), the time allowed for recovery; lower ${name} or raise ` +
+    'convergeMs';
   t.refuse(`${name}: ${ms} is more than half of ${time}`);
 }
 
@@ -81,7 +83,12 @@ export async function finishAfterHealing(t: Tester<Phases, unknown>): Promise<vo
 export function expectClientsDone(t: Tester<Phases, unknown>, areDone: boolean): void {
   t.expectInTime('clients finish once the world has healed', areDone, () => {
     const waiting = t.history.lines.filter((line) => line.status === 'pending').length;
-    return `${waiting} operations are still pending ${t.params.convergeMs} ms after healing`;
+    return {
+      kind: `${waiting} operations are still pending ${t.params.convergeMs} ms after healing`,
+      message:
+        `${waiting} operations were still pending ${t.params.convergeMs} ms after all faults ` +
+        'ended',
+    };
   });
 }
 

@@ -67,6 +67,6 @@ describe('the key/value service as a state machine', () => {
   });
 
   test.each([{ op: 'append', key: 'a' }, { key: 'a' }])('%j is an error', (wrong) => {
-    expect(() => machine().doOp(wrong)).toThrow('expected a get or a put');
+    expect(() => machine().doOp(wrong)).toThrow('expected get or put');
   });
 });

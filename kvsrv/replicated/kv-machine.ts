@@ -1,3 +1,4 @@
+import { withKind } from '../../sim/index.ts';
 import type { StateMachine } from '../../raft/index.ts';
 import type { GetArgs, PutArgs } from '../contract.ts';
 import { serverRules, type Entry, type ServerRules } from '../server-rules.ts';
@@ -33,7 +34,14 @@ export function kvMachine(rules: KvMachineRules): StateMachine {
     doOp(request) {
       const args = request as KvRequest;
       if (args.op === 'get') return rules.answerGet(entries.get(args.key));
-      if (args.op !== 'put') throw new Error('expected a get or a put');
+      if (args.op !== 'put')
+        throw withKind(
+          new Error(
+            `unknown operation ${JSON.stringify((request as { op?: unknown }).op)}; expected get ` +
+              'or put',
+          ),
+          'expected a get or a put',
+        );
       const entry = entries.get(args.key);
       const err = rules.judgePut(entry, args);
       if (err === 'OK') entries.set(args.key, rules.written(entry, args));

@@ -15,7 +15,8 @@ import { Replica } from './replica.ts';
  */
 export function perfectRsm(latencyMs: number): MakeRsm {
   // With zero latency, the servers would poll the log forever without time advancing.
-  if (!(latencyMs > 0)) throw new RangeError(`expected more than 0 ms, got ${latencyMs}`);
+  if (!(latencyMs > 0))
+    throw new RangeError(`perfectRsm: latencyMs must be positive, got ${latencyMs}`);
   const log: unknown[] = [];
   const make: MakeRsm = (env: Env, { me }: RsmHost, machine: StateMachine): Rsm => {
     const replica = new Replica(env.id, machine);

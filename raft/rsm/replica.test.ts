@@ -61,7 +61,8 @@ describe('a replica', () => {
     const machine: StateMachine = { ...failing(0), doOp: async () => 'later' };
     const replica = new Replica('s0', machine);
     expect(() => replica.carryOut(3, 'x')).toThrow(
-      'the state machine of s0 fails at index 3 on "x": it answers with a promise',
+      'the state machine of s0 fails at index 3 on "x": doOp returned ' +
+        'a promise, but it must be synchronous',
     );
   });
 

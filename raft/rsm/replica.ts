@@ -1,4 +1,4 @@
-import { CrashSignal } from '../../sim/index.ts';
+import { CrashSignal, kindOfError, withKind } from '../../sim/index.ts';
 import type { StateMachine } from './contract.ts';
 
 /**
@@ -11,9 +11,9 @@ export class StateMachineError extends Error {
   constructor(node: string, index: number, request: unknown, cause: unknown) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     const command = formatRequest(request).slice(0, 200);
-    super(`the state machine of ${node} fails at index ${index} on ${command}: ${reason}`, {
-      cause,
-    });
+    const prefix = `the state machine of ${node} fails at index ${index} on ${command}: `;
+    super(prefix + reason, { cause });
+    withKind(this, prefix + (kindOfError(cause) ?? reason));
   }
 }
 
@@ -30,7 +30,10 @@ export function carryOut(
   try {
     const result = machine.doOp(request, index);
     // An asynchronous request would take effect later, at a different point on each replica.
-    if (isPromise(result)) throw new TypeError('it answers with a promise');
+    if (isPromise(result)) {
+      const error = new TypeError('doOp returned a promise, but it must be synchronous');
+      throw withKind(error, 'it answers with a promise');
+    }
     return result;
   } catch (error) {
     if (error instanceof CrashSignal || error instanceof StateMachineError) throw error;

@@ -19,7 +19,10 @@ export function annotations(summary: SweepSummary): string[] {
   const never = probes.filter(({ status }) => status === 'never').map(({ name }) => name);
   const missing = [...tooLow, ...never.map((name) => `"${name}" never happened`)];
   if (missing.length === 0) return failures;
-  return [...failures, command('warning', `${scenario}: too little happened`, missing.join('\n'))];
+  return [
+    ...failures,
+    command('warning', `${scenario}: too little activity to trust the result`, missing.join('\n')),
+  ];
 }
 
 /** GitHub shows only this many annotations per level and job step, and drops the rest. */

@@ -45,7 +45,7 @@ export function junitSuite(
 ): string {
   const never = probes.filter(({ status }) => status === 'never');
   const missing = [
-    ...tooLow.map((text) => `too little happened: ${text}`),
+    ...tooLow.map((text) => `too little activity to trust the result: ${text}`),
     ...never.map(
       ({ name, within }) => `probe "${name}" was never reached; expected within ${within} seeds`,
     ),

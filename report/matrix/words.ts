@@ -19,7 +19,10 @@ export function officialText(official: OfficialKill): string {
   const { killed, test, check, seeds, found, passes, wallMs } = official;
   const wall = `${(wallMs / 1000).toFixed(2)} s`;
   if (!killed) return `missed in ${passes} passes (${wall} each)`;
-  return `caught in ${found}/${passes} passes, by ${test} after ${seeds} tests, ${wall}: ${check}`;
+  return (
+    `caught in ${found} of ${passes} passes; ${test} failed "${check}" after ${seeds} test runs ` +
+    `(${wall})`
+  );
 }
 
 /** Summarizes how often the course's own Go test suite caught a bug. */

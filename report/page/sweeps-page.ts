@@ -86,7 +86,7 @@ function remarks(summary: SweepSummary): Markup[] {
     ...(idleFaults === undefined
       ? []
       : [`Faults that had no effect in any seed: ${idleFaults.join(', ')}.`]),
-    ...tooLow.map((text) => `Too little happened: ${text}.`),
+    ...tooLow.map((text) => `Too little activity to trust the result: ${text}.`),
     ...(drift === undefined ? [] : [`Not deterministic: ${drift}.`]),
     ...(isInterrupted ? ['Interrupted: these results are incomplete.'] : []),
     ...(isBailed ? ['Stopped early because of --bail.'] : []),

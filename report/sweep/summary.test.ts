@@ -223,7 +223,9 @@ describe('minimum medians', () => {
 
   test('make a sweep vacuous in which too little happened', () => {
     const summary = summarise('s', runs(20, 9), [], false, { operations: 10 });
-    expect(summary.tooLow).toEqual(['median of 9 operations, expected at least 10']);
+    expect(summary.tooLow).toEqual([
+      'the median run had 9 "operations", but at least 10 must occur',
+    ]);
     expect(summary).toMatchObject({ verdict: 'vacuous', exitCode: 2 });
   });
 
@@ -234,6 +236,8 @@ describe('minimum medians', () => {
 
   test('fail for a counter that was never reported', () => {
     const summary = summarise('s', runs(20, 9), [], false, { 'under faults': 1 });
-    expect(summary.tooLow).toEqual(['median of 0 under faults, expected at least 1']);
+    expect(summary.tooLow).toEqual([
+      'the median run had 0 "under faults", but at least 1 must occur',
+    ]);
   });
 });

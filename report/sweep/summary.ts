@@ -83,7 +83,8 @@ export function belowBounds(
     .map(([name, least]) => ({ name, least, row: activity.find((row) => row.name === name) }))
     .filter(({ least, row }) => (row?.median ?? 0) < least)
     .map(
-      ({ name, least, row }) => `median of ${row?.median ?? 0} ${name}, expected at least ${least}`,
+      ({ name, least, row }) =>
+        `the median run had ${row?.median ?? 0} "${name}", but at least ${least} must occur`,
     );
 }
 

@@ -111,8 +111,8 @@ test('what programs count and measure, and queues, have rows of their own', asyn
     measured         count      min      p50      p90      p99      max
     n1 disk queue        3        3        4        5        5        5
 
-    counted by programs    times
-    n1 retries                12
+    counted by nodes    times
+    n1 retries             12
 
     measured    count      min      p50      p90      p99      max
     n1 batch        3        3        4        5        5        5"

@@ -148,7 +148,7 @@ function otherTable(tables: MetricsTables, source: 'world' | 'program'): Table {
 
 function countTable(tables: MetricsTables): Table {
   return {
-    headings: ['counted by programs', 'times'],
+    headings: ['counted by nodes', 'times'],
     rows: tables
       .names('counters', 'program')
       .flatMap((name) =>

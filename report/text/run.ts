@@ -138,7 +138,11 @@ export function sweepBlock(
     `  digest ${digest}`,
   ];
   if (failures === 0) {
-    lines.push(...summary.tooLow.map((text) => pc.yellow(`  too little happened: ${text}`)));
+    lines.push(
+      ...summary.tooLow.map((text) =>
+        pc.yellow(`  too little activity to trust the result: ${text}`),
+      ),
+    );
   }
   if (summary.idleFaults !== undefined) {
     const text = `faults that had no effect in any seed: ${clean(summary.idleFaults.join(', '))}`;

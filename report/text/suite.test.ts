@@ -176,7 +176,7 @@ describe('the table of the suite', () => {
 
   test('has our figures beside those of the course, and a total behind each part', () => {
     expect(screen(rows)).toBe(`\
-The official tests, seed 1; Go: the course's own run of 2025.
+Official tests, seed 1. The Go figures are from the course's 2025 sample run.
 
  test                  verdict    stricter   virtual s    RPCs        kB  wall s   Go s  Go RPCs
  TestInitial3A         pass       pass             1.5      20       1.2    0.03    3.6      106
@@ -199,7 +199,7 @@ The official tests, seed 1; Go: the course's own run of 2025.
     const results = [resultOf({ seed: '1' }), resultOf({ seed: '2', ...broken })];
     const shown = screen([rowOf(testOf('TestX3A', '3A', course), results)], { last: 2 });
 
-    expect(shown).toMatch(/^The official tests, seeds 1\.\.2 of each, medians; Go/);
+    expect(shown).toMatch(/^Official tests, medians over seeds 1\.\.2\. The Go/);
     expect(shown).toMatch(/^ test +passed +stricter +virtual s/m);
     expect(shown).toMatch(/^ TestX3A +1\/2 +1\/2 +1\.5 /m);
     expect(shown).toMatch(/0 of 1 tests pass: 2 runs in 4\.321 s; the Go suite: 4 s$/);
@@ -237,7 +237,9 @@ The official tests, seed 1; Go: the course's own run of 2025.
   test('of an interrupted suite says so, whatever was done', () => {
     const interrupted = { isInterrupted: true };
 
-    expect(screen(rows.slice(0, 1), interrupted)).toMatch(/\ninterrupted: this is what was done$/);
+    expect(screen(rows.slice(0, 1), interrupted)).toMatch(
+      /\ninterrupted; these results are incomplete$/,
+    );
     expect(screen([], interrupted)).toMatch(/^0 of 0 tests pass[^]*\ninterrupted/);
   });
 

@@ -108,7 +108,7 @@ export class SuiteTable {
       ...(last === undefined ? [] : this.endOfPart(last.part)),
       ...(isDivided ? [this.total(summary), ''] : []),
       ...wrap(verdictLine(summary), '', this.width),
-      ...(summary.isInterrupted ? [pc.yellow('interrupted: this is what was done')] : []),
+      ...(summary.isInterrupted ? [pc.yellow('interrupted; these results are incomplete')] : []),
     ].join('\n');
   }
 
@@ -116,9 +116,11 @@ export class SuiteTable {
     const { prefix, first, last } = this.range;
     const seeds = this.isOneSeed
       ? `seed ${prefix}${first}`
-      : `seeds ${prefix}${first}..${last} of each, medians`;
+      : `medians over seeds ${prefix}${first}..${last}`;
     const settings = this.set.length === 0 ? '' : ` with ${this.set.join(', ')}`;
-    const title = `The official tests${settings}, ${seeds}; Go: the course's own run of 2025.`;
+    const title =
+      `Official tests${settings}, ${seeds}. The Go figures are from the course's 2025 sample ` +
+      'run.';
     const cells = this.columns.map(({ heading, width }) => heading.padStart(width)).join('');
     const verdict = (this.isOneSeed ? 'verdict' : 'passed').padEnd(this.verdictWidth);
     const stricter = this.stricterWidth === 0 ? '' : `  ${STRICTER}`.padEnd(this.stricterWidth);

@@ -33,7 +33,8 @@ test('the warning gives the likely reason: the time or the message type', () => 
   const idleFaults = ['late', 'typo'];
   const written = { ...plan, faults } as unknown as Plan;
   expect(unmatchedTexts({ plan: written, result, unmatchedOverrides: 0, idleFaults })).toEqual([
-    '2 of 2 faults had no effect: late (at 2000 ms; the run ended at 1000 ms), ' +
-      'typo (no message of type Put or Get)',
+    '2 of 2 faults had no effect: late (it was planned for ' +
+      '2000 ms, but the run ended at 1000 ms), ' +
+      'typo (no message had the type Put or Get)',
   ]);
 });

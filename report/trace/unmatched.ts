@@ -39,7 +39,8 @@ export function unmatchedTexts({
 /** Returns the likely reason why a fault had no effect, if its fields suggest one. */
 function reason(action: FaultAction | undefined, endMs: number): string | undefined {
   if (action === undefined) return undefined;
-  if (action.atMs >= endMs) return `at ${action.atMs} ms; the run ended at ${Math.round(endMs)} ms`;
+  if (action.atMs >= endMs)
+    return `it was planned for ${action.atMs} ms, but the run ended at ${Math.round(endMs)} ms`;
   if (!('types' in action) || action.types === undefined) return undefined;
-  return `no message of type ${action.types.join(' or ')}`;
+  return `no message had the type ${action.types.join(' or ')}`;
 }

@@ -29,7 +29,7 @@ export function wordsOf(record: TraceRecord, messages?: Messages): string {
     case 'corrupted':
       return `-~ ${to} ${what} DAMAGED`;
     case 'late':
-      return `request ${what} from ${from} is LATE: its caller has given up`;
+      return `request ${what} from ${from} is LATE: the RPC has already timed out`;
     case 'unknown':
       return `<? ${from} ${what} UNKNOWN`;
     case 'gave-up':

@@ -135,7 +135,7 @@ const cases: Guard[] = [
     layers: careless,
     check: 'each map task is run once',
     class: 'performance',
-    says: /7 map tasks were run, not 8/,
+    says: /ran 7 times, but the job has 8 map tasks/,
   },
   { broken: 'empty outputs', scenario: 'mapreduce/indexer', layers: hollow, check: OUTPUT },
   { broken: 'empty outputs', scenario: 'mapreduce/any-pairs', layers: hollow, check: OUTPUT },
@@ -144,7 +144,7 @@ const cases: Guard[] = [
     scenario: 'mapreduce/map-parallelism',
     layers: favoured,
     check: 'both workers run map tasks',
-    says: /1 of 2/,
+    says: /only 1 of the 2/,
   },
   {
     broken: 'one task at a time',
@@ -171,7 +171,7 @@ const cases: Guard[] = [
     scenario: 'mapreduce/early-exit',
     layers: early,
     check: LEAVES,
-    says: /outputs are missing/,
+    says: /output files were still missing/,
   },
   {
     broken: 'outputs that are there before their content',
@@ -198,7 +198,7 @@ const cases: Guard[] = [
     layers: patient,
     check: 'the job is done in time',
     class: 'liveness',
-    says: /outputs are missing, and one worker is dead/,
+    says: /the death of w\d; \d+ output files are missing/,
   },
   {
     broken: 'workers that ask without a pause',
@@ -256,14 +256,14 @@ cases.push(
     scenario: 'mapreduce/sort',
     layers: scattered,
     check: 'the outputs one after the other are in order',
-    says: /line \d+ of \d+ belongs before/,
+    says: /line \d+ of \d+ is smaller/,
   },
   {
     broken: 'a map task without output',
     scenario: 'mapreduce/cluster-sort',
     layers: emptied,
     check: 'every output has the records of each map task once',
-    says: /100 of 100 outputs/,
+    says: /100 of 100 output files/,
   },
   {
     broken: 'a coordinator that waits for the dead',
@@ -293,7 +293,7 @@ test('a worker does not use map output that a crash has torn', async () => {
   const { broken, ours } = await firstFailure(scenario, { layers, seeds: 20 });
 
   expect(broken).toMatchObject({ verdict: 'crash', check: 'uncaught error' });
-  expect(broken?.reason).toContain('a file of intermediate pairs is not whole');
+  expect(broken?.reason).toContain('an intermediate file is truncated');
   expect(ours).toMatchObject({ verdict: 'pass' });
 });
 

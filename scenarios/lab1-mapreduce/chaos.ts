@@ -116,10 +116,11 @@ const probes: readonly Probe[] = [
 
 /** Creates a scenario that runs a job under all kinds of faults at once. */
 export function mapReduceChaos(intermediate: Intermediate): Scenario {
-  const where = intermediate === 'shared' ? 'one disk for all' : 'a disk for each worker';
+  const where =
+    intermediate === 'shared' ? 'workers share one disk' : 'each worker has its own disk';
   return underFaults(intermediate, {
     name: `mapreduce/chaos-${intermediate}`,
-    description: `${where}, all faults at once; the job must finish after they heal`,
+    description: `${where}; the job runs under all kinds of fault and must finish after they end`,
     atLeast: { operations: 60, 'under faults': 30, crashes: 3, 'maps done again': 2 },
     isChaos: true,
     params,
@@ -217,7 +218,9 @@ async function runChaos(t: Run, cluster: Cluster): Promise<void> {
     const waitedMs = t.world.now() - t.params.warmUpMs - t.params.chaosMs;
     return {
       kind: `${t.params.convergeMs} ms after healing ${missing} outputs are missing`,
-      message: `${Math.round(waitedMs)} ms after healing ${cluster.describeUnfinished()}`,
+      message:
+        `the job had not finished ${Math.round(waitedMs)} ms after all faults ` +
+        `ended: ${cluster.describeUnfinished()}`,
     };
   });
   cluster.recordCounts();

@@ -7,5 +7,5 @@ import type { Check } from '../../harness/judge/check.ts';
  */
 export const outputsAreWrittenOnce: Check = linearizable(writeOnceRegisterModel, {
   name: 'outputs are written once',
-  description: 'each output appears once, whole, and never changes',
+  description: 'each output file appears atomically and never changes afterwards',
 });

@@ -131,8 +131,8 @@ export const clusterSort: Scenario = defineScenario({
   params,
   layers: { makeCoordinator, makeWorker: workerOf({ ...workerPorts, ...bulkPorts }) },
   onlyOurs:
-    'its racks answer for the workers of Faultlab, which keep sizes in place of pairs, by RPCs ' +
-    'that are no part of the contract; the other scenarios of lab 1 take it',
+    'it simulates data sizes instead of key/value pairs, using RPCs that only the reference ' +
+    'workers implement. Use another lab 1 scenario.',
   maxSimMs: LIMIT_MS + SECOND,
   checks: [outputsAreWrittenOnce],
   plan: (stream, chosen) => ({
@@ -144,15 +144,19 @@ export const clusterSort: Scenario = defineScenario({
   async run(t, cluster) {
     while (cluster.doneMs === undefined && t.world.now() < LIMIT_MS) await t.sleep(SECOND);
     const { doneMs } = cluster;
-    t.expectInTime('the job is done in time', doneMs !== undefined, () => {
-      return `after ${LIMIT_MS} ms the job is not done`;
-    });
+    t.expectInTime('the job is done in time', doneMs !== undefined, () => ({
+      kind: `after ${LIMIT_MS} ms the job is not done`,
+      message: `the job did not finish within ${LIMIT_MS} ms`,
+    }));
     t.count('job seconds', Math.round((doneMs ?? 0) / SECOND));
     cluster.recordCounts();
     const expected = bulkOutput(shareOf(t.params) * t.params.maps);
     const wrong = cluster.outputs().filter((output) => output !== expected).length;
-    t.expect('every output has the records of each map task once', wrong === 0, () => {
-      return `${wrong} of ${t.params.reduces} outputs have not`;
-    });
+    t.expect('every output has the records of each map task once', wrong === 0, () => ({
+      kind: `${wrong} of ${t.params.reduces} outputs have not`,
+      message:
+        `${wrong} of ${t.params.reduces} output files do not contain the records of every ` +
+        'map task exactly once',
+    }));
   },
 });

@@ -362,8 +362,11 @@ export class Cluster {
     this.atFirstExit ??= this.outputs();
     const { files } = this.outputDisk();
     const missing = [...this.outputNames].filter((name) => !files.has(name)).length;
-    return this.t.expect(NO_EARLY_EXIT, missing === 0, () => {
-      return `${id} leaves while ${missing} of ${this.outputNames.size} outputs are missing`;
-    });
+    return this.t.expect(NO_EARLY_EXIT, missing === 0, () => ({
+      kind: `${id} leaves while ${missing} of ${this.outputNames.size} outputs are missing`,
+      message:
+        `${id} exited while ${missing} of ${this.outputNames.size} output files were still ` +
+        'missing',
+    }));
   }
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Peer } from '../../sim/index.ts';
+import type { Peer, Problem } from '../../sim/index.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
@@ -67,12 +67,20 @@ export const deadWorker: Scenario = defineScenario({
     const untilFirstOutput = async (): Promise<void> => {
       while (cluster.outputs().every((output) => output === undefined)) await t.sleep(POLL_MS);
     };
-    await expectDone(t, untilFirstOutput(), () => 'there is no output');
+    await expectDone(t, untilFirstOutput(), () => ({
+      kind: 'there is no output',
+      message: 'the job had not produced any output file',
+    }));
     t.world.inject([{ id: 'death', kind: 'crash', node: DEAD, atMs: t.world.now() }]);
     const living = workerIds(WORKERS).filter((id) => id !== DEAD);
     await expectDone(t, cluster.untilDone(living), () => {
       const missing = cluster.outputs().filter((output) => output === undefined).length;
-      return `${missing} outputs are missing, and one worker is dead`;
+      return {
+        kind: `${missing} outputs are missing, and one worker is dead`,
+        message:
+          `the remaining workers had not recovered from the death of ${DEAD}; ${missing} output ` +
+          'files are missing',
+      };
     });
     cluster.recordCounts();
     await cluster.checkOutput(wordCount);
@@ -81,9 +89,17 @@ export const deadWorker: Scenario = defineScenario({
 
 type Run = Tester<unknown, unknown>;
 
-async function expectDone(t: Run, work: Promise<void>, state: () => string): Promise<void> {
+async function expectDone(
+  t: Run,
+  work: Promise<void>,
+  state: () => Exclude<Problem, string>,
+): Promise<void> {
   await t.expectDone('the job is done in time', TIMEOUT_MS, work, () => {
-    return `after ${TIMEOUT_MS} ms ${state()}`;
+    const { kind, message } = state();
+    return {
+      kind: `after ${TIMEOUT_MS} ms ${kind}`,
+      message: `after ${TIMEOUT_MS} ms, ${message}`,
+    };
   });
 }
 
@@ -98,7 +114,12 @@ function rateChecked(t: Run, worker: string, coordinator: Peer): Peer {
       const first = sentAt.at(-MAX_REQUESTS - 1) ?? -Infinity;
       t.expectWithin('workers pause before they ask again', now - first > WINDOW_MS, () => {
         const bound = `${MAX_REQUESTS} requests in ${WINDOW_MS} ms`;
-        return `${worker} sends the coordinator more than ${bound}`;
+        return {
+          kind: `${worker} sends the coordinator more than ${bound}`,
+          message:
+            `${worker} sent the coordinator more than ${bound}; an idle worker must pause ` +
+            'between requests',
+        };
       });
       return coordinator.call(method, args, options);
     },

@@ -18,8 +18,8 @@ export const PAPER: JsonObject = {
  */
 export const figure3: Figure = {
   name: '3',
-  title: 'Time to sort a terabyte, by workers that are killed',
-  source: 'Dean and Ghemawat, OSDI 2004, Figure 3 (values of the text)',
+  title: 'Time to sort one terabyte, by number of killed workers',
+  source: "Dean and Ghemawat, OSDI 2004, Figure 3 (values quoted in the paper's text)",
   scenario: clusterSort.name,
   measure: 'job seconds',
   axes: { x: 'workers killed', y: 's' },

@@ -54,7 +54,7 @@ export const hints: readonly Hint[] = [
   {
     checks: ['workers pause before they ask again'],
     guarantee: 'an idle worker does not flood the coordinator with requests',
-    source: 'lab 1: the hints on workers that wait',
+    source: 'lab 1: the hint that idle workers should sleep between requests',
     tests: [],
     questions: ['After a worker is told to wait, does it sleep before it requests a task again?'],
   },

@@ -158,9 +158,10 @@ function countMaps(t: Run, expected: number): TestRun {
   return {
     makeApplication: countedMaps(() => maps++),
     check() {
-      t.expectWithin('each map task is run once', maps === expected, () => {
-        return `${maps} map tasks were run, not ${expected}`;
-      });
+      t.expectWithin('each map task is run once', maps === expected, () => ({
+        kind: `${maps} map tasks were run, not ${expected}`,
+        message: `the map function ran ${maps} times, but the job has ${expected} map tasks`,
+      }));
     },
   };
 }
@@ -204,9 +205,10 @@ const tests: readonly OfficialTest[] = [
       return {
         makeApplication: parallelMaps(record),
         check() {
-          t.expect('both workers run map tasks', workers.size === 2, () => {
-            return `${workers.size} of 2 workers have run a map task`;
-          });
+          t.expect('both workers run map tasks', workers.size === 2, () => ({
+            kind: `${workers.size} of 2 workers have run a map task`,
+            message: `only ${workers.size} of the 2 workers ran a map task`,
+          }));
           // The test of 2026 accepts any count that the application reports, even 1.
           const isWaived = t.params.edition === 2026 && hasCourseRules(t.params);
           t.expect('map tasks run in parallel', counts.includes(2) || isWaived, () => ({

@@ -14,10 +14,10 @@ interface RunningTask {
 
 const MAP = { what: 'map', mark: 'm' };
 const MAP_AGAIN = { what: 'map again', mark: 'M' };
-const BACKUP = { what: 'map beside another attempt', mark: 'b' };
+const BACKUP = { what: 'backup map attempt', mark: 'b' };
 const REDUCE = { what: 'reduce', mark: 'r' };
 const REDUCE_AGAIN = { what: 'reduce again', mark: 'R' };
-const DEAD = { what: 'lost in a crash', mark: 'x' };
+const DEAD = { what: 'attempt lost in a crash', mark: 'x' };
 
 /**
  * Records which worker runs which task. A map task lasts from reading its input to returning its

@@ -62,7 +62,7 @@ test.each(['map', 'reduce', 'combine', 'partition'])(
     const application = { map: () => [], reduce: () => '', [part]: 5 };
 
     await expect(sorted('a\n', application as object)).rejects.toThrow(
-      `application: expected a function "${part}"`,
+      `the application's "${part}" must be a function, but it is number`,
     );
   },
 );

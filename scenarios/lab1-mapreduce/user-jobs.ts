@@ -98,7 +98,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
   const { name, what, application, made, judge } = job;
   return defineScenario<S, JobLayers, Running>({
     name: `mapreduce/${name}`,
-    description: `${what} over your own files (--input), under faults`,
+    description: `${what}, using your own files (--input) and injected faults`,
     params: job.params,
     layers: { ...mapReduceLayers, application },
     maxSimMs: 3_600_000,
@@ -146,7 +146,7 @@ function checkApplication(application: Partial<Application> | null): void {
     const found = typeof application?.[part];
     const isNeeded = part === 'map' || part === 'reduce' || found !== 'undefined';
     if (!isNeeded || found === 'function') continue;
-    throw new PlanError(`application: expected a function "${part}"`);
+    throw new PlanError(`the application's "${part}" must be a function, but it is ${found}`);
   }
 }
 
@@ -178,7 +178,8 @@ function inputsOf(t: Run): Inputs {
 /** Rejects the run with the file and line on which the application throws. */
 function refuse(t: Run, { read }: Inputs, error: RecordError): void {
   const { split, line, reason, message } = error;
-  const advice = 'Lines and keys like that are left out with --set skipBadRecords=true';
+  const advice =
+    'To skip lines and keys on which the application throws, use --set skipBadRecords=true';
   if (split === undefined || line === undefined) {
     const isOfKey = split === undefined;
     t.refuse(`the application throws: ${message}${isOfKey ? `\n${advice}` : ''}`, error);
@@ -219,12 +220,10 @@ async function throughJob(
 ): Promise<readonly string[] | undefined> {
   const { convergeMs, safetyOnly, compare } = t.params;
   const isDone = await throughPhases(t, () => cluster.untilDone());
-  t.expectInTime('the job is done once the world has healed', isDone, () => {
-    return {
-      kind: `${convergeMs} ms after healing somebody is still at work`,
-      message: `${convergeMs} ms after healing ${cluster.describeUnfinished()}`,
-    };
-  });
+  t.expectInTime('the job is done once the world has healed', isDone, () => ({
+    kind: `${convergeMs} ms after healing somebody is still at work`,
+    message: `${convergeMs} ms after healing ${cluster.describeUnfinished()}`,
+  }));
   cluster.recordCounts();
   if (safetyOnly) return undefined;
   if (compare) {
@@ -265,9 +264,12 @@ function expectSorted(t: Run, outputs: readonly string[]): void {
   const lines = outputs.flatMap((text) => text.split('\n').slice(0, -1));
   const keys = lines.map((line) => line.slice(0, line.lastIndexOf(' ')));
   const at = keys.findIndex((key, i) => i > 0 && key < keys[i - 1]!);
-  t.expect('the outputs one after the other are in order', at === -1, () => {
-    return `line ${at + 1} of ${lines.length} belongs before the one before it`;
-  });
+  t.expect('the outputs one after the other are in order', at === -1, () => ({
+    kind: `line ${at + 1} of ${lines.length} belongs before the one before it`,
+    message:
+      `the concatenated output is not sorted: the key of line ${at + 1} of ${lines.length} ` +
+      'is smaller than the key of the previous line',
+  }));
 }
 
 /** @throws PlanError if the pattern is not a valid regular expression */
@@ -283,19 +285,19 @@ function regexOf(pattern: string): RegExp {
 export const ownJobs: readonly Scenario[] = [
   jobScenario({
     name: 'word-count',
-    what: 'how often each word occurs',
+    what: 'count the occurrences of each word',
     params,
     application: wordCount,
   }),
   jobScenario({
     name: 'inverted-index',
-    what: 'in which files each word occurs',
+    what: 'list the files in which each word occurs',
     params,
     application: invertedIndex,
   }),
   jobScenario({
     name: 'grep',
-    what: 'the lines that match a pattern, with how often they occur,',
+    what: 'count the lines that match a pattern',
     params: params.extend({
       pattern: z.string().default('ba da').describe('a regular expression in JavaScript syntax'),
     }),
@@ -304,7 +306,7 @@ export const ownJobs: readonly Scenario[] = [
   }),
   jobScenario({
     name: 'sort',
-    what: 'all lines in order, by ranges from a sample,',
+    what: 'sort all lines with sampled range partitioning',
     params,
     application: sort([]),
     made: (_t, inputs) => sort(sampleOf(inputs)),

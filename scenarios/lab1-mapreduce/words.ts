@@ -16,7 +16,9 @@ export const mapReduceWords: MessagesView = {
     complete: (attempt: CompleteArgs) => `${nameOf(attempt)} done`,
     'complete.reply': ({ isFirst }: CompleteReply, { to, request }: Sent<CompleteArgs>): Said => {
       if (isFirst) return { short: 'it counts' };
-      const told = `does not count ${nameOf(request)} of ${to}: another attempt was first`;
+      const told =
+        `ignores the completion of ${nameOf(request)} by ${to}, because another attempt ` +
+        'finished first';
       return { short: 'too late', told };
     },
     changes: () => 'what counts?',

@@ -95,7 +95,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     scenario: 'kv/reliable-put',
     layers: server({ judgePut: (entry) => (entry === undefined ? 'ErrNoKey' : 'OK') }),
     check: PUT,
-    says: /version 0 answered "ErrNoKey", not "OK"/,
+    says: /version 0 returned ErrNoKey; expected OK/,
   },
   {
     broken: 'a server that takes a put at an old version',
@@ -104,7 +104,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
       judgePut: (entry, { version }) => (entry || version === 0 ? 'OK' : 'ErrNoKey'),
     }),
     check: PUT,
-    says: /version 0 answered "OK", not "ErrVersion"/,
+    says: /version 0 returned OK; expected ErrVersion/,
   },
   {
     broken: 'a server that creates a key at any version',
@@ -114,7 +114,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
         entry === undefined || entry.version === version ? 'OK' : 'ErrVersion',
     }),
     check: PUT,
-    says: /version 1 answered "OK", not "ErrNoKey"/,
+    says: /version 1 returned OK; expected ErrNoKey/,
   },
   {
     broken: 'a server that says ErrVersion where there is no key',
@@ -123,14 +123,14 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
       judgePut: (entry, { version }) => ((entry?.version ?? 0) === version ? 'OK' : 'ErrVersion'),
     }),
     check: PUT,
-    says: /version 1 answered "ErrVersion", not "ErrNoKey"/,
+    says: /version 1 returned ErrVersion; expected ErrNoKey/,
   },
   {
     broken: 'a get with another value',
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, value: `${reply.value}!` })),
     check: GET,
-    says: /after one put get answered .*6\.5840!/,
+    says: /after one put .* get returned .*6\.5840!/,
   },
   {
     broken: 'a get with another version',
@@ -150,7 +150,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, err: 'OK' })),
     check: GET,
-    says: /a key that never was answered "OK"/,
+    says: /a key that does not exist returned OK/,
   },
   {
     broken: 'a get that invents a value for a key that is not there',
@@ -204,7 +204,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     scenario: 'kv/unreliable-net',
     layers: server({ written: (entry) => ({ value: '0', version: (entry?.version ?? 0) + 1 }) }),
     check: 'each round adds one version',
-    says: /in round 1 get answered version 2 and value "0"/,
+    says: /round 1, get returned "0" with version 2/,
   },
   {
     broken: 'a get with a version too high',
@@ -283,7 +283,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     layers: patient,
     check: HEALED,
     class: 'liveness',
-    says: /\d+ operations are still pending 30000 ms after healing/,
+    says: /\d+ operations were still pending 30000 ms after all faults ended/,
   },
   {
     broken: 'a server that writes and does not sync',
@@ -299,7 +299,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     check: 'no request storm',
     class: 'performance',
     seeds: 20,
-    says: /more requests for one operation than 20 in 100 ms/,
+    says: /more than 20 requests within 100 ms/,
   },
   {
     broken: 'a clerk that doubts whatever it has asked twice',
@@ -307,7 +307,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     layers: clerk({ outcome: (err, { sent }) => (sent > 1 ? 'ErrMaybe' : err) }),
     check: 'a clerk says what the server said',
     seeds: 10,
-    says: /was told that its put of k\d+ is done, and says ErrMaybe/,
+    says: /replied OK to c\d's put of k\d+, but the clerk returned ErrMaybe/,
   },
   {
     broken: 'a server that never answers',
@@ -340,7 +340,7 @@ const lockCases: readonly Guard<Partial<KvLayers>>[] = [
     layers: locks({ keyOf: () => 'lock' }),
     check: 'every client comes to its end',
     class: 'liveness',
-    says: /after 115000 ms a client still waits/,
+    says: /had not finished after 115000 ms/,
   },
   ...['lock/one-client-reliable', 'lock/one-client-unreliable'].flatMap(
     (scenario): Guard<Partial<KvLayers>>[] => [
@@ -376,7 +376,7 @@ const lockCases: readonly Guard<Partial<KvLayers>>[] = [
     layers: lateNoLock,
     check: 'nobody else is inside',
     seeds: 10,
-    says: /entered while "c\d" was inside/,
+    says: /acquired the lock while "c\d" was still in/,
   })),
   ...['lock/chaos', 'lock/in-memory', 'lock/lost-puts'].map((scenario) => ({
     broken: 'a lock that locks nothing',

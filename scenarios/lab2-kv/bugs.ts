@@ -75,7 +75,7 @@ export const bugs: readonly Bug[] = [
     scenarios: ['kv/put-concurrent-reliable', 'kv/chaos'],
     edit: {
       file: 'examples/kv-async.ts',
-      find: '      // The test above and the write below stand under one lock.\n',
+      find: '      // The mutex must stay locked from the version check to the write.\n',
       replace: '      this.mutex.unlock();\n      await this.mutex.lock();\n',
     },
   },

@@ -11,7 +11,7 @@ import { canGiveUp } from '../../harness/workload/clients.ts';
 
 const inAll: Check = linearizable(versionedKvModel, {
   name: 'linearizable',
-  description: 'all answers are those of one versioned map, each at one instant of its call',
+  description: 'the history of gets and puts is linearizable for a versioned key/value store',
   // In the model, ErrMaybe means that the server replied to a retransmission, so the put took
   // effect or failed before the clerk returned. That strict reading finds the most bugs. It does
   // not hold if a clerk can give up, or if the network delivered requests late.
@@ -40,5 +40,5 @@ export const kvIsLinearizable: Check = {
 /** At most one client holds a lock at any time. */
 export const lockIsExclusive: Check = linearizable(lockModel, {
   name: 'mutual exclusion',
-  description: 'the history of acquires and releases is that of one lock per name',
+  description: 'the history of acquires and releases is linearizable for one lock per name',
 });

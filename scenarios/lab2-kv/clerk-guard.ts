@@ -71,7 +71,12 @@ export class ClerkGuard {
     const first = sentAt.at(-STORM_REQUESTS - 1) ?? -Infinity;
     t.expectWithin('no request storm', now - first > STORM_WINDOW_MS, () => {
       const bound = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
-      return `${env.id} sends more requests for one operation than ${bound}`;
+      return {
+        kind: `${env.id} sends more requests for one operation than ${bound}`,
+        message:
+          `${env.id} sent more than ${STORM_REQUESTS} requests within ${STORM_WINDOW_MS} ms ` +
+          'for a single operation; a clerk must pause between retries',
+      };
     });
   }
 
@@ -93,8 +98,18 @@ export class ClerkGuard {
     const doubtsRefusal = outcome === 'ErrMaybe' && sent <= 1 && isThis(refused);
     t.expect('a clerk says what the server said', !deniesDone && !doubtsRefusal, () =>
       deniesDone
-        ? `${env.id} was told that its put of ${key} is done, and says ${outcome}`
-        : `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
+        ? {
+            kind: `${env.id} was told that its put of ${key} is done, and says ${outcome}`,
+            message:
+              `the server replied OK to ${env.id}'s put of ${key}, but the clerk ` +
+              `returned ${outcome}`,
+          }
+        : {
+            kind: `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
+            message:
+              `${env.id} sent its put of ${key} only once and the server rejected it, but the ` +
+              'clerk returned ErrMaybe',
+          },
     );
   }
 }

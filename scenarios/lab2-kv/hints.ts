@@ -75,7 +75,7 @@ export const hints: readonly Hint[] = [
   {
     checks: ['clients finish once the world has healed'],
     guarantee: 'every operation returns after all faults have ended',
-    source: 'lab 2: clerks retry until they know',
+    source: 'lab 2: a clerk retries until it receives a reply',
     tests: UNRELIABLE,
     questions: [
       'Which loops can run forever?',

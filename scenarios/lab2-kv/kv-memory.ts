@@ -26,11 +26,16 @@ function memoryScenario(
     name,
     test,
     stricter,
-    description: `${clerks} clerks put once each; at most ${bytesPerClerk} B of heap per clerk`,
+    description:
+      `${clerks} clerks put once each; the heap may grow by ${bytesPerClerk} B per clerk`,
     params: z.object({
       rules: rulesField,
       clerks: z.int().min(1).default(clerks).describe('number of clerks'),
-      bytesPerClerk: z.int().min(1).default(bytesPerClerk).describe('maximum heap growth'),
+      bytesPerClerk: z
+        .int()
+        .min(1)
+        .default(bytesPerClerk)
+        .describe('maximum heap growth per clerk, in bytes'),
       // The heap varies by about 10 kB for other reasons, such as compiled code. Per-client state
       // grows in every round, so one round within the bound is enough to pass.
       rounds: z
@@ -46,11 +51,9 @@ function memoryScenario(
     probes: [{ name: 'the heap was measured', within: 1 }],
     setup(t) {
       addServer(t);
-      // As in the course's tester, all clerks run in one process. The growth is then due to the
-      // server.
+      // As in the course's tester, all clerks share a process, so only the server grows.
       t.addClient('c0', async (env) => {
-        // The clerks take turns and share one guard, so that guards do not add to the memory per
-        // clerk.
+        // The clerks take turns and share one guard, so that guards add no memory per clerk.
         const guard = new ClerkGuard(t, env);
         const server = guard.peer(env.peer(SERVER));
         const clerksOf = (count: number): KvClerk[] =>
@@ -71,9 +74,12 @@ function memoryScenario(
         }
         if (least === Infinity) return;
         t.count('heap bytes per clerk', Math.round(least));
-        t.expectWithin('no state per client', least <= t.params.bytesPerClerk, () => {
-          return `the heap grew by ${least.toFixed(1)} bytes per clerk`;
-        });
+        t.expectWithin('no state per client', least <= t.params.bytesPerClerk, () => ({
+          kind: `the heap grew by ${least.toFixed(1)} bytes per clerk`,
+          message:
+            `the heap grew by ${least.toFixed(1)} bytes per clerk, but the limit ` +
+            `is ${t.params.bytesPerClerk}`,
+        }));
       });
     },
   });

@@ -28,22 +28,28 @@ export const reliablePut: Scenario = defineScenario({
       const clerk = addRecordedClerk(t, env);
       const put = async (key: string, version: number, expected: string): Promise<void> => {
         const err = await clerk.put(key, '6.5840', version);
-        t.expect('put answers as the contract says', err === expected, () => {
-          return `put at version ${version} answered "${err}", not "${expected}"`;
-        });
+        t.expect('put answers as the contract says', err === expected, () => ({
+          kind: `put at version ${version} answered "${err}", not "${expected}"`,
+          message:
+            `a put of "${key}" with version ${version} returned ${err}; expected ${expected}`,
+        }));
       };
       await put('k', 0, 'OK');
       const got = await clerk.get('k');
       const isRight = got.value === '6.5840' && got.version === 1 && got.err === 'OK';
-      t.expect('get answers as the contract says', isRight, () => {
-        return `after one put get answered ${JSON.stringify(got)}`;
-      });
+      t.expect('get answers as the contract says', isRight, () => ({
+        kind: `after one put get answered ${JSON.stringify(got)}`,
+        message:
+          `after one put of "6.5840", get returned ${JSON.stringify(got)}; expected that ` +
+          'value with version 1',
+      }));
       await put('k', 0, 'ErrVersion');
       await put('y', 1, 'ErrNoKey');
       const { err } = await clerk.get('y');
-      t.expect('get answers as the contract says', err === 'ErrNoKey', () => {
-        return `get of a key that never was answered "${err}"`;
-      });
+      t.expect('get answers as the contract says', err === 'ErrNoKey', () => ({
+        kind: `get of a key that never was answered "${err}"`,
+        message: `a get of a key that does not exist returned ${err}; expected ErrNoKey`,
+      }));
     });
   },
 });
@@ -93,9 +99,12 @@ export const putConcurrentReliable: Scenario = defineScenario({
     }).length;
     const [key = 'k'] = keysOf(t.history.lines);
     const version = (await readBack(t, [key], (env) => addRecordedClerk(t, env))).get(key)?.version;
-    t.expect('the version counts the successful puts', version === successes, () => {
-      return `${successes} puts succeeded, and the final version is ${version}`;
-    });
+    t.expect('the version counts the successful puts', version === successes, () => ({
+      kind: `${successes} puts succeeded, and the final version is ${version}`,
+      message:
+        `${successes} puts returned OK, so the key's version should be ${successes}, but it ` +
+        `is ${version}`,
+    }));
   },
 });
 
@@ -132,9 +141,12 @@ export const unreliableNet: Scenario = defineScenario({
         });
         const { version, value } = await clerk.get('k');
         const isRight = version === round + 1 && value === String(round);
-        t.expect('each round adds one version', isRight, () => {
-          return `in round ${round} get answered version ${version} and value "${value}"`;
-        });
+        t.expect('each round adds one version', isRight, () => ({
+          kind: `in round ${round} get answered version ${version} and value "${value}"`,
+          message:
+            `after the put of round ${round}, get returned "${value}" with version ` +
+            `${version}; expected "${round}" with version ${round + 1}`,
+        }));
       }
     });
   },

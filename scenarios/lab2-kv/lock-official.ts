@@ -51,13 +51,17 @@ async function untilClientsDone(
   });
   for (const { client, name } of uses.filter(({ op, isDone }) => op === 'acquire' && !isDone)) {
     const last = uses.findLast((use) => use.name === name && use.isDone);
-    t.expectInTime('a lock that was released can be acquired', last?.op !== 'release', () => {
-      return `${client} waits for lock "${name}", which ${last?.client} has released`;
-    });
+    t.expectInTime('a lock that was released can be acquired', last?.op !== 'release', () => ({
+      kind: `${client} waits for lock "${name}", which ${last?.client} has released`,
+      message:
+        `${client} is still waiting to acquire lock "${name}", although ${last?.client} has ` +
+        'released it',
+    }));
   }
-  t.expectInTime('every client comes to its end', false, () => {
-    return `after ${LIMIT_MS} ms a client still waits`;
-  });
+  t.expectInTime('every client comes to its end', false, () => ({
+    kind: `after ${LIMIT_MS} ms a client still waits`,
+    message: `at least one client had not finished after ${LIMIT_MS} ms`,
+  }));
 }
 
 function lockClients(test: string, name: string, clients: number, profile: string): Scenario {
@@ -65,7 +69,9 @@ function lockClients(test: string, name: string, clients: number, profile: strin
     name,
     test,
     stricter,
-    description: `${clients} lock client(s) for 2 s, ${profile}; checks mutual exclusion`,
+    description:
+      `${clients} client(s) compete for a lock for 2 s on the ${profile} network; checks mutual ` +
+      'exclusion',
     params: z.object({
       edition: editionField,
       rules: rulesField,
@@ -127,9 +133,10 @@ async function runCriticalSection<P>(
   await lock.acquire();
   const entry = await clerk.get(PROTECTED);
   t.expect('the protected key can be read', entry.err === 'OK', () => `get: "${entry.err}"`);
-  t.expect('nobody else is inside', entry.value === '', () => {
-    return `${env.id} entered while "${entry.value}" was inside`;
-  });
+  t.expect('nobody else is inside', entry.value === '', () => ({
+    kind: `${env.id} entered while "${entry.value}" was inside`,
+    message: `${env.id} acquired the lock while "${entry.value}" was still in the critical section`,
+  }));
   const write = async (value: string, version: number): Promise<void> => {
     const err = await clerk.put(PROTECTED, value, version);
     const isAccepted = err === 'OK' || err === 'ErrMaybe';

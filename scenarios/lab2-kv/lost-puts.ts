@@ -68,9 +68,10 @@ class Client extends ScriptedNode<Lock> {
 
   async do(what: keyof Lock): Promise<void> {
     const work = this.ask((lock) => lock[what]());
-    await this.run.expectDone('clients finish once the world has healed', DONE_MS, work, () => {
-      return `the ${what} of ${this.id} is pending after ${DONE_MS} ms`;
-    });
+    await this.run.expectDone('clients finish once the world has healed', DONE_MS, work, () => ({
+      kind: `the ${what} of ${this.id} is pending after ${DONE_MS} ms`,
+      message: `${this.id}'s call to ${what} did not return within ${DONE_MS} ms`,
+    }));
   }
 
   async visit(): Promise<void> {

@@ -23,11 +23,14 @@ export const kvWords: MessagesView = {
       const { to, request, sender } = sent;
       const { key, version } = request;
       if (err === 'OK')
-        return { short: err, told: `writes ${key} for ${to}: version ${version + 1}` };
+        return {
+          short: err,
+          told: `applies the put of ${key} from ${to}, which creates version ${version + 1}`,
+        };
       const now = sender.keys?.[key]?.version ?? 0;
       if (err !== 'ErrVersion' || now === version) return { short: err };
-      const why = `it is at version ${now}, not ${version}`;
-      return { short: err, told: `does not write ${key} for ${to}: ${why}` };
+      const why = `the key has version ${now}, not ${version}`;
+      return { short: err, told: `rejects the put of ${key} from ${to}, because ${why}` };
     },
   },
 };

@@ -1,5 +1,5 @@
 import type { Command } from '../../raft/index.ts';
-import type { Random } from '../../sim/index.ts';
+import type { Random, Problem } from '../../sim/index.ts';
 import { PREMISE } from '../../harness/grade/grading.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
@@ -30,12 +30,18 @@ export class Official {
    * ones. Without extra faults, a failure is an ordinary violation. With extra faults, it is
    * reported as a failed premise: the test cannot continue, but no safety guarantee was broken.
    */
-  presume(check: string, holds: boolean, message: () => string): void {
+  presume(check: string, holds: boolean, problem: () => Problem): void {
     const { t } = this.cluster;
-    if (this.also === 'none') t.expect(check, holds, message);
+    if (this.also === 'none') t.expect(check, holds, problem);
     else {
       t.expectInTime(`${PREMISE}${check}`, holds, () => {
-        return `${message()}; a right Raft may do so with ${this.also}`;
+        const found = problem();
+        const { kind, message } =
+          typeof found === 'string' ? { kind: found, message: found } : found;
+        return {
+          kind: `${kind}; a right Raft may do so with ${this.also}`,
+          message: `${message}. A correct Raft can also do this under the extra fault ${this.also}`,
+        };
       });
     }
   }
@@ -73,11 +79,17 @@ export class Official {
     for (const i of this.cluster.connected()) {
       const term = (await this.cluster.state(i))?.term;
       agreed ??= term;
-      this.presume('servers agree on the term', term === agreed, () => {
-        return `s${i} is in term ${term}, another server in term ${agreed}`;
-      });
+      this.presume('servers agree on the term', term === agreed, () => ({
+        kind: `s${i} is in term ${term}, another server in term ${agreed}`,
+        message:
+          `the servers disagree on the term: s${i} is in term ${term}, but another server is ` +
+          `in term ${agreed}`,
+      }));
     }
-    this.presume('a server is up', agreed !== undefined, () => 'all of them are down');
+    this.presume('a server is up', agreed !== undefined, () => ({
+      kind: 'all of them are down',
+      message: 'no connected server is running, so the test cannot read the current term',
+    }));
     return agreed ?? 0;
   }
 
@@ -85,18 +97,23 @@ export class Official {
   async checkNoLeader(): Promise<void> {
     for (const i of this.cluster.connected()) {
       const state = await this.cluster.state(i);
-      this.presume('no leader without a quorum', state?.isLeader !== true, () => {
-        return `s${i} claims to lead in term ${state?.term}`;
-      });
+      this.presume('no leader without a quorum', state?.isLeader !== true, () => ({
+        kind: `s${i} claims to lead in term ${state?.term}`,
+        message:
+          `s${i} claims to be the leader of term ${state?.term}, although no majority is ` +
+          'connected',
+      }));
     }
   }
 
   /** Asserts that no server has applied the entry at `index`. */
   checkNoAgreement(index: number): void {
     const applied = this.committed(index);
-    this.presume('nothing is committed without a quorum', applied === 0, () => {
-      return `${applied} servers applied index ${index}`;
-    });
+    this.presume('nothing is committed without a quorum', applied === 0, () => ({
+      kind: `${applied} servers applied index ${index}`,
+      message:
+        `${applied} servers applied index ${index}, although no majority could have stored it`,
+    }));
   }
 
   /**
@@ -146,12 +163,10 @@ export class Official {
       if (!retry) break;
     }
     const text = JSON.stringify(command)?.slice(0, 30);
-    t.expectInTime('agreement within 10 s', false, () => {
-      return {
-        kind: `${text} was not applied by ${servers} servers`,
-        message: `command ${text} was not applied by ${servers} servers in time`,
-      };
-    });
+    t.expectInTime('agreement within 10 s', false, () => ({
+      kind: `${text} was not applied by ${servers} servers`,
+      message: `command ${text} was not applied by ${servers} servers in time`,
+    }));
     return -1;
   }
 
@@ -171,9 +186,10 @@ export class Official {
       }
     }
     const count = this.committed(index);
-    cluster.t.expectInTime('agreement within 31 s', count >= servers, () => {
-      return `only ${count} of ${servers} servers applied index ${index}`;
-    });
+    cluster.t.expectInTime('agreement within 31 s', count >= servers, () => ({
+      kind: `only ${count} of ${servers} servers applied index ${index}`,
+      message: `only ${count} servers applied index ${index} in time; expected ${servers}`,
+    }));
     return cluster.chosen.commands[index];
   }
 

@@ -121,6 +121,6 @@ describe('seen from outside', () => {
     const { result } = await runScenario(raftChaos(3), 1, { layers: { makeRaft: makeBoastful } });
 
     expect(result).toMatchObject({ class: 'safety', check: 'one leader a term' });
-    expect(result.reason).toMatch(/^s\d has led term 0, and s\d says that it leads it$/);
+    expect(result.reason).toMatch(/^s\d and s\d both claimed to be the leader of term 0$/);
   });
 });

@@ -82,8 +82,9 @@ export class BlackBoxJudge {
       this.leaders.set(term, id);
       this.t.count('leaders');
     }
-    this.t.expect('one leader a term', first === undefined || first === id, () => {
-      return `${first} has led term ${term}, and ${id} says that it leads it`;
-    });
+    this.t.expect('one leader a term', first === undefined || first === id, () => ({
+      kind: `${first} has led term ${term}, and ${id} says that it leads it`,
+      message: `${first} and ${id} both claimed to be the leader of term ${term}`,
+    }));
   }
 }

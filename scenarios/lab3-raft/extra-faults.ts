@@ -17,10 +17,10 @@ export type Also = (typeof ALSO)[number];
 
 /** Description of the `also` parameter, as printed by `faultlab list`. */
 export const ALSO_TEXT: string =
-  'what else goes wrong while the test runs: crash-points = servers crash between two lines of ' +
-  'their code; unsynced = they crash, and their disks lose or tear what was not synced; ' +
-  'duplication = messages arrive twice; one-way = links are cut in one direction; ' +
-  'pauses = servers stand still; drift = clocks are wrong, and run too fast or too slow';
+  'extra faults to inject during the test. crash-points: crash servers between two steps of ' +
+  'their code; unsynced: crash servers and lose or tear their unsynced writes; duplication: ' +
+  'deliver messages twice; one-way: cut links in one direction; pauses: pause servers; drift: ' +
+  'make clocks wrong, fast or slow';
 
 type Base = Pick<FaultAction, 'id' | 'atMs'>;
 

@@ -172,8 +172,8 @@ const PAPER: Readonly<Record<string, readonly number[]>> = {
 /** Reproduces Figure 16 of the Raft paper. Latency and disk were fitted; see {@link ONE_WAY_US}. */
 export const figure16: Figure = {
   name: '16',
-  title: 'Time without a leader after a crash, by election time-outs',
-  source: 'Ongaro and Ousterhout 2014, Figure 16 (read from its vector graphics)',
+  title: 'Time without a leader after a crash, by election timeout range',
+  source: 'Ongaro and Ousterhout 2014, Figure 16 (values extracted from the vector graphics)',
   scenario: leaderless.name,
   measure: 'ms',
   axes: { x: '% of the trials', y: 'ms without a leader' },

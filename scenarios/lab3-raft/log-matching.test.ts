@@ -24,5 +24,7 @@ test('a snapshot that is kept with another term than its last entry has is found
     if (result.check === 'Log Matching') found = result.reason;
   }
 
-  expect(found).toMatch(/^index \d+ is of term \d+, and the snapshot of s\d says \d+$/);
+  expect(found).toMatch(
+    /^the snapshot of s\d ends at index \d+ with term \d+, but that entry is from term \d+$/,
+  );
 });

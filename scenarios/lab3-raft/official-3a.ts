@@ -11,13 +11,19 @@ export const tests3A: readonly OfficialTest[] = [
       await official.checkOneLeader();
       await t.sleep(50);
       const term = await official.checkTerms();
-      t.expect('terms begin at 1', term >= 1, () => `the term is ${term}`);
+      t.expect('terms begin at 1', term >= 1, () => ({
+        kind: `the term is ${term}`,
+        message:
+          `a leader was elected in term ${term}, but the first election must start term 1 or ` +
+          'higher',
+      }));
       await t.sleep(2 * ELECTION_MS);
       const later = await official.checkTerms();
       // The course's test only warns here, but a leader should not change when nothing fails.
-      official.presume('a leader stays without failures', later === term, () => {
-        return `the term changed from ${term} to ${later}`;
-      });
+      official.presume('a leader stays without failures', later === term, () => ({
+        kind: `the term changed from ${term} to ${later}`,
+        message: `the term changed from ${term} to ${later}, although no server or link failed`,
+      }));
       await official.checkOneLeader();
     },
   },

@@ -16,13 +16,17 @@ export const tests3B: readonly OfficialTest[] = [
     async script(official, { size }) {
       for (let index = 1; index <= 3; index++) {
         const early = official.committed(index);
-        official.presume('nothing is committed before it is started', early === 0, () => {
-          return `${early} servers applied index ${index} before anything was started there`;
-        });
+        official.presume('nothing is committed before it is started', early === 0, () => ({
+          kind: `${early} servers applied index ${index} before anything was started there`,
+          message:
+            `${early} servers applied index ${index} before any command was started at that ` +
+            'index',
+        }));
         const got = await official.agree(size, false);
-        official.presume('commands get consecutive indices', got === index, () => {
-          return `command ${index} was committed at index ${got}`;
-        });
+        official.presume('commands get consecutive indices', got === index, () => ({
+          kind: `command ${index} was committed at index ${got}`,
+          message: `command number ${index} was committed at index ${got}; expected index ${index}`,
+        }));
       }
     },
   },
@@ -39,18 +43,20 @@ export const tests3B: readonly OfficialTest[] = [
       for (let index = 2; index < 12; index++) {
         const command = `${official.command()}`.padEnd(LARGE_BYTES, 'x');
         const got = await official.one(command, size, false);
-        official.presume('commands get consecutive indices', got === index, () => {
-          return `expected index ${index}, got ${got}`;
-        });
+        official.presume('commands get consecutive indices', got === index, () => ({
+          kind: `expected index ${index}, got ${got}`,
+          message: `a command was committed at index ${got}; expected index ${index}`,
+        }));
         sent += command.length;
       }
       const bytes = counters.bytes - before;
       const most = size * sent + 50_000;
-      t.expectWithin(
-        'bytes sent',
-        bytes <= most,
-        () => `${bytes} bytes for ${sent}, at most ${most}`,
-      );
+      t.expectWithin('bytes sent', bytes <= most, () => ({
+        kind: `${bytes} bytes for ${sent}, at most ${most}`,
+        message:
+          `the servers sent ${bytes} bytes to replicate ${sent} bytes of commands, but the ` +
+          `limit is ${most}`,
+      }));
     },
   },
   {
@@ -158,7 +164,10 @@ export const tests3B: readonly OfficialTest[] = [
         if (attempt > 0) await t.sleep(3000);
         if (await startConcurrently(official, cluster)) return;
       }
-      t.expectInTime('a term lasts long enough', false, () => 'the term changed in five attempts');
+      t.expectInTime('a term lasts long enough', false, () => ({
+        kind: 'the term changed in five attempts',
+        message: 'the term changed during each of five attempts to start concurrent commands',
+      }));
     },
   },
   {
@@ -197,14 +206,14 @@ export const tests3B: readonly OfficialTest[] = [
 ];
 
 function expectStarted(official: Official, started: StartResult | undefined, index: number): void {
-  official.presume(
-    'a leader accepts commands',
-    started?.isLeader === true,
-    () => 'start() was rejected',
-  );
-  official.presume('commands get consecutive indices', started?.index === index, () => {
-    return `expected index ${index}, got ${started?.index}`;
-  });
+  official.presume('a leader accepts commands', started?.isLeader === true, () => ({
+    kind: 'start() was rejected',
+    message: 'start() on the leader returned isLeader: false',
+  }));
+  official.presume('commands get consecutive indices', started?.index === index, () => ({
+    kind: `expected index ${index}, got ${started?.index}`,
+    message: `start() returned index ${started?.index}; expected index ${index}`,
+  }));
 }
 
 function startAll(
@@ -235,9 +244,12 @@ async function startConcurrently(official: Official, cluster: Cluster): Promise<
     official.presume(
       'every command that was started appears',
       texts.includes(String(command)),
-      () => {
-        return `indices ${started.map(({ index }) => index).join(', ')} hold no ${command}`;
-      },
+      () => ({
+        kind: `indices ${started.map(({ index }) => index).join(', ')} hold no ${command}`,
+        message:
+          `command ${command} was started, but it was not committed at any of the indices ` +
+          `that start() returned: ${started.map(({ index }) => index).join(', ')}`,
+      }),
     );
   }
   // This check is stricter than the course's test, which accepts the commands at any index.
@@ -246,7 +258,12 @@ async function startConcurrently(official: Official, cluster: Cluster): Promise<
   const areOwn = texts.every((text, i) => text === String(commands[i]));
   official.presume('commands started at once take the next indices', areNext && areOwn, () => {
     const places = started.map(({ index }, i) => `${index} holds ${texts[i]}`).join(', ');
-    return `${commands.join(', ')} were started after index ${first.index}, and ${places}`;
+    return {
+      kind: `${commands.join(', ')} were started after index ${first.index}, and ${places}`,
+      message:
+        `the commands ${commands.join(', ')} should fill the indices right after ` +
+        `${first.index}, each at the index that start() returned, but index ${places}`,
+    };
   });
   return true;
 }
@@ -262,9 +279,12 @@ function expectText(
   official: Official,
   { text, index, command }: { text: string; index: number; command: number },
 ): void {
-  official.presume('every command that was started appears', text === String(command), () => {
-    return `index ${index} holds ${text}, not ${command}`;
-  });
+  official.presume('every command that was started appears', text === String(command), () => ({
+    kind: `index ${index} holds ${text}, not ${command}`,
+    message:
+      `start() returned index ${index} for command ${command}, but ${text} was committed at ` +
+      'that index',
+  }));
 }
 
 /** Number of commands in each batch of the backup test. */
@@ -303,9 +323,10 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
   const { counters } = t.world.network;
   await official.checkOneLeader();
   const forElection = counters.calls;
-  t.expectWithin('RPCs of an election', forElection >= 1 && forElection <= 30, () => {
-    return `${forElection} RPCs to elect the first leader, expected 1 to 30`;
-  });
+  t.expectWithin('RPCs of an election', forElection >= 1 && forElection <= 30, () => ({
+    kind: `${forElection} RPCs to elect the first leader, expected 1 to 30`,
+    message: `the servers used ${forElection} RPCs to elect the first leader; expected 1 to 30`,
+  }));
   const iterations = 10;
   for (let attempt = 0; attempt < 5; attempt++) {
     if (attempt > 0) await t.sleep(3000);
@@ -318,9 +339,12 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     if (started.some((each) => each?.term !== first.term)) continue;
     const areTaken = started.every((each) => each!.isLeader);
     // This check is stricter than the course's test, which just retries.
-    official.presume('a leader takes every command', areTaken, () => {
-      return `s${leader} leads term ${first.term} and rejected start()`;
-    });
+    official.presume('a leader takes every command', areTaken, () => ({
+      kind: `s${leader} leads term ${first.term} and rejected start()`,
+      message:
+        `s${leader} is the leader of term ${first.term}, but its start() returned isLeader: ` +
+        'false',
+    }));
     if (!areTaken) continue;
     for (const [i, each] of started.entries()) expectStarted(official, each, first.index + 1 + i);
     let isDone = true;
@@ -334,20 +358,21 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     if (!(await isAllInTerm(cluster, first.term)) || !isDone) continue;
     const used = counters.calls - before;
     const most = (iterations + 1 + 3) * 3;
-    t.expectWithin(
-      'RPCs of agreement',
-      used <= most,
-      () => `${used} RPCs for 10 commands, at most ${most}`,
-    );
+    t.expectWithin('RPCs of agreement', used <= most, () => ({
+      kind: `${used} RPCs for 10 commands, at most ${most}`,
+      message: `the servers used ${used} RPCs to commit 10 commands, but the limit is ${most}`,
+    }));
     const idleFrom = counters.calls;
     await t.sleep(ELECTION_MS);
     const idle = counters.calls - idleFrom;
-    t.expectWithin(
-      'RPCs of idleness',
-      idle <= 60,
-      () => `${idle} RPCs in an idle second, at most 60`,
-    );
+    t.expectWithin('RPCs of idleness', idle <= 60, () => ({
+      kind: `${idle} RPCs in an idle second, at most 60`,
+      message: `the servers sent ${idle} RPCs in one idle second, but the limit is 60`,
+    }));
     return;
   }
-  t.expectInTime('a term lasts long enough', false, () => 'the term changed in five attempts');
+  t.expectInTime('a term lasts long enough', false, () => ({
+    kind: 'the term changed in five attempts',
+    message: 'the term changed during each of five attempts to start concurrent commands',
+  }));
 }

@@ -11,8 +11,7 @@ export const tests3C: readonly OfficialTest[] = [
     name: 'raft/persist-1',
     test: 'TestPersist13C',
     description:
-      'all servers crash, then a leader, then a leader while the others make progress, then a ' +
-      'follower',
+      'servers crash and restart in several combinations, and committed commands must survive',
     servers: 3,
     async script(official, cluster) {
       const { size } = cluster;

@@ -79,9 +79,12 @@ export const tests3D: readonly OfficialTest[] = [
         const before = await official.agree();
         crashAll(cluster);
         const after = await official.agree();
-        t.expect('indices grow over a restart', after > before, () => {
-          return `index ${after} after the restart, ${before} before it`;
-        });
+        t.expect('indices grow over a restart', after > before, () => ({
+          kind: `index ${after} after the restart, ${before} before it`,
+          message:
+            `a command was committed at index ${after} after all servers restarted, although ` +
+            `index ${before} was already committed before the restart`,
+        }));
       }
     },
   },
@@ -124,9 +127,11 @@ async function throughSnapshots(
     for (let i = 0; i < commands; i++) await cluster.start(sender, official.command());
     await official.agree(healthy);
     const bytes = cluster.stateSize();
-    t.expectWithin('size of the persisted state', bytes < STATE_MAX_BYTES, () => {
-      return `a server has persisted ${bytes} bytes, at most ${STATE_MAX_BYTES} are allowed`;
-    });
+    t.expectWithin('size of the persisted state', bytes < STATE_MAX_BYTES, () => ({
+      kind: `a server has persisted ${bytes} bytes, at most ${STATE_MAX_BYTES} are allowed`,
+      message:
+        `a server persisted ${bytes} bytes of Raft state, but the limit is ${STATE_MAX_BYTES}`,
+    }));
     if (trouble === 'none') continue;
     if (trouble === 'disconnect') cluster.connect(victim);
     else cluster.restart(victim);

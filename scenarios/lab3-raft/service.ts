@@ -1,5 +1,5 @@
 import type { ApplyMessage, Command } from '../../raft/index.ts';
-import { hashString } from '../../sim/index.ts';
+import { hashString, type Problem } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
 export type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
@@ -23,13 +23,18 @@ export class Chosen {
    * Records the command at `index`, or compares it with the recorded one. Returns a description of
    * the mismatch, or undefined if there is none.
    */
-  disagreement(server: string, index: number, command: Command): string | undefined {
+  disagreement(server: string, index: number, command: Command): Problem | undefined {
     const text = textOf(command);
     if (this.isChosen(index)) {
       const chosen = this.commands[index]!;
       if (chosen === text) return undefined;
       const other = `where another server applied ${shorten(chosen)}`;
-      return `${server} applies ${shorten(text)} at index ${index}, ${other}`;
+      return {
+        kind: `${server} applies ${shorten(text)} at index ${index}, ${other}`,
+        message:
+          `${server} applied ${shorten(text)} at index ${index}, but another server applied ` +
+          `${shorten(chosen)} at that index`,
+      };
     }
     this.commands.push(text);
     const before = this.hashes.at(-1)!;
@@ -91,9 +96,12 @@ export class Service {
     const { t, id, chosen, lastApplied, mayRepeat } = this;
     const { index, command } = message;
     const isAgain = mayRepeat && index >= 1 && index <= lastApplied;
-    t.expect('apply order', index === lastApplied + 1 || isAgain, () => {
-      return `${id} applies index ${index} after ${lastApplied}`;
-    });
+    t.expect('apply order', index === lastApplied + 1 || isAgain, () => ({
+      kind: `${id} applies index ${index} after ${lastApplied}`,
+      message:
+        `${id} applied index ${index} right after index ${lastApplied}; expected ` +
+        `index ${lastApplied + 1}`,
+    }));
     const problem = chosen.disagreement(id, index, command);
     t.expect('agreement', problem === undefined, () => problem ?? '');
     this.lastApplied = Math.max(lastApplied, index);
@@ -108,13 +116,19 @@ export class Service {
   private takeSnapshot({ index, snapshot }: ApplyMessage & { readonly kind: 'snapshot' }): void {
     const { t, id, lastApplied } = this;
     // Allow a snapshot at the last applied index, since a restarted server may deliver its own.
-    t.expect('apply order', index >= lastApplied, () => {
-      return `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`;
-    });
+    t.expect('apply order', index >= lastApplied, () => ({
+      kind: `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`,
+      message:
+        `${id} delivered a snapshot that ends at index ${index}, although it had already ` +
+        `applied index ${lastApplied}`,
+    }));
     this.restore(snapshot, 'delivered');
-    t.expect('agreement', this.lastApplied === index, () => {
-      return `${id} is given a snapshot of ${this.lastApplied} as one of ${index}`;
-    });
+    t.expect('agreement', this.lastApplied === index, () => ({
+      kind: `${id} is given a snapshot of ${this.lastApplied} as one of ${index}`,
+      message:
+        `${id} delivered a snapshot with index ${index}, but the snapshot's content ends at ` +
+        `index ${this.lastApplied}`,
+    }));
     t.count('snapshots installed');
     t.probe('a snapshot was installed');
   }
@@ -130,9 +144,12 @@ export class Service {
           shorten(textOf(snapshot)),
     );
     const [index, hash] = [Number(match?.[1]), match?.[2]];
-    t.expect('agreement', chosen.hashes[index] === hash, () => {
-      return `${id} restores a snapshot of ${index} that differs from what was applied`;
-    });
+    t.expect('agreement', chosen.hashes[index] === hash, () => ({
+      kind: `${id} restores a snapshot of ${index} that differs from what was applied`,
+      message:
+        `${id} restored a snapshot for index ${index} whose content differs from the ` +
+        'commands that were applied up to that index',
+    }));
     this.lastApplied = index;
   }
 }

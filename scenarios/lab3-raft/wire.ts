@@ -41,17 +41,21 @@ export class Wire {
   isBack(id: string, term: number): void {
     const before = this.of(id).term;
     // Allow term 0, because some implementations do not know their term right after starting.
-    this.t.expect('terms only grow', term === 0 || term >= before, () => {
-      return `${id} is back in term ${term}; it has answered in term ${before} before it crashed`;
-    });
+    this.t.expect('terms only grow', term === 0 || term >= before, () => ({
+      kind: `${id} is back in term ${term}; it has answered in term ${before} before it crashed`,
+      message:
+        `${id} restarted in term ${term}, although it had replied in term ${before} before ` +
+        'it crashed',
+    }));
   }
 
   private leads(id: string, term: number): void {
     const first = this.leaders.get(term) ?? id;
     this.leaders.set(term, first);
-    this.t.expect('one leader a term', first === id, () => {
-      return `${first} has sent entries as the leader of term ${term}, and now ${id} sends some`;
-    });
+    this.t.expect('one leader a term', first === id, () => ({
+      kind: `${first} has sent entries as the leader of term ${term}, and now ${id} sends some`,
+      message: `${first} and ${id} both sent entries as the leader of term ${term}`,
+    }));
   }
 
   private answers(id: string, term: number): void {
@@ -65,9 +69,10 @@ export class Wire {
     if (term < answered.term) return;
     const { vote = candidate } = answered;
     Object.assign(answered, { term, vote });
-    this.t.expect('one vote a term', vote === candidate, () => {
-      return `${id} has voted for ${vote} in term ${term}, and now votes for ${candidate}`;
-    });
+    this.t.expect('one vote a term', vote === candidate, () => ({
+      kind: `${id} has voted for ${vote} in term ${term}, and now votes for ${candidate}`,
+      message: `${id} voted for both ${vote} and ${candidate} in term ${term}`,
+    }));
   }
 
   private of(id: string): Answered {

@@ -24,7 +24,7 @@ export const raftWords: MessagesView = {
     'RequestVote.reply': ({ term, voteGranted }: RequestVoteReply, sent: ToVote): Said =>
       voteGranted
         ? { short: 'yes', told: `votes for ${sent.to} in term ${term}${whyYes(sent)}` }
-        : { short: 'no', told: `does not vote for ${sent.to}: ${whyNot(term, sent)}` },
+        : { short: 'no', told: `denies its vote to ${sent.to}: ${whyNot(term, sent)}` },
     AppendEntries: ({ entries, prevLogIndex }: AppendEntriesArgs) => {
       const [first, last] = [prevLogIndex + 1, prevLogIndex + entries.length];
       if (last < first) return 'heartbeat';
@@ -33,10 +33,12 @@ export const raftWords: MessagesView = {
     'AppendEntries.reply': ({ term, success }: AppendEntriesReply, sent: ToAppend): Said =>
       success
         ? { short: 'ok' }
-        : { short: 'no', told: `refuses entries of ${sent.to}: ${whyRefused(term, sent)}` },
+        : { short: 'no', told: `rejects entries from ${sent.to}: ${whyRefused(term, sent)}` },
     InstallSnapshot: ({ lastIncludedIndex }: InstallSnapshotArgs, { to }: Sent): Said => ({
       short: `snapshot up to ${lastIncludedIndex}`,
-      told: `sends ${to} a snapshot: the entries that it lacks are no longer in the log`,
+      told:
+        `sends a snapshot to ${to}, because the entries that ${to} needs are no longer in the ` +
+        'log',
     }),
     'InstallSnapshot.reply': () => 'ok',
   },
@@ -46,19 +48,24 @@ export const raftWords: MessagesView = {
 function whyYes({ request, sender: { log } }: ToVote): string {
   if (log === undefined) return '';
   const ahead = request.lastLogTerm - log.group || request.lastLogIndex - log.index;
-  if (ahead < 0) return ', though its log is older';
-  return ahead === 0 ? ': its log is as new' : ': its log is newer';
+  if (ahead < 0) return ", although the candidate's log is less up-to-date";
+  return ahead === 0
+    ? ": the candidate's log is equally up-to-date"
+    : ": the candidate's log is more up-to-date";
 }
 
 function whyNot(term: number, { request, to, sender: { vote = 'none' } }: ToVote): string {
-  if (term > request.term) return `term ${request.term} is over, this is term ${term}`;
-  if (vote !== 'none' && vote !== to) return `it has voted for ${vote} in term ${term}`;
-  return 'its log is older';
+  if (term > request.term)
+    return `the request is from term ${request.term}, but the current term is ${term}`;
+  if (vote !== 'none' && vote !== to) return `it already voted for ${vote} in term ${term}`;
+  return "the candidate's log is less up-to-date";
 }
 
 function whyRefused(term: number, { request, sender: { log } }: ToAppend): string {
   const { prevLogIndex, prevLogTerm } = request;
-  if (term > request.term) return `term ${request.term} is over, this is term ${term}`;
-  if (log !== undefined && log.index < prevLogIndex) return `its own log ends at ${log.index}`;
-  return `its entry ${prevLogIndex} is not of term ${prevLogTerm}`;
+  if (term > request.term)
+    return `the request is from term ${request.term}, but the current term is ${term}`;
+  if (log !== undefined && log.index < prevLogIndex)
+    return `its own log ends at index ${log.index}`;
+  return `its entry at index ${prevLogIndex} is not from term ${prevLogTerm}`;
 }

@@ -159,7 +159,7 @@ const rsmCases: readonly Guard[] = [
     scenario: 'rsm/basic',
     layers: wrongValue,
     check: VALUE,
-    says: /the counter was 0, and inc answered 7/,
+    says: /inc returned 7 when the counter was 0/,
   },
   {
     broken: 'a server that never carries anything out',
@@ -187,7 +187,7 @@ const rsmCases: readonly Guard[] = [
       void apply(message);
     }),
     check: 'requests are carried out in order',
-    says: /s\d carries out index 1 after 1/,
+    says: /s\d applied index 1 after index 1/,
   },
   {
     broken: 'a layer that answers all alike',
@@ -240,7 +240,7 @@ const rsmCases: readonly Guard[] = [
     scenario: 'rsm/leader-partition',
     layers: rsm({ isSame: () => true }),
     check: 'a request is answered when it is carried out',
-    says: /^s\d answers OK to .*"dec".* at index \d+, where .*"inc".* was carried out$/,
+    says: /^s\d returned OK for .*"dec".* with index \d+, but the request applied .*"inc"/,
   },
   {
     broken: 'a deposed leader that gives up in words of its own',
@@ -278,7 +278,7 @@ const rsmCases: readonly Guard[] = [
     layers: rsm({ needsSnapshot: () => false }),
     check: SIZE,
     class: 'performance',
-    says: /at most 2000 are allowed/,
+    says: /the limit is 2000/,
   },
 ];
 
@@ -294,7 +294,7 @@ const kvCases: readonly Guard[] = [
     scenario: 'kvraft/concurrent',
     layers: clerk({ outcome: (err) => (err === 'OK' ? 'ErrMaybe' : err) }),
     check: 'a clerk says what the server said',
-    says: /was told that its put of k is done, and says ErrMaybe/,
+    says: /replied OK to .* put of k, but the clerk returned ErrMaybe/,
   },
   {
     broken: 'a server that never answers',
@@ -359,7 +359,7 @@ const kvCases: readonly Guard[] = [
     })),
     check: 'puts are fast enough',
     class: 'liveness',
-    says: /1000 puts took \d+ ms, at most 33333 ms allowed/,
+    says: /1000 puts took \d+ ms, but the limit is 33333 ms/,
   },
   {
     broken: 'a get with another value',
@@ -388,7 +388,7 @@ const kvCases: readonly Guard[] = [
     layers: lookingForEver,
     check: 'a request leaves no work behind',
     class: 'performance',
-    says: /^a put caused \d+\.\d events at first, and \d+\.\d later$/,
+    says: /^a put caused \d+\.\d simulator events at the start and \d+\.\d at the end/,
   },
   {
     broken: 'a clerk that is slow to try again',
@@ -410,7 +410,7 @@ const kvCases: readonly Guard[] = [
     scenario: 'kvraft/persist-concurrent-unreliable',
     layers: clerk({ mayHaveHappened: () => false }),
     check: VERSIONS,
-    says: /and \d+ puts said OK and 0 ErrMaybe/,
+    says: /but \d+ puts returned OK and 0 returned ErrMaybe/,
   },
   ...['kvraft/snapshot-rpc', 'kvraft/snapshot-size', 'kvraft/snapshot-recover'].map((scenario) => ({
     broken: 'a layer that takes no snapshots',
@@ -418,7 +418,7 @@ const kvCases: readonly Guard[] = [
     layers: rsm({ needsSnapshot: () => false }),
     check: SIZE,
     class: 'performance' as const,
-    says: /at most 8000 are allowed/,
+    says: /the limit is 8000/,
   })),
   {
     broken: 'a snapshot that grows',
@@ -426,14 +426,14 @@ const kvCases: readonly Guard[] = [
     layers: machine({ snapshotOf: (all) => `${kvMachineRules.snapshotOf(all)}${' '.repeat(500)}` }),
     check: 'size of a snapshot',
     class: 'performance',
-    says: /at most 500 are allowed/,
+    says: /expected 1 to 500/,
   },
   {
     broken: 'a snapshot that is no text',
     scenario: 'kvraft/snapshot-rpc',
     layers: machine({ snapshotOf: () => undefined as unknown as string }),
     check: 'a snapshot is a string',
-    says: /^s\d takes one after index \d+ which is undefined$/,
+    says: /^the snapshot that s\d took after index \d+ has type undefined/,
   },
   {
     broken: 'a snapshot without its last key',
@@ -478,7 +478,7 @@ const kvCases: readonly Guard[] = [
           : kvMachineRules.written(entry, args),
     }),
     check: 'every append is there once and in order',
-    says: /c\d appended \d+; number \d+ in the end is \(c\d\.\d+\)/,
+    says: /c\d made \d+ appends, but its append number \d+ in the final value is \(c\d\.\d+\)/,
   },
   {
     broken: 'a clerk that never says ErrMaybe',
@@ -513,7 +513,7 @@ describe('a state machine that is wrong is named, with node, index and request:'
         }),
       },
       verdict: 'crash',
-      says: /of s\d fails at index 1 on \{"op":"increment","key":"k".*\}: expected a get or a put$/,
+      says: /of s\d fails at index 1 on \{"op":"increment","key":"k".*\}: unknown operation/,
     },
     {
       wrong: 'no request at all',
@@ -547,7 +547,7 @@ describe('a state machine that is wrong is named, with node, index and request:'
         });
       })(),
       verdict: 'violation',
-      says: /^s\d carries out \{.*\} at index 7 and answers \{.*\}; s\d did \{.*\} there and/,
+      says: /index 7: s\d applied \{.*\} and returned \{.*\}, but s\d applied \{/,
     },
     ...[0, 150, 299].map((place) => ({
       wrong: `one that answers differently on another replica, ${place} characters on`,
@@ -561,7 +561,7 @@ describe('a state machine that is wrong is named, with node, index and request:'
       })(),
       verdict: 'violation' as const,
       // The failure message must quote the part of the results that differs.
-      says: /^s\d carries out \{.*\} at index 1 and answers .*!.*; s\d did \{.*\} there/,
+      says: /index 1: s\d applied \{.*\} and returned .*!.*, but s\d applied \{/,
     })),
     {
       wrong: 'one whose answers differ at their end only, however long they are',
@@ -573,7 +573,7 @@ describe('a state machine that is wrong is named, with node, index and request:'
         });
       })(),
       verdict: 'violation',
-      says: /at index 7 and answers \.\.\.=+\d"\}; s\d did \{.* answered \.\.\.=+\d"\}$/,
+      says: /index 7: .* returned \.\.\.=+\d"\}, but s\d applied \{.* returned \.\.\.=+\d"\}$/,
     },
     {
       wrong: 'one that answers with what cannot travel',
@@ -591,7 +591,7 @@ describe('a state machine that is wrong is named, with node, index and request:'
       wrong: 'one that answers nothing',
       layers: onMachine(() => changed((work, n) => (n === 6 ? void work() : work()))),
       verdict: 'violation',
-      says: /^s\d carries out \{"op":.*\} at index 7 and answers nothing$/,
+      says: /^s\d applied \{"op":.*\} at index 7, but its state machine returned no result$/,
     },
   ];
 

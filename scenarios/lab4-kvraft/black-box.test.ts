@@ -59,7 +59,7 @@ describe('seen from outside', () => {
         getState: () => ({ ...raft.getState(), isLeader: true }),
       })),
       check: 'one leader a term',
-      says: /^s\d has led term 0, and s\d says that it leads it$/,
+      says: /^s\d and s\d both claimed to be the leader of term 0$/,
     },
     {
       what: 'hands an entry over twice',
@@ -81,7 +81,7 @@ describe('seen from outside', () => {
           : [message],
       ),
       check: 'agreement',
-      says: /^s\d applies \{.* at index 5, where another server applied \{/,
+      says: /^s\d applied \{.* at index 5, but another server applied \{/,
     },
     {
       what: 'takes the service back to an old snapshot',

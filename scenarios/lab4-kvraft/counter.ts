@@ -19,9 +19,12 @@ export class Counter implements StateMachine {
 
   doOp(request: unknown): unknown {
     const { op } = request as CounterRequest;
-    this.t.expect('what a minority was asked is not carried out', op !== 'dec', () => {
-      return `${this.node} carries out a dec`;
-    });
+    this.t.expect('what a minority was asked is not carried out', op !== 'dec', () => ({
+      kind: `${this.node} carries out a dec`,
+      message:
+        `${this.node} applied a dec request, which was submitted only to a leader without a ` +
+        'majority',
+    }));
     if (op === 'inc') this.value++;
     else if (op !== 'null') throw new Error('expected inc, dec or null');
     return op === 'inc' ? { value: this.value } : {};

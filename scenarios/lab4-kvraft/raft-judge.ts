@@ -72,7 +72,12 @@ export class RaftJudge {
       const first = handedOver.add(index, command);
       t.expect('agreement', first === textOf(command), () => {
         const mine = `${id} applies ${shorten(textOf(command))} at index ${index}`;
-        return `${mine}, where another server applied ${shorten(first)}`;
+        return {
+          kind: `${mine}, where another server applied ${shorten(first)}`,
+          message:
+            `${id} applied ${shorten(textOf(command))} at index ${index}, but another server ` +
+            `applied ${shorten(first)} at that index`,
+        };
       });
       outside.applied(index);
     };

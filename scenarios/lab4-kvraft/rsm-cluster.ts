@@ -70,9 +70,10 @@ export class RsmCluster {
     const work = this.tryAll(op, among).then((answer) => (outcome.answer = answer));
     await t.inTime(REQUEST_MS, work);
     const { answer } = outcome;
-    t.expectInTime('a request is carried out within 10 s', answer?.err === 'OK', () => {
-      return `the request {op: "${op}"} has no answer after ${REQUEST_MS} ms`;
-    });
+    t.expectInTime('a request is carried out within 10 s', answer?.err === 'OK', () => ({
+      kind: `the request {op: "${op}"} has no answer after ${REQUEST_MS} ms`,
+      message: `no server completed the ${op} request within ${REQUEST_MS} ms`,
+    }));
     t.count('requests');
     return answer?.err === 'OK' ? answer.result : undefined;
   }

@@ -74,7 +74,12 @@ export class StateMachineJudge {
       const [asked, done] = [textOf(request), this.firsts[index]?.request ?? 'nothing'];
       this.t.expect('a request is answered when it is carried out', asked === done, () => {
         const what = `${node} answers OK to ${brief(asked)} at index ${index}`;
-        return `${what}, where ${brief(done)} was carried out`;
+        return {
+          kind: `${what}, where ${brief(done)} was carried out`,
+          message:
+            `${node} returned OK for ${brief(asked)} with index ${index}, but the request ` +
+            `applied at that index was ${brief(done)}`,
+        };
       });
       return result;
     };
@@ -94,7 +99,7 @@ export class StateMachineJudge {
 
   private judgedMachine(
     node: string,
-    { persister, maxRaftState }: RsmHost,
+    host: RsmHost,
     machine: StateMachine,
     life: { readonly isUp: boolean },
   ): StateMachine {
@@ -107,9 +112,10 @@ export class StateMachineJudge {
     return {
       doOp: (request, index) => {
         if (index === undefined) return machine.doOp(request);
-        this.t.expect('requests are carried out in order', index > last, () => {
-          return `${node} carries out index ${index} after ${last}`;
-        });
+        this.t.expect('requests are carried out in order', index > last, () => ({
+          kind: `${node} carries out index ${index} after ${last}`,
+          message: `${node} applied index ${index} after index ${last}; indices must increase`,
+        }));
         last = index;
         this.catchUp(node, present, index);
         present.last = index;
@@ -118,25 +124,19 @@ export class StateMachineJudge {
         this.t.expectInTime(
           'a request that is carried out is answered',
           answer !== undefined,
-          () =>
-            `${node} carries out ${brief(textOf(request))} at index ${index} and answers nothing`,
+          () => ({
+            kind:
+              `${node} carries out ${brief(textOf(request))} at ` +
+              `index ${index} and answers nothing`,
+            message:
+              `${node} applied ${brief(textOf(request))} at index ${index}, but its state ` +
+              'machine returned no result',
+          }),
         );
         this.compare(node, index, request, answer);
         return answer;
       },
-      snapshot: () => {
-        const size = persister.stateSize();
-        const isTime = maxRaftState >= 0 && size * EARLY >= maxRaftState;
-        this.t.expectWithin('snapshots are taken when they are due', isTime, () => {
-          return `${node} takes one at ${size} bytes of Raft state; ${maxRaftState} are allowed`;
-        });
-        this.t.count('snapshots taken');
-        const snapshot: unknown = machine.snapshot();
-        this.t.expect('a snapshot is a string', typeof snapshot === 'string', () => {
-          return `${node} takes one after index ${last} which is ${typeof snapshot}`;
-        });
-        return snapshot as string;
-      },
+      snapshot: () => this.checkedSnapshot(node, host, machine, last),
       restore: (snapshot) => {
         present.last = undefined;
         machine.restore(snapshot);
@@ -147,6 +147,32 @@ export class StateMachineJudge {
       },
       ...(read === undefined ? {} : { read: (question: unknown) => read.call(machine, question) }),
     };
+  }
+
+  /** Takes a snapshot after index `last`, and checks that it is due and that it is a string. */
+  private checkedSnapshot(
+    node: string,
+    { persister, maxRaftState }: RsmHost,
+    machine: StateMachine,
+    last: number,
+  ): string {
+    const size = persister.stateSize();
+    const isTime = maxRaftState >= 0 && size * EARLY >= maxRaftState;
+    this.t.expectWithin('snapshots are taken when they are due', isTime, () => ({
+      kind: `${node} takes one at ${size} bytes of Raft state; ${maxRaftState} are allowed`,
+      message:
+        `${node} took a snapshot when its Raft state had only ${size} bytes, although ` +
+        `maxraftstate is ${maxRaftState}`,
+    }));
+    this.t.count('snapshots taken');
+    const snapshot: unknown = machine.snapshot();
+    this.t.expect('a snapshot is a string', typeof snapshot === 'string', () => ({
+      kind: `${node} takes one after index ${last} which is ${typeof snapshot}`,
+      message:
+        `the snapshot that ${node} took after index ${last} has type ${typeof snapshot}; ` +
+        'expected a string',
+    }));
+    return snapshot as string;
   }
 
   /** After a snapshot is restored, rebuilds the viewer's key table from all earlier requests. */
@@ -174,7 +200,13 @@ export class StateMachineJudge {
       const here = `${node} carries out ${brief(mine.request)} at index ${index}`;
       const there = `${first.node} did ${brief(first.request)} there`;
       const answers = apart(mine.answer, first.answer);
-      return `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`;
+      return {
+        kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
+        message:
+          `replicas differ at index ${index}: ${node} applied ${brief(mine.request)} and ` +
+          `returned ${answers[0]}, but ${first.node} applied ${brief(first.request)} and ` +
+          `returned ${answers[1]}`,
+      };
     });
   }
 }

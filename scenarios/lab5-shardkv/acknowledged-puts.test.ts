@@ -3,7 +3,7 @@ import { groupPorts, groupRules, makeShardGroup, shardGroup } from '../../shardk
 import type { GroupView, ShardView } from '../../shardkv/index.ts';
 import { closedGroup } from '../../shardkv/testing/closed-group.ts';
 import type { MakeRsm, RsmHost, StateMachine } from '../../raft/index.ts';
-import type { Env } from '../../sim/index.ts';
+import type { Env, Problem } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
@@ -30,8 +30,10 @@ class ByHand {
 
   constructor() {
     const t = {
-      expect: (name: string, isTrue: boolean, why: () => string): void => {
-        if (!isTrue && name === KEPT) this.said.push(why());
+      expect: (name: string, isTrue: boolean, why: () => Problem): void => {
+        if (isTrue || name !== KEPT) return;
+        const problem = why();
+        this.said.push(typeof problem === 'string' ? problem : problem.message);
       },
     };
     this.acknowledged = new Acknowledged(t, 1);
@@ -90,8 +92,8 @@ describe('what is acknowledged is kept', () => {
     const { said } = begun().carriesOut('g1.s0', 2, having('frozen', 2, 0));
 
     expect(said).toEqual([
-      'g1.s0: shard 0 is frozen at configuration 2: ' +
-        'version 2 of a was acknowledged, and no group has it',
+      'no group stores version 2 of a, although that put was acknowledged ' +
+        '(g1.s0: shard 0 is frozen at configuration 2)',
     ]);
   });
 
@@ -100,7 +102,7 @@ describe('what is acknowledged is kept', () => {
       .carriesOut('g1.s0', 2, having('frozen', 2, 2))
       .carriesOut('g2.s0', 2, having('serving', 2, 1));
 
-    expect(said).toEqual([expect.stringMatching(/^g2\.s0: shard 0 is serving .* version 2 of a/)]);
+    expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g2\.s0: shard 0 is serving/)]);
   });
 
   test('a deletion must leave it elsewhere: leftovers of a deleted shard do not count', () => {
@@ -109,7 +111,7 @@ describe('what is acknowledged is kept', () => {
       .carriesOut('g2.s0', 2, having('frozen', 2, 1))
       .carriesOut('g1.s0', 3, having('absent', 2, 2));
 
-    expect(said).toEqual([expect.stringMatching(/^g1\.s0: shard 0 is absent at configuration 2/)]);
+    expect(said).toEqual([expect.stringMatching(/\(g1\.s0: shard 0 is absent at configuration 2/)]);
   });
 
   test('what a server restores must have it, once that is what its group has', () => {
@@ -117,7 +119,7 @@ describe('what is acknowledged is kept', () => {
 
     expect(frozen.restores('g1.s1', 2, having('frozen', 2, 0)).said).toEqual([]);
     expect(frozen.restores('g1.s1', 3, having('frozen', 2, 0)).said).toEqual([
-      expect.stringMatching(/^g1\.s1 takes over, and has shard 0 frozen: version 2 of a/),
+      expect.stringMatching(/version 2 of a.*\(g1\.s1 takes over, and has shard 0 frozen/),
     ]);
   });
 

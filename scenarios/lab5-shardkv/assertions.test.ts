@@ -224,7 +224,7 @@ const changes: readonly Guard[] = [
     scenario: 'shardkv/init-query',
     layers: ctrler((own) => ({ query: async () => ({ ...(await own.query()), num: 2 }) })),
     check: 'the first configuration is the one that was given',
-    says: /^it has number 2 and shards 1 1 1/,
+    says: /^query returned configuration 2 with shard owners 1 1 1/,
   },
   {
     broken: 'a controller that never comes to an end',
@@ -238,7 +238,7 @@ const changes: readonly Guard[] = [
     scenario: 'shardkv/join-basic',
     layers: answering(() => ({ err: 'ErrMaybe' })),
     check: 'a change that nobody else disturbs succeeds',
-    says: /was answered \{"err":"ErrMaybe"\} to configuration 2$/,
+    says: /change to configuration 2 returned \{"err":"ErrMaybe"\}/,
   },
   {
     broken: 'a controller that moves other shards',
@@ -251,7 +251,7 @@ const changes: readonly Guard[] = [
     scenario: 'shardkv/join-basic',
     layers: making((config) => ({ ...config, groups: { ...config.groups, 9: ['g9.s0'] } })),
     check: 'the configuration is what was asked for',
-    says: /of groups 1, 2, and there is configuration 2 of groups 1, 2, 9$/,
+    says: /of groups 1, 2, but query then returned configuration 2 of groups 1, 2, 9$/,
   },
   {
     broken: 'a controller that is slow',
@@ -343,7 +343,7 @@ const changes: readonly Guard[] = [
     scenario: 'shardkv/concurrent-ctrlers',
     layers: answering(({ num }, own) => (num % 2 === 0 ? own : { err: 'ErrTaken', reason: 'odd' })),
     check: 'every change has an author',
-    says: /and nobody was told that 3 is made$/,
+    says: /no change to configuration 3 returned OK or ErrMaybe$/,
   },
   {
     broken: 'a controller that tells of changes that nobody has made',
@@ -405,21 +405,21 @@ const data: readonly Guard[] = [
     scenario: 'shardkv/static-one-group',
     layers: group({ judgePut: () => 'ErrVersion' }),
     check: 'a put of a new key succeeds',
-    says: /^client put k0 at version 0, and was answered ErrVersion$/,
+    says: /^client's put of the new key k0 with version 0 returned ErrVersion/,
   },
   {
     broken: 'a state that loses a key on its way',
     scenario: 'shardkv/join-leave-basic',
     layers: losesFirst,
     check: 'what is acknowledged is kept',
-    says: /^g2\.s\d: shard \d+ is serving .* 2: version 1 of k\d+ was acknowledged, and no group/,
+    says: /^no group stores version 1 of k\d+, .*g2\.s\d: shard \d+ is serving .* 2\)$/,
   },
   {
     broken: 'a closed group whose state loses a key on its way',
     scenario: 'shardkv/join-leave-basic',
     layers: closed(losesFirst),
     check: 'data is intact',
-    says: /^k\d+ was put once, and get answered ErrNoKey, version 0: $/,
+    says: /^k\d+ was put once, but get returned ErrNoKey with version 0 and value ""/,
   },
   {
     broken: 'a clerk that remembers what others have read',
@@ -485,7 +485,7 @@ const data: readonly Guard[] = [
       group({ entriesOf: (state) => new Map([...groupRules.entriesOf(state)].slice(0, 10)) }),
     ),
     check: 'a long shard is whole',
-    says: /^long\d+ was put once, and get answered version 0, 0 characters$/,
+    says: /a get of long\d+ returned 0 characters with version 0/,
   },
   {
     broken: 'a group that takes no long requests',
@@ -512,7 +512,7 @@ const data: readonly Guard[] = [
     scenario: 'shardkv/lost-reply',
     layers: group({ entriesOf: renamed }),
     check: 'a put moves with its shard',
-    says: /^k\d+ was put once, and get answered version 2: \?$/,
+    says: /a get of k\d+ returned "\?" with version 2/,
   },
 ];
 
@@ -534,37 +534,37 @@ const owners: readonly Guard[] = [
       ),
     },
     check: 'one owner a shard and configuration',
-    says: /is served by group 1 at configuration 2, and by group 2$/,
+    says: /^groups 2 and 1 both served shard \d+ in configuration 2/,
   },
   {
     broken: 'a group that goes on instead of deleting',
     scenario: 'shardkv/join-basic',
     layers: group({ deleted: (shard, num) => ({ ...shard, status: 'serving', num: num + 1 }) }),
     check: 'one group serves a shard',
-    says: /is served by group 1 at configuration 3, while 2 serves it$/,
+    says: /^group 1 started to serve shard \d+ in configuration 3 while group 2 was/,
   },
   {
     broken: 'a deletion that forgets the number',
     scenario: 'shardkv/join-basic',
     layers: group({ deleted: (shard) => ({ ...shard, status: 'absent', num: 0 }) }),
     check: 'numbers never go back',
-    says: /is absent at configuration 0, after 2$/,
+    says: /decreased from 2 to 0; the shard is now absent$/,
   },
   ...[
     {
       what: 'freezes',
       layers: group({ judgeFreeze: () => 'OK' }),
-      says: /frozen at configuration 2/,
+      says: /to 2; the shard is now frozen/,
     },
     {
       what: 'installs',
       layers: group({ judgeInstall: () => 'OK' }),
-      says: /serving at .* 2, after 3/,
+      says: /from 3 to 2; the shard is now serving/,
     },
     {
       what: 'deletes',
       layers: group({ judgeDelete: () => 'OK' }),
-      says: /absent at .* 2, after 3/,
+      says: /from 3 to 2; the shard is now absent/,
     },
   ].map(({ what, ...rest }) => ({
     broken: `a group that ${what} whatever the number`,

@@ -47,7 +47,9 @@ export function shardChaos(groups: number): Scenario {
   return defineScenario({
     name: `shardkv/chaos-${groups}`,
     isChaos: true,
-    description: `${groups} groups, controllers that crash, all faults; then all must agree`,
+    description:
+      `${groups} groups and crashing controllers under all kinds of fault; the cluster must ` +
+      'converge afterwards',
     params: z.object({
       groups: z.int().min(1).max(9).default(groups).describe('number of groups'),
       servers: z.int().min(1).max(7).default(3).describe('servers per group'),
@@ -149,9 +151,12 @@ function prepare(t: Run): Stage {
 async function finish(t: Run, { cluster, changes }: Stage): Promise<void> {
   const progress = { lacks: '' };
   const isDone = await throughPhases(t, () => comeToRest(cluster, changes, progress));
-  t.expectInTime('all is as it should be once the world has healed', isDone, () => {
-    return `${progress.lacks}, ${t.params.convergeMs} ms after healing`;
-  });
+  t.expectInTime('all is as it should be once the world has healed', isDone, () => ({
+    kind: `${progress.lacks}, ${t.params.convergeMs} ms after healing`,
+    message:
+      `the cluster had not converged ${t.params.convergeMs} ms after all faults ` +
+      `ended: ${progress.lacks}`,
+  }));
   const used = new Set(keysOf(t.history.lines).map((key) => shardOf(key, cluster.shards)));
   t.count('shards used', used.size);
   t.count('shards that moved', cluster.moves.shards);

@@ -30,12 +30,10 @@ export async function comesBackTooLate(
   const fresh = new ScriptedCtrler(run, 'new');
   await fresh.takeOver(RECOVERY_MS);
   const now = await fresh.query();
-  t.expect('the group is a member', gid in now.groups, () => {
-    return {
-      kind: `group ${gid} is not among ${gidsOf(now).join(', ')}`,
-      message: `the new controller did not finish the join of group ${gid}`,
-    };
-  });
+  t.expect('the group is a member', gid in now.groups, () => ({
+    kind: `group ${gid} is not among ${gidsOf(now).join(', ')}`,
+    message: `the new controller did not finish the join of group ${gid}`,
+  }));
   await client.checkAll();
   if (hasCourseRules(t.params)) {
     old.reconnect();
@@ -47,12 +45,19 @@ export async function comesBackTooLate(
   old.reconnect();
   const { result } = await work;
   const isMade = result.err === 'OK' || (result.err === 'ErrMaybe' && result.isUntold === true);
-  t.expect('a change that others have finished is made', isMade, () => {
-    return `the controller that began it was answered ${result.err}`;
-  });
+  t.expect('a change that others have finished is made', isMade, () => ({
+    kind: `the controller that began it was answered ${result.err}`,
+    message:
+      'another controller completed the change, but the controller that started it returned ' +
+      `${result.err}; expected OK`,
+  }));
   const after = await fresh.query();
-  t.expect('nobody goes back', after.num === now.num + 1 && !(gid in after.groups), () => {
-    return `configuration ${after.num} of groups ${gidsOf(after).join(', ')}, after ${now.num + 1}`;
-  });
+  t.expect('nobody goes back', after.num === now.num + 1 && !(gid in after.groups), () => ({
+    kind: `configuration ${after.num} of groups ${gidsOf(after).join(', ')}, after ${now.num + 1}`,
+    message:
+      'after the old controller reconnected, the current configuration is number ' +
+      `${after.num} with groups ${gidsOf(after).join(', ')}; expected number ${now.num + 1} ` +
+      `without group ${gid}`,
+  }));
   await client.checkAll();
 }

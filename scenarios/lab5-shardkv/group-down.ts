@@ -27,20 +27,30 @@ export async function checkWithout(
   await t.inTime(WINDOW_MS, all);
   for (const key of keys) {
     const isOfIt = ownerOf(config, key) === gid;
-    t.expect('gets of a group that is down hang', !isOfIt || !answered.has(key), () => {
-      return `${key} is of group ${gid}, which is down, and was answered`;
-    });
-    t.expectInTime('gets of other groups are answered', isOfIt || answered.has(key), () => {
-      return `${key} has no answer ${WINDOW_MS} ms after group ${gid}, not its own, went down`;
-    });
+    t.expect('gets of a group that is down hang', !isOfIt || !answered.has(key), () => ({
+      kind: `${key} is of group ${gid}, which is down, and was answered`,
+      message: `a get of ${key} returned, although its owner, group ${gid}, is down`,
+    }));
+    t.expectInTime('gets of other groups are answered', isOfIt || answered.has(key), () => ({
+      kind: `${key} has no answer ${WINDOW_MS} ms after group ${gid}, not its own, went down`,
+      message:
+        `a get of ${key} did not return within ${WINDOW_MS} ms while group ${gid} was down, ` +
+        'although a different group owns the key',
+    }));
     if (isOfIt) t.count('gets that hung');
   }
-  t.expect('some gets hang while a group is down', answered.size < keys.length, () => {
-    return `all ${keys.length} keys were answered, and group ${gid} is down`;
-  });
+  t.expect('some gets hang while a group is down', answered.size < keys.length, () => ({
+    kind: `all ${keys.length} keys were answered, and group ${gid} is down`,
+    message:
+      `the gets of all ${keys.length} keys returned while group ${gid} was down, so that ` +
+      'group seems to own no keys',
+  }));
   cluster.group(gid).startAgain();
   await t.expectDone('a group that is back answers', BACK_MS, all, () => {
     const waiting = keys.length - answered.size;
-    return `${waiting} gets have no answer ${BACK_MS} ms after group ${gid} is back`;
+    return {
+      kind: `${waiting} gets have no answer ${BACK_MS} ms after group ${gid} is back`,
+      message: `${waiting} gets were still pending ${BACK_MS} ms after group ${gid} restarted`,
+    };
   });
 }

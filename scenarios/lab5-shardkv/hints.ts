@@ -44,7 +44,7 @@ export const hints: readonly Hint[] = [
     guarantee:
       'a group rejects requests from configurations older than the latest one it has seen for ' +
       'the shard',
-    source: 'lab 5C: fencing by the number of the configuration',
+    source: 'lab 5C: fencing with configuration numbers',
     tests: RECOVERY,
     questions: [
       'Which requests from a partitioned or paused controller can still arrive, and how late?',

@@ -6,37 +6,40 @@ export const movingShard: Lesson = {
   title: 'Where is a shard while it moves?',
   source: 'Lab 5A, moving shards',
   text:
-    'Group 2 joins, and takes half of the shards from group 1. The controller asks group 1 to ' +
-    'freeze each shard, and has its keys in the answer. Must group 1 still keep them?',
+    'Group 2 joins and takes over half of the shards from group 1. The controller asks group 1 ' +
+    "to freeze each shard, and the reply contains the shard's keys. Does group 1 still need to " +
+    'store them after that?',
   run: { scenario: 'shardkv/join-basic', seed: '1' },
   steps: [
     {
       act: 'Watch six shards move',
       say:
-        'Three steps for each shard: frozen at group 1, installed at group 2, deleted at group ' +
-        '1. For a while both have the keys, and nobody serves them.',
+        'Each shard moves in three steps: group 1 freezes it, group 2 installs it, and group 1 ' +
+        'deletes it. No group serves the shard between the freeze and the install, and both ' +
+        'groups store it between the install and the delete.',
       windowMs: [808, 826],
     },
     {
-      act: 'Lose the answer to a freeze',
+      act: 'Lose the reply to a freeze',
       change: {
         edits: {
           messages: [{ link: 'g1.s1>ctrler', type: 'freezeShard.reply', n: 0, fate: 'drop' }],
         },
       },
       say:
-        'The controller hears nothing, and asks again. Group 1 has frozen the shard already, ' +
-        'and answers with the same keys.',
+        'The controller receives no reply and resends the request. Group 1 has already frozen ' +
+        'the shard, and replies with the same keys again.',
       windowMs: [808, 1000],
     },
     {
-      act: 'Hand the keys over, and keep none',
+      act: 'Discard the keys after replying to the freeze',
       change: { specimen: 'S29' },
       say:
-        'Now the answer is the only copy. It is on a network that loses messages, on its way ' +
-        'to a controller that may crash. Each step may delete only what the next one has.',
+        'The reply is now the only copy of the keys. The network can lose it, and the ' +
+        'controller can crash after receiving it. A group may delete a shard only after the ' +
+        'next owner has stored it.',
       windowMs: [808, 813],
-      reason: 'was acknowledged, and no group has it',
+      reason: 'although that put was acknowledged',
     },
   ],
 };

@@ -45,9 +45,12 @@ export const tests5A: readonly ScriptedTest[] = [
       await ctrler.initConfig(run.cluster.firstConfig());
       const { num, shards } = await ctrler.query();
       const isFirst = num === 1 && shards.every((gid) => gid === FIRST_GID);
-      run.t.expect('the first configuration is the one that was given', isFirst, () => {
-        return `it has number ${num} and shards ${shards.join(' ')}`;
-      });
+      run.t.expect('the first configuration is the one that was given', isFirst, () => ({
+        kind: `it has number ${num} and shards ${shards.join(' ')}`,
+        message:
+          `query returned configuration ${num} with shard owners ${shards.join(' ')}; ` +
+          `expected configuration 1 with all shards in group ${FIRST_GID}`,
+      }));
     },
   },
   {
@@ -144,9 +147,12 @@ export const tests5A: readonly ScriptedTest[] = [
         for (const key of live) await client.check(key);
       });
       const isDone = await t.inTime(PROGRESS_MS, work);
-      t.expectInTime('gets of live groups finish in 2 s', isDone, () => {
-        return `not all of ${live.length} gets are answered ${PROGRESS_MS} ms later`;
-      });
+      t.expectInTime('gets of live groups finish in 2 s', isDone, () => ({
+        kind: `not all of ${live.length} gets are answered ${PROGRESS_MS} ms later`,
+        message:
+          `${live.length} gets to groups that are up did not all return within ` +
+          `${PROGRESS_MS} ms`,
+      }));
       for (const gid of down) cluster.group(gid).startAgain();
       await client.checkAll();
     },
@@ -210,12 +216,19 @@ async function deleteBasic(run: ScriptRun): Promise<void> {
   const checkSizes = (): void => {
     const [first, second] = groups.map((group) => group.snapshotSize());
     const most = before + DELETE_STATE;
-    t.expectWithin('moved shards are deleted', first! + second! <= most, () => {
-      return `snapshots of ${first} and ${second} bytes, where there was one of ${before}`;
-    });
-    t.expect('both groups have taken snapshots', first! > 0 && second! > 0, () => {
-      return `snapshots of ${first} and ${second} bytes`;
-    });
+    t.expectWithin('moved shards are deleted', first! + second! <= most, () => ({
+      kind: `snapshots of ${first} and ${second} bytes, where there was one of ${before}`,
+      message:
+        `the two groups' snapshots have ${first} and ${second} bytes after the move, but the ` +
+        `limit for their sum is ${most}; the source group may not have deleted the moved ` +
+        'shards',
+    }));
+    t.expect('both groups have taken snapshots', first! > 0 && second! > 0, () => ({
+      kind: `snapshots of ${first} and ${second} bytes`,
+      message:
+        `the two groups' snapshots have ${first} and ${second} bytes, but each group should ` +
+        'have taken a snapshot by now',
+    }));
   };
   checkSizes();
   // The course's test does not restart the groups.
@@ -243,9 +256,12 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   const moving = keys.filter((key) => !staysPut(configs, key));
   const sources = ownersOf(before, moving);
   const staying = keys.filter((key) => staysPut(configs, key) && sources.has(ownerOf(before, key)));
-  t.expect('groups that take part have shards that stay', staying.length > 0, () => {
-    return `of ${[...sources].join(', ')} none has any`;
-  });
+  t.expect('groups that take part have shards that stay', staying.length > 0, () => ({
+    kind: `of ${[...sources].join(', ')} none has any`,
+    message:
+      'the test needs a shard that stays in a group which loses other shards, but groups ' +
+      `${[...sources].join(', ')} have none`,
+  }));
   const until = t.world.now() + JOIN_MS;
   const stage = { changes: 0, gets: 0 };
   const changing = (async () => {
@@ -260,12 +276,10 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       await client.check(t.world.streams.stream('key').pick(staying));
   })();
   await t.inTime(JOIN_MS, Promise.all([changing, getting]));
-  t.expectInTime('shards that do not move are served', stage.gets >= JOIN_GETS, () => {
-    return {
-      kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
-      message: `only ${stage.gets} gets finished in ${JOIN_MS} ms; ${JOIN_GETS} are required`,
-    };
-  });
+  t.expectInTime('shards that do not move are served', stage.gets >= JOIN_GETS, () => ({
+    kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
+    message: `only ${stage.gets} gets finished in ${JOIN_MS} ms; ${JOIN_GETS} are required`,
+  }));
   await Promise.all([changing, getting]);
   t.expect('groups come and go meanwhile', stage.changes > 4, () => ({
     kind: `${stage.changes} changes`,

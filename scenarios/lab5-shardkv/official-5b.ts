@@ -53,20 +53,16 @@ async function waitsFor(
   cluster.group(gid).shutDown();
   const work = change();
   const isTooEarly = await t.inTime(stuckMs, work);
-  t.expect('a change waits for a group that is down', !isTooEarly, () => {
-    return {
-      kind: `it ended within ${stuckMs} ms, and group ${gid} is down`,
-      message: `the change finished within ${stuckMs} ms, although group ${gid} was down`,
-    };
-  });
+  t.expect('a change waits for a group that is down', !isTooEarly, () => ({
+    kind: `it ended within ${stuckMs} ms, and group ${gid} is down`,
+    message: `the change finished within ${stuckMs} ms, although group ${gid} was down`,
+  }));
   cluster.group(gid).startAgain();
   // The tests of the editions up to 2024, whose controllers choose the owners, have no such limit.
   const backMs = t.declaredLayers().makeShardCtrler.choosesOwners === true ? TEST_MS : BACK_MS;
   const isDone = await t.inTime(backMs, work);
-  t.expectInTime('a change ends when the group is back', isDone, () => {
-    return {
-      kind: `${backMs} ms after group ${gid} is back it has not`,
-      message: `the change did not finish within ${backMs} ms after group ${gid} restarted`,
-    };
-  });
+  t.expectInTime('a change ends when the group is back', isDone, () => ({
+    kind: `${backMs} ms after group ${gid} is back it has not`,
+    message: `the change did not finish within ${backMs} ms after group ${gid} restarted`,
+  }));
 }

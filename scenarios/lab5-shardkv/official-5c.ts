@@ -130,24 +130,39 @@ async function checkNoneLost(
     attempts.filter(({ result }) => result.err === err).map(({ config }) => config);
   const [made, maybe] = [told('OK'), told('ErrMaybe')];
   const nums = new Set(made.map(({ num }) => num));
-  t.expect('every number belongs to one change', nums.size === made.length, () => {
-    return `${made.length} changes were answered OK, with ${nums.size} numbers`;
-  });
+  t.expect('every number belongs to one change', nums.size === made.length, () => ({
+    kind: `${made.length} changes were answered OK, with ${nums.size} numbers`,
+    message:
+      `${made.length} configuration changes returned OK, but they have only ${nums.size} ` +
+      'distinct numbers',
+  }));
   const claimed = new Set([...made, ...maybe].map(({ num }) => num));
   for (let num = FIRST_NUM + 1; num <= now.num; num++) {
-    t.expect('every change has an author', claimed.has(num), () => {
-      return `configuration ${now.num} is in force, and nobody was told that ${num} is made`;
-    });
+    t.expect('every change has an author', claimed.has(num), () => ({
+      kind: `configuration ${now.num} is in force, and nobody was told that ${num} is made`,
+      message:
+        `the current configuration is ${now.num}, but no change to configuration ${num} ` +
+        'returned OK or ErrMaybe',
+    }));
   }
   const last = Math.max(...nums);
-  t.expect('no change is lost', nums.size > 0 && last <= now.num, () => {
-    return `${nums.size} changes were made, up to ${last}, and now there is ${now.num}`;
-  });
+  t.expect('no change is lost', nums.size > 0 && last <= now.num, () => ({
+    kind: `${nums.size} changes were made, up to ${last}, and now there is ${now.num}`,
+    message:
+      nums.size === 0
+        ? 'no configuration change returned OK'
+        : `the change to configuration ${last} returned OK, but the current one is ${now.num}`,
+  }));
   const candidates = (nums.has(now.num) ? made : maybe).filter(({ num }) => num === now.num);
   const isOneOfThem = candidates.some((config) => configText(config) === configText(now));
   t.expect('the last change is in force', isOneOfThem, () => {
     const wanted = candidates.map((config) => gidsOf(config).join(', '));
-    return `groups ${gidsOf(now).join(', ')}, after a change to ${wanted.join(' or ')}`;
+    return {
+      kind: `groups ${gidsOf(now).join(', ')}, after a change to ${wanted.join(' or ')}`,
+      message:
+        `the current configuration has groups ${gidsOf(now).join(', ')}, but the change with ` +
+        `its number requested groups ${wanted.join(' or ')}`,
+    };
   });
 }
 

@@ -116,15 +116,18 @@ export class Ownership {
       const before = group.shards[shard];
       if (before?.status === status && before.num === num) continue;
       const at = `${node}: shard ${shard}`;
-      this.t.expect('numbers never go back', num >= (before?.num ?? 0), () => {
-        return `${at} is ${status} at configuration ${num}, after ${before?.num}`;
-      });
+      this.t.expect('numbers never go back', num >= (before?.num ?? 0), () => ({
+        kind: `${at} is ${status} at configuration ${num}, after ${before?.num}`,
+        message:
+          `the configuration number of shard ${shard} on ${node} decreased from ` +
+          `${before?.num} to ${num}; the shard is now ${status}`,
+      }));
       const after = (group.shards[shard] = { status, num });
       this.told(gid, shard, after, before);
       const wasNeverHere = status === 'absent' && before === undefined;
       if (wasNeverHere) continue;
-      if (status === 'serving') this.serving(gid, at, shard, num);
-      else if (status === 'absent') this.deleted(gid, at, shard, num);
+      if (status === 'serving') this.serving(gid, node, shard, num);
+      else if (status === 'absent') this.deleted(gid, node, shard, num);
       this.keeps(shard, own, () => `${at} is ${status} at configuration ${num}`);
     }
   }
@@ -157,30 +160,41 @@ export class Ownership {
     return holders;
   }
 
-  private serving(gid: Gid, at: string, shard: number, num: number): void {
+  private serving(gid: Gid, node: string, shard: number, num: number): void {
+    const at = `${node}: shard ${shard}`;
     const { t, owners } = this;
     const name = `${shard}@${num}`;
     const owner = owners.get(name) ?? gid;
     owners.set(name, gid);
-    t.expect('one owner a shard and configuration', owner === gid, () => {
-      return `${at} is served by group ${gid} at configuration ${num}, and by group ${owner}`;
-    });
+    t.expect('one owner a shard and configuration', owner === gid, () => ({
+      kind: `${at} is served by group ${gid} at configuration ${num}, and by group ${owner}`,
+      message:
+        `groups ${owner} and ${gid} both served shard ${shard} in configuration ${num} (seen ` +
+        `at ${node})`,
+    }));
     for (const [other, { shards }] of this.groups) {
       const isServing = other !== gid && shards[shard]?.status === 'serving';
-      t.expect('one group serves a shard', !isServing, () => {
-        return `${at} is served by group ${gid} at configuration ${num}, while ${other} serves it`;
-      });
+      t.expect('one group serves a shard', !isServing, () => ({
+        kind: `${at} is served by group ${gid} at configuration ${num}, while ${other} serves it`,
+        message:
+          `group ${gid} started to serve shard ${shard} in configuration ${num} while group ` +
+          `${other} was still serving it (seen at ${node})`,
+      }));
     }
   }
 
-  private deleted(gid: Gid, at: string, shard: number, num: number): void {
+  private deleted(gid: Gid, node: string, shard: number, num: number): void {
+    const at = `${node}: shard ${shard}`;
     const holders = [...this.groups].filter(([other, { shards }]) => {
       const theirs = shards[shard];
       return other !== gid && theirs !== undefined && theirs.status !== 'absent';
     });
     const isElsewhere = holders.some(([, { shards }]) => shards[shard]!.num >= num);
-    this.t.expect('what is deleted is elsewhere', isElsewhere, () => {
-      return `${at} is deleted at configuration ${num}, and no other group has it`;
-    });
+    this.t.expect('what is deleted is elsewhere', isElsewhere, () => ({
+      kind: `${at} is deleted at configuration ${num}, and no other group has it`,
+      message:
+        `${node} deleted shard ${shard} in configuration ${num} before any other group had ` +
+        'installed it',
+    }));
   }
 }

@@ -75,28 +75,39 @@ async function recover(
   const outcome = { hadWork: false };
   const work = ctrler.recover().then((hadWork) => void (outcome.hadWork = hadWork));
   const ms = patience(t, RECOVERY_MS);
-  await t.expectDone('a new controller finishes the change', ms, work, () => {
-    return {
-      kind: `it has not, ${ms} ms after the group is back`,
-      message: `InitController did not return within ${ms} ms after the group restarted`,
-    };
-  });
-  t.expect('the change was left half-done', outcome.hadWork, () => {
-    return `configuration ${stuck.num} was in force, and there was nothing to finish`;
-  });
+  await t.expectDone('a new controller finishes the change', ms, work, () => ({
+    kind: `it has not, ${ms} ms after the group is back`,
+    message: `InitController did not return within ${ms} ms after the group restarted`,
+  }));
+  t.expect('the change was left half-done', outcome.hadWork, () => ({
+    kind: `configuration ${stuck.num} was in force, and there was nothing to finish`,
+    message:
+      'InitController found no interrupted change to complete, although the change after ' +
+      `configuration ${stuck.num} was interrupted`,
+  }));
   t.count('recoveries');
   const now = await ctrler.query();
   const isCourse = hasCourseRules(t.params);
   const isNext = now.num === stuck.num + 1 || isCourse;
-  t.expect('configurations go on', isNext && now.num > before.num, () => {
-    return `configuration ${now.num} after ${stuck.num}, and ${before.num} in the beginning`;
-  });
+  t.expect('configurations go on', isNext && now.num > before.num, () => ({
+    kind: `configuration ${now.num} after ${stuck.num}, and ${before.num} in the beginning`,
+    message:
+      `the configuration number is ${now.num} after the recovery; it was ${before.num} at ` +
+      `the start and ${stuck.num} when the change was interrupted, so it should ` +
+      `be ${stuck.num + 1}`,
+  }));
   const expected = joinOrLeave(run, stuck, gid);
   const hasShards = now.shards.join() === expected.shards.join() || isCourse;
   const isExpected = hasShards && hasSameMembers(now, expected);
   t.expect('members are those that the change asked for', isExpected, () => {
     const [is, wanted] = [gidsOf(now), gidsOf(expected)].map((gids) => gids.join(', '));
-    return `groups ${is} after the recovery, and the change was to ${wanted}`;
+    return {
+      kind: `groups ${is} after the recovery, and the change was to ${wanted}`,
+      message:
+        `the configuration after the recovery has groups ${is} and shard owners ` +
+        `${now.shards.join(' ')}, but the interrupted change requested groups ${wanted} and ` +
+        `owners ${expected.shards.join(' ')}`,
+    };
   });
   if (gid in now.groups) await leaveInTurn(run, ctrler, [gid]);
 }

@@ -89,9 +89,12 @@ export class Changes {
     const text = configText(config);
     const other = made.get(config.num) ?? text;
     made.set(config.num, text);
-    t.expect('every number belongs to one change', other === text, () => {
-      return `${ctrler} is told that ${text} is made, and ${other} was`;
-    });
+    t.expect('every number belongs to one change', other === text, () => ({
+      kind: `${ctrler} is told that ${text} is made, and ${other} was`,
+      message:
+        `${ctrler}'s change to ${text} returned OK, but so did a different change with the ` +
+        `same number: ${other}`,
+    }));
     return attempt;
   }
 
@@ -105,9 +108,12 @@ export class Changes {
     const last = Math.max(1, ...this.made.keys());
     const text = this.made.get(final.num);
     const isKept = final.num > last || text === undefined || text === configText(final);
-    this.t.expect('no change is lost', final.num >= last && isKept, () => {
-      return `configuration ${last} was made, and in the end there is ${configText(final)}`;
-    });
+    this.t.expect('no change is lost', final.num >= last && isKept, () => ({
+      kind: `configuration ${last} was made, and in the end there is ${configText(final)}`,
+      message:
+        `a change to configuration ${last} returned OK, but it was lost: the final ` +
+        `configuration is ${configText(final)}`,
+    }));
   }
 }
 

@@ -73,19 +73,20 @@ export const scale: Scenario = defineScenario({
   plan: (stream, own) => ({ profile: 'lan', clients: clientsOf(stream, own) }),
   setup: prepare,
   async run(t, stage) {
-    await t.expectDone('the first groups get their shards', SPREAD_MS, begun(stage, t), () => {
-      return {
-        kind: `they have not, ${SPREAD_MS} ms later`,
-        message: `the first groups did not get their shards within ${SPREAD_MS} ms`,
-      };
-    });
+    await t.expectDone('the first groups get their shards', SPREAD_MS, begun(stage, t), () => ({
+      kind: `they have not, ${SPREAD_MS} ms later`,
+      message: `the first groups did not get their shards within ${SPREAD_MS} ms`,
+    }));
     await t.sleep(t.params.forMs);
     stage.isOver = true;
     const progress = { lacks: '' };
     const rest = comeToRest(stage.cluster, stage.changes, progress);
-    await t.expectDone('all comes to rest', REST_MS, rest, () => {
-      return `${progress.lacks}, ${REST_MS} ms after the last change`;
-    });
+    await t.expectDone('all comes to rest', REST_MS, rest, () => ({
+      kind: `${progress.lacks}, ${REST_MS} ms after the last change`,
+      message:
+        `the cluster had not converged ${REST_MS} ms after the last configuration ` +
+        `change: ${progress.lacks}`,
+    }));
   },
 });
 

@@ -65,12 +65,10 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   /** Like {@link recover}, but fails the test if recovery takes longer than `ms`. */
   async takeOver(ms: number): Promise<boolean> {
     const work = this.recover();
-    await this.run.t.expectDone('a new controller finishes the change', ms, work, () => {
-      return {
-        kind: `it has not, ${ms} ms after it has begun`,
-        message: `the new controller did not finish the interrupted change within ${ms} ms`,
-      };
-    });
+    await this.run.t.expectDone('a new controller finishes the change', ms, work, () => ({
+      kind: `it has not, ${ms} ms after it has begun`,
+      message: `the new controller did not finish the interrupted change within ${ms} ms`,
+    }));
     return await work;
   }
 
@@ -96,21 +94,31 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
     const { t } = this.run;
     const work = this.tryTo(change);
     const ms = patience(t, CHANGE_MS);
-    await t.expectDone('a change comes to its end', ms, work, () => {
-      return `${this.id} has not changed the configuration within ${ms} ms`;
-    });
+    await t.expectDone('a change comes to its end', ms, work, () => ({
+      kind: `${this.id} has not changed the configuration within ${ms} ms`,
+      message: `${this.id} did not complete its configuration change within ${ms} ms`,
+    }));
     const { config, result } = await work;
-    t.expect('a change that nobody else disturbs succeeds', result.err === 'OK', () => {
-      return `${this.id} was answered ${JSON.stringify(result)} to configuration ${config.num}`;
-    });
+    t.expect('a change that nobody else disturbs succeeds', result.err === 'OK', () => ({
+      kind: `${this.id} was answered ${JSON.stringify(result)} to configuration ${config.num}`,
+      message:
+        `${this.id}'s change to configuration ${config.num} returned ` +
+        `${JSON.stringify(result)}, although no other controller was active`,
+    }));
     const now = await this.query();
-    t.expect('the configuration is what was asked for', isSame(now, config), () => {
-      return `asked for ${describe(config)}, and there is ${describe(now)}`;
-    });
+    t.expect('the configuration is what was asked for', isSame(now, config), () => ({
+      kind: `asked for ${describe(config)}, and there is ${describe(now)}`,
+      message:
+        `the controller changed to ${describe(config)}, but query then ` +
+        `returned ${describe(now)}`,
+    }));
     const hasMembers = now.num === config.num && hasSameMembers(now, config);
-    t.expect('members are those that the change asked for', hasMembers, () => {
-      return `asked for ${describe(config)}, and there is ${describe(now)}`;
-    });
+    t.expect('members are those that the change asked for', hasMembers, () => ({
+      kind: `asked for ${describe(config)}, and there is ${describe(now)}`,
+      message:
+        `the controller changed to ${describe(config)}, but query then ` +
+        `returned ${describe(now)}`,
+    }));
     t.count('changes');
     return now;
   }
@@ -150,9 +158,12 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     const { t } = this.run;
     for (const key of keys) {
       const outcome = await this.put(key, valueOf(key, length), 0);
-      t.expect('a put of a new key succeeds', outcome === 'OK' || outcome === 'ErrMaybe', () => {
-        return `${this.id} put ${key} at version 0, and was answered ${outcome}`;
-      });
+      t.expect('a put of a new key succeeds', outcome === 'OK' || outcome === 'ErrMaybe', () => ({
+        kind: `${this.id} put ${key} at version 0, and was answered ${outcome}`,
+        message:
+          `${this.id}'s put of the new key ${key} with version 0 returned ${outcome}; ` +
+          'expected OK or ErrMaybe',
+      }));
     }
     await this.checkAll(length);
   }
@@ -165,9 +176,12 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
   async check(key: string, length = 1): Promise<void> {
     const { value, version, err } = await this.get(key);
     const isRight = err === 'OK' && version === 1 && value === valueOf(key, length);
-    this.run.t.expect('data is intact', isRight, () => {
-      return `${key} was put once, and get answered ${err}, version ${version}: ${value}`;
-    });
+    this.run.t.expect('data is intact', isRight, () => ({
+      kind: `${key} was put once, and get answered ${err}, version ${version}: ${value}`,
+      message:
+        `${key} was put once, but get returned ${err} with version ${version} and value ` +
+        `"${value}"; expected version 1 and value "${valueOf(key, length)}"`,
+    }));
     this.run.t.count('keys checked');
   }
 }

@@ -7,9 +7,9 @@ type Telling = Pick<Tester<unknown, unknown>, 'beginSpan'>;
 /** The maximum number of shards for which the timeline has one row per shard. */
 export const MOST_LINES = 32;
 
-const MOVING = { what: 'on its way', mark: '~' };
+const MOVING = { what: 'shard is moving', mark: '~' };
 const SERVING = { what: 'serves shards', mark: 's' };
-const LEAVING = { what: 'has frozen some', mark: '~' };
+const LEAVING = { what: 'has frozen shards', mark: '~' };
 
 /** Timeline symbols for the first groups. All later groups use `#`. */
 const MARKS = '123456789abcdefghijklmnopqrstuvwxyz';

@@ -31,7 +31,9 @@ function answers(does: string): (reply: Reply, sent: Sent<Args>) => Said {
     if (err === 'OK')
       return { short: err, told: `${does} shard ${shard} for configuration ${num}` };
     if (err !== 'ErrOldConfig') return { short: err };
-    const why = `configuration ${num} is older than ${reply.num}`;
-    return { short: err, told: `refuses a request for shard ${shard}: ${why}` };
+    const why =
+      `the request is for configuration ${num}, but the shard ` +
+      `is at configuration ${reply.num}`;
+    return { short: err, told: `rejects a request for shard ${shard}: ${why}` };
   };
 }

@@ -114,7 +114,7 @@ describe.each(all)('a disk with the %s profile', (profile) => {
       expect(filesOf(env)).toEqual({ b: 'new' });
       disk.rename('b', 'b');
       expect(filesOf(env)).toEqual({ b: 'new' });
-      expect(() => disk.rename('a', 'c')).toThrow('disk.rename: no file "a"');
+      expect(() => disk.rename('a', 'c')).toThrow('disk.rename: the file "a" does not exist');
     });
   });
 

@@ -1,3 +1,4 @@
+import { withKind } from '../kernel/failure.ts';
 import { hashString } from '../kernel/digest.ts';
 import { eventLabel, type EventLabel } from '../kernel/event.ts';
 import { sizeOf } from '../hardware/size.ts';
@@ -58,7 +59,10 @@ export class Disk {
   fence(epoch: number): void {
     const call = this.owner.enter('disk.fence');
     if (!Number.isSafeInteger(epoch) || epoch < 1) {
-      throw new RangeError(`disk.fence: expected a whole number from 1, got ${epoch}`);
+      throw withKind(
+        new RangeError(`disk.fence: the epoch must be a positive integer, got ${epoch}`),
+        `disk.fence: expected a whole number from 1, got ${epoch}`,
+      );
     }
     if (epoch < this.store.fencedBelow) throw this.failure('EFENCED', 'fence', this.store.name);
     this.epoch = epoch;
@@ -151,7 +155,11 @@ export class Disk {
     const call = this.owner.enter('disk.rename');
     this.admit('write', 'rename', from);
     const moved = this.store.files.get(from);
-    if (moved === undefined) throw new Error(`disk.rename: no file "${from}"`);
+    if (moved === undefined)
+      throw withKind(
+        new Error(`disk.rename: the file "${from}" does not exist`),
+        `disk.rename: no file "${from}"`,
+      );
     if (from !== to) this.change('rename', 'rename', from, emptied(moved.content), to);
     this.owner.exit(call);
   }

@@ -24,7 +24,7 @@ export class Buggify {
    */
   private readonly places = new Map<string, Map<string, Place>>();
   private stream: (name: string) => Random = () => {
-    throw new Error('no fault of kind buggify is in force');
+    throw new Error('buggify points were used although no buggify fault is active');
   };
 
   add(fault: ActiveFault, stream: (name: string) => Random): () => void {

@@ -175,7 +175,8 @@ describe('bytes without content', () => {
             for (const bytes of [-1, 0.5, NaN, Infinity, 2e15]) {
               expect(() => call(env, bytes)).toThrow(
                 new RangeError(
-                  `${name}: expected bytes, a whole number up to 1000000000000000, got ${bytes}`,
+                  `${name}: the size must be an integer from 0 to ` +
+                    `1000000000000000 bytes, got ${bytes}`,
                 ),
               );
               refused++;

@@ -2,7 +2,8 @@ import { formatUs } from './time.ts';
 
 /**
  * Describes a violation in one sentence that includes the relevant values. Failures are grouped by
- * `kind` if it is given, and otherwise by the message with names and numbers removed.
+ * `kind` if it is given, and otherwise by the message with names and numbers removed. Saved
+ * regressions contain the `kind`, so it must never change, whereas `message` can be reworded.
  */
 export type Problem = string | { readonly kind: string; readonly message: string };
 
@@ -47,6 +48,22 @@ export class InvariantViolation extends Error {
 /** Throws an {@link InvariantViolation} if the condition is false. */
 export function invariant(condition: boolean, rule: string, problem: () => Problem): void {
   if (!condition) throw new InvariantViolation(rule, problem());
+}
+
+const errorKinds = new WeakMap<object, string>();
+
+/**
+ * Sets the string that identifies an error in failure signatures, in place of its message. Like the
+ * `kind` of a {@link Problem}, it lets the message change without invalidating saved regressions.
+ */
+export function withKind<E extends Error>(error: E, kind: string): E {
+  errorKinds.set(error, kind);
+  return error;
+}
+
+/** Returns the kind that {@link withKind} set on a thrown value, or undefined if it has none. */
+export function kindOfError(thrown: unknown): string | undefined {
+  return errorKinds.get(thrown as object);
 }
 
 /** Thrown when node code uses something outside the simulation, such as the host's clock. */

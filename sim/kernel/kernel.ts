@@ -10,7 +10,7 @@ import {
   type Owner,
   type Work,
 } from './event.ts';
-import { InvariantViolation, LeakError, type Failure } from './failure.ts';
+import { InvariantViolation, kindOfError, LeakError, type Failure, withKind } from './failure.ts';
 import { describeThrown, isA } from './thrown.ts';
 
 /**
@@ -99,7 +99,13 @@ export class Kernel {
     subject?: S,
   ): SimEvent {
     if (!(at >= this.now && at < Infinity)) {
-      throw new RangeError(`schedule: expected a time from ${this.now} µs, got ${at}`);
+      throw withKind(
+        new RangeError(
+          `cannot schedule an event at ${at} µs; the time must be finite and at least ` +
+            `${this.now} µs`,
+        ),
+        `schedule: expected a time from ${this.now} µs, got ${at}`,
+      );
     }
     const work = run as Work<unknown>;
     const event = new SimEvent(kind, owner, this.event, name, payloadHash, detail, work, subject);
@@ -344,11 +350,13 @@ export class Kernel {
   ): void {
     this.stopped = true;
     if (this.failure !== undefined) return;
+    const errorKind = kindOfError(reason);
+    const uncaughtKind = errorKind === undefined ? undefined : messageOf(rule, reason, errorKind);
     this.failure = {
       kind,
       rule,
       message: messageOf(rule, reason),
-      problemKind: isA(reason, InvariantViolation) ? reason.kind : undefined,
+      problemKind: isA(reason, InvariantViolation) ? reason.kind : uncaughtKind,
       node: owner?.id,
       incarnation: owner?.incarnation,
       timeUs: this.now,
@@ -387,9 +395,13 @@ export class Kernel {
   }
 }
 
-/** Builds a failure message from a thrown value, prefixed with the error name if it is specific. */
-function messageOf(rule: string, thrown: unknown): string {
-  const { name, message } = describeThrown(thrown);
+/**
+ * Builds a failure message from a thrown value, prefixed with the error name if it is specific.
+ * @param text the text to use instead of the error's own message
+ */
+function messageOf(rule: string, thrown: unknown, text?: string): string {
+  const { name, message: ownMessage } = describeThrown(thrown);
+  const message = text ?? ownMessage;
   const isFromUserCode = rule === 'uncaught error' || rule === 'stray rejection';
   if (isFromUserCode && !isA(thrown, Error)) return `${message} (not an Error: it has no line)`;
   if (rule !== 'uncaught error' || name === 'Error' || name === '') return message;

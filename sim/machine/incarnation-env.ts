@@ -1,3 +1,4 @@
+import { withKind } from '../kernel/failure.ts';
 import { Disk } from '../disk/disk.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import { eventLabel } from '../kernel/event.ts';
@@ -202,7 +203,10 @@ export class NodeEnv implements Env {
   count(name: string, by: number = 1): void {
     this.self.check('count');
     if (!Number.isSafeInteger(by) || by < 0) {
-      throw new RangeError(`count "${name}": expected a whole number from 0, got ${by}`);
+      throw withKind(
+        new RangeError(`count "${name}": the increment must be a non-negative integer, got ${by}`),
+        `count "${name}": expected a whole number from 0, got ${by}`,
+      );
     }
     this.self.kernel.meter?.count('program', name, this.id, '', by);
   }
@@ -211,7 +215,10 @@ export class NodeEnv implements Env {
     this.self.check('measure');
     const rounded = Math.round(value);
     if (!Number.isSafeInteger(rounded) || value < 0) {
-      throw new RangeError(`measure "${name}": expected a number from 0, got ${value}`);
+      throw withKind(
+        new RangeError(`measure "${name}": the value must be a non-negative number, got ${value}`),
+        `measure "${name}": expected a number from 0, got ${value}`,
+      );
     }
     this.self.kernel.meter?.measure('program', name, this.id, '', rounded);
   }

@@ -76,5 +76,5 @@ test.each([
 test('a request can only be answered once', () => {
   const reply = new LaterReply();
   reply.answer(1);
-  expect(() => reply.answer(2)).toThrow('this request was answered before');
+  expect(() => reply.answer(2)).toThrow('cannot reply to a request twice');
 });

@@ -1,3 +1,5 @@
+import { withKind } from '../kernel/failure.ts';
+
 /**
  * Returned by an RPC handler that will reply in a later event. Synchronous nodes use it where an
  * `async` handler would return a promise.
@@ -11,7 +13,11 @@ export class LaterReply<Reply = unknown> {
    * @throws Error if the request was already answered
    */
   answer(reply: Reply): void {
-    if (this.given !== undefined) throw new Error('this request was answered before');
+    if (this.given !== undefined)
+      throw withKind(
+        new Error('cannot reply to a request twice'),
+        'this request was answered before',
+      );
     this.given = { reply };
     for (const listener of this.listeners) listener(reply);
   }

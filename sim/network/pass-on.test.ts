@@ -70,7 +70,10 @@ test.each([
 
 test.each([
   ['passOn: no request is being handled', (env: Env) => void env.passOn()],
-  ['answer: expected a token of passOn()', (env: Env) => env.answer({} as ReplyToken, 1)],
+  [
+    'answer: the first argument must be a token that passOn() returned',
+    (env: Env) => env.answer({} as ReplyToken, 1),
+  ],
 ])('%s', async (message, program) => {
   const world = new World('misused', { host: nodeHost() });
   world.addNode('n', program, { isSynchronous: true });

@@ -1,3 +1,4 @@
+import { withKind } from '../kernel/failure.ts';
 import { sizeOf } from '../hardware/size.ts';
 import { eventLabel } from '../kernel/event.ts';
 import { msToUs } from '../kernel/time.ts';
@@ -117,7 +118,10 @@ export class Rpc implements Landing {
       this.stopServing(call);
       this.send(call, server, answer, this.wayBack(call, server.id));
     } else if (!(request < this.tokens)) {
-      throw new Error('answer: expected a token of passOn()');
+      throw withKind(
+        new Error('answer: the first argument must be a token that passOn() returned'),
+        'answer: expected a token of passOn()',
+      );
     }
   }
 

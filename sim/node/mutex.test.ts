@@ -172,7 +172,9 @@ describe('a wait group', () => {
       const group = env.waitGroup();
       group.add(1);
       group.done();
-      expect(() => group.done()).toThrow('wait group: done more often than added');
+      expect(() => group.done()).toThrow(
+        'wait group: done() was called more often than add() allows',
+      );
     });
   });
 });

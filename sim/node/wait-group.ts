@@ -1,3 +1,4 @@
+import { withKind } from '../kernel/failure.ts';
 import type { Incarnation } from './incarnation.ts';
 
 /** Waits for a number of tasks on one node to finish, like Go's sync.WaitGroup. */
@@ -13,7 +14,11 @@ export class WaitGroup {
 
   add(count: number): void {
     const call = this.owner.enter('waitGroup.add');
-    if (this.pending + count < 0) throw new Error('wait group: done more often than added');
+    if (this.pending + count < 0)
+      throw withKind(
+        new Error('wait group: done() was called more often than add() allows'),
+        'wait group: done more often than added',
+      );
     this.pending += count;
     if (this.pending === 0) {
       for (const resume of this.waiting.splice(0)) this.owner.wake(resume);

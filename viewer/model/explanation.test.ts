@@ -20,7 +20,7 @@ const told = ({ explanation }: RunModel): string[] =>
 
 test('a vote of an earlier term makes a second leader', async () => {
   expect(told(await modelOf('raft/late-votes', '1', 'R9'))).toEqual([
-    's3 votes for s0 in term 2: its log is as new',
+    "s3 votes for s0 in term 2: the candidate's log is equally up-to-date",
     's1 is leader, term 3',
     's0 is leader, term 3',
   ]);
@@ -28,7 +28,9 @@ test('a vote of an earlier term makes a second leader', async () => {
 
 test('what was written without an answer is told beside the read of it', async () => {
   const model = await modelOf('kv/chaos', '3', 'KV3');
-  expect(told(model)).toContain('server writes k0 for c0: version 12 (the message is lost)');
+  expect(told(model)).toContain(
+    'server applies the put of k0 from c0, which creates version 12 (the message is lost)',
+  );
   expect(told(model).at(-1)).toBe('server to c3: c0.31, version 12');
   const { data, violation = -1 } = model;
   expect(data.event[violation]).toBe(495);

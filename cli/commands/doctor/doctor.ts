@@ -61,15 +61,20 @@ export async function doctorCommand({ json = false }: DoctorOptions): Promise<nu
   }
   const isDeterministic = tests.every(({ isOk }) => isOk);
   if (json) printJson({ format: 1, kind: 'doctor', ...about, isDeterministic, selfTests: tests });
-  else print(isDeterministic ? pc.green('Runs are the same here as everywhere.') : pc.red(WORRY));
+  else
+    print(
+      isDeterministic
+        ? pc.green('Runs on this machine match the recorded digests, so seeds are reproducible.')
+        : pc.red(MISMATCH_ADVICE),
+    );
   if (!isDeterministic) return ExitCode.nondeterminism;
   return about.unwritable === undefined ? ExitCode.asExpected : ExitCode.usage;
 }
 
-const WORRY = `Runs are not the same here as everywhere: do not trust a digest or a seed of this
-machine. If Faultlab was edited, seeds may mean something else: renew the digests in
-cli/commands/doctor/known-digests.ts. Otherwise please report this, with what
-doctor --json prints.`;
+const MISMATCH_ADVICE = `Runs on this machine do not match the recorded digests, so its seeds
+may not reproduce elsewhere. If you edited Faultlab, update the digests in
+cli/commands/doctor/known-digests.ts. Otherwise please report this problem, and include what
+"faultlab doctor --json" prints.`;
 
 /** Runs a seed in the main thread and twice in a worker. Returns undefined if interrupted. */
 async function selfTest(
@@ -98,10 +103,10 @@ type About = Readonly<Record<'faultlab' | 'source' | 'node' | 'platform', string
 function printAbout({ faultlab, source, node, platform, cores, unwritable: why, go }: About): void {
   print(`${pc.bold(`faultlab ${faultlab}`)}  ${source}`);
   print(`node ${node}  ${platform}, ${cores} ${cores === 1 ? 'core' : 'cores'}`);
-  print(why === undefined ? `${OUTPUT} can be written` : pc.red(`${OUTPUT}: ${why}`));
+  print(why === undefined ? `${OUTPUT} is writable` : pc.red(`${OUTPUT}: ${why}`));
   print(
     go.problem === undefined
-      ? `${go.version} can run labs in Go`
+      ? `${go.version} is installed and can run Go solutions`
       : pc.yellow(`Labs in Go: ${go.problem}`),
   );
   print('\nSeed 1, in the main thread and twice in a worker:');

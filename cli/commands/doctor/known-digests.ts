@@ -1,6 +1,6 @@
 /**
- * Seed 1 of some scenarios and the digest that its run has on every machine. Whoever changes what a
- * seed means changes these; `doctor` and a test say how they read then.
+ * The expected digests of seed 1 of some scenarios. If a change alters these runs on purpose, copy
+ * the new digests from the output of `faultlab doctor`.
  */
 export const knownDigests: Readonly<Record<string, string>> = {
   'mapreduce/chaos-shared': 'a5a38012fd13a947',

@@ -64,7 +64,8 @@ export async function matrixCommand(
     const next = left === undefined ? '' : `  ${left.specimen.id} ${scenarioOf(left).join('')}`;
     const alive = rows.filter(({ killed }) => !killed).length;
     status.show(
-      `${count} of ${cells.length} cells, ${cell.specimen.id} done, ${alive} missed${next}`,
+      `${count} of ${cells.length} trials done, last bug ${cell.specimen.id}, ${alive} bugs ` +
+        `missed${next}`,
     );
   };
   for await (const row of matrixRows(

@@ -19,6 +19,7 @@ export function earlierSweep(
   const same = kept.find((one) => differences(one.header, header).length === 0);
   if (same !== undefined || first === undefined) return same;
   const why = differences(first.header, header).join('; ');
-  const message = `cannot be resumed: it had ${why}. Omit --resume to start again.`;
+  const message =
+    `cannot be resumed because its options differ: ${why}. Omit --resume to start again.`;
   throw new FileError(first.path, message);
 }

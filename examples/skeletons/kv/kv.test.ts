@@ -5,7 +5,7 @@ import { makeKvClerk, makeKvServer } from './kv.ts';
 
 const registry = new Registry(packs);
 
-test('each answer of a server is the one that the lab names', () =>
+test('get and put return the results that the lab specifies', () =>
   overSeeds(registry.scenario('TestReliablePut'), {
     seeds: 20,
     layers: { makeKvServer, makeKvClerk },

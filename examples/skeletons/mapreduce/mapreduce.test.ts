@@ -5,5 +5,5 @@ import { makeCoordinator, makeWorker } from './mapreduce.ts';
 
 const registry = new Registry(packs);
 
-test('word count comes to what a sequential run comes to', () =>
+test('word count produces the same output as a sequential run', () =>
   overSeeds(registry.scenario('TestWc'), { seeds: 5, layers: { makeCoordinator, makeWorker } }));

@@ -5,5 +5,5 @@ import { makeRaft } from './raft.ts';
 
 const registry = new Registry(packs);
 
-test('a leader is elected, and stays as long as nothing fails', () =>
+test('a leader is elected and remains leader while nothing fails', () =>
   overSeeds(registry.scenario('TestInitialElection3A'), { seeds: 20, layers: { makeRaft } }));

@@ -5,7 +5,7 @@ import { makeShardClerk, makeShardCtrler, makeShardGroup } from './shardkv.ts';
 
 const registry = new Registry(packs);
 
-test('a group serves all shards, and goes on without its leader', () =>
+test('a single group serves all shards, even after its leader fails', () =>
   overSeeds(registry.scenario('TestStaticOneShardGroup5A'), {
     seeds: 3,
     layers: { makeShardGroup, makeShardCtrler, makeShardClerk },

@@ -37,7 +37,7 @@ const PATIENCE_MS = 4000;
 const LOOK_FOR_LEADER_MS = 50;
 
 export const logIsLinearizable: Check = linearizable(logModel, {
-  description: 'commands that were started and applied are those of one log, in real time',
+  description: 'the started and applied commands are linearizable for a single append-only log',
 });
 
 /** Defines a chaos scenario that combines all faults on a cluster of `servers` servers. */

@@ -67,9 +67,12 @@ export const electionChaos: Scenario = defineScenario({
     const isDone = await throughPhases(t, async () => {
       while (!(await isLed(cluster))) await t.sleep(POLL_MS);
     });
-    t.expectInTime('a leader once the world has healed', isDone, () => {
-      return `${t.params.convergeMs} ms after healing no server leads all the others`;
-    });
+    t.expectInTime('a leader once the world has healed', isDone, () => ({
+      kind: `${t.params.convergeMs} ms after healing no server leads all the others`,
+      message:
+        `${t.params.convergeMs} ms after all faults ended, there is still no leader that all ` +
+        'servers follow',
+    }));
   },
 });
 

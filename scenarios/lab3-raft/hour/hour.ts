@@ -69,9 +69,12 @@ export const hour: Scenario = defineScenario({
     const [most] = await Promise.all([lookOn(t, cluster, untilMs), load.run(everyMs, untilMs)]);
     t.world.heal();
     const agreed = agreeOnAll(cluster);
-    await t.expectDone('all servers agree once the world has healed', CONVERGE_MS, agreed, () => {
-      return `${CONVERGE_MS} ms after healing they have applied: ${appliedText(cluster)}`;
-    });
+    await t.expectDone('all servers agree once the world has healed', CONVERGE_MS, agreed, () => ({
+      kind: `${CONVERGE_MS} ms after healing they have applied: ${appliedText(cluster)}`,
+      message:
+        `the servers still disagree ${CONVERGE_MS} ms after all faults ended. They ` +
+        `applied: ${appliedText(cluster)}`,
+    }));
     for (const [what, amount] of Object.entries(most)) t.count(`most ${what}`, amount);
   },
 });
@@ -87,9 +90,12 @@ async function lookOn(t: Run, cluster: Cluster, untilMs: number): Promise<Usage>
     const usage = usageOf(cluster);
     for (const what of Object.keys(usage) as (keyof Usage)[]) {
       most[what] = Math.max(most[what], usage[what]);
-      t.expectWithin(`bound on ${what}`, usage[what] <= allowed[what], () => {
-        return `${usage[what]} ${what} after ${t.world.now()} ms; at most ${allowed[what]}`;
-      });
+      t.expectWithin(`bound on ${what}`, usage[what] <= allowed[what], () => ({
+        kind: `${usage[what]} ${what} after ${t.world.now()} ms; at most ${allowed[what]}`,
+        message:
+          `resource usage reached ${usage[what]} ${what} after ${t.world.now()} ms, but the ` +
+          `limit is ${allowed[what]}`,
+      }));
     }
     if (begin === undefined && t.world.now() >= untilMs / WARM_UP_PARTS) begin = heapOf(t);
   }
@@ -113,7 +119,10 @@ function checkHeap(t: Run, begin: Heap | undefined): void {
   if (begin?.bytes === undefined || end.bytes === undefined) return;
   const perOperation = (end.bytes - begin.bytes) / (end.operations - begin.operations);
   t.count('heap bytes per operation', Math.round(perOperation));
-  t.expectWithin('bound on the heap', perOperation <= HEAP_BYTES_PER_OPERATION, () => {
-    return `the heap grew by ${perOperation.toFixed(0)} bytes per operation`;
-  });
+  t.expectWithin('bound on the heap', perOperation <= HEAP_BYTES_PER_OPERATION, () => ({
+    kind: `the heap grew by ${perOperation.toFixed(0)} bytes per operation`,
+    message:
+      `the heap grew by ${perOperation.toFixed(0)} bytes per operation, but the limit ` +
+      `is ${HEAP_BYTES_PER_OPERATION}`,
+  }));
 }

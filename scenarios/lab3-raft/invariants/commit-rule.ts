@@ -29,7 +29,12 @@ export function commitRule(size: number): RaftInvariant {
           other.view.inspection?.isStale === true || holds(other, commitIndex, hash);
         const isEverywhere = all.size === size && [...all.values()].every(has);
         if (isEverywhere && view.inspection !== undefined) return undefined;
-        return `${what()} of term ${term} by counting replicas`;
+        return {
+          kind: `${what()} of term ${term} by counting replicas`,
+          message:
+            `${server.id}, the leader of term ${currentTerm}, committed index ${commitIndex} ` +
+            `by counting replicas, although that entry is from the earlier term ${term}`,
+        };
       }
       // A server that is down may have the entry on its disk, and a stale view may not show it yet.
       const mayHold = (other: ObservedServer): boolean => {
@@ -40,7 +45,12 @@ export function commitRule(size: number): RaftInvariant {
       for (const other of all.values()) if (mayHold(other)) holders++;
       if (2 * holders > size) return undefined;
       const who = [...all.values()].filter(mayHold).map(({ id }) => id);
-      return `${what()}, which only ${who.join(', ')} have`;
+      return {
+        kind: `${what()}, which only ${who.join(', ')} have`,
+        message:
+          `${server.id}, the leader of term ${currentTerm}, committed index ${commitIndex}, ` +
+          `although the entry is stored only on ${who.join(', ')}, which is not a majority`,
+      };
     },
   };
 }

@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { ObservedServer } from './observed-server.ts';
 
 /** The committed log, combined from the commits of all servers. */
@@ -27,21 +28,37 @@ export class Committed {
    * Compares a server's log up to `upTo` with the committed log, and records new commits. Returns a
    * description of the conflict, or undefined if there is none.
    */
-  disagreement(server: ObservedServer, upTo: number): string | undefined {
+  disagreement(server: ObservedServer, upTo: number): Problem | undefined {
     const { hashes, terms, ids } = this;
     const { currentTerm: term, log } = server.view;
-    if (upTo > log.lastIndex) return `${server.id} has committed index ${upTo}, and lacks it`;
+    if (upTo > log.lastIndex)
+      return {
+        kind: `${server.id} has committed index ${upTo}, and lacks it`,
+        message: `${server.id} committed index ${upTo}, but its log ends at index ${log.lastIndex}`,
+      };
     const known = Math.min(upTo, this.index);
     const own = server.hash(known);
     if (own !== undefined && own !== hashes[known]) {
       const { id } = server;
       if (ids[known] === id)
-        return `${id} has given up entries that it committed, up to index ${known}`;
-      return `${id} and ${ids[known]} have committed different entries up to index ${known}`;
+        return {
+          kind: `${id} has given up entries that it committed, up to index ${known}`,
+          message:
+            `${id} replaced entries that it had already committed, ` +
+            `at or before index ${known}`,
+        };
+      return {
+        kind: `${id} and ${ids[known]} have committed different entries up to index ${known}`,
+        message: `${id} and ${ids[known]} committed different entries at or before index ${known}`,
+      };
     }
     for (let index = hashes.length; index <= upTo; index++) {
       const hash = server.hash(index);
-      if (hash === undefined) return `${server.id} has committed index ${index}, and lacks it`;
+      if (hash === undefined)
+        return {
+          kind: `${server.id} has committed index ${index}, and lacks it`,
+          message: `${server.id} committed index ${index}, but its log has no entry at that index`,
+        };
       hashes.push(hash);
       terms.push(term);
       ids.push(server.id);

@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { AppendEntriesArgs, RequestVoteArgs } from '../../../raft/index.ts';
 import type { ObservedServer } from './observed-server.ts';
 import type { MessageInvariant } from './message-invariant.ts';
@@ -50,18 +51,31 @@ export class DurablePromises implements MessageInvariant {
   }
 
   /** Describes the promised state that a restarted server has lost. Returns undefined if none. */
-  missing(server: ObservedServer): string | undefined {
+  missing(server: ObservedServer): Problem | undefined {
     const { id, view } = server;
     const { term, vote, index, hash } = this.of(id);
     const { currentTerm, votedFor, log } = view;
     if (currentTerm < term) {
-      return `${id} is back in term ${currentTerm}; it was in ${term} before it crashed`;
+      return {
+        kind: `${id} is back in term ${currentTerm}; it was in ${term} before it crashed`,
+        message:
+          `${id} restarted in term ${currentTerm}, although it was in term ${term} before it ` +
+          'crashed',
+      };
     }
     if (currentTerm === term && vote !== undefined && votedFor !== vote) {
-      return `${id} has forgotten its vote for s${vote} in term ${term}`;
+      return {
+        kind: `${id} has forgotten its vote for s${vote} in term ${term}`,
+        message: `${id} restarted without the vote that it had granted to s${vote} in term ${term}`,
+      };
     }
     if (index > log.snapshotIndex && server.hash(index) !== hash) {
-      return `${id} has lost entries up to index ${index} that it acknowledged before it crashed`;
+      return {
+        kind: `${id} has lost entries up to index ${index} that it acknowledged before it crashed`,
+        message:
+          `${id} acknowledged entries up to index ${index} before it crashed, but no longer ` +
+          'has all of them after the restart',
+      };
     }
     return undefined;
   }

@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { RequestVoteArgs, RequestVoteReply } from '../../../raft/index.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { Spoken } from './spoken.ts';
@@ -38,14 +39,19 @@ export class ElectedByMajority implements RaftInvariant {
     if (voteGranted) this.votersOf(term, candidateId).add(id);
   }
 
-  look({ server, view, before }: Parameters<RaftInvariant['look']>[0]): string | undefined {
+  look({ server, view, before }: Parameters<RaftInvariant['look']>[0]): Problem | undefined {
     const isElected = view.role === 'leader' && before?.role !== 'leader';
     if (!isElected || this.isUnderstood !== true) return undefined;
     const { ids } = this;
     const voters = this.votersOf(view.currentTerm, ids.indexOf(server.id)).add(server.id);
     if (2 * voters.size > ids.length) return undefined;
     const who = [...voters].toSorted().join(', ');
-    return `${server.id} leads term ${view.currentTerm} by the votes of ${who} alone`;
+    return {
+      kind: `${server.id} leads term ${view.currentTerm} by the votes of ${who} alone`,
+      message:
+        `${server.id} became the leader of term ${view.currentTerm} with votes only from ` +
+        `${who}, which is not a majority of ${ids.length} servers`,
+    };
   }
 
   private votersOf(term: number, candidate: number): Set<string> {

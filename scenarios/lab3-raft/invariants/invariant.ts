@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { Look, ObservedServer } from './observed-server.ts';
 
 /**
@@ -10,5 +11,5 @@ export interface RaftInvariant {
    * @param servers the latest incarnation of every server, including those that are down
    * @returns a description of the violation, or undefined if the invariant holds
    */
-  look(look: Look, servers: ReadonlyMap<string, ObservedServer>): string | undefined;
+  look(look: Look, servers: ReadonlyMap<string, ObservedServer>): Problem | undefined;
 }

@@ -12,7 +12,12 @@ export function leaderAppendOnly(): RaftInvariant {
       if (before.currentTerm !== currentTerm) return undefined;
       const isShorter = log.lastIndex < before.lastIndex;
       if (!isShorter && log.truncations === before.truncations) return undefined;
-      return `${server.id}, leader of term ${currentTerm}, has removed entries from its log`;
+      return {
+        kind: `${server.id}, leader of term ${currentTerm}, has removed entries from its log`,
+        message:
+          `${server.id} removed entries from its log while it was the leader of ` +
+          `term ${currentTerm}`,
+      };
     },
   };
 }

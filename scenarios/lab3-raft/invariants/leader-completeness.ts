@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { Committed } from './committed.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
@@ -16,7 +17,7 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
   const compared = new Map<string, Compared>();
   let lastCommitted = 0;
 
-  const lacking = (leader: ObservedServer): string | undefined => {
+  const lacking = (leader: ObservedServer): Problem | undefined => {
     const { id, view } = leader;
     const { role, currentTerm: term, log } = view;
     if (role !== 'leader') return undefined;
@@ -28,7 +29,12 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
     while (index > from && committed.term(index) >= term) index--;
     if (index <= Math.max(from, log.snapshotIndex)) return undefined;
     if (leader.hash(index) === committed.hash(index)) return undefined;
-    return `${id}, leader of term ${term}, lacks the committed entry of index ${index}`;
+    return {
+      kind: `${id}, leader of term ${term}, lacks the committed entry of index ${index}`,
+      message:
+        `${id} is the leader of term ${term}, but its log lacks the committed entry at ` +
+        `index ${index}`,
+    };
   };
 
   return {

@@ -30,7 +30,12 @@ export function logMatching(): RaftInvariant {
         while (entry !== undefined && entry.hash !== hash) entry = entry.next;
         if (entry !== undefined && entry.term !== snapshotTerm) {
           const what = `index ${snapshotIndex} is of term ${entry.term}`;
-          return `${what}, and the snapshot of ${server.id} says ${snapshotTerm}`;
+          return {
+            kind: `${what}, and the snapshot of ${server.id} says ${snapshotTerm}`,
+            message:
+              `the snapshot of ${server.id} ends at index ${snapshotIndex} with term ` +
+              `${snapshotTerm}, but that entry is from term ${entry.term}`,
+          };
         }
       }
       for (let index = newFrom; index <= log.lastIndex; index++) {
@@ -43,8 +48,20 @@ export function logMatching(): RaftInvariant {
         } else if (first.hash !== hash) {
           const which = `index ${index}, term ${term}`;
           return first.id === server.id
-            ? `the log of ${server.id} up to ${which} differs from what it was before`
-            : `the logs of ${first.id} and ${server.id} share ${which} and differ up to there`;
+            ? {
+                kind: `the log of ${server.id} up to ${which} differs from what it was before`,
+                message:
+                  `${server.id} has an entry at index ${index} with term ${term}, as it had ` +
+                  'before, but its log up to that entry has changed',
+              }
+            : {
+                kind:
+                  `the logs of ${first.id} and ${server.id} share ` +
+                  `${which} and differ up to there`,
+                message:
+                  `${first.id} and ${server.id} both have an entry at index ${index} with term ` +
+                  `${term}, but their logs differ at or before that entry`,
+              };
         }
       }
       return undefined;

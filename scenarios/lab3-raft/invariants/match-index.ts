@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
 import type { MessageInvariant } from './message-invariant.ts';
@@ -22,7 +23,7 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
     if (before === undefined) this.all[this.ids.indexOf(server.id)] = server;
   }
 
-  spoke(leader: ObservedServer, { reply, isOwn }: Spoken): string | undefined {
+  spoke(leader: ObservedServer, { reply, isOwn }: Spoken): Problem | undefined {
     if (isOwn || reply === undefined) return undefined;
     const { matchIndex, role, currentTerm } = leader.view;
     if (role !== 'leader' || matchIndex === undefined) return undefined;
@@ -32,7 +33,13 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
       // Skip crashed servers, because changes made in the event that crashed them are not observed.
       if (server?.isUp() !== true || holds(server, leader, index)) continue;
       const who = `${leader.id}, leader of term ${currentTerm},`;
-      return `${who} takes ${server.id} to have its log up to index ${index}, which it has not`;
+      return {
+        kind: `${who} takes ${server.id} to have its log up to index ${index}, which it has not`,
+        message:
+          `${leader.id}, the leader of term ${currentTerm}, has matchIndex ${index} for ` +
+          `${server.id}, but the log of ${server.id} does not match the leader's up to that ` +
+          'index',
+      };
     }
     return undefined;
   }

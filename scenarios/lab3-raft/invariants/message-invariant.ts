@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { ObservedServer } from './observed-server.ts';
 import type { Spoken } from './spoken.ts';
 
@@ -5,5 +6,5 @@ import type { Spoken } from './spoken.ts';
 export interface MessageInvariant {
   readonly name: string;
   /** Returns a description of the violation, or undefined if the invariant holds. */
-  spoke(server: ObservedServer, message: Spoken): string | undefined;
+  spoke(server: ObservedServer, message: Spoken): Problem | undefined;
 }

@@ -10,7 +10,13 @@ export function monotone(): RaftInvariant {
     look({ server, view, before }) {
       const { id } = server;
       const { currentTerm, votedFor, commitIndex, lastApplied, log } = view;
-      if (lastApplied > commitIndex) return `${id} has applied ${lastApplied} of ${commitIndex}`;
+      if (lastApplied > commitIndex)
+        return {
+          kind: `${id} has applied ${lastApplied} of ${commitIndex}`,
+          message:
+            `${id} has lastApplied ${lastApplied}, which is greater than its commitIndex ` +
+            `${commitIndex}`,
+        };
       if (before === undefined) return undefined;
       const down = (what: string, from: number, to: number): string =>
         `the ${what} of ${id} went back from ${from} to ${to}`;
@@ -26,7 +32,12 @@ export function monotone(): RaftInvariant {
       }
       const isSameTerm = currentTerm === before.currentTerm;
       if (isSameTerm && before.votedFor !== undefined && votedFor !== before.votedFor) {
-        return `${id} changed its vote in term ${currentTerm}: s${before.votedFor}, s${votedFor}`;
+        return {
+          kind: `${id} changed its vote in term ${currentTerm}: s${before.votedFor}, s${votedFor}`,
+          message:
+            `${id} changed its vote in term ${currentTerm} from s${before.votedFor} ` +
+            `to ${votedFor === undefined ? 'no vote' : `s${votedFor}`}`,
+        };
       }
       return undefined;
     },

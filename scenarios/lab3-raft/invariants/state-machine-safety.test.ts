@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Problem } from '../../../sim/index.ts';
 import type { LogView, RaftView, Role } from '../../../raft/index.ts';
 import { Committed } from './committed.ts';
 import { logMatching } from './log-matching.ts';
@@ -59,7 +60,8 @@ function problemOf(course: readonly [server: string, terms: number[], commit: nu
     return seen === undefined ? undefined : look(seen, new Map());
   });
   expect(found.slice(0, -1).every((problem) => problem === undefined)).toBe(true);
-  return found.at(-1);
+  const last = found.at(-1);
+  return typeof last === 'object' ? last.message : last;
 }
 
 test('servers that commit the same, one further than the other, are right', () => {
@@ -78,42 +80,44 @@ test('two entries at an index are told, whoever has committed more', () => {
       ['s0', [1, 1], 2],
       ['s1', [1, 2], 2],
     ]),
-  ).toBe('s1 and s0 have committed different entries up to index 2');
+  ).toBe('s1 and s0 committed different entries at or before index 2');
   expect(
     problemOf([
       ['s0', [1, 1, 1], 3],
       ['s1', [1, 2], 2],
     ]),
-  ).toBe('s1 and s0 have committed different entries up to index 2');
+  ).toBe('s1 and s0 committed different entries at or before index 2');
   // The conflict must be reported at once, before s0 has committed as far as s1.
   expect(
     problemOf([
       ['s0', [1, 1], 2],
       ['s1', [1, 2, 2, 2], 4],
     ]),
-  ).toBe('s1 and s0 have committed different entries up to index 2');
+  ).toBe('s1 and s0 committed different entries at or before index 2');
 });
 
 test('a commit past the end of the log is told', () => {
-  expect(problemOf([['s0', [1, 1], 3]])).toBe('s0 has committed index 3, and lacks it');
+  expect(problemOf([['s0', [1, 1], 3]])).toBe('s0 committed index 3, but its log ends at index 2');
   expect(
     problemOf([
       ['s0', [1, 1, 1], 3],
       ['s1', [1, 1], 3],
     ]),
-  ).toBe('s1 has committed index 3, and lacks it');
+  ).toBe('s1 committed index 3, but its log ends at index 2');
 });
 
 test('a server that gives up what it has committed is told, though it commits no more', () => {
   const before: [string, number[], number] = ['s0', [1, 1, 1, 1], 3];
   expect(problemOf([before, ['s0', [1, 1, 1, 2], 3]])).toBeUndefined();
   expect(problemOf([before, ['s0', [1, 1, 2], 3]])).toBe(
-    's0 has given up entries that it committed, up to index 3',
+    's0 replaced entries that it had already committed, at or before index 3',
   );
   expect(problemOf([before, ['s0', [1, 2, 2, 2], 3]])).toBe(
-    's0 has given up entries that it committed, up to index 3',
+    's0 replaced entries that it had already committed, at or before index 3',
   );
-  expect(problemOf([before, ['s0', [1, 1], 3]])).toBe('s0 has committed index 3, and lacks it');
+  expect(problemOf([before, ['s0', [1, 1], 3]])).toBe(
+    's0 committed index 3, but its log ends at index 2',
+  );
 });
 
 test('a snapshot of what was cut off, and is committed after all, is no other log', () => {
@@ -124,7 +128,7 @@ test('a snapshot of what was cut off, and is committed after all, is no other lo
   const [s0, s1] = [leader, follower].map(
     (view, i) => new ObservedServer({ id: `s${i}`, view, hashOfSnapshot: 0, isUp: () => true }),
   );
-  const look = (server: ObservedServer): string | undefined => {
+  const look = (server: ObservedServer): Problem | undefined => {
     const seen = server.look(committed)!;
     committed.disagreement(server, server.view.commitIndex);
     return matching.look(seen, new Map());

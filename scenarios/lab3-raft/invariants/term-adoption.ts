@@ -10,6 +10,9 @@ export const termAdoption: MessageInvariant = {
   spoke({ id, view }, message) {
     const term = termOf(message);
     if (message.isOwn || term === undefined || term <= view.currentTerm) return undefined;
-    return `${id} has been told of term ${term}, and stays in term ${view.currentTerm}`;
+    return {
+      kind: `${id} has been told of term ${term}, and stays in term ${view.currentTerm}`,
+      message: `${id} received a message with term ${term}, but stayed in term ${view.currentTerm}`,
+    };
   },
 };

@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { RaftView } from '../../../raft/index.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import type { LogChange } from '../../../harness/define/view.ts';
@@ -170,7 +171,7 @@ export class Watch {
     }
   }
 
-  private broken(name: string, problem: string): void {
+  private broken(name: string, problem: Problem): void {
     if (this.demanded === 'figure 3' && !FIGURE_3.has(name)) return;
     if (!this.checksLog && !OF_TERMS.has(name)) return;
     this.t.expect(name, false, () => problem);

@@ -7,38 +7,39 @@ const nodes = ['s0', 's1', 's2'];
  */
 export const figure8: Lesson = {
   name: 'figure-8',
-  title: 'Figure 8: on a majority, and still lost',
+  title: 'Figure 8: an entry on a majority can still be lost',
   source: 'Raft §5.4.2, Figure 8',
   text:
-    'A leader commits an entry once it is on a majority of the servers. Section 5.4.2 makes an ' +
-    'exception of entries from earlier terms. Here is the run of Figure 8: what would go wrong ' +
-    'without the exception?',
+    'A leader normally commits an entry once a majority of the servers has stored it. Section ' +
+    '5.4.2 makes an exception for entries from earlier terms. This run reproduces Figure 8. ' +
+    'What would go wrong without the exception?',
   // Check only Figure 3, so that the run continues until the bug's consequence is visible.
   run: { scenario: 'raft/figure-8-by-hand', seed: '1', params: { promises: 'figure 3' } },
   steps: [
     {
       act: '(a) An entry reaches one follower',
       say:
-        's4 leads term 1. Three servers are cut off, and the next command, at index 2, reaches ' +
-        's0 only.',
+        's4 is the leader of term 1. Three servers are partitioned away, so the next command, ' +
+        'at index 2, reaches only s0.',
       windowMs: [1085, 1110],
       nodes,
       shows: [{ node: 's0', fields: { lastIndex: 2 }, byMs: 1100 }],
     },
     {
-      act: '(b) Another leader takes an entry for the same index',
+      act: '(b) Another leader appends an entry at the same index',
       say:
-        'The other three elect s2 in term 2. It is cut off at once, with a command of its own at ' +
-        'index 2 that nobody else has.',
+        'The other three servers elect s2 in term 2. It appends a different command at index 2, ' +
+        'and is partitioned away before it can replicate that entry.',
       windowMs: [1530, 1790],
       nodes,
       shows: [{ node: 's2', fields: { role: 'leader' }, byMs: 1540 }],
     },
     {
-      act: '(c) The first entry comes to a majority',
+      act: '(c) The first entry reaches a majority',
       say:
-        's0 leads term 3, and brings the entry of term 1 to s1. Three of five have it. Look at ' +
-        'the log of s0: it is not committed. Is that not too careful?',
+        's0 becomes the leader of term 3 and replicates the entry from term 1 to s1. Three of ' +
+        'the five servers now store the entry, but the log of s0 shows that it is not ' +
+        'committed. Is s0 too cautious?',
       windowMs: [2210, 2225],
       nodes,
       shows: [{ node: 's1', fields: { lastIndex: 2 }, byMs: 2220 }],
@@ -46,23 +47,24 @@ export const figure8: Lesson = {
     {
       act: '(d) It is overwritten',
       say:
-        's2 is back. Its last entry is of term 2, that of s1 of term 1: its log is the more ' +
-        'up-to-date one, and it wins the vote of s1. Then it replaces the entry there. Nothing ' +
-        'is lost, since nothing was promised.',
+        's2 reconnects. Its last entry is from term 2, and the last entry of s1 is from term 1, ' +
+        'so the log of s2 is more up-to-date and s1 votes for it. As leader, s2 overwrites the ' +
+        'entry on s1. This is safe, because the entry was never committed.',
       windowMs: [3455, 3470],
       nodes,
       shows: [{ node: 's2', fields: { role: 'leader' }, byMs: 3470 }],
     },
     {
-      act: 'Commit old entries by counting, too',
+      act: 'Also commit old entries by counting replicas',
       change: { specimen: 'R13' },
       say:
-        's0 has committed the entry in (c), and its clients know. Now s2 leads without it: ' +
-        'Leader Completeness is broken. An entry of its own term on a majority would have kept ' +
-        's2 from winning; that is why a leader waits for one, and commits the older ones with it.',
+        's0 commits the entry in step (c) and replies to its client. Then s2 becomes leader ' +
+        'without that entry, which violates Leader Completeness. If a majority had stored an ' +
+        'entry from term 3, s2 could not have won. A leader therefore waits until it can commit ' +
+        'an entry from its own term, which also commits all earlier entries.',
       windowMs: [2210, 3470],
       nodes,
-      reason: 's2, leader of term 6, lacks the committed entry',
+      reason: 's2 is the leader of term 6, but its log lacks the committed entry',
     },
   ],
 };

@@ -16,15 +16,16 @@ export const votesAreKept: Lesson = {
   title: 'Why a server must remember its vote',
   source: 'Raft §5.1, §5.2, Figure 2',
   text:
-    'Figure 2 wants votedFor on stable storage before a server answers. A write to disk for each ' +
-    'vote is slow. What could happen to a server that only keeps it in memory?',
+    'Figure 2 requires a server to write votedFor to stable storage before it replies. A disk ' +
+    'write for every vote is slow. What could go wrong if a server stored its vote only in ' +
+    'memory?',
   run: { scenario: 'raft/quiet', seed: '1' },
   steps: [
     {
       act: 'Watch an election',
       say:
-        's0 asks first, in term 1. Both others vote for it, and it leads. Two votes of three ' +
-        'would have been enough: its own, and that of s1.',
+        's0 starts the election for term 1, receives both other votes and becomes leader. Two ' +
+        'of the three votes would have been enough: its own and the vote of s1.',
       windowMs: [465, 475],
       shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 470 }],
     },
@@ -32,8 +33,8 @@ export const votesAreKept: Lesson = {
       act: 'Cut the link between s0 and s2',
       change: { edits: { faults: [cut] } },
       say:
-        's2 hears of no election, and after a while it asks for votes itself: in term 1, too, ' +
-        'for it knows of no other. s1 has voted for s0 in this term, and refuses.',
+        's2 never learns of the election, so it times out and also becomes a candidate for term ' +
+        '1. s1 denies its request, because s1 has already voted for s0 in that term.',
       windowMs: [460, 600],
       shows: [{ node: 's2', fields: { role: 'candidate', term: 1 }, byMs: 600 }],
     },
@@ -41,8 +42,8 @@ export const votesAreKept: Lesson = {
       act: 'Crash s1 after its vote',
       change: { edits: { faults: [cut, crash] } },
       say:
-        's1 has lost its memory, and is back right before s2 asks. On its disk it finds term 1 ' +
-        'and its vote for s0. It refuses again, and all is well.',
+        's1 loses its memory in the crash, and restarts just before the request from s2 ' +
+        'arrives. It reads term 1 and its vote for s0 from disk, so it still denies the request.',
       windowMs: [460, 600],
       shows: [{ node: 's2', fields: { role: 'candidate', term: 1 }, byMs: 600 }],
     },
@@ -50,10 +51,10 @@ export const votesAreKept: Lesson = {
       act: 'Do not write the vote to disk',
       change: { specimen: 'R2', edits: { faults: [cut, crash] } },
       say:
-        's1 votes a second time in term 1, now for s2. Two servers have a majority each, and ' +
-        'lead the same term: both may commit an entry at the same index. A vote is a promise for ' +
-        'the whole term, and a crash does not end the term. Move the crash, or try other ' +
-        'mistakes.',
+        's1 votes a second time in term 1, now for s2. Both s0 and s2 have a majority and are ' +
+        'leaders of the same term, so they can commit different entries at the same index. A ' +
+        'vote must hold for the whole term, even across a crash. Try moving the crash, or ' +
+        'enabling other bugs.',
       windowMs: [460, 600],
       reason: 'two leaders in term 1: s0 and s2',
     },

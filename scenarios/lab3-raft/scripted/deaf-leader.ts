@@ -21,9 +21,12 @@ export const deafLeader: ScriptedTest = {
     cluster.connect(old);
     await t.sleep(1000);
     const state = await cluster.state(old);
-    t.expectInTime('a deposed leader steps down', state?.isLeader !== true, () => {
-      return `s${old} still leads term ${state?.term}, though it was told of a newer one`;
-    });
+    t.expectInTime('a deposed leader steps down', state?.isLeader !== true, () => ({
+      kind: `s${old} still leads term ${state?.term}, though it was told of a newer one`,
+      message:
+        `s${old} still claims to be the leader of term ${state?.term}, although it received ` +
+        'replies with a newer term',
+    }));
     t.world.lift('deaf');
     await official.agree();
   },

@@ -50,9 +50,12 @@ export const failovers: ScriptedTest = {
     const { hasty } = voters;
     t.expectWithin('who has voted waits', hasty.length <= CHANCE, () => hasty.join('; '));
     const terms = (await cluster.state(leader))!.term - first;
-    t.expectWithin('elections are few', terms <= TERMS_MAX * CRASHES, () => {
-      return `${terms} terms began after ${CRASHES} crashes of leaders`;
-    });
+    t.expectWithin('elections are few', terms <= TERMS_MAX * CRASHES, () => ({
+      kind: `${terms} terms began after ${CRASHES} crashes of leaders`,
+      message:
+        `${CRASHES} leader crashes caused ${terms} new terms, but the limit ` +
+        `is ${TERMS_MAX * CRASHES}`,
+    }));
   },
 };
 
@@ -62,9 +65,12 @@ function expectFollower(cluster: Cluster, id: string, { args, reply, isOwn }: Sp
   const view = cluster.viewOf(id);
   const { term, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
   if (view === undefined || view.currentTerm !== term || entries === undefined) return;
-  cluster.t.expect('a candidate follows the winner', view.role === 'follower', () => {
-    return `${id} takes entries from the leader of term ${term}, and stays ${view.role}`;
-  });
+  cluster.t.expect('a candidate follows the winner', view.role === 'follower', () => ({
+    kind: `${id} takes entries from the leader of term ${term}, and stays ${view.role}`,
+    message:
+      `${id} received AppendEntries from the leader of term ${term}, but remained a ` +
+      `${view.role} instead of becoming a follower`,
+  }));
 }
 
 /** Detects servers that request votes right after voting for another server. */

@@ -46,7 +46,8 @@ async function voteAgain(...[official, cluster, t]: Script): Promise<void> {
   t.world.begin({ id: 'fast', kind: 'clock', node: ids[behind]!, driftPpm: DRIFT_PPM });
   const next = await official.checkOneLeader();
   const [old, young] = [await cluster.state(leader), await cluster.state(next)];
-  t.expect('one leader a term', old?.isLeader !== true || old.term !== young?.term, () => {
-    return `s${leader} and s${next} both lead term ${old?.term}`;
-  });
+  t.expect('one leader a term', old?.isLeader !== true || old.term !== young?.term, () => ({
+    kind: `s${leader} and s${next} both lead term ${old?.term}`,
+    message: `s${leader} and s${next} are both leaders of term ${old?.term}`,
+  }));
 }

@@ -30,9 +30,12 @@ export const manyTerms: ScriptedTest = {
     const atFirst = await idleCalls();
     for (let i = 0; i < TERMS; i++) await deposeLeader(official, cluster);
     const later = await idleCalls();
-    t.expectWithin('what a leader begins ends with its term', later <= 1.5 * atFirst, () => {
-      return `${atFirst} calls in ${SPAN_MS / 1000} s at first, ${later} after ${TERMS} elections`;
-    });
+    t.expectWithin('what a leader begins ends with its term', later <= 1.5 * atFirst, () => ({
+      kind: `${atFirst} calls in ${SPAN_MS / 1000} s at first, ${later} after ${TERMS} elections`,
+      message:
+        `the idle cluster sent ${atFirst} RPCs in ${SPAN_MS / 1000} s at the start, but ` +
+        `${later} after ${TERMS} elections; tasks of earlier terms may still be running`,
+    }));
   },
 };
 

@@ -27,12 +27,12 @@ export const onlySnapshot: ScriptedTest = {
       const applied = (): number => cluster.server(follower)?.service.lastApplied ?? 0;
       const deadline = t.world.now() + PATIENCE_MS;
       while (applied() < index && t.world.now() < deadline) await t.sleep(POLL_MS);
-      t.expectInTime('a follower catches up without a new command', applied() >= index, () => {
-        return {
-          kind: `s${follower} has applied ${applied()} of ${index}, ${PATIENCE_MS} ms later`,
-          message: `s${follower} applied only ${applied()} of ${index} in ${PATIENCE_MS} ms`,
-        };
-      });
+      t.expectInTime('a follower catches up without a new command', applied() >= index, () => ({
+        kind: `s${follower} has applied ${applied()} of ${index}, ${PATIENCE_MS} ms later`,
+        message:
+          `s${follower} applied entries only up to index ${applied()} within ${PATIENCE_MS} ` +
+          `ms; expected index ${index}`,
+      }));
     }
   },
 };

@@ -7,6 +7,7 @@ const SPAN_MS = 5000;
 const COMMANDS = 20;
 const POLL_MS = 1;
 /** Timeout for one command to commit. It allows for waiting until the next heartbeat. */
+const SPAN_S = SPAN_MS / 1000;
 const PATIENCE_MS = 2000;
 
 /**
@@ -50,31 +51,41 @@ export const steady: ScriptedTest = {
     const expectPace = async (when: string): Promise<void> => {
       const state = await cluster.state(leader);
       const isLeading = state?.isLeader === true && state.term === term;
-      t.expect('a leader stays without failures', isLeading, () => {
-        return `s${leader} led term ${term}; it is in ${state?.term} by now`;
-      });
+      t.expect('a leader stays without failures', isLeading, () => ({
+        kind: `s${leader} led term ${term}; it is in ${state?.term} by now`,
+        message:
+          `s${leader} was the leader of term ${term}, but lost leadership although nothing ` +
+          `failed; it is now in term ${state?.term}`,
+      }));
       const now = await pace();
       t.expectWithin('commands keep their pace', now <= 3 * atFirst + 20, () => {
         const [first, later] = [atFirst, now].map(Math.round);
-        return `a command took ${first} ms at first, and ${later} ms ${when}`;
+        return {
+          kind: `a command took ${first} ms at first, and ${later} ms ${when}`,
+          message: `committing a command took ${first} ms at the start, but ${later} ms ${when}`,
+        };
       });
     };
 
     await t.sleep(QUIET_MS);
     const callsLater = await callsMade();
-    t.expectWithin('heartbeats keep their pace', 2 * callsLater >= calls, () => {
-      return `${calls} calls in ${SPAN_MS / 1000} s at first, and ${callsLater} after a quiet time`;
-    });
+    t.expectWithin('heartbeats keep their pace', 2 * callsLater >= calls, () => ({
+      kind: `${calls} calls in ${SPAN_S} s at first, and ${callsLater} after a quiet time`,
+      message:
+        `the idle cluster sent ${calls} RPCs in ${SPAN_S} s at the start, but only ` +
+        `${callsLater} after a long idle period`,
+    }));
     await expectPace('after a quiet time');
 
     cluster.crash((leader + 1) % cluster.size);
     const callsToDead = await callsMade();
     await t.sleep(QUIET_MS);
     const callsToDeadLater = await callsMade();
-    t.expectWithin('calls to a dead server stay few', callsToDeadLater <= 2 * callsToDead, () => {
-      const first = `${callsToDead} calls in ${SPAN_MS / 1000} s after a crash`;
-      return `${first}, and ${callsToDeadLater} later`;
-    });
+    t.expectWithin('calls to a dead server stay few', callsToDeadLater <= 2 * callsToDead, () => ({
+      kind: `${callsToDead} calls in ${SPAN_S} s after a crash, and ${callsToDeadLater} later`,
+      message:
+        `after a crash, RPCs per ${SPAN_S} s grew from ${callsToDead} to ${callsToDeadLater}`,
+    }));
     await expectPace('with a server that is down');
   },
 };

@@ -21,7 +21,11 @@ export const edits: readonly Bug[] = [
       'deposed with requests in flight. After that, the server never applies an entry or ' +
       'replies again.',
     scenarios: SCENARIOS,
-    ...edited('      // Leadership was lost on the way.\n      this.mu.unlock();\n', ''),
+    ...edited(
+      '      // The server lost its leadership while the request ' +
+        'was pending.\n      this.mu.unlock();\n',
+      '',
+    ),
   },
   {
     id: 'K8',
@@ -35,7 +39,7 @@ export const edits: readonly Bug[] = [
       'the handler waits forever.',
     scenarios: SCENARIOS,
     ...edited(
-      '    // No await between start and this: the reader must not come in between.\n',
+      '    // Do not await before registering, or the reader could apply it first.\n',
       '    this.mu.unlock();\n' +
         '    await this.env.sleep(this.env.random.between(0, 3));\n' +
         '    await this.mu.lock();\n',

@@ -91,9 +91,11 @@ async function appendOrGet(t: Judge, env: Env, clerk: KvClerk, appended: Appende
   }
   const { value } = await clerk.get(KEY);
   const isThere = count === 0 || value.includes(tokenOf(id, count - 1));
-  t.expect("a get holds the client's own last append", isThere, () => {
-    return `${id} appended ${tokenOf(id, count - 1)}, and does not read it`;
-  });
+  t.expect("a get holds the client's own last append", isThere, () => ({
+    kind: `${id} appended ${tokenOf(id, count - 1)}, and does not read it`,
+    message:
+      `${id} appended ${tokenOf(id, count - 1)}, but its next get did not return that append`,
+  }));
 }
 
 /** Retries until `token` is appended. It may appear without an OK only after an ErrMaybe. */
@@ -102,9 +104,12 @@ async function append(t: Judge, clerk: KvClerk, token: string): Promise<void> {
   for (;;) {
     const { value, version } = await clerk.get(KEY);
     if (value.includes(token)) {
-      t.expect('a put that was refused has written nothing', isMaybe, () => {
-        return `every put of ${token} answered ErrVersion, and it is there`;
-      });
+      t.expect('a put that was refused has written nothing', isMaybe, () => ({
+        kind: `every put of ${token} answered ErrVersion, and it is there`,
+        message:
+          `every put that appended ${token} returned ErrVersion, but the value contains that ` +
+          'append',
+      }));
       return;
     }
     const outcome = await clerk.put(KEY, value + token, version);
@@ -122,7 +127,12 @@ function judgeAppends(t: Judge, appended: Appended, value: string): void {
     t.expect('every append is there once and in order', own.join() === expected.join(), () => {
       const wrong = own.findIndex((token, n) => token !== expected[n]);
       const n = wrong < 0 ? own.length : wrong;
-      return `${client} appended ${count}; number ${n + 1} in the end is ${own[n] ?? 'missing'}`;
+      return {
+        kind: `${client} appended ${count}; number ${n + 1} in the end is ${own[n] ?? 'missing'}`,
+        message:
+          `${client} made ${count} appends, but its append number ${n + 1} in the final value ` +
+          `is ${own[n] ?? 'missing'}; expected ${expected[n] ?? 'no further append'}`,
+      };
     });
   }
 }

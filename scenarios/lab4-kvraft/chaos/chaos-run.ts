@@ -131,7 +131,10 @@ export async function finishAndAgree(
     }
   });
   expectClientsDone(t, isDone || stage.areClientsDone);
-  t.expectInTime('all servers agree once the world has healed', isDone, () => {
-    return `${t.params.convergeMs} ms after healing ${stage.difference}`;
-  });
+  t.expectInTime('all servers agree once the world has healed', isDone, () => ({
+    kind: `${t.params.convergeMs} ms after healing ${stage.difference}`,
+    message:
+      `the servers had not converged ${t.params.convergeMs} ms after all faults ` +
+      `ended: ${stage.difference}`,
+  }));
 }

@@ -33,7 +33,7 @@ import { replicatedKvLayers } from '../cluster.ts';
  */
 export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
   name: 'linearizable',
-  description: 'all answers are those of one versioned map, each at one instant of its call',
+  description: 'the history of gets and puts is linearizable for a versioned key/value store',
   reading({ plan }) {
     const open = new Set(plan.clients.filter(canGiveUp).map(({ id }) => id));
     const isRepeating = profileByName(plan.profile).duplicatePpm > 0;
@@ -59,7 +59,9 @@ export function kvRaftChaos(servers: number): Scenario {
   return defineScenario({
     name: `kvraft/chaos-${servers}`,
     isChaos: true,
-    description: `gets and puts on ${servers} servers, all faults; all must finish and agree`,
+    description:
+      `gets and puts on ${servers} servers under all kinds of fault; afterwards, clients must ` +
+      'finish and servers agree',
     params: z.object({
       servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
       clients: z.int().min(1).max(50).default(5).describe('number of clients'),

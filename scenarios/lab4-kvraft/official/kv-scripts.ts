@@ -65,9 +65,10 @@ export const snapshotSize4C: ScriptedTest = {
     }
     checkSizes(t, replicas, SMALL_STATE);
     const bytes = replicas.snapshotSize();
-    t.expectWithin('size of a snapshot', bytes > 0 && bytes <= SNAPSHOT_MAX_BYTES, () => {
-      return `the largest snapshot has ${bytes} bytes, at most ${SNAPSHOT_MAX_BYTES} are allowed`;
-    });
+    t.expectWithin('size of a snapshot', bytes > 0 && bytes <= SNAPSHOT_MAX_BYTES, () => ({
+      kind: `the largest snapshot has ${bytes} bytes, at most ${SNAPSHOT_MAX_BYTES} are allowed`,
+      message: `the largest snapshot has ${bytes} bytes; expected 1 to ${SNAPSHOT_MAX_BYTES}`,
+    }));
   },
 };
 
@@ -92,9 +93,12 @@ async function speed({ t, addClient }: ScriptRun): Promise<void> {
   const took = t.world.now() - begun;
   await client.check('k', String(SPEED_PUTS - 1));
   const most = timeForPuts(t, SPEED_PUTS * PUT_MS);
-  t.expectInTime('puts are fast enough', took <= most, () => {
-    return `${SPEED_PUTS} puts took ${Math.round(took)} ms, at most ${Math.round(most)} ms allowed`;
-  });
+  t.expectInTime('puts are fast enough', took <= most, () => ({
+    kind: `${SPEED_PUTS} puts took ${Math.round(took)} ms, at most ${Math.round(most)} ms allowed`,
+    message:
+      `${SPEED_PUTS} puts took ${Math.round(took)} ms, but the limit is ${Math.round(most)} ` +
+      'ms',
+  }));
 }
 
 async function onePartition({ t, replicas, addClient }: ScriptRun): Promise<void> {
@@ -114,9 +118,12 @@ async function onePartition({ t, replicas, addClient }: ScriptRun): Promise<void
   const put = putting.putAtLeastOnce('1', '15');
   const get = getting.get('1');
   const isAnswered = await t.inTime(MINORITY_MS, Promise.race([put, get]));
-  t.expect('no progress in a minority', !isAnswered, () => {
-    return `a client of a minority was answered within ${MINORITY_MS} ms`;
-  });
+  t.expect('no progress in a minority', !isAnswered, () => ({
+    kind: `a client of a minority was answered within ${MINORITY_MS} ms`,
+    message:
+      `a request to the minority partition completed within ${MINORITY_MS} ms; it must wait ` +
+      'until the partition ends',
+  }));
   await inMajority.check('1', '14');
   await inMajority.putAtLeastOnce('1', '16');
   await inMajority.check('1', '16');
@@ -126,9 +133,12 @@ async function onePartition({ t, replicas, addClient }: ScriptRun): Promise<void
   const awaited = hasCourseRules(t.params) ? put : Promise.all([put, get]);
   const completionMs = timeForPuts(t, COMPLETION_MS);
   const isDone = await t.inTime(completionMs, awaited);
-  t.expectInTime('completion after healing', isDone, () => {
-    return `a client of the minority has no answer ${completionMs} ms after healing`;
-  });
+  t.expectInTime('completion after healing', isDone, () => ({
+    kind: `a client of the minority has no answer ${completionMs} ms after healing`,
+    message:
+      `a request to the former minority was still pending ${completionMs} ms after the ` +
+      'partition ended',
+  }));
   await everywhere.check('1', '15');
 }
 

@@ -143,9 +143,10 @@ async function expectInc(
   among?: readonly number[],
 ): Promise<void> {
   const answer = await cluster.inc(among);
-  cluster.t.expect('an inc answers the value it has led to', answer === value, () => {
-    return `the counter was ${value - 1}, and inc answered ${answer}`;
-  });
+  cluster.t.expect('an inc answers the value it has led to', answer === value, () => ({
+    kind: `the counter was ${value - 1}, and inc answered ${answer}`,
+    message: `inc returned ${answer} when the counter was ${value - 1}; expected ${value}`,
+  }));
 }
 
 async function incs(cluster: RsmCluster): Promise<void> {
@@ -169,9 +170,10 @@ function othersThan({ replicas }: RsmCluster, i: number): number[] {
 
 function expectSmallState({ t, replicas }: RsmCluster): void {
   const bytes = replicas.stateSize();
-  t.expectWithin('size of the persisted state', bytes <= STATE_MAX_BYTES, () => {
-    return `a server has persisted ${bytes} bytes, at most ${STATE_MAX_BYTES} are allowed`;
-  });
+  t.expectWithin('size of the persisted state', bytes <= STATE_MAX_BYTES, () => ({
+    kind: `a server has persisted ${bytes} bytes, at most ${STATE_MAX_BYTES} are allowed`,
+    message: `a server persisted ${bytes} bytes of Raft state, but the limit is ${STATE_MAX_BYTES}`,
+  }));
 }
 
 async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>): Promise<void> {
@@ -188,25 +190,30 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   await t.sleep(10);
   const inMajority = cluster.inc(others);
   await t.sleep(1000);
-  t.expect('a minority answers nothing', answers.length === 0, () => {
-    return `s${leader}, alone, answered ${JSON.stringify(answers[0])} to a dec`;
-  });
+  t.expect('a minority answers nothing', answers.length === 0, () => ({
+    kind: `s${leader}, alone, answered ${JSON.stringify(answers[0])} to a dec`,
+    message:
+      `s${leader} returned ${JSON.stringify(answers[0])} for a dec request while it was ` +
+      'partitioned from all other servers',
+  }));
   const value = await inMajority;
-  t.expect('an inc answers the value it has led to', value === 2, () => {
-    return `inc answered ${value} in the majority, where the counter was 1`;
-  });
+  t.expect('an inc answers the value it has led to', value === 2, () => ({
+    kind: `inc answered ${value} in the majority, where the counter was 1`,
+    message: `inc returned ${value} in the majority partition when the counter was 1; expected 2`,
+  }));
   replicas.heal();
   const isDone = await t.inTime(1000, Promise.all(decs));
-  t.expectInTime('a deposed leader answers all requests within 1 s', isDone, () => {
-    return {
-      kind: `${MANY - answers.length} of ${MANY} decs have no answer`,
-      message: `${MANY - answers.length} of ${MANY} calls on the deposed leader did not return`,
-    };
-  });
+  t.expectInTime('a deposed leader answers all requests within 1 s', isDone, () => ({
+    kind: `${MANY - answers.length} of ${MANY} decs have no answer`,
+    message: `${MANY - answers.length} of ${MANY} calls on the deposed leader did not return`,
+  }));
   const wrong = answers.find((answer) => answer?.err !== 'ErrWrongLeader');
-  t.expect('a deposed leader answers with an error', wrong === undefined, () => {
-    return `s${leader} answered ${JSON.stringify(wrong)} to a dec`;
-  });
+  t.expect('a deposed leader answers with an error', wrong === undefined, () => ({
+    kind: `s${leader} answered ${JSON.stringify(wrong)} to a dec`,
+    message:
+      `the deposed leader s${leader} returned ${JSON.stringify(wrong)} for a dec request; ` +
+      'expected ErrWrongLeader',
+  }));
   t.count('requests given up', answers.length);
   await cluster.checkCounter(value, size);
   if (hasCourseRules(t.params)) return;

@@ -13,14 +13,18 @@ export function checkSizes(
 ): void {
   if (maxRaftState < 0) {
     const snapshot = replicas.snapshotSize();
-    t.expect('no snapshots unless they are asked for', snapshot === 0, () => {
-      return `a server has taken one of ${snapshot} bytes`;
-    });
+    t.expect('no snapshots unless they are asked for', snapshot === 0, () => ({
+      kind: `a server has taken one of ${snapshot} bytes`,
+      message:
+        `a server took a snapshot of ${snapshot} bytes, although maxraftstate is ` +
+        `${maxRaftState}, which disables snapshots`,
+    }));
     return;
   }
   const bytes = replicas.stateSize();
   const most = STATE_FACTOR * maxRaftState;
-  t.expectWithin('size of the persisted state', bytes <= most, () => {
-    return `a server has persisted ${bytes} bytes, at most ${most} are allowed`;
-  });
+  t.expectWithin('size of the persisted state', bytes <= most, () => ({
+    kind: `a server has persisted ${bytes} bytes, at most ${most} are allowed`,
+    message: `a server persisted ${bytes} bytes of Raft state, but the limit is ${most}`,
+  }));
 }

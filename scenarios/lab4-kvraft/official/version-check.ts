@@ -33,7 +33,12 @@ export async function checkVersions(
     const least = isQuiet || !hasCourseRules(t.params) ? ok : 0;
     t.expect('the version counts the puts', version >= least && version <= most, () => {
       const said = `${ok} puts said OK and ${maybe} ErrMaybe`;
-      return `key "${key}" has version ${version}, and ${said}`;
+      return {
+        kind: `key "${key}" has version ${version}, and ${said}`,
+        message:
+          `key "${key}" has version ${version}, but ${ok} puts returned OK and ${maybe} ` +
+          `returned ErrMaybe; expected a version from ${least} to ${most}`,
+      };
     });
   }
 }

@@ -55,7 +55,8 @@ async function put(clerk: KvClerk, version: number): Promise<void> {
 
 function judge(t: Tester<unknown, ReplicatedKvLayers>, bytes: number): void {
   t.count('heap bytes per put', Math.round(bytes));
-  t.expectWithin('a request leaves no memory behind', bytes <= MOST_BYTES, () => {
-    return `the heap grew by ${bytes.toFixed(0)} bytes per put`;
-  });
+  t.expectWithin('a request leaves no memory behind', bytes <= MOST_BYTES, () => ({
+    kind: `the heap grew by ${bytes.toFixed(0)} bytes per put`,
+    message: `the heap grew by ${bytes.toFixed(0)} bytes per put, but the limit is ${MOST_BYTES}`,
+  }));
 }

@@ -102,12 +102,10 @@ async function script(t: Run, { cluster, beginChanges }: Stage): Promise<void> {
   expectServed(cluster, now);
   const rest = leftOver(cluster);
   t.expectWithin('moved shards are deleted', rest === undefined, () => rest!);
-  await t.expectDone('a clerk finds the shard where it is now', RECOVERY_MS, meanwhile, () => {
-    return {
-      kind: `what was asked over half a change has no answer, ${RECOVERY_MS} ms after its end`,
-      message: `a request sent during the change got no reply within ${RECOVERY_MS} ms of its end`,
-    };
-  });
+  await t.expectDone('a clerk finds the shard where it is now', RECOVERY_MS, meanwhile, () => ({
+    kind: `what was asked over half a change has no answer, ${RECOVERY_MS} ms after its end`,
+    message: `a request sent during the change got no reply within ${RECOVERY_MS} ms of its end`,
+  }));
   await client.checkAll();
 }
 

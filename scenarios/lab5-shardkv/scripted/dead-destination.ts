@@ -19,9 +19,13 @@ export const deadDestination: ScriptedTest = {
     const stage = { isOver: false };
     const work = ctrler.leave(leaving).then(() => void (stage.isOver = true));
     for (const move of moves.filter(({ to }) => to !== dead)) await movesInTime(run, move);
-    t.expect('a change waits for a group that is down', !stage.isOver, () => {
-      return `it is over, and ${moves.filter(({ to }) => to === dead).length} shards go to ${dead}`;
-    });
+    t.expect('a change waits for a group that is down', !stage.isOver, () => ({
+      kind: `it is over, and ${moves.filter(({ to }) => to === dead).length} shards go to ${dead}`,
+      message:
+        'the configuration change completed, although ' +
+        `${moves.filter(({ to }) => to === dead).length} shards must move to group ${dead}, ` +
+        'which is down',
+    }));
     cluster.group(dead).startAgain();
     await work;
     await client.checkAll();
@@ -46,8 +50,11 @@ async function movesInTime({ t, cluster }: ScriptRun, { shard, to }: Move): Prom
   });
   const until = t.world.now() + MOVE_MS;
   while (answers.length === 0 && t.world.now() < until) await t.sleep(LOOK_MS);
-  t.expectInTime('a dead group holds up nobody but its own shards', answers.length > 0, () => {
-    return `group ${to} does not serve shard ${shard}, ${MOVE_MS} ms after the change has begun`;
-  });
+  t.expectInTime('a dead group holds up nobody but its own shards', answers.length > 0, () => ({
+    kind: `group ${to} does not serve shard ${shard}, ${MOVE_MS} ms after the change has begun`,
+    message:
+      `group ${to} was not serving its new shard ${shard} ${MOVE_MS} ms after the change ` +
+      'started, although that move involves only groups that are up',
+  }));
   t.count('shards that went past it');
 }

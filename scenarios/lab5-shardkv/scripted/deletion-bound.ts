@@ -64,11 +64,19 @@ async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Pro
   t.count('sizes checked');
   t.expectWithin('moved shards are deleted', total <= most, () => {
     const each = sizes.map((size, i) => `${size} of group ${gids[i]}`).join(', ');
-    return `${total} bytes on all disks, ${most} are allowed: ${each}`;
+    return {
+      kind: `${total} bytes on all disks, ${most} are allowed: ${each}`,
+      message:
+        `the disks store ${total} bytes in total ` +
+        `(${sizes.map((size, i) => `group ${gids[i]}: ${size}`).join(', ')}), but the limit ` +
+        `is ${most}`,
+    };
   });
   if (gone === undefined) return;
   const size = cluster.group(gone).totalSize();
-  t.expectWithin('a group without shards keeps nothing', size <= GROUP_SIZE * BESIDE_KEYS, () => {
-    return `group ${gone} has left, and has ${size} bytes on its disks`;
-  });
+  t.expectWithin('a group without shards keeps nothing', size <= GROUP_SIZE * BESIDE_KEYS, () => ({
+    kind: `group ${gone} has left, and has ${size} bytes on its disks`,
+    message:
+      `group ${gone} has left and owns no shards, but still stores ${size} bytes on its disks`,
+  }));
 }

@@ -34,17 +34,18 @@ export const eightCtrlers: ScriptedTest = {
       await insist(run, own, (now) => (gid in now.groups ? left(now, [gid]) : undefined));
     });
     const all = Promise.all(work);
-    await t.expectDone('every controller gets its changes in', ALL_MADE_MS, all, () => {
-      return {
-        kind: `not all have, ${ALL_MADE_MS} ms later`,
-        message: `some controllers did not complete their changes within ${ALL_MADE_MS} ms`,
-      };
-    });
+    await t.expectDone('every controller gets its changes in', ALL_MADE_MS, all, () => ({
+      kind: `not all have, ${ALL_MADE_MS} ms later`,
+      message: `some controllers did not complete their changes within ${ALL_MADE_MS} ms`,
+    }));
     const now = await ctrler.query();
     const wanted = [FIRST_GID, ...staying].join(', ');
-    t.expect('no change is lost', gidsOf(now).join(', ') === wanted, () => {
-      return `groups ${gidsOf(now).join(', ')} are members, and ${wanted} have joined and stayed`;
-    });
+    t.expect('no change is lost', gidsOf(now).join(', ') === wanted, () => ({
+      kind: `groups ${gidsOf(now).join(', ')} are members, and ${wanted} have joined and stayed`,
+      message:
+        `the final configuration has groups ${gidsOf(now).join(', ')}, but groups ${wanted} ` +
+        'joined and never left',
+    }));
     expectServed(cluster, now);
     await workers.stop();
     await client.checkAll();

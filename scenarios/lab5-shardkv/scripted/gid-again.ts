@@ -29,9 +29,12 @@ export const gidAgain: ScriptedTest = {
         'a clerk finds the servers that a gid has now',
         READ_MS,
         client.checkAll(),
-        () => {
-          return `not all keys are read ${READ_MS} ms after other servers have joined as ${gid}`;
-        },
+        () => ({
+          kind: `not all keys are read ${READ_MS} ms after other servers have joined as ${gid}`,
+          message:
+            `the clerk could not read all keys within ${READ_MS} ms after a group with new ` +
+            `servers joined under the reused gid ${gid}`,
+        }),
       );
     }
   },

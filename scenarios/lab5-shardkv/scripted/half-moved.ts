@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import { type Gid, shardOf, type ShardConfig } from '../../../shardkv/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import {
@@ -82,8 +83,12 @@ async function changeWithout(
     const fate = isStuck ? 'is stuck' : from === to ? 'stays' : 'moves';
     t.count(`${isAnswered ? 'answered' : 'hung'}: ${fate}`);
     // Blocked shards may be served until they are frozen. A later write would show up as lost.
-    const late = (): string =>
-      `${key} of shard ${shard}, which ${fate}, has no answer after ${WINDOW_MS} ms`;
+    const late = (): Problem => ({
+      kind: `${key} of shard ${shard}, which ${fate}, has no answer after ${WINDOW_MS} ms`,
+      message:
+        `a get of ${key} did not return within ${WINDOW_MS} ms, although its shard ${shard} ` +
+        'does not depend on the group that is down',
+    });
     t.expectInTime('shards that do not move are served', isAnswered || fate !== 'stays', late);
     t.expectInTime(
       'shards that have moved are served before the change is over',
@@ -91,17 +96,18 @@ async function changeWithout(
       late,
     );
   }
-  t.expect('a change waits for a group that is down', !stage.isOver, () => {
-    return `configuration ${after.num} is in force, and group ${dead} is down`;
-  });
+  t.expect('a change waits for a group that is down', !stage.isOver, () => ({
+    kind: `configuration ${after.num} is in force, and group ${dead} is down`,
+    message:
+      `the change to configuration ${after.num} completed, although it needs group ${dead}, ` +
+      'which is down',
+  }));
   cluster.group(dead).startAgain();
   const all = Promise.all([work, asked]);
-  await t.expectDone('a change ends when the group is back', BACK_MS, all, () => {
-    return {
-      kind: `not all is done ${BACK_MS} ms after group ${dead} is back`,
-      message: `requests were still pending ${BACK_MS} ms after group ${dead} restarted`,
-    };
-  });
+  await t.expectDone('a change ends when the group is back', BACK_MS, all, () => ({
+    kind: `not all is done ${BACK_MS} ms after group ${dead} is back`,
+    message: `requests were still pending ${BACK_MS} ms after group ${dead} restarted`,
+  }));
   await client.checkAll();
 }
 

@@ -33,15 +33,24 @@ export const longShard: ScriptedTest = {
     await t.sleep(t.world.streams.stream('script').between(...CUT_OFF_MS));
     old.cutOff();
     const fresh = new ScriptedCtrler(run, 'new');
-    await t.expectDone('a long shard moves', MOVE_MS, fresh.recover(), () => {
-      return `shard ${shard} has not moved, ${MOVE_MS} ms after a controller was cut off over it`;
-    });
+    await t.expectDone('a long shard moves', MOVE_MS, fresh.recover(), () => ({
+      kind: `shard ${shard} has not moved, ${MOVE_MS} ms after a controller was cut off over it`,
+      message:
+        `the new controller did not finish moving shard ${shard} within ${MOVE_MS} ms after ` +
+        'the old controller was partitioned during the transfer',
+    }));
     for (const group of cluster.groups.values()) group.restart();
     for (const key of long) {
       const { value, version } = await client.get(key);
       t.expect('a long shard is whole', value === valueOf(key) && version === 1, () => {
         const got = `version ${version}, ${value.length} characters`;
-        return `${key} was put once, and get answered ${got}`;
+        return {
+          kind: `${key} was put once, and get answered ${got}`,
+          message:
+            `after its shard moved, a get of ${key} returned ${value.length} characters with ` +
+            `version ${version}; expected the original ${valueOf(key).length} characters with ` +
+            'version 1',
+        };
       });
       t.count('long keys checked');
     }

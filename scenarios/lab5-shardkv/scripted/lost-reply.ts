@@ -36,14 +36,22 @@ export const lostReply: ScriptedTest = {
       const work = client.put(key, value, version);
       while ((await reader.get(key)).version === version) await t.sleep(1);
       await move();
-      await t.expectDone('a clerk finds the shard where it is now', FIND_MS, work, () => {
-        return `the put of ${key} has no answer ${FIND_MS} ms after its shard has moved`;
-      });
+      await t.expectDone('a clerk finds the shard where it is now', FIND_MS, work, () => ({
+        kind: `the put of ${key} has no answer ${FIND_MS} ms after its shard has moved`,
+        message:
+          `the put of ${key} was still pending ${FIND_MS} ms after its shard moved to ` +
+          'another group',
+      }));
       const outcome = await work;
       const isRight = outcome === 'OK' || outcome === 'ErrMaybe';
       t.expect('what was carried out is not refused', isRight, () => {
         const what = `${key} was put once at version ${version} and carried out`;
-        return `${what}, and the clerk says ${outcome}`;
+        return {
+          kind: `${what}, and the clerk says ${outcome}`,
+          message:
+            `the put of ${key} with version ${version} was applied, but the clerk returned ` +
+            `${outcome}; expected OK or ErrMaybe`,
+        };
       });
     };
 
@@ -52,9 +60,12 @@ export const lostReply: ScriptedTest = {
     const there = { client: first, by: FIRST_GID, value: 'put once', version: 1 };
     await loseReply(there, () => ctrler.join(gid));
     const { value, version } = await first.get(key);
-    t.expect('a put moves with its shard', value === 'put once' && version === 2, () => {
-      return `${key} was put once, and get answered version ${version}: ${value}`;
-    });
+    t.expect('a put moves with its shard', value === 'put once' && version === 2, () => ({
+      kind: `${key} was put once, and get answered version ${version}: ${value}`,
+      message:
+        `after its shard moved, a get of ${key} returned "${value}" with version ${version}; ` +
+        'expected "put once" with version 2',
+    }));
 
     // For the move back, the next configuration is stored before the clerk starts, so the clerk may
     // know both owners of the shard.

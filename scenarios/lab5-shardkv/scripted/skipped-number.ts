@@ -17,15 +17,21 @@ export const skippedNumber: ScriptedTest = {
     const now = await ctrler.query();
     const next = joined(now, cluster.serversOf(one!));
     const work = ctrler.tryTo(() => joined(next, cluster.serversOf(other!)));
-    await t.expectDone('a change comes to its end', TRIED_MS, work, () => {
-      return `configuration ${next.num + 1} is neither made nor refused, ${TRIED_MS} ms later`;
-    });
+    await t.expectDone('a change comes to its end', TRIED_MS, work, () => ({
+      kind: `configuration ${next.num + 1} is neither made nor refused, ${TRIED_MS} ms later`,
+      message:
+        `the change to configuration ${next.num + 1}, which skips a number, was neither ` +
+        `completed nor rejected within ${TRIED_MS} ms`,
+    }));
     const { result } = await work;
     // The course's controllers return no result, and may accept any higher number.
     const isMade = result.err === 'OK' && result.isUntold !== true;
-    t.expect('a change that skips a number is refused', !isMade, () => {
-      return `configuration ${next.num + 1} was made right after ${now.num}`;
-    });
+    t.expect('a change that skips a number is refused', !isMade, () => ({
+      kind: `configuration ${next.num + 1} was made right after ${now.num}`,
+      message:
+        `the change to configuration ${next.num + 1} returned OK, although the current ` +
+        `configuration was ${now.num}`,
+    }));
     await ctrler.join(one!);
     await ctrler.join(other!);
     await client.checkAll();

@@ -26,14 +26,21 @@ export const slowCtrler: ScriptedTest = {
     // Move one shard per change, so that no group ever gets back a shard that it gave away.
     for (const shard of first.shards.keys()) await ctrler.change((now) => moved(now, shard, gid));
     stage.isOver = true;
-    await t.expectDone('a change comes to its end', END_MS, work, () => {
-      return `a slow controller is not done, ${END_MS} ms after the last change`;
-    });
+    await t.expectDone('a change comes to its end', END_MS, work, () => ({
+      kind: `a slow controller is not done, ${END_MS} ms after the last change`,
+      message:
+        `the slow controller's change had not returned ${END_MS} ms after all other changes ` +
+        'completed',
+    }));
     const now = await ctrler.query();
     const isLast = now.num === first.num + 1 + first.shards.length;
-    t.expect('nobody goes back', isLast && now.shards.every((owner) => owner === gid), () => {
-      return `configuration ${now.num}, with shards at ${now.shards.join(', ')}`;
-    });
+    t.expect('nobody goes back', isLast && now.shards.every((owner) => owner === gid), () => ({
+      kind: `configuration ${now.num}, with shards at ${now.shards.join(', ')}`,
+      message:
+        `after the slow controller finished, the current configuration is number ${now.num} ` +
+        `with shard owners ${now.shards.join(', ')}; expected number ` +
+        `${first.num + 1 + first.shards.length} with all shards in group ${gid}`,
+    }));
     await client.checkAll();
   },
 };
