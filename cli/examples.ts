@@ -28,6 +28,11 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['replay kv/chaos --seed 7 --why 120', 'show the events that caused event 120'],
     ['replay .faultlab/latest --node s0 --until 800', 'follow s0 for the first 800 ms'],
   ],
+  play: [
+    ['play', 'crash and partition a Raft cluster in the browser'],
+    ['play spanner', 'start with another system'],
+    ['play --out playground.html', 'save the playground as one file that works offline'],
+  ],
   view: [
     ['view', 'show the last run'],
     ['view raft/chaos-5 --seed 7', 'write and open .faultlab/raft/chaos-5/7/page.html'],

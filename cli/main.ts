@@ -4,7 +4,7 @@ import { visible } from '../report/text/fold.ts';
 import { VERSION } from '../harness/define/version.ts';
 import { addBugs } from './definitions/bugs.ts';
 import { addCheck, addVerify } from './definitions/checking.ts';
-import { addDiff, addReplay, addShrink, addView } from './definitions/debugging.ts';
+import { addDiff, addPlay, addReplay, addShrink, addView } from './definitions/debugging.ts';
 import { addGrade, addSuite, addTest } from './definitions/grading.ts';
 import { addFigure, addReport } from './definitions/reporting.ts';
 import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/running.ts';
@@ -16,7 +16,7 @@ import { exitCodeOfError, isUsage } from './terminal/errors.ts';
 /** The commands, grouped and ordered as `faultlab --help` shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
   'Main commands:': [addGrade, addTest, addRun, addSweep, addShrink, addView],
-  'Get started:': [addDemo, addList, addBugs, addInit, addDoctor, addCompletion],
+  'Get started:': [addDemo, addPlay, addList, addBugs, addInit, addDoctor, addCompletion],
   'Debug a run:': [addReplay, addDiff, addVerify],
   'More ways to test:': [addSuite, addExplore, addCheck],
   'Reports:': [addReport, addFigure],

@@ -1,22 +1,40 @@
+/** Checks the views, lessons and challenges of every pack against the runs that they describe. */
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { LessonStep, Shown } from '../harness/live/lesson.ts';
-import type { RunSpec } from '../harness/live/run-spec.ts';
 import { Registry } from '../harness/define/registry.ts';
+import { attemptSpec, gradeAttempt, type Challenge } from '../harness/live/challenge.ts';
 import { executeSpec, type SpecOutcome } from '../harness/live/execute-spec.ts';
+import type { Highlight, LessonStep, Shown } from '../harness/live/lesson.ts';
+import type { Move } from '../harness/live/moves.ts';
+import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
+import { playgroundSpec } from '../harness/live/playground-spec.ts';
+import type { RunSpec } from '../harness/live/run-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { clusterData, type ClusterData } from '../report/cluster/cluster-data.ts';
 import { Trace } from '../sim/index.ts';
 import { packs } from './catalogue.ts';
 
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
 
-const steps = packs.flatMap(({ lessons = [] }) =>
-  lessons.flatMap(({ name, run, steps: all }) =>
-    all.map((step): [string, string, RunSpec, LessonStep] => {
-      return [name, step.act, { ...run, ...step.change }, step];
-    }),
-  ),
-);
+interface ViewedRun extends SpecOutcome {
+  readonly cluster: ClusterData;
+}
+
+/** Runs a spec as the playground does, and asserts that it causes no warning or broken label. */
+async function view(spec: RunSpec): Promise<ViewedRun> {
+  const run = await executeSpec(registry, parseRunSpec(spec), 'picture', platform);
+  const cluster = clusterData(run.report, registry.viewsOf(spec.scenario));
+  const labels = [
+    ...cluster.nodes.flatMap(({ looks }) => looks.values),
+    ...cluster.panels.flatMap(({ contents }) => contents.values),
+    ...cluster.sentences.map(([, text]) => text),
+  ];
+  expect([...run.remarks, ...cluster.problems]).toEqual([]);
+  expect(labels.find((label) => /undefined|NaN|\[object /.test(label))).toBeUndefined();
+  return { ...run, cluster };
+}
 
 /**
  * Returns true if a node had the given state by `byMs`. Fields persist until they are overwritten.
@@ -32,15 +50,71 @@ function hasShown({ report }: SpecOutcome, { node, fields, byMs }: Shown): boole
   return false;
 }
 
-describe('what a lesson says comes true', () => {
-  test.each(steps)('%s: %s', async (_lesson, _act, wish, { reason, shows = [], windowMs }) => {
-    const run = await executeSpec(registry, wish, 'picture', platform);
+/** Returns true if the thing that a highlight points at exists at the end of a step. */
+function exists(highlight: Highlight, { report, cluster }: ViewedRun, step: LessonStep): boolean {
+  if ('node' in highlight) return cluster.nodes.some(({ id }) => id === highlight.node);
+  const [fromMs, untilMs] = step.windowMs ?? [0, Infinity];
+  const past = Trace.from(report.trace).records.filter(({ timeUs }) => timeUs <= untilMs * 1000);
+  if ('message' in highlight) {
+    return past.some(
+      ({ kind, label, from, to, timeUs }) =>
+        kind === 'send' &&
+        timeUs >= fromMs * 1000 &&
+        label === highlight.message &&
+        from === (highlight.from ?? from) &&
+        to === (highlight.to ?? to),
+    );
+  }
+  const { panel, ids = [], indexes = [] } = highlight;
+  const track = cluster.panels.find(({ title }) => title === panel)?.contents;
+  const content = track?.values.findLast((_, i) => track.events[i]! <= (past.at(-1)?.event ?? 0));
+  if (content === undefined) return false;
+  const hasId = (id: string): boolean =>
+    ['id', 'label'].some((key) => content.includes(`"${key}":${JSON.stringify(id)}`));
+  return (
+    ids.every(hasId) && indexes.every((index) => new RegExp(`"index":${index}\\b`).test(content))
+  );
+}
+
+async function attempt(challenge: Challenge, moves: readonly Move[]): Promise<string> {
+  const { report } = await view(attemptSpec(challenge, moves));
+  return await gradeAttempt(challenge, moves, report.result, async (spec) => {
+    return (await executeSpec(registry, spec, 'verdict', platform)).report.result;
+  });
+}
+
+const withoutSpace = (text: string): string => text.replaceAll(/\s/g, '');
+
+describe.each(packs.map((pack) => [pack.name, pack] as const))('%s', (_name, pack) => {
+  const { lessons = [] } = pack;
+
+  test('the playground opens with a run that passes', async () => {
+    const { report, cluster } = await view(playgroundSpec(pack));
+    expect(report.result.verdict).toBe('pass');
+    expect(cluster.nodes.length).toBeGreaterThan(0);
+  });
+
+  const steps = lessons.flatMap(({ name, run, steps: all }) =>
+    all.map((step) => [name, step.act, { ...run, ...step.change }, step] as const),
+  );
+  test.each(steps)('lesson %s: %s', async (_lesson, _act, spec, step) => {
+    const { reason, shows = [], highlight = [], windowMs = [0], ask } = step;
+    const run = await view(spec);
     const { result } = run.report;
-    const { simMs } = result;
-    expect(run.remarks).toEqual([]);
-    expect(result.verdict).toBe(reason === undefined ? 'pass' : 'violation');
     expect(result.reason ?? '').toContain(reason ?? '');
+    expect(result.verdict).toBe(reason === undefined ? 'pass' : 'violation');
     expect(shows.filter((shown) => !hasShown(run, shown))).toEqual([]);
-    if (windowMs !== undefined) expect(windowMs[0]).toBeLessThan(simMs);
+    expect(highlight.filter((one) => !exists(one, run, step))).toEqual([]);
+    expect(windowMs[0]).toBeLessThan(result.simMs);
+    if (ask !== undefined) expect(ask.options).toContain(ask.answer);
+  });
+
+  const challenges = lessons.flatMap(({ challenge }) => challenge ?? []);
+  test.each(challenges)('challenge: $title', async (challenge) => {
+    const { file, correct } = challenge.diff;
+    expect(await attempt(challenge, [])).toBe('open');
+    expect(await attempt(challenge, challenge.solution)).toBe('solved');
+    const source = withoutSpace(readFileSync(packageFile(file), 'utf8'));
+    expect(source.includes(withoutSpace(correct)), `${file} contains ${correct}`).toBe(true);
   });
 });

@@ -7,6 +7,9 @@ export const PLAY = 'play.html';
 /** Where histories are pasted, and judged. */
 export const CHECK = 'check.html';
 
+/** The pack that the home page and the playground show first. */
+export const FIRST_SYSTEM = 'lab3-raft';
+
 const OWN_STYLE = `
 body { max-width: 60rem; }
 nav { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; margin-bottom: 2rem; font-size: 14px; }

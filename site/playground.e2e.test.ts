@@ -1,24 +1,26 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+/** Bounds the sizes of the playground's downloads, in bytes after gzip. */
 import { gzipSync } from 'node:zlib';
-import { afterAll, expect, test } from 'vitest';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { expect, test } from 'vitest';
+import { playgroundFiles } from '../report/page/node-html-page.ts';
+import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
-import { PLAY } from './layout.ts';
+import { FIRST_SYSTEM } from './layout.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-site-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+/** The page and the core script, which every visitor loads. */
+const MAX_FIRST_DOWNLOAD = 220_000;
+/** The script of one system, including the protocols that it builds on. */
+const MAX_SYSTEM = 90_000;
 
-/** On their way, in bytes: what all need, and what each system of the reading list adds. */
-const CORE = 300_000;
-const SYSTEM = 6500;
+const { page, scripts } = playgroundFiles('Playground', FIRST_SYSTEM);
+const scriptOf = (name: string): string => scripts.get(`scripts/${name}.js`)!;
 
-test('the playground is soon there, and a system adds little to it', () => {
-  execFileSync(process.execPath, [packageFile('dist/site/node-main.js'), folder]);
-  const page = readFileSync(path.join(folder, PLAY));
-  expect(page.toString()).toContain('id="faultlab-worker"');
-  const systems = packs.filter(({ lab }) => lab === undefined).length;
-  expect(gzipSync(page).length).toBeLessThan(CORE + SYSTEM * systems);
+test('the first download is small, and contains no system', () => {
+  const first = page + scriptOf(CORE_SCRIPT);
+  const names = packs.flatMap(({ scenarios }) => scenarios.map(({ name }) => name));
+  expect(names.filter((name) => first.includes(`\`${name}\``))).toEqual([]);
+  expect(gzipSync(first).length).toBeLessThan(MAX_FIRST_DOWNLOAD);
+});
+
+test.each(packs)('the script of $name is small', ({ name }) => {
+  expect(gzipSync(scriptOf(name)).length).toBeLessThan(MAX_SYSTEM);
 });

@@ -5,56 +5,64 @@ import { Registry } from '../harness/define/registry.ts';
 import { executeSpec } from '../harness/live/execute-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
-import type { Answer, Order } from './live/protocol.ts';
+import type { WorkerReply, WorkerRequest } from './live/protocol.ts';
 import { describePages } from './testing/node-pages.ts';
 
 const registry = new Registry(packs);
+const platform = { host: nodeHost(), clockMs: () => 0 };
 
-/** All but most official tests of labs 4 and 5, which last long and run the same code. */
-const names = registry.scenarios
-  .filter(({ name, once }) => once !== true && !/^(kvraft|shardkv)\/(?!.*basic)/.test(name))
-  .map(({ name }) => name);
+/** Matches most scenarios of labs 4 and 5, which take long and all run the same code. */
+const SLOW = /^(kvraft|shardkv)\/(?!.*basic)/;
 
-interface Sent {
-  readonly code: string;
-  readonly orders: readonly Order[];
+function scriptOf(name: string): string {
+  const base64 = readFileSync(packageFile(`dist/viewer/scripts/${name}.base64`), 'latin1');
+  return gunzipSync(Buffer.from(base64, 'base64')).toString();
 }
 
-/** Runs in a page: the digests of what its worker computes. */
-async function digestsOf({ code, orders }: Sent): Promise<string[]> {
-  const worker = new Worker(URL.createObjectURL(new Blob([code])));
+interface WorkerInput {
+  readonly scripts: string[];
+  readonly requests: readonly WorkerRequest[];
+}
+
+/** Runs in the browser. Returns the digest of each run that a worker computes. */
+async function digestsOf({ scripts, requests }: WorkerInput): Promise<string[]> {
+  const worker = new Worker(URL.createObjectURL(new Blob(scripts)));
   const digests: string[] = [];
-  for (const order of orders) {
-    // oxlint-disable-next-line no-await-in-loop -- it does one thing at a time
-    const answer = await new Promise<Answer>((resolve) => {
-      const done = ({ data }: MessageEvent<Answer>): void => resolve(data);
+  for (const request of requests) {
+    // oxlint-disable-next-line no-await-in-loop -- the worker handles one request at a time
+    const reply = await new Promise<WorkerReply>((resolve, reject) => {
+      const done = ({ data }: MessageEvent<WorkerReply>): void => resolve(data);
       worker.addEventListener('message', done, { once: true });
-      worker.postMessage(order);
+      worker.addEventListener('error', ({ message }) => reject(new Error(message)));
+      worker.postMessage(request);
     });
-    digests.push(answer.kind === 'verdict' ? answer.digest : JSON.stringify(answer));
+    digests.push(reply.kind === 'verdict' ? reply.digest : JSON.stringify(reply));
   }
+  worker.terminate();
   return digests;
 }
 
-describePages('the worker of a page', (pages) => {
-  test(`comes to what Node comes to, in ${names.length} experiments`, async () => {
-    expect(names.length).toBeGreaterThanOrEqual(100);
-    const script = readFileSync(packageFile('dist/viewer/worker.base64'), 'latin1');
-    const code = gunzipSync(Buffer.from(script, 'base64')).toString();
-    const wishes = names.map((scenario) => ({ scenario, seed: '2' }));
-    const orders = wishes.map((wish) => ({ kind: 'verdict', wish }) as const);
-    const page = await pages.open('<title>no policy</title>');
-    const platform = { host: nodeHost(), clockMs: () => 0 };
-    const onNode: string[] = [];
-    for (const wish of wishes) {
+describePages("a page's worker computes the same runs as Node.js", (pages) => {
+  test.each(packs)('$name', async ({ name: pack, scenarios }) => {
+    const specs = scenarios
+      .filter(({ name, once }) => once !== true && !SLOW.test(name))
+      .map(({ name }) => ({ scenario: name, seed: '2' }));
+    expect(specs.length).toBeGreaterThan(0);
+    const inNode: string[] = [];
+    for (const spec of specs) {
       // oxlint-disable-next-line no-await-in-loop -- the guards of a run are global
-      const { report } = await executeSpec(registry, wish, 'verdict', platform);
-      onNode.push(report.result.digest);
+      const { report } = await executeSpec(registry, spec, 'verdict', platform);
+      inNode.push(report.result.digest);
     }
-    const inPage = await page.evaluate(digestsOf, { code, orders });
-    const byName = (digests: readonly string[]): object =>
-      Object.fromEntries(names.map((name, i) => [name, digests[i]]));
-    expect(byName(inPage)).toEqual(byName(onNode));
+    const page = await pages.open('<title>no policy</title>');
+    const inBrowser = await page.evaluate(digestsOf, {
+      scripts: [CORE_SCRIPT, pack].map(scriptOf),
+      requests: specs.map((spec) => ({ kind: 'verdict', spec }) as const),
+    });
+    const byScenario = (digests: readonly string[]): object =>
+      Object.fromEntries(specs.map(({ scenario }, i) => [scenario, digests[i]]));
+    expect(byScenario(inBrowser)).toEqual(byScenario(inNode));
   });
 });

@@ -1,14 +1,18 @@
-/** The page of a run that can be changed. It holds what runs worlds, but nothing for histories. */
+/**
+ * The entry point of pages that can run simulations: the playground, and runs that can be changed.
+ */
+import { CONFIG_ID, type PlaygroundConfig } from '../report/page/playground-config.ts';
 import { start, taken } from './app/start.tsx';
-import { showLive, START_ID, WORKER_ID } from './live/show-live.ts';
+import { fromBase64 } from './load/gzip.ts';
 import { DATA_ID, readData } from './load/read-data.ts';
-import { showRun } from './run/show-run.ts';
+import { showPlayground } from './play/show-playground.tsx';
+import { showRun } from './play/show-run.tsx';
 
 start(async (root) => {
   const data = taken(DATA_ID);
-  const worker = taken(WORKER_ID);
-  const own = taken(START_ID);
-  // Of a file that was cut off the picture may still be whole.
-  if (worker === undefined || own === undefined) showRun(root, await readData(data));
-  else await showLive(root, { data, worker, start: own });
+  const encoded = taken(CONFIG_ID);
+  // If the file was truncated after its recording, the recording can still be shown.
+  if (encoded === undefined) return showRun(root, await readData(data));
+  const config = JSON.parse(new TextDecoder().decode(fromBase64(encoded))) as PlaygroundConfig;
+  await showPlayground(root, config, config.recorded && (await readData(data)));
 });

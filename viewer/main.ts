@@ -10,7 +10,7 @@ import { HistoryData } from './history/history-data.ts';
 import { HISTORY_PAGE } from './history/history-page.tsx';
 import { CHECKER_ID, showChecker } from './live/check-page.tsx';
 import { DATA_ID, readData } from './load/read-data.ts';
-import { showRun } from './run/show-run.ts';
+import { showRun } from './play/show-run.tsx';
 
 start(async (root) => {
   const checker = taken(CHECKER_ID);

@@ -1,7 +1,10 @@
-// Builds the pages without data: each is one HTML file, with its style and its script inside. What
-// runs worlds in a page stands beside them, since a page of a history needs none.
+// Builds the viewer's pages and the scripts of its web workers.
 //
 //   node viewer/node-build.mjs OUT    writes OUT/viewer/; OUT holds the compiled sources
+//
+// Each page is one HTML file with its style and script inside, but without data. The worker that
+// runs simulations is split into a core script and one script per pack of the catalogue, so that a
+// page loads only the system that it shows.
 
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
@@ -9,15 +12,17 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
-import { build, parseSync } from 'vite';
+import { build } from 'vite';
 
-// Tests build it, too, and must not leave a page with aids for debugging.
+// Tests also run this build, and must not leave a development build in dist/.
 process.env.NODE_ENV = 'production';
 const folder = import.meta.dirname;
 const [out = ''] = process.argv.slice(2);
+const importBuilt = (file) =>
+  import(pathToFileURL(path.join(out, file.replace(/\.ts$/, '.js'))).href);
 
-/** A script in one piece. Whatever needs Node ends the build. */
-async function bundle(entry, format) {
+/** Bundles entry points for a browser, and returns the chunks. */
+async function bundle(input, output) {
   const result = await build({
     root: folder,
     configFile: false,
@@ -25,67 +30,58 @@ async function bundle(entry, format) {
     build: {
       write: false,
       target: 'es2022',
+      modulePreload: false,
       rolldownOptions: {
-        input: path.join(folder, entry),
-        output: { format, codeSplitting: false },
+        input,
+        output,
+        preserveEntrySignatures: 'allow-extension',
         onLog(_level, log, handler) {
           if (/externalized for browser/.test(log.message)) throw new Error(log.message);
           handler('error', log);
         },
       },
     },
-    plugins: [refuseNode, leaveOut, trimPacks],
+    plugins: [rejectNodeImports, omitUnusedCode],
   });
-  const [chunk, ...others] = [result].flat().flatMap(({ output }) => output);
-  if (others.length > 0)
-    throw new Error(`more than one file: ${others.map((other) => other.fileName).join(', ')}`);
+  return [result].flat().flatMap(({ output: chunks }) => chunks);
+}
+
+/** Bundles one entry point into a single script. */
+async function bundleOne(entry, format) {
+  const [chunk, ...others] = await bundle(path.join(folder, entry), {
+    format,
+    codeSplitting: false,
+  });
+  if (others.length > 0) throw new Error(`${entry} produced more than one file`);
   return chunk.code;
 }
 
-const refuseNode = {
-  name: 'refuse-node',
+const rejectNodeImports = {
+  name: 'reject-node-imports',
   enforce: 'pre',
   resolveId(source, importer) {
-    if (source.startsWith('node:')) throw new Error(`${importer}: ${source} is not in a browser`);
+    if (source.startsWith('node:')) throw new Error(`${importer}: a browser cannot load ${source}`);
   },
 };
 
-/** Methods of Zod schemas that no bundled code calls. Remove a name here before you use it. */
-const UNUSED_ZOD_METHODS = [
-  'and catch exactOptional nonoptional overwrite pipe prefault readonly superRefine transform',
-  'includes startsWith endsWith lowercase uppercase normalize toLowerCase toUpperCase slugify',
-  'multipleOf step keyof merge omit partial exactPartial required safeExtend extract exclude',
-  'encode decode encodeAsync decodeAsync safeEncode safeDecode safeEncodeAsync safeDecodeAsync',
-  'parseAsync safeParseAsync validate validateAsync',
-].flatMap((line) => line.split(' '));
-const UNUSED_ZOD_METHOD = new RegExp(
-  String.raw`^ {4}(async )?(${UNUSED_ZOD_METHODS.join('|')})[(:].*\) \{\n( {8}.*\n)+ {4}\},\n`,
-  'gm',
-);
-
-/** What no page needs of what it loads. */
-const leaveOut = {
-  name: 'leave-out',
+const omitUnusedCode = {
+  name: 'omit-unused-code',
   enforce: 'pre',
   load(id) {
-    // Zod brings its messages in fifty languages.
+    // Zod includes its messages in fifty languages.
     if (/zod[\\/]v4[\\/]locales[\\/]index\.js$/.test(id))
       return `export { default as en } from './en.js';`;
-    // Hints are for those who are graded.
+    // Only the `grade` command prints a lab's hints.
     if (/scenarios[\\/][^\\/]+[\\/]hints\.ts$/.test(id)) return 'export const hints = [];';
-    // So are the figures of the course, but lab 3 has its time limits from them.
-    if (/scenarios[\\/](?!lab3)[^\\/]+[\\/]course-figures\.ts$/.test(id))
-      return 'export const courseFigures = {};';
     return undefined;
   },
   // Removes the parts of Zod that no page uses: string formats such as email addresses, the export
-  // to JSON Schema, unused methods, the memoizer for cyclic input, which JSON cannot express, and
-  // the schema compiler, which the page's content security policy forbids.
+  // to JSON Schema, the memoizer for cyclic input, which JSON cannot express, and the schema
+  // compiler, which the page's content security policy forbids.
   transform(code, id) {
     if (!/zod[\\/]v4[\\/]classic[\\/]schemas\.js$/.test(id)) return undefined;
     return code
       .replace(/^ {4}email\(params\) \{$.*?^(?=\}\);$)/ms, '')
-      .replace(UNUSED_ZOD_METHOD, '')
       .replace('core.config({ memoizer: core.memoizer() });', ';')
       .replace('core.$ZodObjectJIT.init(', 'core.$ZodObject.init(')
       .replace(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
@@ -93,57 +89,91 @@ const leaveOut = {
   },
 };
 
-/** Fields of a pack that only the `figure` and `grade` commands and their reports read. */
-const COMMAND_LINE_FIELDS = new Set(['figures', 'beyond', 'courseCatches']);
-
-/** Removes the command-line fields from each pack, so that the bundler can drop their data. */
-const trimPacks = {
-  name: 'trim-packs',
-  transform(code, id) {
-    if (!/(scenarios|systems)[\\/][^\\/]+[\\/]pack\.ts$/.test(id)) return undefined;
-    const fields = parseSync(id, code)
-      .program.body.flatMap((statement) => statement.declaration?.declarations ?? [])
-      // A pack is an exported object literal, or an exported call of definePack() with one.
-      .flatMap(({ init }) => (init.arguments?.[0] ?? init).properties ?? [])
-      .filter(({ key }) => COMMAND_LINE_FIELDS.has(key?.name));
-    // Edit from the end, so that the offsets of earlier fields stay valid.
-    return fields.reduceRight(
-      (rest, { start, end }) => rest.slice(0, start) + rest.slice(end).replace(/^\s*,/, ''),
-      code,
-    );
-  },
-};
+function writeCompressed(name, code) {
+  const file = path.join(out, 'viewer', `${name}.base64`);
+  fs.mkdirSync(path.dirname(file), { recursive: true });
+  fs.writeFileSync(file, gzipSync(code, { level: 9 }).toString('base64'));
+}
 
 const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-const tokens = pathToFileURL(path.join(out, 'report', 'page', 'tokens.js')).href;
-const { TOKENS } = await import(tokens);
-const sheets = ['page.css', path.join('history', 'history.css'), path.join('live', 'live.css')].map(
-  (name) => path.join(folder, name),
-);
-const rules = [TOKENS, ...sheets.map((file) => fs.readFileSync(file, 'utf8'))].join('');
-const { code: style } = await transform(rules, { loader: 'css', minify: true });
-const html = fs.readFileSync(path.join(folder, 'page.html'), 'utf8');
-fs.mkdirSync(path.join(out, 'viewer'), { recursive: true });
-for (const [name, entry] of Object.entries({ page: 'main.ts', 'live-page': 'live-main.ts' })) {
-  // Nothing in a script may end it.
-  const script = (await bundle(entry, 'es')).replaceAll('</script', String.raw`<\/script`);
-  const policy = [
-    `default-src 'none'`,
-    `script-src ${hashOf(script)}`,
-    `style-src ${hashOf(style)}`,
-    `img-src data:`,
-    // The thread that runs worlds is made of a text of the page.
-    `worker-src blob:`,
-    `base-uri 'none'`,
-    `form-action 'none'`,
-  ].join('; ');
-  const parts = { policy, style, script };
-  const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
-  fs.writeFileSync(path.join(out, 'viewer', `${name}.html`), page);
+async function writePages() {
+  const { TOKENS } = await importBuilt('report/page/tokens.ts');
+  const sheets = ['page', 'history/history', 'live/live', 'cluster/cluster', 'play/play'];
+  const rules = sheets.map((name) => fs.readFileSync(path.join(folder, `${name}.css`), 'utf8'));
+  const { code: style } = await transform(TOKENS + rules.join(''), { loader: 'css', minify: true });
+  const html = fs.readFileSync(path.join(folder, 'page.html'), 'utf8');
+  for (const [name, entry] of Object.entries({ page: 'main.ts', 'live-page': 'live-main.ts' })) {
+    // The script is inlined, so it must not contain a closing tag.
+    const script = (await bundleOne(entry, 'es')).replaceAll('</script', String.raw`<\/script`);
+    const policy = [
+      `default-src 'none'`,
+      `script-src ${hashOf(script)}`,
+      `style-src ${hashOf(style)}`,
+      `img-src data:`,
+      // Workers are created from source code that the page holds.
+      `worker-src blob:`,
+      `base-uri 'none'`,
+      `form-action 'none'`,
+    ].join('; ');
+    const parts = { policy, style, script };
+    const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
+    fs.writeFileSync(path.join(out, 'viewer', `${name}.html`), page);
+  }
 }
-for (const [name, entry] of Object.entries({ worker: 'worker.ts', checker: 'check-worker.ts' })) {
-  // No module: from a file on a disk browsers start none in a thread.
-  const code = gzipSync(await bundle(path.join('live', entry), 'iife'), { level: 9 });
-  fs.writeFileSync(path.join(out, 'viewer', `${name}.base64`), code.toString('base64'));
+
+/**
+ * A CommonJS loader for the worker's chunks. Browsers do not start a module worker from a page on
+ * disk, so the worker is a classic script: the core script followed by one system's script.
+ */
+const LOADER = `const factories = {}, modules = {};
+function load(name) {
+  if (!(name in modules)) {
+    const module = (modules[name] = { exports: {} });
+    factories[name](load, module, module.exports);
+  }
+  return modules[name].exports;
 }
+`;
+
+/** Returns the name under which a pack's `file` exports it. */
+async function exportOf(pack) {
+  const exported = pack.file === undefined ? {} : await importBuilt(pack.file);
+  const name = Object.keys(exported).find((key) => exported[key] === pack);
+  if (name !== undefined) return name;
+  throw new Error(`pack ${pack.name}: "file" must name the file that exports it, got ${pack.file}`);
+}
+
+async function writeWorkerScripts() {
+  const { packs } = await importBuilt('scenarios/catalogue.ts');
+  const { CORE_SCRIPT, systemEntry } = await importBuilt('report/page/playground-config.ts');
+  const exportNames = await Promise.all(packs.map(exportOf));
+  const input = Object.fromEntries([
+    [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
+    ...packs.map(({ name, file }) => [name, path.join(folder, '..', file)]),
+  ]);
+  const names = { entryFileNames: '[name].js', chunkFileNames: 'shared-[hash].js' };
+  const chunks = await bundle(input, { format: 'cjs', ...names });
+  const byFile = new Map(chunks.map((chunk) => [chunk.fileName, chunk]));
+  const filesOf = (entry) => {
+    const files = new Set([`${entry}.js`]);
+    for (const file of files) for (const other of byFile.get(file).imports) files.add(other);
+    return [...files];
+  };
+  const define = (file) =>
+    `factories['./${file}'] = (require, module, exports) => {` +
+    `'use strict';${byFile.get(file).code}\n};\n`;
+  const core = filesOf(CORE_SCRIPT);
+  writeCompressed(`scripts/${CORE_SCRIPT}`, LOADER + core.map(define).join(''));
+  for (const [i, { name }] of packs.entries()) {
+    const own = filesOf(name).filter((file) => !core.includes(file));
+    const start = `load('./${CORE_SCRIPT}.js').serve(load('./${name}.js').${exportNames[i]});\n`;
+    writeCompressed(`scripts/${name}`, own.map(define).join('') + start);
+  }
+  const entries = JSON.stringify(packs.map(systemEntry));
+  fs.writeFileSync(path.join(out, 'viewer', 'systems.json'), entries);
+}
+
+await writeWorkerScripts();
+await writePages();
+writeCompressed('checker', await bundleOne('live/check-worker.ts', 'iife'));

@@ -83,6 +83,20 @@ export function addView(root: Command): void {
   });
 }
 
+export function addPlay(root: Command): void {
+  root
+    .command('play')
+    .description('open the playground, with lessons and challenges')
+    .argument('[system]', 'the lab or system to open first, such as raft or spanner', 'raft')
+    .option('--out <file>', 'write the page to this file (default: .faultlab/play.html)')
+    .option('--serve', 'serve the page on localhost instead of writing a file')
+    .option('--no-open', 'do not open a browser')
+    .action(async (system: string, options) => {
+      const { playCommand } = await import('../commands/view/play.ts');
+      process.exitCode = await playCommand(system, options);
+    });
+}
+
 export function addDiff(root: Command): void {
   const command = root
     .command('diff')

@@ -5,6 +5,7 @@
  * The functions of a view are pure. They are called after the run has ended, once for each moment
  * at which the state changed, and a page stores their results. They cannot affect the run.
  */
+import type { RunSpec } from '../live/run-spec.ts';
 import type { ClusterState, Fields, NodeState } from './cluster-state.ts';
 import type { ColorKey, Panel, Tone } from './panels.ts';
 import type { Intent } from './plan.ts';
@@ -92,6 +93,11 @@ export interface ClusterView<F = Fields> {
   readonly panels?: readonly Panel<F>[];
   /** The requests that a user can send. Default: the first operation of the plan's first client. */
   readonly requests?: readonly ClientRequest[];
+  /**
+   * The run that opens for free play. It should have no faults of its own and a long fault phase.
+   * Default: the run of the pack's first lesson, or else the pack's first scenario.
+   */
+  readonly playground?: RunSpec;
 }
 
 /**

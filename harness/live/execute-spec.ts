@@ -34,7 +34,8 @@ export async function executeSpec(
 ): Promise<SpecOutcome> {
   const remarks: string[] = [];
   const scenario = scenarioOf(registry, spec.scenario);
-  const implementation = withSpecimen(specimenOf(registry, spec, remarks));
+  const bug = specimenOf(registry, spec, remarks);
+  const implementation = withSpecimen(bug);
   const asDrawn = planOf(scenario, spec);
   const isSeen = wanted === 'picture';
   const run = async (drawn: Plan, variant: Scenario = scenario): Promise<SpecOutcome> => {
@@ -54,7 +55,8 @@ export async function executeSpec(
           'others.',
       );
     }
-    return { report, drawn, remarks };
+    const plan = bug === undefined ? report.plan : { ...report.plan, code: { specimen: bug.id } };
+    return { report: { ...report, plan }, drawn, remarks };
   };
   if (spec.edits === undefined && spec.moves === undefined) return await run(asDrawn);
   const { edits = {}, moves = [] } = spec;

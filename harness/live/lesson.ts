@@ -13,10 +13,7 @@ export interface Lesson {
   readonly source: string;
   /** An introduction of a few sentences that poses the lesson's question. */
   readonly text: string;
-  /**
-   * The run that the lesson starts from. Use as few nodes and operations as possible. The run of a
-   * pack's first lesson is also where the playground starts for that pack.
-   */
+  /** The run that the lesson starts from. Use as few nodes and operations as possible. */
   readonly run: RunSpec;
   /**
    * Display names by node ID, such as `{ s0: 'S1' }`, to match a figure in the paper. The lesson's

@@ -1,15 +1,25 @@
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { gzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 import { packageFile } from '../../harness/user-code/node-user-code.ts';
 import { escaped } from '../export/xml.ts';
+import {
+  CONFIG_ID,
+  CORE_SCRIPT,
+  prefixOfScenario,
+  SCRIPT_CALLBACK,
+  scriptId,
+  type PlaygroundConfig,
+  type SystemEntry,
+} from './playground-config.ts';
 
 /** The viewer page without data, as the build produces it. */
 const TEMPLATE = 'dist/viewer/page.html';
 /** The viewer page that can also rerun its run in the browser. */
 const LIVE_TEMPLATE = 'dist/viewer/live-page.html';
-/** The web worker that runs simulations in a page, compressed and in base64. */
-const WORKER = 'dist/viewer/worker.base64';
+/** The list of the systems whose scripts were built for the browser. */
+const SYSTEMS = 'dist/viewer/systems.json';
 /** The web worker that checks histories in a page, compressed and in base64. */
 const CHECKER = 'dist/viewer/checker.base64';
 
@@ -30,9 +40,71 @@ export interface PageExtras {
 export function htmlPage(title: string, data: Uint8Array, { again }: PageExtras = {}): string {
   const parts = [holder('faultlab-data', gzipSync(data, { level: 9 }).toString('base64'))];
   if (again === undefined) return filled(TEMPLATE, title, parts);
-  const start = Buffer.from(JSON.stringify(again)).toString('base64');
-  parts.push(holder('faultlab-start', start), holder('faultlab-worker', built(WORKER)));
-  return filled(LIVE_TEMPLATE, title, parts);
+  const prefix = prefixOfScenario(again.wish.scenario);
+  const systems = builtSystems().filter(({ prefixes }) => prefixes.includes(prefix));
+  // A pack that was loaded with --pack has no script for the browser.
+  if (systems.length === 0) return filled(TEMPLATE, title, parts);
+  return filled(LIVE_TEMPLATE, title, [...parts, ...embedded({ systems, recorded: again })]);
+}
+
+/**
+ * Returns the playground as one self-contained page with all built-in systems.
+ * @param system the name of the pack that opens first
+ */
+export function playgroundPage(title: string, system: string): string {
+  return filled(LIVE_TEMPLATE, title, embedded({ systems: builtSystems(), system }));
+}
+
+/**
+ * Returns the playground for a web site: the page, and the script files that it loads on demand.
+ * @returns the page, and the content of each script by its path relative to the page
+ */
+export function playgroundFiles(
+  title: string,
+  system: string,
+): { page: string; scripts: Map<string, string> } {
+  const systems = builtSystems();
+  const files = scriptNames(systems).map((name) => {
+    const code = gunzipSync(Buffer.from(builtScript(name), 'base64')).toString();
+    // The hash in the URL keeps a browser from mixing cached scripts of different versions.
+    const hash = createHash('sha256').update(code).digest('hex').slice(0, 10);
+    const content = `${SCRIPT_CALLBACK}(${JSON.stringify(name)}, ${JSON.stringify(code)});\n`;
+    return { name, file: `scripts/${name}.js`, hash, content };
+  });
+  const scripts = Object.fromEntries(
+    files.map(({ name, file, hash }) => [name, `${file}?${hash}`]),
+  );
+  const page = filled(LIVE_TEMPLATE, title, [configHolder({ systems, system, scripts })]);
+  return {
+    // A page on disk has no origin that 'self' could match.
+    page: page.replace('script-src ', `script-src 'self' file: `),
+    scripts: new Map(files.map(({ file, content }) => [file, content])),
+  };
+}
+
+function builtSystems(): SystemEntry[] {
+  return JSON.parse(built(SYSTEMS)) as SystemEntry[];
+}
+
+function scriptNames(systems: readonly SystemEntry[]): string[] {
+  return [CORE_SCRIPT, ...systems.map(({ name }) => name)];
+}
+
+/** Returns a worker script, compressed and in base64. */
+function builtScript(name: string): string {
+  return built(`dist/viewer/scripts/${name}.base64`);
+}
+
+function configHolder(config: PlaygroundConfig): string {
+  return holder(CONFIG_ID, Buffer.from(JSON.stringify(config)).toString('base64'));
+}
+
+/** Returns the elements that hold a configuration and the scripts of its systems. */
+function embedded(config: PlaygroundConfig): string[] {
+  const scripts = scriptNames(config.systems).map((name) =>
+    holder(scriptId(name), builtScript(name)),
+  );
+  return [configHolder(config), ...scripts];
 }
 
 /** Returns a page in which the user can paste a history and check it. */

@@ -3,6 +3,7 @@ import type { NumberColumns } from '../../sim/trace/columns.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import type { Said, View } from '../../harness/define/view.ts';
 import type { JobReport } from '../../harness/run/job.ts';
+import { clusterData } from '../cluster/cluster-data.ts';
 import { toJson } from '../export/json.ts';
 import { packNumbers, packTexts } from './packed.ts';
 import { writePage } from './page-file.ts';
@@ -41,19 +42,23 @@ export function runPage(
   const { profile = '', disk = '', clocks = '', hardware = '', ties = '' } = plan ?? {};
   const { checked = [], revealed: told = [] } = picture ?? {};
   const { said, remarks: misfits } = labelMessages(trace, told, views);
+  const cluster = clusterData(report, views);
+  const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
   const about: RunAbout = {
     result,
+    bug: plan?.code?.specimen,
+    messageTypes: labelled.flatMap((words) => Object.keys(words)),
     world: { network: profile, disk, clocks, hardware, ties },
     params: plan?.params ?? {},
     views: views.filter((view) => view.kind !== 'messages' && view.kind !== 'cluster'),
     spans,
     records: trace.numbers.event.length,
     strings: trace.strings,
-    remarks: [...remarks, ...misfits],
+    remarks: [...remarks, ...misfits, ...cluster.problems],
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));
   const revealed = told.filter(({ view }) => shown.has(view));
-  const parts: RunParts = { history, checked, revealed };
+  const parts: RunParts = { history, checked, revealed, cluster };
   const json = Object.fromEntries(
     Object.entries(parts).map(([name, part]) => [name, new TextEncoder().encode(toJson(part))]),
   );

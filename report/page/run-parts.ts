@@ -3,10 +3,15 @@ import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Span } from '../../harness/define/span.ts';
 import type { DrawnView, Revealed } from '../../harness/define/view.ts';
+import type { ClusterData } from '../cluster/cluster-data.ts';
 
 /** The metadata of a run's page. */
 export interface RunAbout {
   readonly result: RunResult;
+  /** The ID of the known bug that the run's plan enables. */
+  readonly bug?: string | undefined;
+  /** The message types that the system labels. Their order determines their colours. */
+  readonly messageTypes: readonly string[];
   /** The names of the run's network, disk, clock and hardware profiles, and its event order. */
   readonly world: Readonly<Record<string, string>>;
   readonly params: Readonly<Record<string, unknown>>;
@@ -24,4 +29,5 @@ export interface RunParts {
   readonly history: readonly HistoryLine[];
   readonly checked: readonly CheckedHistory[];
   readonly revealed: readonly Revealed[];
+  readonly cluster: ClusterData;
 }

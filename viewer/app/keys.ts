@@ -97,7 +97,8 @@ export function listenToKeys<A extends App>(app: A, bindings: readonly Binding<A
   return () => document.removeEventListener('keydown', onKey);
 }
 
-function isTyping({ target }: KeyboardEvent): boolean {
+/** Returns true if a key event belongs to a text field or another input. */
+export function isTyping({ target }: KeyboardEvent): boolean {
   if (target instanceof HTMLSelectElement) return true;
   return target instanceof HTMLInputElement && target.type !== 'checkbox';
 }

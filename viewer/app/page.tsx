@@ -45,7 +45,7 @@ export function showPage<A extends App<R>, R extends PlacedRow, F extends Frame,
   render(<Page<A, R, F, H> app={app} parts={parts} />, root);
 }
 
-function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
+export function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
   app,
   parts,
 }: PageProps<A, R, F, H>): VNode {

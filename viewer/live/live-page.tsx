@@ -1,44 +1,44 @@
 import type { Binding } from '../app/keys.ts';
 import type { PageParts } from '../app/page.tsx';
 import type { Drawing } from '../app/timeline.ts';
+import { Guide } from '../play/guide.tsx';
+import type { Session } from '../play/session.ts';
 import { DIAGRAM } from '../run/diagram.ts';
 import type { Hit } from '../run/hit.ts';
 import type { Picture } from '../run/picture.ts';
 import type { Row } from '../run/rows.ts';
 import type { RunApp } from '../run/run-app.ts';
 import { RUN_PAGE } from '../run/run-page.tsx';
-import { spotAt, type Spot } from './aim.ts';
-import type { Live } from './live.ts';
+import { aimAt, spotAt, type Aim, type Spot } from './aim.ts';
 import { gripAt } from './drag-fault.ts';
-import { LessonPanel } from './lesson-panel.tsx';
 import { Menu } from './menu.tsx';
-import { Notices } from './notices.tsx';
 import { TryPanel } from './try-panel.tsx';
 
-/** The page of a run that can be changed. */
-export function livePage(live: Live): PageParts<RunApp, Row, Picture, Hit | Spot> {
+/** Returns the parts of the timeline for a run that can be changed. */
+export function livePage(session: Session): PageParts<RunApp, Row, Picture, Hit | Spot> {
   const { tabs, linesOf, keys } = RUN_PAGE;
+  const menuKey: Binding<RunApp> = {
+    keys: ['x'],
+    does: 'inject a fault at the selected event',
+    run: (app) => session.store.set({ aim: selectionAim(app), isMenuFocused: true }),
+  };
   return {
     ...RUN_PAGE,
-    drawing: drawingOf(live),
+    drawing: drawingOf(session),
     linesOf: (app, hit) => (hit.kind === 'spot' ? [] : linesOf(app, hit)),
-    keys: [...keys, menuKey(live)],
+    keys: [...keys, menuKey],
     tabs: {
       ...tabs,
-      Try: () => <TryPanel live={live} />,
-      Learn: () => <LessonPanel live={live} />,
+      Try: () => <TryPanel session={session} />,
+      Learn: () => <Guide session={session} />,
     },
-    Overlay: () => (
-      <>
-        <Menu live={live} />
-        <Notices live={live} />
-      </>
-    ),
+    Overlay: () => <Menu session={session} />,
   };
 }
 
-/** The diagram, where a click also says what can be done there. */
-function drawingOf(live: Live): Drawing<RunApp, Picture, Hit | Spot> {
+/** Extends the diagram, so that a click also opens a menu and faults can be dragged. */
+function drawingOf(session: Session): Drawing<RunApp, Picture, Hit | Spot> {
+  const openMenu = (aim: Aim | undefined): void => session.store.set({ aim, isMenuFocused: false });
   return {
     ...DIAGRAM,
     hitAt: (frame, x, y) => DIAGRAM.hitAt(frame, x, y) ?? spotAt(frame, x, y),
@@ -46,21 +46,17 @@ function drawingOf(live: Live): Drawing<RunApp, Picture, Hit | Spot> {
       if (hit.kind === 'spot') {
         app.clearSelection();
         app.moveCursor(hit.us);
-        return live.aimAt(hit);
+        return openMenu(hit);
       }
       DIAGRAM.click(app, hit);
-      if (hit.kind === 'fault') live.aimAt({ us: hit.fault.fromUs, fault: hit.fault.id });
-      else if (hit.kind === 'record' || hit.kind === 'flight') live.aimAtSelection();
-      else live.aimAt(undefined);
+      if (hit.kind === 'fault') openMenu({ us: hit.fault.fromUs, fault: hit.fault.id });
+      else openMenu(hit.kind === 'record' || hit.kind === 'flight' ? selectionAim(app) : undefined);
     },
-    grabAt: (frame, x, y) => gripAt(live, frame, x, y),
+    grabAt: (frame, x, y) => gripAt(session, frame, x, y),
   };
 }
 
-function menuKey(live: Live): Binding<RunApp> {
-  return {
-    keys: ['x'],
-    does: 'let something happen at the selected event',
-    run: () => live.aimAtSelection(true),
-  };
+/** Aims at the selected event, or at the first node and the cursor if nothing is selected. */
+function selectionAim({ model, state: { selected }, cursorUs }: RunApp): Aim {
+  return selected >= 0 ? aimAt(model, selected) : { us: cursorUs, node: model.lanes[0]?.id };
 }

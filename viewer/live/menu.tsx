@@ -3,22 +3,32 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { MessageOverride } from '../../sim/index.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import { AXIS_PX } from '../canvas/time-axis.ts';
+import type { Session } from '../play/session.ts';
 import { lengthText, momentText } from '../time/ticks.ts';
 import { toX } from '../time/time-window.ts';
-import { NODE_ACTS, withMessage, withoutFault } from './acts.ts';
 import type { Aim, AimedMessage } from './aim.ts';
-import type { Live } from './live.ts';
+import {
+  editable,
+  NODE_FAULTS,
+  withMessage,
+  withNodeFault,
+  withoutFault,
+  type NodeFaultKind,
+} from './edits.ts';
 
-/** By how much a message can be held up, in µs. */
-const LATER_US = [10_000, 100_000, 1_000_000];
+/** The delays that the menu offers for a message, in µs. */
+const DELAYS_US = [10_000, 100_000, 1_000_000];
 
-/** About as high as the menu is, in px. */
+/** The duration of a node fault, in ms. In a short run it is a quarter of the run instead. */
+const FAULT_MS = 1000;
+
+/** The approximate height of the menu, in px. */
 const MENU_PX = 74;
 
-/** What can be done where somebody has clicked: beside the place. */
-export function Menu({ live }: { readonly live: Live }): VNode | null {
-  const { aim, isMenuFocused } = useStore(live.store, 'aim', 'isMenuFocused');
-  const { app } = live;
+/** The menu of faults for the node, message or fault that the user clicked in the timeline. */
+export function Menu({ session }: { readonly session: Session }): VNode | null {
+  const { aim, isMenuFocused } = useStore(session.store, 'aim', 'isMenuFocused');
+  const { app } = session.player;
   useValues(app.store, () => [app.state.window, app.state.scroll, app.rows]);
   const menu = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -26,27 +36,23 @@ export function Menu({ live }: { readonly live: Live }): VNode | null {
   }, [aim, isMenuFocused]);
   useEffect(() => {
     const onKey = ({ key }: KeyboardEvent): void => {
-      if (key === 'Escape') live.aimAt(undefined);
+      if (key === 'Escape') session.store.set({ aim: undefined });
     };
     document.addEventListener('keydown', onKey);
     return () => document.removeEventListener('keydown', onKey);
   }, []);
-  const place = aim && placeOf(live, aim);
+  const place = aim && placeOf(session, aim);
   if (aim === undefined || place === undefined) return null;
   return (
-    <div ref={menu} class="menu" role="group" aria-label="What happens here" style={place}>
-      {aim.fault !== undefined && <FaultActs live={live} id={aim.fault} />}
-      {aim.message !== undefined && <MessageActs live={live} message={aim.message} />}
+    <div ref={menu} class="menu" role="group" aria-label="Inject a fault" style={place}>
+      {aim.fault !== undefined && <FaultActions session={session} fault={aim.fault} />}
+      {aim.message !== undefined && <MessageActions session={session} message={aim.message} />}
       {aim.node !== undefined && (
         <p>
           <b>{aim.node}</b> <span class="dim">{momentText(aim.us, 1000)}</span>
-          {NODE_ACTS.map((act) => (
-            <button
-              key={act}
-              type="button"
-              onClick={() => void live.strike(act, aim.node!, aim.us)}
-            >
-              {act[0]!.toUpperCase() + act.slice(1)}
+          {NODE_FAULTS.map((kind) => (
+            <button key={kind} type="button" onClick={() => addNodeFault(session, kind, aim)}>
+              {kind[0]!.toUpperCase() + kind.slice(1)}
             </button>
           ))}
         </p>
@@ -55,41 +61,59 @@ export function Menu({ live }: { readonly live: Live }): VNode | null {
   );
 }
 
-function FaultActs({ live, id }: { readonly live: Live; readonly id: string }): VNode {
+function addNodeFault(session: Session, kind: NodeFaultKind, { node = '', us }: Aim): void {
+  const { app } = session.player;
+  const atMs = Math.round(us) / 1000;
+  const untilMs = atMs + Math.min(FAULT_MS, Math.ceil(app.model.data.endUs / 4000));
+  void session.change(withNodeFault(session.state.spec, { kind, node, atMs, untilMs })).then(() => {
+    // Bring the consequences of the fault into view.
+    if (app.state.window.untilUs < untilMs * 1000)
+      app.setWindow({ ...app.state.window, untilUs: untilMs * 1000 });
+  });
+}
+
+function FaultActions({
+  session,
+  fault,
+}: {
+  readonly session: Session;
+  readonly fault: string;
+}): VNode {
+  const { spec, id } = editable(session.state.spec, session.state.faults, fault);
   return (
     <p>
-      <span class="dim">drag it, or its ends</span>
-      <button type="button" onClick={() => void live.want(withoutFault(live.state.wish, id))}>
-        Take it out
+      <span class="dim">Drag the fault or its ends to move it.</span>
+      <button type="button" onClick={() => void session.change(withoutFault(spec, id))}>
+        Remove
       </button>
     </p>
   );
 }
 
 interface MessageProps {
-  readonly live: Live;
+  readonly session: Session;
   readonly message: AimedMessage;
 }
 
-function MessageActs({ live, message: { tookUs, ...message } }: MessageProps): VNode {
-  const fares = (fate: MessageOverride['fate']): void => {
-    void live.want(withMessage(live.state.wish, { ...message, fate }));
+function MessageActions({ session, message: { tookUs, ...message } }: MessageProps): VNode {
+  const setFate = (fate: MessageOverride['fate']): void => {
+    void session.change(withMessage(session.state.spec, { ...message, fate }));
   };
   return (
     <p>
       <b>{message.type}</b> <span class="dim">{message.link.replace('>', ' → ')}</span>
-      <button type="button" onClick={() => fares('drop')}>
-        Lose
+      <button type="button" onClick={() => setFate('drop')}>
+        Drop
       </button>
-      <button type="button" onClick={() => fares('duplicate')}>
-        Twice
+      <button type="button" onClick={() => setFate('duplicate')}>
+        Duplicate
       </button>
-      {LATER_US.map((us) => (
+      {DELAYS_US.map((us) => (
         <button
           key={us}
           type="button"
-          title={`Let it arrive ${lengthText(us)} later`}
-          onClick={() => fares({ delayUs: Math.round(tookUs) + us })}
+          title={`Delay the message by ${lengthText(us)}`}
+          onClick={() => setFate({ delayUs: Math.round(tookUs) + us })}
         >
           +{us >= 1_000_000 ? `${us / 1_000_000} s` : `${us / 1000} ms`}
         </button>
@@ -98,8 +122,11 @@ function MessageActs({ live, message: { tookUs, ...message } }: MessageProps): V
   );
 }
 
-/** Below the place, or above it where there is no room; undefined where it is out of sight. */
-function placeOf({ app }: Live, { us, node }: Aim): Record<string, string> | undefined {
+/** Positions the menu below its row, or above it if there is no room. Undefined if off screen. */
+function placeOf(
+  { player: { app } }: Session,
+  { us, node }: Aim,
+): Record<string, string> | undefined {
   const { window, scroll, viewHeight } = app.state;
   const x = toX(us, window, 1);
   if (x < 0 || x > 1) return undefined;

@@ -1,111 +1,113 @@
-import type { Answer, Order } from './protocol.ts';
+import type { ErrorReply, WorkerReply, WorkerRequest } from './protocol.ts';
 
-/** A run that takes longer is stopped, in ms of real time. */
-export const PATIENCE_MS = 30_000;
+/** A run that takes longer than this is stopped, in ms of wall-clock time. */
+const TIMEOUT_MS = 30_000;
 
-interface Asked {
-  readonly order: Order;
-  readonly settle: (answer: Answer | undefined) => void;
+interface Pending {
+  readonly request: WorkerRequest;
+  readonly settle: (reply: WorkerReply | undefined) => void;
 }
 
 /**
- * The worker of a page, asked one thing at a time. Of several pictures that are wanted while it is
- * busy only the newest is computed; verdicts wait until no picture is wanted.
+ * Sends requests to the worker of one system, one at a time. If several runs are requested while
+ * the worker is busy, only the newest is computed. Other requests wait until no run is pending.
  */
 export class Runner {
-  private readonly load: () => Promise<string>;
+  private readonly load: () => Promise<readonly string[]>;
   private url: string | undefined = undefined;
   private worker: Worker | undefined = undefined;
-  private asked: Asked | undefined = undefined;
-  private picture: Asked | undefined = undefined;
-  private readonly others: Asked[] = [];
+  private current: Pending | undefined = undefined;
+  private nextRun: Pending | undefined = undefined;
+  private readonly queue: Pending[] = [];
   private timer = 0;
 
-  /** @param load gives the text of the worker's script, once it is needed */
-  constructor(load: () => Promise<string>) {
+  /** @param load returns the parts of the worker's source code; called on the first request */
+  constructor(load: () => Promise<readonly string[]>) {
     this.load = load;
   }
 
-  /** @returns undefined if it was not computed: a newer one was wanted, or all was stopped */
-  ask<K extends Order['kind']>(
-    order: Order & { readonly kind: K },
-  ): Promise<Extract<Answer, { kind: K | 'refused' }> | undefined> {
+  /** @returns undefined if the request was superseded or cancelled */
+  request<K extends WorkerRequest['kind']>(
+    request: WorkerRequest & { readonly kind: K },
+  ): Promise<Extract<WorkerReply, { kind: K }> | ErrorReply | undefined> {
     return new Promise((resolve) => {
-      const asked: Asked = { order, settle: resolve as Asked['settle'] };
-      if (order.kind === 'picture') {
-        this.picture?.settle(undefined);
-        this.picture = asked;
+      const pending: Pending = { request, settle: resolve as Pending['settle'] };
+      if (request.kind === 'run') {
+        this.nextRun?.settle(undefined);
+        this.nextRun = pending;
       } else {
-        this.others.push(asked);
+        this.queue.push(pending);
       }
-      this.next();
+      this.sendNext();
     });
   }
 
-  /** Forget verdicts that nobody waits for any more. */
-  forget(): void {
-    for (const { settle } of this.others.splice(0)) settle(undefined);
+  /** Fails the requested run with a message, even if the worker is in the middle of it. */
+  abortRun(message: string): void {
+    const waiting = this.nextRun;
+    this.nextRun = undefined;
+    waiting?.settle({ kind: 'error', message });
+    if (this.current?.request.kind === 'run') this.terminate(message);
   }
 
-  /** Do without the picture that is wanted, however far it has come. */
-  giveUp(why: string): void {
-    const waiting = this.picture;
-    this.picture = undefined;
-    waiting?.settle({ kind: 'refused', why });
-    if (this.asked?.order.kind === 'picture') this.stop(why);
+  /** Cancels all requests and frees the worker. */
+  close(): void {
+    const all = [this.current, this.nextRun, ...this.queue.splice(0)];
+    this.current = this.nextRun = undefined;
+    this.terminate('');
+    if (this.url !== undefined) URL.revokeObjectURL(this.url);
+    this.url = undefined;
+    for (const pending of all) pending?.settle(undefined);
   }
 
-  /** End what is computed, however long it would take. */
-  private stop(why: string): void {
-    const { asked } = this;
+  /** Ends the worker and fails its current request. The next request starts a new worker. */
+  private terminate(message: string): void {
     this.worker?.terminate();
     this.worker = undefined;
-    this.settled();
-    asked?.settle({ kind: 'refused', why });
-    this.next();
+    this.finish({ kind: 'error', message });
   }
 
-  private next(): void {
-    if (this.asked !== undefined) return;
-    const asked = this.picture ?? this.others.shift();
-    if (asked === undefined) return;
-    if (asked === this.picture) this.picture = undefined;
-    this.asked = asked;
-    void this.send(asked);
+  private finish(reply: WorkerReply): void {
+    const { current } = this;
+    clearTimeout(this.timer);
+    this.current = undefined;
+    current?.settle(reply);
+    this.sendNext();
   }
 
-  private async send(asked: Asked): Promise<void> {
+  private sendNext(): void {
+    if (this.current !== undefined) return;
+    const pending = this.nextRun ?? this.queue.shift();
+    if (pending === undefined) return;
+    if (pending === this.nextRun) this.nextRun = undefined;
+    this.current = pending;
+    void this.send(pending);
+  }
+
+  private async send(pending: Pending): Promise<void> {
     try {
-      this.url ??= URL.createObjectURL(new Blob([await this.load()], { type: 'text/javascript' }));
+      this.url ??= URL.createObjectURL(
+        new Blob([...(await this.load())], { type: 'text/javascript' }),
+      );
     } catch (error) {
-      return this.stop(`What runs worlds in this page is damaged: ${String(error)}.`);
+      return this.terminate(`The simulator could not be loaded: ${(error as Error).message}.`);
     }
-    // It may have been stopped meanwhile.
-    if (this.asked !== asked) return;
+    // The request may have been cancelled while the code was loading.
+    if (this.current !== pending) return;
     this.worker ??= this.start(this.url);
     this.timer = window.setTimeout(() => {
-      this.stop(`This run took more than ${PATIENCE_MS / 1000} s and was stopped.`);
-    }, PATIENCE_MS);
-    this.worker.postMessage(asked.order);
+      this.terminate(`This run took more than ${TIMEOUT_MS / 1000} s and was stopped.`);
+    }, TIMEOUT_MS);
+    this.worker.postMessage(pending.request);
   }
 
   private start(url: string): Worker {
     const worker = new Worker(url);
-    worker.addEventListener('message', ({ data }: MessageEvent<Answer>) => {
-      const { asked } = this;
-      this.settled();
-      asked?.settle(data);
-      this.next();
-    });
+    worker.addEventListener('message', ({ data }: MessageEvent<WorkerReply>) => this.finish(data));
     worker.addEventListener('error', (event) => {
       event.preventDefault();
-      this.stop(`The run has ended its thread: ${event.message || 'no reason was given'}.`);
+      this.terminate(`The simulator crashed: ${event.message || 'no reason was given'}.`);
     });
     return worker;
-  }
-
-  private settled(): void {
-    clearTimeout(this.timer);
-    this.asked = undefined;
   }
 }

@@ -1,57 +1,57 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
-import { isBad, MANY, type Live } from './live.ts';
+import { isFailure, SEED_BATCH, trySeeds } from '../play/seed-search.ts';
+import type { Session } from '../play/session.ts';
+import { withSeed } from './edits.ts';
 
-/** The seed that is shown, the next one, and what many others come to: a dot each. */
-export function Seeds({ live }: { readonly live: Live }): VNode {
-  const { wish, seeds, isTrying } = useStore(live.store, 'wish', 'seeds', 'isTrying');
-  const number = /^\d+$/.test(wish.seed) ? Number(wish.seed) : 0;
-  const failed = seeds.filter(({ verdict }) => isBad(verdict)).length;
+/** Controls for the seed, and one dot for the verdict of each other seed that was tried. */
+export function Seeds({ session }: { readonly session: Session }): VNode {
+  const { spec, seeds, isTryingSeeds } = useStore(session.store, 'spec', 'seeds', 'isTryingSeeds');
+  const number = /^\d+$/.test(spec.seed) ? Number(spec.seed) : 0;
+  const failed = seeds.filter(({ verdict }) => isFailure(verdict)).length;
+  const showSeed = (seed: string): void => void session.change(withSeed(spec, seed));
   return (
     <>
       <p class="actions">
+        Seed
         <button
           type="button"
-          aria-label="Seed before"
+          aria-label="Previous seed"
           disabled={number <= 1}
-          onClick={() => void live.toSeed(String(number - 1))}
+          onClick={() => showSeed(String(number - 1))}
         >
           ◂
         </button>
         <input
           class="try-seed"
           aria-label="Seed"
-          value={wish.seed}
+          value={spec.seed}
           onChange={({ currentTarget: { value } }) => {
-            if (value.trim() !== '') void live.toSeed(value.trim());
+            if (value.trim() !== '') showSeed(value.trim());
           }}
         />
-        <button
-          type="button"
-          aria-label="Next seed"
-          onClick={() => void live.toSeed(String(number + 1))}
-        >
+        <button type="button" aria-label="Next seed" onClick={() => showSeed(String(number + 1))}>
           ▸
         </button>
-        {isTrying ? (
-          <button type="button" onClick={() => live.stopTrying()}>
+        {isTryingSeeds ? (
+          <button type="button" onClick={() => session.store.set({ isTryingSeeds: false })}>
             Stop
           </button>
         ) : (
-          <button type="button" onClick={() => void live.trySeeds()}>
-            Try {MANY} {seeds.length > 0 && 'more'}
+          <button type="button" onClick={() => void trySeeds(session)}>
+            Try {SEED_BATCH} {seeds.length > 0 && 'more'}
           </button>
         )}
       </p>
       {seeds.length > 0 && (
         <>
           <p role="status" class="dim">
-            {failed} of {seeds.length} fail
+            {failed} of {seeds.length} seeds fail
           </p>
           <div class="dots" role="group" aria-label="Runs by seed">
             {seeds.map(({ seed, verdict, check }) => {
-              const text = `seed ${seed}: ${verdict}${check === '' ? '' : `, ${check}`}`;
-              const kind = isBad(verdict) ? 'bad' : verdict === 'pass' ? 'good' : 'odd';
+              const text = `seed ${seed}: ${verdict}${check === undefined ? '' : `, ${check}`}`;
+              const kind = isFailure(verdict) ? 'bad' : verdict === 'pass' ? 'good' : 'odd';
               return (
                 <button
                   key={seed}
@@ -59,8 +59,8 @@ export function Seeds({ live }: { readonly live: Live }): VNode {
                   class={`dot ${kind}`}
                   title={text}
                   aria-label={text}
-                  aria-current={seed === wish.seed ? 'true' : undefined}
-                  onClick={() => void live.toSeed(seed)}
+                  aria-current={seed === spec.seed ? 'true' : undefined}
+                  onClick={() => showSeed(seed)}
                 />
               );
             })}

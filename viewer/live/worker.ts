@@ -1,55 +1,55 @@
-/** The thread of a page in which worlds run: the same catalogue that the command has. */
+/** The web worker that runs simulations. The build pairs it with the code of one system. */
 import './no-eval.ts';
+import type { Pack } from '../../harness/define/pack.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import { isSwitch, executeSpec } from '../../harness/live/execute-spec.ts';
+import { executeSpec, isSwitch } from '../../harness/live/execute-spec.ts';
 import { parseRunSpec } from '../../harness/live/parse-run-spec.ts';
+import { playgroundSpec } from '../../harness/live/playground-spec.ts';
 import type { Platform } from '../../harness/run/run-job.ts';
 import { runPage } from '../../report/page/run-page.ts';
-import { packs } from '../../scenarios/catalogue.ts';
 import { browserHost } from './browser-host.ts';
-import type { Answer, CatalogueInfo, Order } from './protocol.ts';
+import type { SystemInfo, WorkerReply, WorkerRequest } from './protocol.ts';
 
-// Taken before any world runs: its guards replace what code of nodes may not use.
-const reply = postMessage.bind(globalThis);
-const platform: Platform = {
-  host: browserHost(),
-  clockMs: performance.now.bind(performance),
-};
-const registry = new Registry(packs);
+// Capture these before any simulation runs, because its guards replace the host's globals.
+const post = postMessage.bind(globalThis);
+const platform: Platform = { host: browserHost(), clockMs: performance.now.bind(performance) };
 
-async function obey(order: Order): Promise<Answer> {
-  if (order.kind === 'catalogue') return catalogue();
-  const wish = parseRunSpec(order.wish);
-  const { report, drawn, remarks } = await executeSpec(registry, wish, order.kind, platform);
-  const { seed, verdict, check = '', digest } = report.result;
-  if (order.kind === 'verdict') return { kind: 'verdict', seed, verdict, check, digest };
-  const page = runPage(report, registry.viewsOf(wish.scenario), remarks);
-  return { kind: 'picture', wish, page, faults: drawn.faults, remarks, digest };
+/** Handles the page's requests for one system. */
+export function serve(pack: Pack): void {
+  const registry = new Registry([pack]);
+  addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+    handle(registry, data).then(
+      (reply) => post(reply, { transfer: reply.kind === 'run' ? [reply.page.buffer] : [] }),
+      (error: unknown) => {
+        post({ kind: 'error', message: error instanceof Error ? error.message : String(error) });
+      },
+    );
+  });
 }
 
-function catalogue(): CatalogueInfo {
-  const systems = packs.map(({ title, scenarios, specimens, lessons = [] }) => ({
-    title,
-    lessons,
-    scenarios: scenarios
+async function handle(registry: Registry, request: WorkerRequest): Promise<WorkerReply> {
+  if (request.kind === 'system') return describeSystem(registry.packs[0]!);
+  const spec = parseRunSpec(request.spec);
+  const wanted = request.kind === 'run' ? 'picture' : 'verdict';
+  const { report, drawn, remarks: warnings } = await executeSpec(registry, spec, wanted, platform);
+  const { seed, verdict, check, digest } = report.result;
+  if (request.kind === 'verdict') return { kind: 'verdict', seed, verdict, check, digest };
+  const page = runPage(report, registry.viewsOf(report.result.scenario), warnings);
+  return { kind: 'run', spec, page, faults: drawn.faults, warnings, digest };
+}
+
+function describeSystem(pack: Pack): SystemInfo {
+  return {
+    kind: 'system',
+    name: pack.name,
+    title: pack.title,
+    lessons: pack.lessons ?? [],
+    playground: playgroundSpec(pack),
+    scenarios: pack.scenarios
       .filter(({ once }) => once !== true)
-      .map(({ name, description }) => ({ name, description })),
-    mistakes: specimens.filter(isSwitch).map(({ id, title: what, lesson, scenarios: where }) => {
-      return { id, title: what, lesson, scenarios: where };
-    }),
-  }));
-  return { kind: 'catalogue', version: VERSION, systems };
+      .map(({ name, description, sizes = [] }) => ({ name, description, sizes })),
+    bugs: pack.specimens
+      .filter(isSwitch)
+      .map(({ id, title, lesson, scenarios }) => ({ id, title, lesson, scenarios })),
+  };
 }
-
-addEventListener('message', ({ data }: MessageEvent<Order>) => {
-  obey(data).then(
-    (answer) => {
-      const moved = answer.kind === 'picture' ? [answer.page.buffer] : [];
-      reply(answer, { transfer: moved });
-    },
-    (error: unknown) => {
-      reply({ kind: 'refused', why: error instanceof Error ? error.message : String(error) });
-    },
-  );
-});

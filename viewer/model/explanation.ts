@@ -102,10 +102,10 @@ function messagesOf(chain: readonly number[], { data, causality, flights }: Run)
     .filter((flight) => flight !== undefined)
     .flatMap((flight): Step[] => {
       const record = flights.sent[flight] as number;
-      const said = data.saidOf(record);
+      const said = data.labelOf(record);
       if (said === '') return [];
       const who = data.string(data.from[record] as number);
-      const told = data.toldOf(record);
+      const told = data.sentenceOf(record);
       const text = told === '' ? `to ${data.string(data.to[record] as number)}: ${said}` : told;
       return [{ record, timeUs: data.timeUs[record] as number, who, text }];
     });

@@ -16,6 +16,7 @@ export class RunData {
   readonly history: RunParts['history'];
   readonly checked: RunParts['checked'];
   readonly revealed: RunParts['revealed'];
+  readonly cluster: RunParts['cluster'];
   /** Number of records. */
   readonly length: number;
   readonly event: Uint32Array;
@@ -71,6 +72,7 @@ export class RunData {
     this.history = partOf(file, 'history');
     this.checked = partOf(file, 'checked');
     this.revealed = partOf(file, 'revealed');
+    this.cluster = partOf(file, 'cluster');
   }
 
   /** When the run ended, in µs. */
@@ -124,7 +126,7 @@ export class RunData {
   }
 
   /** What a message says, by the record of its sending: a few words. Default: its type. */
-  saidOf(i: number): string {
+  labelOf(i: number): string {
     const id = this.short[i] as number;
     if (id > 0) return this.words.at(id - 1);
     const type = this.string(this.label[i] as number);
@@ -133,7 +135,7 @@ export class RunData {
   }
 
   /** What its sender does by it, and why; '' if the system does not say. */
-  toldOf(i: number): string {
+  sentenceOf(i: number): string {
     const id = this.told[i] as number;
     return id === 0 ? '' : this.words.at(id - 1);
   }

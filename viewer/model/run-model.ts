@@ -2,7 +2,9 @@ import type { FieldsView } from '../../harness/define/view.ts';
 import { faultSpans, type FaultSpan } from '../../report/trace/fault-spans.ts';
 import { REPLY } from '../../report/trace/messages.ts';
 import { Causality } from './causality.ts';
+import { hueOfMessage } from './colors.ts';
 import { explanationOf, violationIn, type Step } from './explanation.ts';
+import { failureOf, type Failure } from './failure.ts';
 import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
@@ -49,10 +51,14 @@ export interface RunModel {
   readonly types: readonly string[];
   /** By number of a string: place in {@link types}, or -1. */
   readonly typeOf: Int16Array;
+  /** The palette index of each of {@link types}. */
+  readonly messageHues: readonly number[];
   /** The record of the event that broke a promise; undefined if none was broken. */
   readonly violation: number | undefined;
   /** What led to it. */
   readonly explanation: readonly Step[];
+  /** The operations and faults that take part in the violation. */
+  readonly failure: Failure | undefined;
 }
 
 /** What stands on a lane: events, and what befalls the node. */
@@ -108,6 +114,10 @@ export function runModel(data: RunData): RunModel {
     }),
     ...typesOf(data),
     violation,
+    failure:
+      violation === undefined
+        ? undefined
+        : failureOf(violation, { data, flights, operations, faults }),
     explanation:
       violation === undefined
         ? []
@@ -136,7 +146,7 @@ function marksOf(
   };
 }
 
-function typesOf(data: RunData): Pick<RunModel, 'types' | 'typeOf'> {
+function typesOf(data: RunData): Pick<RunModel, 'types' | 'typeOf' | 'messageHues'> {
   const counts = new Map<string, number>();
   for (let i = 0; i < data.length; i++) {
     if (data.kindAt(i) !== 'send') continue;
@@ -148,7 +158,8 @@ function typesOf(data: RunData): Pick<RunModel, 'types' | 'typeOf'> {
   for (const [i, label] of data.about.strings.entries()) {
     typeOf[i + 1] = types.indexOf(withoutReply(label));
   }
-  return { types, typeOf };
+  const declared = [...new Set(data.about.messageTypes.map(withoutReply))];
+  return { types, typeOf, messageHues: types.map((type) => hueOfMessage(type, declared)) };
 }
 
 export function withoutReply(label: string): string {

@@ -27,6 +27,6 @@ test.each([
   const data = new RunData(new PageFile(page));
   expect(data.about.remarks).toEqual([]);
   const said = new Set<string>();
-  for (let i = 0; i < data.length; i++) if (data.kindAt(i) === 'send') said.add(data.saidOf(i));
+  for (let i = 0; i < data.length; i++) if (data.kindAt(i) === 'send') said.add(data.labelOf(i));
   expect([...said].some((text) => expected.test(text))).toBe(true);
 });

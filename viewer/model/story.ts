@@ -49,7 +49,7 @@ function recorded(data: RunData, flights: Flights): StoryItem[] {
   /** Faults that hit nobody. */
   const vain = new Set<string>();
   for (let i = 0; i < data.length; i++) {
-    const told = data.toldOf(i);
+    const told = data.sentenceOf(i);
     if (told !== '') {
       const who = data.string(data.from[i] as number);
       const timeUs = data.timeUs[i] as number;

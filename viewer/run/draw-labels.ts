@@ -34,7 +34,7 @@ export function drawLabels(picture: Picture): void {
   context.textAlign = 'center';
   context.textBaseline = 'middle';
   for (const i of seen) {
-    const text = data.saidOf(flights.sent[i] as number);
+    const text = data.labelOf(flights.sent[i] as number);
     const arrow = text === '' || !isShown(picture, i) ? undefined : arrowOf(picture, i);
     if (arrow === undefined || isApart(picture, i)) continue;
     const half = context.measureText(text).width / 2 + GAP_PX;

@@ -207,7 +207,7 @@ function drawMark(
   else if (kind === 'probe') diamond(context, x, y, palette.hues[3] as string);
   else if (kind === 'message' || kind === 'answer') {
     const type = model.typeOf[model.data.label[record] as number] ?? -1;
-    context.fillStyle = type >= 0 && type < 6 ? (palette.hues[type] as string) : palette.grey;
+    context.fillStyle = palette.hues[model.messageHues[type] ?? -1] ?? palette.grey;
     context.beginPath();
     context.arc(x, y, 3, 0, 2 * Math.PI);
     context.fill();

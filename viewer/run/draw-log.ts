@@ -1,4 +1,5 @@
 import { lowerBound } from '../../report/lists.ts';
+import { hueOf } from '../model/colors.ts';
 import type { LogView } from '../../harness/define/view.ts';
 import type { LogOverTime } from '../model/over-time.ts';
 import { eachInSight, type Band, type Picture } from './picture.ts';
@@ -88,7 +89,7 @@ function drawEntries(picture: Picture, log: LogOverTime, yOf: YOf, lowest: numbe
         const top = Math.min(last, (runs[r + 1]?.first ?? Infinity) - 1);
         if (top <= bottom) continue;
         const split = Math.min(top, Math.max(bottom, Number.isNaN(until) ? bottom : until));
-        context.fillStyle = palette.hues[group % 7] as string;
+        context.fillStyle = palette.hues[hueOf(group)] as string;
         context.globalAlpha = COMMITTED;
         context.fillRect(x, yOf(split), width, yOf(bottom) - yOf(split));
         context.globalAlpha = OPEN;

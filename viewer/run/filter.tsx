@@ -23,7 +23,7 @@ export function Filter({ app }: { readonly app: RunApp }): VNode {
           <Choice
             key={type}
             text={type}
-            swatch={`hue-${Math.min(i, 6)}`}
+            swatch={`hue-${app.model.messageHues[i]}`}
             isOn={!hiddenTypes.has(type)}
             toggle={() => app.toggle('hiddenTypes', type)}
           />

@@ -68,9 +68,9 @@ export function eachInSight(
   }
 }
 
-/** The colour of a type of message; from the seventh on they share one. */
-export function hueOfType({ palette }: Picture, type: number): string {
-  return type >= 0 && type < 6 ? (palette.hues[type] as string) : palette.grey;
+/** Returns the colour of a message type, given its index in the model's `types`. */
+export function hueOfType({ palette, model }: Picture, type: number): string {
+  return palette.hues[model.messageHues[type] ?? -1] ?? palette.grey;
 }
 
 export const LOST: number = fates.indexOf('lost');

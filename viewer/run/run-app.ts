@@ -227,6 +227,13 @@ export class RunApp extends App<Row> {
     this.store.set({ cursorUs, at: Math.max(0, data.firstAt(cursorUs + 1) - 1) });
   }
 
+  /** Moves the cursor to a time, and scrolls the window if that time is not visible. */
+  showMoment(us: number): void {
+    const { fromUs, untilUs } = this.state.window;
+    this.moveCursor(us);
+    if (us < fromUs || us > untilUs) this.showAround(this.cursorUs);
+  }
+
   private moveTo(record: number, us?: number): void {
     const { data } = this.model;
     const cursorUs = us ?? data.timeUs[record] ?? 0;

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import type { LogView, TableView } from '../../harness/define/view.ts';
 import { compact } from '../../harness/define/compact.ts';
+import { hueOf } from '../model/colors.ts';
 import { useStore } from '../app/hooks.ts';
 import type { NodeHistory } from '../model/states.ts';
 import type { LogState, TableRow } from '../model/revealed.ts';
@@ -199,7 +200,7 @@ function Log({ view, state, fields, event }: LogProps): VNode {
         return (
           <span
             key={index}
-            class={`entry ${kind} group-${group % 6}${isNew ? ' new' : ''}`}
+            class={`entry ${kind} color-${hueOf(group)}${isNew ? ' new' : ''}`}
             title={`${index}: ${text}\n${view.group} ${group}, ${kind}`}
           >
             <span class="entry-index">{index}</span>

@@ -10,24 +10,31 @@ import { packs } from '../../scenarios/catalogue.ts';
 import { Flights } from '../model/flights.ts';
 import { nodeLanes } from '../model/nodes.ts';
 import { RunData } from '../model/run-data.ts';
-import { NODE_ACTS, struck, withFault, withMessage, withoutFault, withSeed } from './acts.ts';
+import {
+  NODE_FAULTS,
+  withNodeFault,
+  withFault,
+  withMessage,
+  withoutFault,
+  withSeed,
+} from './edits.ts';
 import { sameUntil } from './same-until.ts';
 
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
 
-interface Seen extends SpecOutcome {
+interface Recorded extends SpecOutcome {
   readonly data: RunData;
 }
 
-async function seen(wish: RunSpec): Promise<Seen> {
-  const run = await executeSpec(registry, wish, 'picture', platform);
+async function record(spec: RunSpec): Promise<Recorded> {
+  const run = await executeSpec(registry, spec, 'picture', platform);
   return { ...run, data: new RunData(new PageFile(runPage(run.report, []))) };
 }
 
-/** Moments at which something of a kind is noted, in µs. */
-function times(data: RunData, kind: string, isMeant: (i: number) => boolean): number[] {
-  return Array.from(data.timeUs).filter((_us, i) => data.kindAt(i) === kind && isMeant(i));
+/** Returns the times of the matching records of one kind, in µs. */
+function times(data: RunData, kind: string, matches: (i: number) => boolean): number[] {
+  return Array.from(data.timeUs).filter((_us, i) => data.kindAt(i) === kind && matches(i));
 }
 
 describe.each([
@@ -38,19 +45,19 @@ describe.each([
   ['shardkv/old-owner'],
   ['chain/chaos'],
 ])('in %s', (scenario) => {
-  const wish: RunSpec = { scenario, seed: '1' };
-  let base: Seen;
+  const spec: RunSpec = { scenario, seed: '1' };
+  let base: Recorded;
   beforeAll(async () => {
-    base = await seen(wish);
+    base = await record(spec);
   });
 
-  test.each(NODE_ACTS)('a node can be hit by: %s', async (act) => {
+  test.each(NODE_FAULTS)('a node fault starts at its time: %s', async (kind) => {
     const { data } = base;
     const node = nodeLanes(data)[0]!.id;
-    // Early enough that faults have not ended.
+    // This is before the end of every scenario's fault phase.
     const atMs = 200;
-    const changed = struck(wish, { act, node, atMs, untilMs: atMs + 300 });
-    const { data: after, remarks } = await seen(changed);
+    const changed = withNodeFault(spec, { kind, node, atMs, untilMs: atMs + 300 });
+    const { data: after, remarks } = await record(changed);
     expect(remarks).toEqual([]);
     const isMine = (i: number): boolean => after.string(after.label[i]!) === 'mine-1';
     expect(times(after, 'fault', isMine)).toEqual([atMs * 1000]);
@@ -68,8 +75,8 @@ describe.each([
     )!;
     const sent = flights.sent[middle]!;
     const { from = '', to = '', label: type, n = 0 } = data.record(sent);
-    const changed = withMessage(wish, { link: `${from}>${to}`, type, n, fate });
-    const { data: after, remarks } = await seen(changed);
+    const changed = withMessage(spec, { link: `${from}>${to}`, type, n, fate });
+    const { data: after, remarks } = await record(changed);
     expect(remarks).toEqual([]);
     expect(sameUntil(data, after)).toBeGreaterThanOrEqual(flights.fromUs[middle]!);
     const now = new Flights(after);
@@ -79,21 +86,24 @@ describe.each([
     else expect(now.untilUs[flight]! - now.fromUs[flight]!).toBe(fate.delayUs);
   });
 
-  test('what is undone leaves the run as it was', async () => {
+  test('removing an added fault restores the run', async () => {
     const { report } = base;
     const fault: FaultAction = { id: 'mine-1', kind: 'loss', ppm: 1000, atMs: 100, untilMs: 200 };
-    const again = withoutFault(withFault(wish, fault), fault.id);
-    expect(again).toEqual(wish);
-    expect((await seen(again)).report.result.digest).toBe(report.result.digest);
+    const again = withoutFault(withFault(spec, fault), fault.id);
+    expect(again).toEqual(spec);
+    expect((await record(again)).report.result.digest).toBe(report.result.digest);
   });
 });
 
-test('a fault of the plan can be moved, and taken out; another seed has its own', async () => {
-  const wish: RunSpec = { scenario: 'raft/chaos-3', seed: '1' };
-  const { drawn } = await seen(wish);
+test('a planned fault can be moved or removed, and another seed discards such edits', async () => {
+  const spec: RunSpec = { scenario: 'raft/chaos-3', seed: '1' };
+  const { drawn } = await record(spec);
   const [first, ...others] = drawn.faults;
-  const later = withFault(wish, { ...first!, untilMs: first!.untilMs! + 50 });
-  expect((await seen(later)).drawn.faults[0]).toEqual({ ...first, untilMs: first!.untilMs! + 50 });
-  expect((await seen(withoutFault(later, first!.id))).drawn.faults).toEqual(others);
-  expect(withSeed(later, '2')).toEqual({ ...wish, seed: '2' });
+  const later = withFault(spec, { ...first!, untilMs: first!.untilMs! + 50 });
+  expect((await record(later)).drawn.faults[0]).toEqual({
+    ...first,
+    untilMs: first!.untilMs! + 50,
+  });
+  expect((await record(withoutFault(later, first!.id))).drawn.faults).toEqual(others);
+  expect(withSeed(later, '2')).toEqual({ ...spec, seed: '2' });
 });

@@ -1,0 +1,9 @@
+import type { Pack } from '../define/pack.ts';
+import type { RunSpec } from './run-spec.ts';
+
+/** Returns the run that the playground opens for free play with a pack. */
+export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): RunSpec {
+  const [own] = views.flatMap((view) => (view.kind === 'cluster' ? (view.playground ?? []) : []));
+  const first = scenarios.find(({ once }) => once !== true) ?? scenarios[0]!;
+  return own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' };
+}

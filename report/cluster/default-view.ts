@@ -1,0 +1,87 @@
+/** The parts of a cluster view that a pack gets if it does not define them. */
+import { compact } from '../../harness/define/compact.ts';
+import type { NodeState } from '../../harness/define/cluster-state.ts';
+import type { ClusterView, NodeLook } from '../../harness/define/cluster-view.ts';
+import type { Panel } from '../../harness/define/panels.ts';
+import type { FieldsView, LogView, View } from '../../harness/define/view.ts';
+
+/** The maximum number of fields in the default table. */
+const MAX_COLUMNS = 4;
+
+/** Returns the cluster view for a scenario, with defaults for its node looks and panels. */
+export function clusterViewOf(views: readonly View[], scenario: string): ClusterView {
+  const own = views
+    .filter((view) => view.kind === 'cluster')
+    .find(({ scenarios = [''] }) => scenarios.some((prefix) => scenario.startsWith(prefix)));
+  const fields = views.find((view) => view.kind === 'fields');
+  const logs = views.filter((view) => view.kind === 'log');
+  return {
+    kind: 'cluster',
+    ...(own === undefined && { layout: 'groups', groupOf: groupInName }),
+    node: (node) => defaultLook(node, fields),
+    panels: logs.length > 0 ? logs.map(logPanel) : [fieldsPanel(fields)],
+    ...own,
+  };
+}
+
+/** Returns the group in a node name such as `g1.s0` or `g1-0`. */
+function groupInName(id: string): string | undefined {
+  return /^(.*\d)[.-][a-z]*\d+$/.exec(id)?.[1];
+}
+
+function defaultLook({ fields }: NodeState, view: FieldsView | undefined): NodeLook {
+  const { field = 'role', tones = {}, beside } = view?.strip ?? {};
+  if (fields[field] === undefined) return {};
+  const role = cellText(fields[field]);
+  const value = beside && fields[beside.name];
+  if (beside === undefined || value === undefined) return { role, tone: tones[role] };
+  const color = typeof value === 'number' ? value : undefined;
+  const detail = `${beside.title ?? beside.name} ${cellText(value)}`;
+  return { role, tone: tones[role], detail, color };
+}
+
+function logPanel({ name, title, marks: [mark], group: groupName }: LogView): Panel {
+  return {
+    kind: 'log',
+    title,
+    caption: `number = ${groupName}${mark === undefined ? '' : `, solid = ${mark.title}`}`,
+    read: ({ servers }) => ({
+      rows: servers
+        .filter((server) => server.revealed(name).length > 0)
+        .map((server) => ({
+          id: server.id,
+          cells: server.log(name).map(({ index, group, text }) => ({
+            index,
+            text: String(group),
+            color: group,
+            detail: text,
+            isFinal: mark === undefined || index <= Number(server.fields[mark.name]),
+          })),
+        })),
+    }),
+  };
+}
+
+function fieldsPanel(view: FieldsView | undefined): Panel {
+  return {
+    kind: 'table',
+    title: view?.title ?? 'State',
+    read({ servers }) {
+      const showing = servers.filter(({ updates }) => updates.length > 0);
+      const shown = new Set(showing.flatMap(({ fields }) => Object.keys(fields)));
+      const listed = view?.fields ?? [...shown].map((name) => ({ name, title: name }));
+      const columns = listed.slice(0, MAX_COLUMNS);
+      return {
+        columns: ['node', ...columns.map(({ name, title = name }) => title)],
+        rows: showing.map(({ id, fields }) => ({
+          id,
+          cells: columns.map(({ name }) => cellText(fields[name])),
+        })),
+      };
+    },
+  };
+}
+
+function cellText(value: unknown): string {
+  return typeof value === 'string' ? value : value === undefined ? '' : compact(value, 30);
+}

@@ -1,0 +1,66 @@
+/** The data that tells a page which systems it can run, and where their code is. */
+import type { Pack } from '../../harness/define/pack.ts';
+import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
+
+/** The facts about a system that a page needs before it has loaded the system's code. */
+export interface SystemEntry {
+  readonly name: string;
+  readonly title: string;
+  /** The parts of its scenario names before the slash, such as `kv` and `lock`. */
+  readonly prefixes: readonly string[];
+  /** The letters that its bug IDs start with, such as `KV` and `LK`. */
+  readonly bugPrefixes: readonly string[];
+  /** The names of its lessons. */
+  readonly lessons: readonly string[];
+}
+
+export interface PlaygroundConfig {
+  readonly systems: readonly SystemEntry[];
+  /** The run whose recording the page contains, if any. */
+  readonly recorded?: Repeatable | undefined;
+  /** The system that opens if the URL names nothing. Ignored if the page has a recorded run. */
+  readonly system?: string | undefined;
+  /**
+   * For a page of the site, the URL of each script by name. Other pages embed their scripts. The
+   * names are {@link CORE_SCRIPT} and the names of the systems.
+   */
+  readonly scripts?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The name of the script with the simulator and the checker, which all systems share. */
+export const CORE_SCRIPT = 'core';
+
+/** The ID of the element that holds the {@link PlaygroundConfig}. */
+export const CONFIG_ID = 'faultlab-start';
+
+/** The global function through which a script file of the site passes its code to the page. */
+export const SCRIPT_CALLBACK = 'faultlabScript';
+
+/** Returns the ID of the element that holds an embedded script. */
+export function scriptId(name: string): string {
+  return `faultlab-script-${name}`;
+}
+
+export function prefixOfScenario(name: string): string {
+  return name.split('/')[0]!;
+}
+
+export function prefixOfBug(id: string): string {
+  return id.toUpperCase().replace(/\d+$/, '');
+}
+
+export function systemEntry({
+  name,
+  title,
+  scenarios,
+  specimens,
+  lessons = [],
+}: Pack): SystemEntry {
+  return {
+    name,
+    title,
+    prefixes: [...new Set(scenarios.map((scenario) => prefixOfScenario(scenario.name)))],
+    bugPrefixes: [...new Set(specimens.map(({ id }) => prefixOfBug(id)))],
+    lessons: lessons.map((lesson) => lesson.name),
+  };
+}

@@ -1,0 +1,77 @@
+/** Helpers that the diagram and the panels share. */
+import type { RefObject } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { Styled } from '../../harness/define/panels.ts';
+import { hueOf } from '../model/colors.ts';
+import type { Box } from './layout.ts';
+
+let context: CanvasRenderingContext2D | undefined;
+const widths = new Map<string, number>();
+
+/** Returns the width of a string in the page's font, in px. */
+export function textWidth(text: string, fontPx: number): number {
+  let width = widths.get(text);
+  if (width === undefined) {
+    if (context === undefined) {
+      context = document.createElement('canvas').getContext('2d')!;
+      context.font = `500 100px ${getComputedStyle(document.body).fontFamily}`;
+    }
+    widths.set(text, (width = context.measureText(text).width / 100));
+  }
+  return width * fontPx;
+}
+
+/** Shortens a string with an ellipsis until it is at most `maxPx` wide. */
+export function fitted(text: string, fontPx: number, maxPx: number): string {
+  const width = textWidth(text, fontPx);
+  if (width <= maxPx) return text;
+  return `${text.slice(0, Math.max(1, Math.floor((text.length * maxPx) / width) - 1))}…`;
+}
+
+/** Returns the CSS classes that set the `--fill` and `--edge` colours of an item. */
+export function styleClass({ tone, color }: Styled): string {
+  return `is-${tone ?? 'plain'}${color === undefined ? '' : ` color-${hueOf(color)}`}`;
+}
+
+/** Returns the size of an element, and renders the component again when it changes. */
+export function useSize(element: RefObject<Element | null>): Pick<Box, 'width' | 'height'> {
+  const [size, setSize] = useState({ width: 0, height: 0 });
+  useLayoutEffect(() => {
+    const target = element.current!;
+    const measure = (): void => setSize({ width: target.clientWidth, height: target.clientHeight });
+    const observer = new ResizeObserver(measure);
+    observer.observe(target);
+    measure();
+    return () => observer.disconnect();
+  }, []);
+  return size;
+}
+
+/** Returns the attributes that make an SVG element a button for the mouse and the keyboard. */
+export function buttonProps(label: string, activate: (target: Element) => void): object {
+  return {
+    role: 'button',
+    tabindex: 0,
+    'aria-label': label,
+    // A moving target may have left the pointer by the time a click would be complete.
+    onPointerDown: (event: PointerEvent) => {
+      event.preventDefault();
+      activate(event.currentTarget as Element);
+    },
+    // Assistive technology sends a click without any pointer event.
+    onClick: (event: MouseEvent) => {
+      if (event.detail === 0) activate(event.currentTarget as Element);
+    },
+    onKeyDown: (event: KeyboardEvent) => {
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+      event.preventDefault();
+      event.stopPropagation();
+      activate(event.currentTarget as Element);
+    },
+  };
+}
+
+/** Formats a virtual time for the cluster view, such as `468.9 ms` or `12.31 s`. */
+export function clockText(us: number): string {
+  return us < 10_000_000 ? `${(us / 1000).toFixed(1)} ms` : `${(us / 1e6).toFixed(3)} s`;
+}

@@ -1,0 +1,60 @@
+/** Finds the things on screen that a lesson's highlights or a violation refer to. */
+import type { MessageHighlight } from '../../harness/live/lesson.ts';
+import type { VisibleMessage } from './message-marks.tsx';
+import type { Ring } from './node-mark.tsx';
+import type { Emphasis, Player } from './player.ts';
+import type { Scene } from './scene.ts';
+
+/** Returns true if the run failed and the cursor has reached the failure. */
+export function isAtFailure({ scene, record, isAtEnd }: Player): boolean {
+  const { violation, data } = scene.model;
+  return data.about.result.verdict !== 'pass' && (isAtEnd || record >= (violation ?? Infinity));
+}
+
+/** Returns the ring of each node that is highlighted or takes part in the violation. */
+export function ringsOf(player: Player): Map<string, Ring> {
+  const rings = new Map<string, Ring>();
+  if (isAtFailure(player)) {
+    for (const id of player.scene.model.failure?.nodes ?? []) rings.set(id, { isBad: true });
+  }
+  for (const highlight of player.state.emphasis?.highlights ?? []) {
+    if (!('node' in highlight)) continue;
+    rings.set(highlight.node, { ...rings.get(highlight.node), note: highlight.note });
+  }
+  return rings;
+}
+
+/** Returns the highlighted messages, or else those that are in flight at the cursor. */
+export function visibleMessages({ scene, state }: Player): VisibleMessage[] {
+  const { position, emphasis } = state;
+  const pinned = (emphasis?.highlights ?? []).flatMap((highlight) =>
+    'message' in highlight ? pinnedMessages(scene, highlight, emphasis!) : [],
+  );
+  if (pinned.length > 0) return [...new Map(pinned.map((one) => [one.message, one])).values()];
+  const visible: VisibleMessage[] = [];
+  for (const message of scene.messages) {
+    if (scene.pacing.positionOf(message.sent) > position) break;
+    const [from, until] = scene.pacing.spanOf(message);
+    if (position >= until) continue;
+    visible.push({ message, label: message.label, progress: (position - from) / (until - from) });
+  }
+  return visible;
+}
+
+/** Returns the last message on each link that matches a highlight. Routine ones are a fallback. */
+function pinnedMessages(
+  { messages, model }: Scene,
+  { message: type, from, to, note }: MessageHighlight,
+  { fromUs, untilUs }: Emphasis,
+): VisibleMessage[] {
+  const byLink = new Map<string, VisibleMessage>();
+  for (const message of messages) {
+    const sentUs = model.data.timeUs[message.sent]!;
+    if (message.type !== type || sentUs < fromUs || sentUs > untilUs) continue;
+    if ((from ?? message.from) !== message.from || (to ?? message.to) !== message.to) continue;
+    const link = `${message.from} ${message.to}`;
+    if (message.isBackground && byLink.get(link)?.message.isBackground === false) continue;
+    byLink.set(link, { message, label: note ?? message.label, progress: undefined });
+  }
+  return [...byLink.values()];
+}

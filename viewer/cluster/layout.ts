@@ -1,0 +1,175 @@
+/** Computes where the nodes of the cluster view are drawn. All lengths are in px. */
+import type { Layout } from '../../harness/define/cluster-view.ts';
+import { groupBy } from '../../report/lists.ts';
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface Box extends Point {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** The centre and radius of a node. */
+export interface Place extends Point {
+  readonly radius: number;
+  /** True if the caption goes above the node, where no link crosses it. */
+  readonly isCaptionAbove?: boolean;
+}
+
+/** The facts about a server that determine its place. */
+export interface Placeable {
+  readonly id: string;
+  readonly group?: string | undefined;
+  /** The position in a chain. */
+  readonly place?: number | undefined;
+}
+
+export interface Arrangement {
+  /** The size of the diagram. It exceeds the requested size if the nodes would not fit. */
+  readonly width: number;
+  readonly height: number;
+  readonly places: ReadonlyMap<string, Place>;
+  readonly boxes: readonly (Box & { readonly title: string })[];
+  /** The servers of a chain, from head to tail. */
+  readonly chain: readonly string[];
+}
+
+const MAX_RADIUS = 41;
+const MIN_RADIUS = 22;
+const CLIENT_RADIUS = 21;
+/** The height of the row of clients, and of the row of servers that belong to no group. */
+const CLIENT_ROW = 84;
+const TOP_ROW = 112;
+/** The space around a node for its timer and caption. */
+const MARGIN = 36;
+const TITLE = 22;
+const GAP = 14;
+
+type Places = [string, Place][];
+
+/** Places the nodes in a diagram of the given size, which is scaled up until they fit. */
+export function arrange(
+  layout: Layout,
+  servers: readonly Placeable[],
+  clients: readonly string[],
+  size: Pick<Box, 'width' | 'height'>,
+): Arrangement {
+  for (let scale = 1; ; scale *= 1.12) {
+    const [width, height] = [size.width * scale, size.height * scale];
+    const bottom = clients.length > 0 ? CLIENT_ROW : 0;
+    const arranged = arrangeServers(layout, servers, {
+      x: 0,
+      y: 0,
+      width,
+      height: height - bottom,
+    });
+    const fits = arranged.places.every(([, { radius }]) => radius >= MIN_RADIUS);
+    if (!(fits && width >= clients.length * 64) && scale < 4) continue;
+    const clientRow = { x: 0, y: height - bottom - 8, width, height: bottom };
+    const places = new Map([...arranged.places, ...row(clients, clientRow, CLIENT_RADIUS, 170)]);
+    return { ...arranged, width, height, places };
+  }
+}
+
+function arrangeServers(
+  layout: Layout,
+  servers: readonly Placeable[],
+  area: Box,
+): Pick<Arrangement, 'boxes' | 'chain'> & { readonly places: Places } {
+  const inside = servers.filter(({ group, place }) =>
+    layout === 'chain' ? place !== undefined : layout !== 'ring' && group !== undefined,
+  );
+  if (layout !== 'chain' && inside.length === 0) {
+    return { places: ring(idsOf(servers), area), boxes: [], chain: [] };
+  }
+  const outside = idsOf(servers.filter((server) => !inside.includes(server)));
+  const top = outside.length > 0 ? Math.max(TOP_ROW, area.height * 0.24) : 0;
+  const above = row(outside, { ...area, y: 8, height: top }, 30, 170, true);
+  const rest = { ...area, y: top, height: area.height - top };
+  if (layout === 'chain') {
+    const chain = idsOf(inside.toSorted((a, b) => a.place! - b.place!));
+    return { places: [...above, ...row(chain, rest, MAX_RADIUS, 230)], boxes: [], chain };
+  }
+  const groups = [...groupBy(inside, ({ group }) => group!)];
+  const columns = layout === 'regions' ? groups.length : columnsFor(groups.length, rest);
+  const cells = grid(groups.length, columns, rest);
+  const places = groups.flatMap(([, members], i) => {
+    const cell = cells[i]!;
+    return ring(idsOf(members), {
+      ...cell,
+      y: cell.y + TITLE / 2,
+      height: cell.height - TITLE / 2,
+    });
+  });
+  const boxes = groups.map(([title], i) => ({ ...cells[i]!, title }));
+  return { places: [...above, ...places], boxes, chain: [] };
+}
+
+function idsOf(servers: readonly Placeable[]): string[] {
+  return servers.map(({ id }) => id);
+}
+
+/** Returns the number of columns for which the cells of a grid are largest. */
+function columnsFor(count: number, { width, height }: Box): number {
+  const side = (columns: number): number =>
+    Math.min(width / columns, height / Math.ceil(count / columns));
+  const choices = Array.from({ length: count }, (_, i) => i + 1);
+  return choices.reduce((best, columns) => (side(columns) >= side(best) ? columns : best));
+}
+
+function grid(count: number, columns: number, area: Box): Box[] {
+  const rows = Math.ceil(count / columns);
+  const [width, height] = [area.width / columns, Math.min(area.height / rows, 400)];
+  const top = area.y + (area.height - height * rows) / 2;
+  return Array.from({ length: count }, (_, i) => {
+    const line = Math.floor(i / columns);
+    const indent = (columns - Math.min(columns, count - line * columns)) / 2;
+    return {
+      x: area.x + (indent + (i % columns)) * width + GAP / 2,
+      y: top + line * height + GAP / 2,
+      width: width - GAP,
+      height: height - GAP,
+    };
+  });
+}
+
+function row(
+  ids: readonly string[],
+  area: Box,
+  maxRadius: number,
+  maxStep: number,
+  isCaptionAbove: boolean = false,
+): Places {
+  const step = Math.min(maxStep, area.width / ids.length);
+  const radius = Math.min(maxRadius, step * 0.33);
+  const y = area.y + area.height / 2;
+  return ids.map((id, i) => {
+    const x = area.x + area.width / 2 + (i - (ids.length - 1) / 2) * step;
+    return [id, { x, y, radius, isCaptionAbove }];
+  });
+}
+
+/** Places nodes clockwise on an ellipse, starting at the top. */
+function ring(ids: readonly string[], area: Box): Places {
+  const count = ids.length;
+  if (count === 1 || (count === 2 && area.width > area.height * 0.8)) {
+    return row(ids, area, Math.min(MAX_RADIUS, area.height / 2 - MARGIN / 2), 320);
+  }
+  const angles = ids.map((_, i) => (2 * Math.PI * i) / count);
+  // With an odd number of nodes, the lowest ones are above the bottom of the ellipse.
+  const depth = Math.max(...angles.map((angle) => -Math.cos(angle)));
+  const reach = Math.max(0.5, ...angles.map(Math.sin));
+  const radius = Math.min(MAX_RADIUS, (Math.min(area.width, area.height) * 0.85) / (count + 3.4));
+  const fitX = (area.width / 2 - radius - MARGIN * 0.7) / reach;
+  const fitY = (area.height - 2 * (radius + MARGIN)) / (1 + depth);
+  const [radiusX, radiusY] = [Math.min(fitX, fitY * 1.3, 300), Math.min(fitY, fitX * 1.15, 230)];
+  const centerY = area.y + area.height / 2 + (radiusY * (1 - depth)) / 2;
+  return ids.map((id, i) => {
+    const x = area.x + area.width / 2 + radiusX * Math.sin(angles[i]!);
+    const y = centerY - radiusY * Math.cos(angles[i]!);
+    return [id, { x, y, radius, isCaptionAbove: Math.cos(angles[i]!) > 0.55 }];
+  });
+}

@@ -1,0 +1,131 @@
+/** The sentences that appear under "What just happened". */
+import { groupBy } from '../../report/lists.ts';
+import { sidesOf, type Cut } from '../model/cuts.ts';
+import type { RunModel } from '../model/run-model.ts';
+import type { DrawnMessage } from './messages.ts';
+
+/** A sentence about one event. */
+export interface Note {
+  /** The last record of the event. */
+  readonly record: number;
+  readonly text: string;
+  /** True if the sentence only says that a message was sent or lost. */
+  readonly isMinor: boolean;
+}
+
+type Sentence = readonly [event: number, text: string];
+
+const STATUS_CHANGES: Readonly<Record<string, string>> = {
+  crash: 'crashed and lost everything that was not on its disk',
+  restart: 'restarted',
+  pause: 'is paused, so its messages and timers wait',
+  resume: 'resumed',
+};
+
+/** Returns at most one note per event, in order. */
+export function narrationOf(
+  model: RunModel,
+  messages: readonly DrawnMessage[],
+  cuts: readonly Cut[],
+  drawn: ReadonlySet<string>,
+): Note[] {
+  const { data } = model;
+  const notes = new Map<number, Note>();
+  const add = (sentences: readonly Sentence[], isMinor: boolean = false): void => {
+    for (const [event, same] of groupBy(sentences, ([number]) => number)) {
+      if (notes.has(event)) continue;
+      const text = [...new Set(same.map(([, sentence]) => sentence))].slice(0, 2).join(' ');
+      notes.set(event, { record: data.firstOf(event + 1) - 1, text, isMinor });
+    }
+  };
+  // If several sources describe one event, the first one here wins.
+  add(faultSentences(model, cuts, drawn));
+  add(data.cluster.sentences);
+  add(storySentences(model, drawn));
+  add(operationSentences(model, drawn));
+  add(messageSentences(model, messages), true);
+  return [...notes.values()].toSorted((a, b) => a.record - b.record);
+}
+
+/** Joins words as in `a, b and c`. */
+export function listText(words: readonly string[]): string {
+  if (words.length <= 1) return words.join('');
+  return `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
+}
+
+function faultSentences(
+  { data, faults }: RunModel,
+  cuts: readonly Cut[],
+  drawn: ReadonlySet<string>,
+): Sentence[] {
+  const sentences: Sentence[] = [];
+  const servers = data.cluster.nodes.filter(({ isClient }) => !isClient).map(({ id }) => id);
+  for (let i = 0; i < data.length; i++) {
+    const kind = data.kindAt(i);
+    const node = data.string(data.node[i]!);
+    const [event, us] = [data.event[i]!, data.timeUs[i]!];
+    if (kind in STATUS_CHANGES && drawn.has(node)) {
+      sentences.push([event, `${node} ${STATUS_CHANGES[kind]}.`]);
+    }
+    if (kind !== 'fault' && kind !== 'heal') continue;
+    const id = data.string(data.label[i]!);
+    const fault = faults.findLast((span) => span.id === id && span.fromUs <= us);
+    if (fault === undefined || /^(crash|pause) /.test(fault.text)) continue;
+    const active = cuts.filter((cut) => cut.fault.fromUs <= us && us < cut.fault.untilUs);
+    const text = cuts.some((cut) => cut.fault === fault)
+      ? networkSentence(servers, active)
+      : `A fault ${kind === 'fault' ? 'started' : 'ended'}: ${fault.text}.`;
+    sentences.push([event, text]);
+  }
+  return sentences;
+}
+
+function networkSentence(servers: readonly string[], cuts: readonly Cut[]): string {
+  if (cuts.length === 0) return 'The network has healed.';
+  const sides = sidesOf(servers, cuts);
+  if (sides.length > 1) {
+    return `The network is split: ${sides.map((side) => side.join(', ')).join(' | ')}.`;
+  }
+  const links = cuts.map(({ fault }) => fault.text.replace(/^\w+ /, '').replace(/ [-|] /, ' and '));
+  return `The network drops messages between ${links.join('; ').replaceAll(' > ', ' → ')}.`;
+}
+
+/** Returns the sentences that the system provides for messages and for changes of role. */
+function storySentences({ data, story }: RunModel, drawn: ReadonlySet<string>): Sentence[] {
+  const hasNarrator = data.cluster.sentences.length > 0;
+  return story
+    .filter(({ kind }) => kind === 'message' || (!hasNarrator && /state|commit/.test(kind)))
+    .filter(({ who }) => drawn.has(who))
+    .map(({ record, who, text }) => [data.event[record]!, `${who} ${text}.`]);
+}
+
+function operationSentences(
+  { data, operations }: RunModel,
+  drawn: ReadonlySet<string>,
+): Sentence[] {
+  const sentences: Sentence[] = [];
+  let started = 0;
+  for (let i = 0; i < data.length; i++) {
+    const operation = data.kindAt(i) === 'invocation' ? operations.all[started++] : undefined;
+    if (operation === undefined || !drawn.has(operation.client)) continue;
+    const { client, text, result, line } = operation;
+    sentences.push([data.event[i]!, `${client} started: ${text}.`]);
+    if (line.event === undefined) continue;
+    const outcome = line.status === 'failed' ? ', which had no effect' : result && ` → ${result}`;
+    sentences.push([line.event, `${client} finished: ${text}${outcome}.`]);
+  }
+  return sentences.toSorted(([a], [b]) => a - b);
+}
+
+function messageSentences({ data }: RunModel, messages: readonly DrawnMessage[]): Sentence[] {
+  const shown = messages.filter(({ isBackground, fate }) => !isBackground && fate !== 'duplicated');
+  const batches = groupBy(shown, ({ sent, label }) => `${data.event[sent]} ${label}`);
+  return [...batches.values()].map((batch) => {
+    const { from, label, sent, isReply } = batch[0]!;
+    const receivers = listText(batch.map(({ to }) => to));
+    const lost = batch.filter(({ fate }) => fate === 'lost').map(({ to }) => to);
+    const loss = lost.length === 0 ? '' : `, but it will not reach ${listText(lost)}`;
+    const verb = isReply ? 'replied' : 'sent';
+    return [data.event[sent]!, `${from} ${verb} “${label}” to ${receivers}${loss}.`];
+  });
+}

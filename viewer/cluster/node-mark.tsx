@@ -1,0 +1,114 @@
+import type { VNode } from 'preact';
+import type { NodeLook, NodeTimer } from '../../harness/define/cluster-view.ts';
+import type { Status } from '../model/states.ts';
+import { buttonProps, fitted, styleClass, textWidth } from './drawing.ts';
+import type { Place } from './layout.ts';
+
+/** A ring around a node, with an optional note. */
+export interface Ring {
+  readonly note?: string | undefined;
+  /** True if the node takes part in a violation. */
+  readonly isBad?: boolean;
+}
+
+interface NodeProps {
+  readonly id: string;
+  readonly name: string;
+  readonly isClient: boolean;
+  readonly place: Place;
+  readonly look: NodeLook;
+  readonly status: Status;
+  /** True if a partition separates the node from all other servers. */
+  readonly isIsolated: boolean;
+  readonly nowMs: number;
+  readonly ring: Ring | undefined;
+  /** The width of the diagram, which captions must not leave. */
+  readonly width: number;
+  readonly onPick: ((target: Element) => void) | undefined;
+}
+
+const STATUS_TEXT = { up: undefined, down: 'crashed', paused: 'paused' } as const;
+
+/** One node of the diagram: a circle for a server, and a rounded square for a client. */
+export function NodeMark(props: NodeProps): VNode {
+  const { id, name, isClient, place, look, status, isIsolated, nowMs, ring, width, onPick } = props;
+  const { x, y, radius, isCaptionAbove = false } = place;
+  const role = [look.role, isIsolated && 'cut off'].filter(Boolean).join(', ');
+  const caption = fitted(STATUS_TEXT[status] ?? role, 13, 170);
+  const detail = isClient ? undefined : look.detail;
+  const label = [name, caption, look.detail].filter(Boolean).join(', ');
+  const namePx = Math.min(radius * (isClient ? 0.7 : 0.5), (radius * 1.6) / textWidth(name, 1.1));
+  const detailPx = Math.max(9, Math.min(12.5, (radius * 1.6) / textWidth(detail ?? ' ', 1)));
+  const captionY = isCaptionAbove ? -radius - 18 : radius + (isClient ? 19 : 27);
+  const inside = (text: string): number => {
+    const half = textWidth(text, 13.5) / 2 + 4;
+    return Math.min(Math.max(x, half), width - half) - x;
+  };
+  const shape = (grow: number, className: string): VNode => {
+    const r = radius + grow;
+    return (
+      <rect class={className} x={-r} y={-r} width={2 * r} height={2 * r} rx={isClient ? 10 : r} />
+    );
+  };
+  return (
+    <g
+      class={`node ${styleClass(look)} status-${status}`}
+      style={{ transform: `translate(${x}px, ${y}px)` }}
+      data-node={id}
+      {...(onPick === undefined
+        ? { role: 'img', 'aria-label': label }
+        : buttonProps(label, onPick))}
+    >
+      {ring !== undefined && shape(isClient ? 5 : 10, ring.isBad ? 'ring is-bad' : 'ring')}
+      {shape(0, 'body')}
+      {look.timer !== undefined && status !== 'down' && (
+        <TimerArc timer={look.timer} nowMs={nowMs} radius={radius + 5.5} />
+      )}
+      <text class="name" y={detail === undefined ? namePx * 0.35 : -1} font-size={namePx}>
+        {name}
+      </text>
+      {detail !== undefined && (
+        <text class="detail" y={detailPx + 3} font-size={detailPx}>
+          {fitted(detail, detailPx, radius * 1.85)}
+        </text>
+      )}
+      <text class="caption" x={inside(caption)} y={captionY}>
+        {caption}
+      </text>
+      {ring?.note !== undefined && (
+        <text
+          class={ring.isBad ? 'note is-bad' : 'note'}
+          x={inside(ring.note)}
+          y={isClient ? -radius - 11 : noteY(place, captionY, caption)}
+        >
+          {ring.note}
+        </text>
+      )}
+    </g>
+  );
+}
+
+/** Returns the baseline of a note: beyond the caption, or below a node at the top edge. */
+function noteY({ y, radius }: Place, captionY: number, caption: string): number {
+  if (caption === '') return captionY;
+  if (captionY > 0) return captionY + 17;
+  return y + captionY > 30 ? captionY - 17 : radius + 26;
+}
+
+interface TimerProps {
+  readonly timer: NodeTimer;
+  readonly nowMs: number;
+  readonly radius: number;
+}
+
+/** An arc whose length is the share of a timer that remains. */
+function TimerArc({ timer, nowMs, radius }: TimerProps): VNode | null {
+  const { label, fromMs, untilMs } = timer;
+  const left = Math.min(1, (untilMs - nowMs) / (untilMs - fromMs));
+  if (!(left > 0)) return null;
+  return (
+    <circle class="timer" r={radius} pathLength={1} stroke-dasharray={`${left} 1`}>
+      <title>{`${label}: ${Math.round(untilMs - nowMs)} ms left`}</title>
+    </circle>
+  );
+}

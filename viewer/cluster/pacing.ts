@@ -1,0 +1,108 @@
+import { lowerBound } from '../../report/lists.ts';
+import type { RunData } from '../model/run-data.ts';
+import type { DrawnMessage } from './messages.ts';
+import type { Note } from './narration.ts';
+
+/** The minimum time for which a message is on screen, in seconds of playback. */
+const FLIGHT_S = 1.1;
+const BACKGROUND_FLIGHT_S = 0.25;
+/** The time that is left for reading after a sentence appears. */
+const READING_S = 0.3;
+/** Idle time plays at a speed at which the whole run would take this long. */
+const IDLE_RUN_S = 14;
+/** The lowest speed for idle time, in seconds of playback per second of virtual time. */
+const MAX_IDLE_SLOWDOWN = 400;
+/** The maximum time that one idle gap takes. */
+const MAX_GAP_S = 1.4;
+
+/**
+ * Maps the records of a run to positions, which are seconds of playback. Each event is placed as
+ * early as possible, provided that every message is visible long enough to read. An election that
+ * takes one millisecond therefore lasts longer than the idle second before it.
+ */
+export class Pacing {
+  /** The position at which the run ends. */
+  readonly length: number;
+  private readonly data: RunData;
+  private readonly positions: Float64Array;
+
+  constructor(data: RunData, messages: readonly DrawnMessage[], notes: readonly Note[]) {
+    this.data = data;
+    this.positions = new Float64Array(data.length);
+    const perUs = Math.min(IDLE_RUN_S / Math.max(1, data.endUs), MAX_IDLE_SLOWDOWN / 1e6);
+    const arrivals = new Map(messages.map((message) => [message.ended, message]));
+    const holds = new Map(notes.map(({ record, isMinor }) => [record, isMinor ? 0.02 : READING_S]));
+    for (const { fate, isBackground, sent } of messages) {
+      const last = data.firstOf(data.event[sent]! + 1) - 1;
+      if (fate === 'lost' && !isBackground) holds.set(last, FLIGHT_S * 0.6);
+    }
+    let position = 0;
+    let us = 0;
+    for (let i = 0; i < data.length; i++) {
+      if (data.event[i] !== data.event[i - 1]) {
+        const idle = Math.min(MAX_GAP_S, (data.timeUs[i]! - us) * perUs);
+        position += Math.max(idle, holds.get(i - 1) ?? 0);
+        us = data.timeUs[i]!;
+        const message = arrivals.get(i);
+        if (message !== undefined) {
+          position = Math.max(position, this.positions[message.sent]! + flightSeconds(message));
+        }
+      }
+      this.positions[i] = position;
+    }
+    this.length = position + Math.max(0.01, Math.min(MAX_GAP_S, (data.endUs - us) * perUs));
+  }
+
+  positionOf(record: number): number {
+    return this.positions[record] ?? this.length;
+  }
+
+  /** Returns the last record that has happened at a position. */
+  recordAt(position: number): number {
+    return Math.max(0, lowerBound(this.positions, position + 1e-9) - 1);
+  }
+
+  /** Returns the virtual time at a position, in µs. */
+  timeAt(position: number): number {
+    const { fromUs, untilUs, from, until } = this.gapAfter(this.recordAt(position));
+    const share = until > from ? Math.min(1, Math.max(0, (position - from) / (until - from))) : 0;
+    return fromUs + share * (untilUs - fromUs);
+  }
+
+  /** Returns the position at which everything up to and including a virtual time has happened. */
+  positionAt(us: number): number {
+    if (us >= this.data.endUs) return this.length;
+    const record = this.data.firstAt(Math.floor(us) + 1) - 1;
+    if (record < 0) return 0;
+    const { fromUs, untilUs, from, until } = this.gapAfter(record);
+    return from + ((us - fromUs) / (untilUs - fromUs)) * (until - from);
+  }
+
+  /** Returns a position just after a record, at which the messages that it sent are visible. */
+  restAfter(record: number): number {
+    const { from, until } = this.gapAfter(record);
+    return from + Math.min(FLIGHT_S * 0.45, (until - from) * 0.9);
+  }
+
+  /** Returns the positions between which a message is drawn. */
+  spanOf(message: DrawnMessage): readonly [from: number, until: number] {
+    const from = this.positionOf(message.sent);
+    const until = message.ended < 0 ? this.length + FLIGHT_S : this.positionOf(message.ended);
+    // A lost message is drawn for longer than it exists, so that its loss can be seen.
+    return [from, message.fate === 'lost' ? Math.max(until, from + flightSeconds(message)) : until];
+  }
+
+  private gapAfter(record: number): Record<'from' | 'until' | 'fromUs' | 'untilUs', number> {
+    const { timeUs, endUs } = this.data;
+    return {
+      from: this.positions[record] ?? 0,
+      until: this.positionOf(record + 1),
+      fromUs: timeUs[record] ?? 0,
+      untilUs: timeUs[record + 1] ?? endUs,
+    };
+  }
+}
+
+function flightSeconds({ isBackground }: DrawnMessage): number {
+  return isBackground ? BACKGROUND_FLIGHT_S : FLIGHT_S;
+}

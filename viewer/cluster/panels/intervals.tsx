@@ -1,0 +1,135 @@
+import type { VNode } from 'preact';
+import type { IntervalBar, IntervalRow, TimeIntervals } from '../../../harness/define/panels.ts';
+import { niceStep } from '../../time/ticks.ts';
+import { styleClass, textWidth } from '../drawing.ts';
+import { Empty } from './lists.tsx';
+import { markClass, type PanelProps } from './panel-props.ts';
+
+const TOP = 20;
+const ROW = 52;
+const BAR = 20;
+const AXIS = 24;
+const FONT_PX = 12;
+
+/** Draws bars and marks on a time axis. Each row's label is above its bars. */
+export function IntervalsPanel(props: PanelProps<TimeIntervals>): VNode {
+  const { content, highlights, width, nowMs, named } = props;
+  const { rows } = content;
+  if (rows.length === 0) return <Empty />;
+  const [fromMs, untilMs] = content.rangeMs ?? rangeOf(rows, nowMs);
+  const xOf = (ms: number): number =>
+    Math.min(width, Math.max(0, ((ms - fromMs) / (untilMs - fromMs)) * width));
+  const bottom = TOP + rows.length * ROW;
+  const stepUs = niceStep(((untilMs - fromMs) * 1000 * 70) / width);
+  const ticks: number[] = [];
+  for (let i = Math.ceil((fromMs * 1000) / stepUs); i * stepUs <= untilMs * 1000; i++) {
+    ticks.push((i * stepUs) / 1000);
+  }
+  const centered = (x: number, text: string): number => {
+    const half = textWidth(text, FONT_PX) / 2 + 2;
+    return Math.min(Math.max(x, half), width - half);
+  };
+  return (
+    <svg width={width} height={bottom + AXIS} role="img" aria-label={named(summaryOf(rows))}>
+      {ticks.map((ms) => (
+        <g key={ms}>
+          <path class="grid-line" d={`M${xOf(ms)} ${TOP}V${bottom}`} />
+          <text class="axis-label middle" x={centered(xOf(ms), `${ms} ms`)} y={bottom + 16}>
+            {ms} ms
+          </text>
+        </g>
+      ))}
+      {nowMs >= fromMs && nowMs <= untilMs && (
+        <g class="now">
+          <path d={`M${xOf(nowMs)} ${TOP - 4}V${bottom}`} />
+          <text class="middle" x={centered(xOf(nowMs), 'now')} y={11}>
+            now
+          </text>
+        </g>
+      )}
+      {rows.map((row, i) => (
+        <g key={row.id} transform={`translate(0 ${TOP + i * ROW})`}>
+          {markClass(highlights, row.id) !== '' && (
+            <rect class="outline" x={-5} y={1} width={width + 10} height={ROW - 3} rx={8} />
+          )}
+          <Row {...{ row, xOf, nowMs, width, named }} />
+        </g>
+      ))}
+    </svg>
+  );
+}
+
+interface RowProps extends Pick<PanelProps<unknown>, 'nowMs' | 'width' | 'named'> {
+  readonly row: IntervalRow;
+  readonly xOf: (ms: number) => number;
+}
+
+function Row({ row: { id, bars = [], marks = [] }, xOf, nowMs, width, named }: RowProps): VNode {
+  /** Returns a label to the right of an interval, or to its left if there is no room. */
+  const beside = (from: number, until: number, text: string): VNode => {
+    const fitsRight = until + 8 + textWidth(text, FONT_PX) <= width;
+    const x = fitsRight ? until + 8 : Math.max(from - 8, textWidth(text, FONT_PX));
+    return (
+      <text class={fitsRight ? 'halo' : 'halo end'} x={x} y={23 + BAR / 2 + 4}>
+        {text}
+      </text>
+    );
+  };
+  return (
+    <>
+      <text class="row-label small halo" y={17}>
+        {named(id)}
+      </text>
+      {bars.map((bar, i) => {
+        const [from, until] = extentOf(bar, nowMs).map(xOf) as [number, number];
+        if (until <= 0 || from >= width) return null;
+        const text = named(bar.label ?? '');
+        return (
+          <g key={i} class={`bar-mark ${styleClass(bar)}`}>
+            <title>{text}</title>
+            <rect x={from} y={23} width={Math.max(2, until - from)} height={BAR} rx={4} />
+            {textWidth(text, FONT_PX) + 6 <= until - from ? (
+              <text class="middle" x={(from + until) / 2} y={23 + BAR / 2 + 4}>
+                {text}
+              </text>
+            ) : (
+              i === bars.length - 1 && marks.length === 0 && beside(from, until, text)
+            )}
+          </g>
+        );
+      })}
+      {marks.map((mark, i) => {
+        const x = xOf(mark.atMs);
+        if (x <= 0 || x >= width) return null;
+        return (
+          <g key={i} class={`point-mark ${styleClass(mark)}`}>
+            <path d={`M${x} 25l7 8l-7 8l-7 -8Z`} />
+            {beside(x - 3, x + 3, named(mark.label))}
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+function extentOf({ fromMs, untilMs, isRelative }: IntervalBar, nowMs: number): [number, number] {
+  if (isRelative === true) return [nowMs + fromMs, nowMs + (untilMs ?? 0)];
+  return [fromMs, untilMs ?? Math.max(fromMs, nowMs)];
+}
+
+/** Returns a range that contains all bars, all marks and the current time, with a margin. */
+function rangeOf(rows: readonly IntervalRow[], nowMs: number): [number, number] {
+  const times = rows.flatMap(({ bars = [], marks = [] }) => [
+    ...bars.flatMap((bar) => extentOf(bar, nowMs)),
+    ...marks.map(({ atMs }) => atMs),
+  ]);
+  const [from, until] = [Math.min(nowMs, ...times), Math.max(nowMs, ...times)];
+  const margin = Math.max(0.5, (until - from) * 0.06);
+  return [from - margin, until + margin];
+}
+
+function summaryOf(rows: readonly IntervalRow[]): string {
+  const labels = ({ bars = [], marks = [] }: IntervalRow): string =>
+    [...bars, ...marks].map(({ label }) => label).join(', ');
+  return rows.map((row) => `${row.id}: ${labels(row)}`).join('; ');
+}

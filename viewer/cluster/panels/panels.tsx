@@ -1,0 +1,81 @@
+import type { VNode } from 'preact';
+import { useMemo, useRef } from 'preact/hooks';
+import type { PanelKind } from '../../../harness/define/panels.ts';
+import type { ClusterPanel } from '../../../report/cluster/cluster-data.ts';
+import { useStore } from '../../app/hooks.ts';
+import { useSize } from '../drawing.ts';
+import type { Player } from '../player.ts';
+import { GraphPanel, TreePanel } from './graph.tsx';
+import { IntervalsPanel } from './intervals.tsx';
+import { Empty, QuorumPanel, ShardsPanel, TablePanel } from './lists.tsx';
+import { LogPanel } from './log-grid.tsx';
+import type { PanelProps } from './panel-props.ts';
+
+const COMPONENTS: Readonly<Record<PanelKind, (props: PanelProps<never>) => VNode>> = {
+  log: LogPanel,
+  quorum: QuorumPanel,
+  intervals: IntervalsPanel,
+  table: TablePanel,
+  tree: TreePanel,
+  shards: ShardsPanel,
+  graph: GraphPanel,
+};
+
+/** The system's panels, with their contents at the cursor. */
+export function Panels({ player }: { readonly player: Player }): VNode {
+  useStore(player.store, 'revision');
+  const { panels, isSampled } = player.scene.cluster;
+  return (
+    <div class="panels" tabIndex={0} role="group" aria-label="State of the system">
+      {panels.map((panel) => (
+        <Panel key={panel.title} player={player} panel={panel} />
+      ))}
+      {isSampled && <p class="legend">This run is long, so the panels skip some changes.</p>}
+    </div>
+  );
+}
+
+function Panel({
+  player,
+  panel,
+}: {
+  readonly player: Player;
+  readonly panel: ClusterPanel;
+}): VNode {
+  const { emphasis, names } = useStore(player.store, 'position', 'emphasis', 'names');
+  const body = useRef<HTMLDivElement>(null);
+  const { width } = useSize(body);
+  const { scene, record } = player;
+  const { kind, title, caption, contents } = panel;
+  const content = scene.valueAfter<never>(contents, record);
+  const highlights = (emphasis?.highlights ?? [])
+    .filter((highlight) => 'panel' in highlight)
+    .filter((highlight) => highlight.panel === title);
+  const down = scene.servers
+    .map(({ id }) => id)
+    .filter((id) => scene.statusAfter(id, record) === 'down');
+  // Only the intervals panel changes between events.
+  const nowMs = kind === 'intervals' ? player.cursorUs / 1000 : 0;
+  const drawn = useMemo(() => {
+    if (content === undefined || width === 0) return <Empty />;
+    const Component = COMPONENTS[kind];
+    const named = (text: string): string => player.named(text);
+    const isDown = (id: string): boolean => down.includes(id);
+    return <Component {...{ highlights, width, nowMs, named, isDown }} content={content} />;
+  }, [content, emphasis, names, width, nowMs, down.join()]);
+  return (
+    <section class={`system-panel kind-${kind}`}>
+      <h2 class="eyebrow">{title}</h2>
+      <div ref={body}>{drawn}</div>
+      {highlights.map(
+        ({ note }) =>
+          note !== undefined && (
+            <p key={note} class="panel-note">
+              {note}
+            </p>
+          ),
+      )}
+      {caption !== undefined && <p class="legend">{caption}</p>}
+    </section>
+  );
+}

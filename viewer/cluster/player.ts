@@ -1,0 +1,196 @@
+import type { Highlight } from '../../harness/live/lesson.ts';
+import { Store } from '../app/store.ts';
+import type { RunModel } from '../model/run-model.ts';
+import { RunApp } from '../run/run-app.ts';
+import { everyFrame } from '../time/every-frame.ts';
+import { Scene } from './scene.ts';
+
+export type ViewName = 'cluster' | 'timeline';
+
+/** The highlights of a lesson step, and the interval in which its messages were sent. */
+export interface Emphasis {
+  readonly highlights: readonly Highlight[];
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+export interface PlayerState {
+  readonly view: ViewName;
+  /** The cursor, in seconds of playback; see {@link Pacing}. */
+  readonly position: number;
+  readonly isPlaying: boolean;
+  /** The playback speed, as a multiple of the normal speed. */
+  readonly speed: number;
+  /** Display names by node ID. */
+  readonly names: Readonly<Record<string, string>>;
+  /** Highlights that are shown until the cursor moves. */
+  readonly emphasis: Emphasis | undefined;
+  /** Counts the runs that have been shown, so that components notice a new one. */
+  readonly revision: number;
+}
+
+/** Limits one playback to a part of the run. */
+export interface Clip {
+  readonly until: number;
+  /** Playback speeds up if necessary, so that it takes at most this long. */
+  readonly maxSeconds: number;
+  /** Called when playback stops, whether or not it reached the end of the clip. */
+  readonly onStop: () => void;
+}
+
+/** With reduced motion, playback jumps from event to event at this interval, in seconds. */
+const REDUCED_STEP_S = 1.5;
+
+export function prefersReducedMotion(): boolean {
+  return matchMedia('(prefers-reduced-motion: reduce)').matches;
+}
+
+/** Shows one run in the cluster view or the timeline, and keeps their cursors in step. */
+export class Player {
+  readonly store: Store<PlayerState>;
+  /** The state of the timeline. */
+  readonly app: RunApp;
+  private cachedScene: Scene | undefined = undefined;
+  private clip: Clip | undefined = undefined;
+  /** Counts the calls of {@link play}, so that an earlier animation loop can stop. */
+  private playback = 0;
+
+  constructor(model: RunModel, view: ViewName) {
+    this.app = new RunApp(model);
+    this.store = new Store<PlayerState>({
+      view,
+      position: 0,
+      isPlaying: false,
+      speed: 1,
+      names: {},
+      emphasis: undefined,
+      revision: 0,
+    });
+  }
+
+  get state(): PlayerState {
+    return this.store.get();
+  }
+
+  /** Computed on first use, so that the timeline of a large run does not wait for it. */
+  get scene(): Scene {
+    const { model } = this.app;
+    if (this.cachedScene?.model !== model) this.cachedScene = new Scene(model);
+    return this.cachedScene;
+  }
+
+  /** The virtual time of the cursor in the current view, in µs. */
+  get cursorUs(): number {
+    const { view, position } = this.state;
+    return view === 'timeline' ? this.app.cursorUs : this.scene.pacing.timeAt(position);
+  }
+
+  /** The last record before the cursor of the cluster view. */
+  get record(): number {
+    return this.scene.pacing.recordAt(this.state.position);
+  }
+
+  get isAtEnd(): boolean {
+    return this.state.position >= this.scene.pacing.length;
+  }
+
+  /** Replaces the node IDs in a string with their display names. */
+  named(text: string): string {
+    const { names } = this.state;
+    return text.replaceAll(/\w+(?:[.-]\w+)*/g, (word) =>
+      Object.hasOwn(names, word) ? names[word]! : word,
+    );
+  }
+
+  /**
+   * Shows another run.
+   * @param sameUntilUs the time up to which it equals the current run. If set, the cursor stays
+   */
+  replace(model: RunModel, sameUntilUs: number | undefined): void {
+    const us = sameUntilUs === undefined ? 0 : this.cursorUs;
+    this.clip = undefined;
+    this.app.replace(model, sameUntilUs);
+    const { view, revision } = this.state;
+    const position = view === 'cluster' && us > 0 ? this.scene.pacing.positionAt(us) : 0;
+    this.store.set({ position, isPlaying: false, emphasis: undefined, revision: revision + 1 });
+  }
+
+  setView(view: ViewName): void {
+    if (view === this.state.view) return;
+    this.pause();
+    this.app.play(false);
+    const us = this.cursorUs;
+    if (view === 'timeline') this.app.showMoment(us);
+    else this.store.set({ position: this.scene.pacing.positionAt(us) });
+    this.store.set({ view });
+  }
+
+  seek(position: number): void {
+    const clamped = Math.min(Math.max(position, 0), this.scene.pacing.length);
+    this.store.set({ position: clamped, emphasis: undefined });
+  }
+
+  /** Moves the cursor of the current view to a virtual time. */
+  seekTime(us: number): void {
+    if (this.state.view === 'timeline') this.app.showMoment(us);
+    else this.seek(this.scene.pacing.positionAt(us));
+  }
+
+  /** Moves the cursor of the current view to the run's failure, or to its end. */
+  showFailure(): void {
+    const { violation } = this.app.model;
+    if (this.state.view === 'timeline') this.app.toViolation();
+    else this.seek(this.scene.pacing.positionOf(violation ?? Infinity));
+  }
+
+  /** Pauses, and moves to the next or previous event that has a sentence. */
+  step(direction: 1 | -1): void {
+    this.pause();
+    this.seek(this.nextStop(direction));
+  }
+
+  toggle(): void {
+    if (this.state.isPlaying) this.pause();
+    else this.play();
+  }
+
+  /** Plays from the cursor, or from the start if the cursor is at the end. */
+  play(clip?: Clip): void {
+    if (clip === undefined && this.isAtEnd) this.seek(0);
+    const playback = ++this.playback;
+    const until = clip?.until ?? this.scene.pacing.length;
+    const boost = Math.max(1, (until - this.state.position) / (clip?.maxSeconds ?? Infinity));
+    const isStepwise = prefersReducedMotion();
+    let waited = 0;
+    this.clip = clip;
+    this.store.set({ isPlaying: true });
+    everyFrame((seconds) => {
+      const { isPlaying, position, speed } = this.state;
+      if (!isPlaying || playback !== this.playback) return false;
+      waited += seconds * speed;
+      if (isStepwise && waited < REDUCED_STEP_S) return true;
+      this.seek(Math.min(until, isStepwise ? this.nextStop(1) : position + waited * boost));
+      waited = 0;
+      if (this.state.position >= until) this.pause();
+      return true;
+    });
+  }
+
+  pause(): void {
+    const { clip } = this;
+    this.clip = undefined;
+    this.store.set({ isPlaying: false });
+    clip?.onStop();
+  }
+
+  private nextStop(direction: 1 | -1): number {
+    const { notes, pacing } = this.scene;
+    const { record } = this;
+    const note =
+      direction > 0
+        ? notes.find((each) => each.record > record)
+        : notes.findLast((each) => pacing.restAfter(each.record) < this.state.position - 1e-6);
+    if (note !== undefined) return pacing.restAfter(note.record);
+    return direction > 0 ? pacing.length : 0;
+  }
+}

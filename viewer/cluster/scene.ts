@@ -1,0 +1,63 @@
+import type { ClusterData, ClusterNode, Track } from '../../report/cluster/cluster-data.ts';
+import { lowerBound } from '../../report/lists.ts';
+import { cutsOf, type Cut } from '../model/cuts.ts';
+import type { RunModel } from '../model/run-model.ts';
+import type { Status } from '../model/states.ts';
+import { drawnMessages, type DrawnMessage } from './messages.ts';
+import { narrationOf, type Note } from './narration.ts';
+import { Pacing } from './pacing.ts';
+
+/** The maximum numbers of servers and of clients in the diagram. */
+const MAX_SERVERS = 36;
+const MAX_CLIENTS = 8;
+
+/** A run, prepared for the cluster view. */
+export class Scene {
+  readonly model: RunModel;
+  readonly cluster: ClusterData;
+  readonly servers: readonly ClusterNode[];
+  readonly clients: readonly ClusterNode[];
+  /** The messages between drawn nodes, in the order in which they were sent. */
+  readonly messages: readonly DrawnMessage[];
+  readonly notes: readonly Note[];
+  readonly pacing: Pacing;
+  private readonly cuts: readonly Cut[];
+  /** The value of each track that was parsed last. Reusing it lets components skip rendering. */
+  private readonly parsed = new Map<Track, { readonly index: number; readonly value: unknown }>();
+
+  constructor(model: RunModel) {
+    const { cluster } = model.data;
+    this.model = model;
+    this.cluster = cluster;
+    this.servers = cluster.nodes.filter(({ isClient }) => !isClient).slice(0, MAX_SERVERS);
+    // Keep the last clients, because they include those that the user added.
+    this.clients = cluster.nodes.filter(({ isClient }) => isClient).slice(-MAX_CLIENTS);
+    this.cuts = cutsOf(model.faults);
+    const drawn = new Set([...this.servers, ...this.clients].map(({ id }) => id));
+    this.messages = drawnMessages(model, drawn);
+    this.notes = narrationOf(model, this.messages, this.cuts, drawn);
+    this.pacing = new Pacing(model.data, this.messages, this.notes);
+  }
+
+  /** Returns the value of a track after a record, or undefined if it has none yet. */
+  valueAfter<T>(track: Track, record: number): T | undefined {
+    const index = lowerBound(track.events, (this.model.data.event[record] ?? 0) + 1) - 1;
+    if (index < 0) return undefined;
+    let last = this.parsed.get(track);
+    if (last?.index !== index) {
+      last = { index, value: JSON.parse(track.values[index]!) };
+      this.parsed.set(track, last);
+    }
+    return last.value as T;
+  }
+
+  statusAfter(id: string, record: number): Status {
+    return this.model.histories.get(id)?.statusAfter(record)?.status ?? 'up';
+  }
+
+  /** Returns the partitions and cut links that are in effect after a record. */
+  cutsAfter(record: number): Cut[] {
+    const us = this.model.data.timeUs[record] ?? 0;
+    return this.cuts.filter(({ fault }) => fault.fromUs <= us && us < fault.untilUs);
+  }
+}

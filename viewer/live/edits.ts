@@ -1,0 +1,101 @@
+/** Changes to a run spec that the timeline makes. Each returns a new spec. */
+import type { FaultAction, MessageOverride } from '../../sim/index.ts';
+import { isMessageMove, keyOf, MOVE_ID } from '../../harness/live/moves.ts';
+import type { Edits, RunSpec } from '../../harness/live/run-spec.ts';
+
+/** The faults that the timeline's menu can apply to a node. */
+export const NODE_FAULTS = ['crash', 'pause', 'cut off'] as const;
+export type NodeFaultKind = (typeof NODE_FAULTS)[number];
+
+/** Matches the IDs of faults that the user added: `mine-1`, `mine-2` and so on. */
+const USER_FAULT = /^mine-(\d+)$/;
+
+export interface NodeFault {
+  readonly kind: NodeFaultKind;
+  readonly node: string;
+  readonly atMs: number;
+  readonly untilMs: number;
+}
+
+export function withNodeFault(spec: RunSpec, { kind, node, atMs, untilMs }: NodeFault): RunSpec {
+  const common = { id: unusedId(spec), atMs, untilMs };
+  const fault: FaultAction =
+    kind === 'cut off' ? { ...common, kind: 'cut', between: [node] } : { ...common, kind, node };
+  return withFault(spec, fault);
+}
+
+function unusedId({ edits }: RunSpec): string {
+  const numbers = (edits?.faults ?? []).map(({ id }) => Number(USER_FAULT.exec(id)?.[1] ?? 0));
+  return `mine-${Math.max(0, ...numbers) + 1}`;
+}
+
+/** Adds a fault, or replaces the one with the same ID. */
+export function withFault(spec: RunSpec, fault: FaultAction): RunSpec {
+  const faults = (spec.edits?.faults ?? []).filter(({ id }) => id !== fault.id);
+  return withEdits(spec, { faults: [...faults, fault] });
+}
+
+export function withoutFault(spec: RunSpec, id: string): RunSpec {
+  const { gone = [], faults = [] } = spec.edits ?? {};
+  return withEdits(spec, {
+    faults: faults.filter((fault) => fault.id !== id),
+    gone: USER_FAULT.test(id) ? gone : [...gone, id],
+  });
+}
+
+/**
+ * Prepares to edit one fault of a run. If a move created that fault, all moves that start or end
+ * faults are first converted to edits, because a move's fault cannot be changed on its own.
+ * @param faults the faults of the run's plan
+ * @returns an equivalent spec, and the fault's ID in it
+ */
+export function editable(
+  spec: RunSpec,
+  faults: readonly FaultAction[],
+  id: string,
+): { readonly spec: RunSpec; readonly id: string } {
+  if (!id.startsWith(MOVE_ID)) return { spec, id };
+  const moves = spec.moves?.filter((move) => isMessageMove(move) || move.do === 'request');
+  let result = { spec: { ...spec, moves } as RunSpec, id };
+  for (const fault of faults) {
+    const newId = fault.id.startsWith(MOVE_ID) ? unusedId(result.spec) : fault.id;
+    const changed = withFault(result.spec, { ...fault, id: newId });
+    result = { spec: changed, id: fault.id === id ? newId : result.id };
+  }
+  return result;
+}
+
+/** Sets the fate of one message. */
+export function withMessage(spec: RunSpec, message: MessageOverride): RunSpec {
+  return withEdits(spec, { messages: [...otherMessages(spec, message), message] });
+}
+
+/** Restores the original fate of one message. */
+export function withoutMessage(spec: RunSpec, message: MessageOverride): RunSpec {
+  return withEdits(spec, { messages: otherMessages(spec, message) });
+}
+
+function otherMessages({ edits }: RunSpec, message: MessageOverride): readonly MessageOverride[] {
+  return (edits?.messages ?? []).filter((other) => keyOf(other) !== keyOf(message));
+}
+
+/** Changes the seed. Changes to the old seed's own faults and messages no longer apply. */
+export function withSeed({ edits, moves, plan: _plan, ...spec }: RunSpec, seed: string): RunSpec {
+  const faults = edits?.faults?.filter(({ id }) => USER_FAULT.test(id)) ?? [];
+  const timed = moves?.filter((move) => !isMessageMove(move)) ?? [];
+  return {
+    ...spec,
+    seed,
+    ...(faults.length > 0 && { edits: { faults } }),
+    ...(timed.length > 0 && { moves: timed }),
+  };
+}
+
+/** Replaces some lists of edits, and omits empty lists so that URLs stay short. */
+function withEdits(spec: RunSpec, change: Edits): RunSpec {
+  const edits = Object.entries({ ...spec.edits, ...change }).filter(
+    ([, list]) => (list ?? []).length > 0,
+  );
+  const { edits: _before, ...rest } = spec;
+  return edits.length === 0 ? rest : { ...rest, edits: Object.fromEntries(edits) };
+}

@@ -1,0 +1,36 @@
+import {
+  SCRIPT_CALLBACK,
+  scriptId,
+  type PlaygroundConfig,
+} from '../../report/page/playground-config.ts';
+import { fromBase64, gunzipped } from '../load/gzip.ts';
+
+/** The code that script files have delivered, by name. */
+const delivered = new Map<string, string>();
+
+/**
+ * Returns the source code of a worker script, from the page itself or from a file next to it.
+ * @throws Error if the script is missing or damaged
+ */
+export async function loadScript(name: string, { scripts }: PlaygroundConfig): Promise<string> {
+  const url = scripts?.[name];
+  if (url !== undefined) return delivered.get(name) ?? (await download(name, url));
+  const base64 = document.getElementById(scriptId(name))?.textContent ?? '';
+  if (base64 === '') throw new Error('this file is incomplete');
+  return new TextDecoder().decode(await gunzipped(fromBase64(base64)));
+}
+
+/** Uses a script element, because browsers do not let a page on disk call `fetch`. */
+async function download(name: string, url: string): Promise<string> {
+  Object.assign(globalThis, { [SCRIPT_CALLBACK]: delivered.set.bind(delivered) });
+  const element = Object.assign(document.createElement('script'), { src: url });
+  await new Promise((resolve) => {
+    element.addEventListener('load', resolve);
+    element.addEventListener('error', resolve);
+    document.head.append(element);
+  });
+  element.remove();
+  const code = delivered.get(name);
+  if (code === undefined) throw new Error(`${url} did not load; reload the page to try again`);
+  return code;
+}

@@ -1,0 +1,28 @@
+/** The colour scheme that the cluster view and the timeline share. */
+import type { ColorKey } from '../../harness/define/panels.ts';
+
+/** The number of hues in the palette, without grey. */
+const HUES = 7;
+
+/** The index of grey in the palette. */
+export const GREY = 7;
+
+/** Returns the palette index for a key such as a term. It depends on nothing but the key. */
+export function hueOf(key: ColorKey): number {
+  const number = typeof key === 'number' ? key : Number(/\d+$/.exec(key)?.[0] ?? NaN);
+  if (number === 0) return typeof key === 'number' ? GREY : HUES - 1;
+  if (Number.isInteger(number)) return (Math.abs(number) - 1) % HUES;
+  let hash = 0;
+  for (const char of String(key)) hash = (hash * 31 + char.codePointAt(0)!) % 1_000_003;
+  return hash % HUES;
+}
+
+/**
+ * Returns the palette index for a message type. It is the same in all runs of a system. Vermilion
+ * is not used, because it is too close to the colour of lost messages.
+ * @param declared the types that the system labels, which get distinct hues in this order
+ */
+export function hueOfMessage(type: string, declared: readonly string[]): number {
+  const place = declared.indexOf(type);
+  return (place < 0 ? hueOf(type) : place) % (HUES - 1);
+}

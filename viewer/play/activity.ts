@@ -1,0 +1,48 @@
+import type { AttemptOutcome } from '../../harness/live/challenge.ts';
+import type { Lesson } from '../../harness/live/lesson.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
+
+/** What the user is doing in the playground. */
+export type Activity = FreePlay | LessonActivity | ChallengeActivity;
+
+export interface FreePlay {
+  readonly kind: 'free';
+}
+
+export interface LessonActivity {
+  readonly kind: 'lesson';
+  readonly lesson: Lesson;
+  /** The index of the current step. */
+  readonly step: number;
+  /** A step waits for a prediction, then plays, and then shows its explanation. */
+  readonly phase: 'asking' | 'playing' | 'done';
+  /** The user's prediction, if the step asked for one. */
+  readonly prediction?: string | undefined;
+}
+
+export interface ChallengeActivity {
+  readonly kind: 'challenge';
+  /** The lesson that the challenge belongs to. */
+  readonly lesson: Lesson;
+  /** Undefined while the attempt is being graded. */
+  readonly outcome?: AttemptOutcome | undefined;
+}
+
+export const FREE_PLAY: FreePlay = { kind: 'free' };
+
+/** Returns the run of a lesson step. */
+export function stepSpec({ run, steps }: Lesson, step: number): RunSpec {
+  return { ...run, ...steps[step]!.change };
+}
+
+/** Returns true if two specs describe the same run, regardless of the order of their fields. */
+export function isSameSpec(a: RunSpec, b: RunSpec): boolean {
+  return canonical(a) === canonical(b);
+}
+
+function canonical({ moves = [], ...rest }: RunSpec): string {
+  return JSON.stringify({ ...rest, moves }, (_key, value: unknown) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+    return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  });
+}

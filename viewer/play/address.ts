@@ -1,0 +1,95 @@
+/** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
+import { VERSION } from '../../harness/define/version.ts';
+import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
+
+/** A run in a URL. The field names are those of version 0.2.0, whose URLs must still open. */
+export interface SharedRun {
+  /** The version of Faultlab that created the URL. */
+  readonly faultlab: string;
+  /** The run spec, which has not been validated. */
+  readonly wish: unknown;
+  /** The digest of the run that the sender saw. */
+  readonly digest: string;
+}
+
+/** The parameters of a URL. Any of them may be missing or invalid. */
+export interface Address {
+  readonly system?: string | undefined;
+  readonly scenario?: string | undefined;
+  readonly bug?: string | undefined;
+  readonly lesson?: string | undefined;
+  /** The number of the lesson's step, from 1. */
+  readonly step?: string | undefined;
+  /** The name of the lesson whose challenge is open. */
+  readonly challenge?: string | undefined;
+  /** The cursor, in ms of virtual time. */
+  readonly t?: string | undefined;
+  readonly view?: string | undefined;
+  /** An encoded {@link SharedRun}. It comes last, so that truncation damages nothing else. */
+  readonly run?: string | undefined;
+}
+
+const KEYS: readonly (keyof Address)[] = [
+  ...(['system', 'scenario', 'bug', 'lesson', 'step', 'challenge'] as const),
+  ...(['t', 'view', 'run'] as const),
+];
+
+/** The names that version 0.2.0 used for some parameters. */
+const OLD_KEYS: Readonly<Record<string, keyof Address>> = {
+  mistake: 'bug',
+  experiment: 'scenario',
+};
+
+/** Parses a URL fragment. `unknown` lists the parameters that this version does not have. */
+export function parseAddress(hash: string): { address: Address; unknown: string[] } {
+  const address: Record<string, string> = {};
+  const unknown: string[] = [];
+  for (const [name, value] of new URLSearchParams(hash.slice(1))) {
+    const key = Object.hasOwn(OLD_KEYS, name) ? OLD_KEYS[name] : KEYS.find((one) => one === name);
+    if (key === undefined) unknown.push(name);
+    else address[key] = value;
+  }
+  return { address, unknown };
+}
+
+export function formatAddress(address: Address): string {
+  const given = KEYS.filter((key) => address[key] !== undefined);
+  return `#${given.map((key) => `${key}=${encodeURIComponent(address[key]!)}`).join('&')}`;
+}
+
+/** Encodes a run for the `run` parameter, as gzipped JSON in URL-safe base64. */
+export async function encodeRun(spec: unknown, digest: string): Promise<string> {
+  const run: SharedRun = { faultlab: VERSION, wish: spec, digest };
+  const bytes = await gzipped(new TextEncoder().encode(JSON.stringify(run)));
+  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+  return base64.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
+}
+
+/** @throws Error with a message for the user if the parameter is damaged */
+export async function decodeRun(encoded: string): Promise<SharedRun> {
+  let run: Partial<SharedRun> | null;
+  try {
+    const bytes = fromBase64(encoded.replaceAll('-', '+').replaceAll('_', '/'));
+    run = JSON.parse(new TextDecoder().decode(await gunzipped(bytes))) as typeof run;
+  } catch {
+    throw new Error('The run in this link is truncated or damaged. Ask for the whole link.');
+  }
+  const { faultlab, wish, digest } = run ?? {};
+  if (typeof faultlab !== 'string' || typeof digest !== 'string' || wish === undefined) {
+    throw new Error('This link does not describe a run. Ask for a new link.');
+  }
+  return { faultlab, wish, digest };
+}
+
+/** Returns a warning if a run differs from the one that the sender of a link saw. */
+export function mismatchWarning(
+  { faultlab, ...sent }: SharedRun,
+  digest: string,
+): string | undefined {
+  if (sent.digest === digest) return undefined;
+  const cause =
+    faultlab === VERSION
+      ? 'the code has changed since the link was made'
+      : `the link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
+  return `This run differs from the one that was shared, because ${cause}.`;
+}

@@ -1,0 +1,180 @@
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Move } from '../../harness/live/moves.ts';
+import { useStore, useValues } from '../app/hooks.ts';
+import { isTyping } from '../app/keys.ts';
+import { Diagram, type Picked } from '../cluster/diagram.tsx';
+import { NarrationBox } from '../cluster/narration-box.tsx';
+import { Panels } from '../cluster/panels/panels.tsx';
+import type { Player } from '../cluster/player.ts';
+import { ThemeButton } from '../parts/theme-button.tsx';
+import { Guide } from './guide.tsx';
+import { MessageMenu, moveTime, NodeMenu, PartitionMenu, RequestMenu } from './move-menus.tsx';
+import { Popover } from './popover.tsx';
+import type { Session } from './session.ts';
+import { RunSettings } from './settings.tsx';
+import { TransportBar } from './transport-bar.tsx';
+
+interface PageProps {
+  readonly player: Player;
+  /** Undefined if the page shows a recording that cannot be changed. */
+  readonly session: Session | undefined;
+}
+
+type Subject = Picked | 'Partition' | 'Send request' | 'Settings';
+
+interface OpenMenu {
+  readonly subject: Subject;
+  readonly anchor: Element;
+  /** True if opening the menu paused playback, which resumes if the menu is dismissed. */
+  readonly wasPlaying: boolean;
+}
+
+type Open = (subject: Subject, anchor: Element) => void;
+
+/** The cluster view: the diagram, the system's panels, the lesson and the playback controls. */
+export function ClusterPage({ player, session }: PageProps): VNode {
+  const [menu, setMenu] = useState<OpenMenu | undefined>(undefined);
+  useStore(player.store, 'revision');
+  useEffect(() => listenToPlaybackKeys(player), [player]);
+  const open: Open = (subject, anchor) => {
+    setMenu({ subject, anchor, wasPlaying: player.state.isPlaying });
+    player.pause();
+  };
+  const { servers, clients, cluster } = player.scene;
+  const omitted = cluster.nodes.length - servers.length - clients.length;
+  return (
+    <>
+      <main class={session === undefined ? 'cluster-page recorded' : 'cluster-page'}>
+        <section class="pane diagram-pane">
+          <div class="pane-head">
+            <h2 class="eyebrow">Cluster</h2>
+            <p class="legend">
+              {omitted > 0 && `${omitted} more nodes are not drawn. `}
+              {session !== undefined && 'Click a node or a message'}
+            </p>
+          </div>
+          <Diagram player={player} onPick={session && open} />
+        </section>
+        <div class="pane state-pane">
+          <Panels player={player} />
+          <NarrationBox player={player} />
+        </div>
+        {session !== undefined && <Guide session={session} />}
+      </main>
+      <TransportBar player={player}>
+        {session !== undefined && <MoveButtons session={session} open={open} />}
+        <button type="button" onClick={({ currentTarget }) => open('Settings', currentTarget)}>
+          Settings
+        </button>
+      </TransportBar>
+      {menu !== undefined && (
+        <Menu {...{ player, session, menu }} close={() => setMenu(undefined)} />
+      )}
+    </>
+  );
+}
+
+function MoveButtons({ session, open }: { readonly session: Session; readonly open: Open }): VNode {
+  const { player } = session;
+  const isCut = (): boolean => player.scene.cutsAfter(player.record).length > 0;
+  useValues(player.store, () => [isCut()]);
+  const { requests } = player.scene.cluster;
+  const request = (anchor: Element): void => {
+    if (requests.length > 1) open('Send request', anchor);
+    else void session.move({ do: 'request', intent: requests[0]!.intent, atMs: moveTime(player) });
+  };
+  return (
+    <>
+      {requests.length > 0 && (
+        <button type="button" onClick={({ currentTarget }) => request(currentTarget)}>
+          Send request
+        </button>
+      )}
+      <button type="button" onClick={({ currentTarget }) => open('Partition', currentTarget)}>
+        Partition
+      </button>
+      {isCut() && (
+        <button
+          type="button"
+          onClick={() => void session.move({ do: 'heal', atMs: moveTime(player) })}
+        >
+          Heal
+        </button>
+      )}
+    </>
+  );
+}
+
+interface MenuProps extends PageProps {
+  readonly menu: OpenMenu;
+  readonly close: () => void;
+}
+
+function Menu({ player, session, menu: { subject, anchor, wasPlaying }, close }: MenuProps): VNode {
+  const apply = (move: Move, sentUs?: number): void => {
+    close();
+    void session?.move(move, sentUs);
+  };
+  const dismiss = (): void => {
+    close();
+    if (wasPlaying) player.play();
+  };
+  const content = (): VNode => {
+    if (subject === 'Partition') return <PartitionMenu {...{ player, apply }} />;
+    if (subject === 'Send request') return <RequestMenu {...{ player, apply }} />;
+    if (subject === 'Settings') return <Settings {...{ player, session }} />;
+    if ('node' in subject) return <NodeMenu {...{ player, apply, ...subject }} />;
+    return <MessageMenu {...{ player, apply, ...subject }} />;
+  };
+  return (
+    <Popover
+      label={typeof subject === 'string' ? subject : 'Moves'}
+      anchor={anchor}
+      close={dismiss}
+    >
+      {content()}
+    </Popover>
+  );
+}
+
+const SPEEDS = [0.5, 1, 2, 4, 8];
+
+function Settings({ player, session }: PageProps): VNode {
+  const { speed } = useStore(player.store, 'speed');
+  return (
+    <>
+      {session !== undefined && <RunSettings session={session} />}
+      <div class="actions" role="group" aria-label="Playback speed and theme">
+        Speed
+        {SPEEDS.map((each) => (
+          <button
+            key={each}
+            type="button"
+            aria-pressed={each === speed}
+            onClick={() => player.store.set({ speed: each })}
+          >
+            {each}×
+          </button>
+        ))}
+        <ThemeButton />
+      </div>
+    </>
+  );
+}
+
+/** Binds Space and the arrow keys. Returns a function that removes the listener. */
+function listenToPlaybackKeys(player: Player): () => void {
+  const onKey = (event: KeyboardEvent): void => {
+    const { key, target, ctrlKey, metaKey, altKey } = event;
+    if (ctrlKey || metaKey || altKey || isTyping(event)) return;
+    if (document.querySelector('dialog[open]') !== null) return;
+    const isControl = target instanceof Element && target.matches('button, summary');
+    if (key === 'ArrowRight' || key === 'ArrowLeft') player.step(key === 'ArrowRight' ? 1 : -1);
+    else if (key === ' ' && !isControl) player.toggle();
+    else return;
+    event.preventDefault();
+  };
+  document.addEventListener('keydown', onKey);
+  return () => document.removeEventListener('keydown', onKey);
+}

@@ -1,0 +1,183 @@
+/** The menus from which the user makes moves in the cluster view. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { MessageMove, Move, NodeMove } from '../../harness/live/moves.ts';
+import { clockText } from '../cluster/drawing.ts';
+import type { DrawnMessage } from '../cluster/messages.ts';
+import type { Player } from '../cluster/player.ts';
+import type { Status } from '../model/states.ts';
+
+interface MenuProps {
+  readonly player: Player;
+  /** Closes the menu and applies a move. `sentUs` is the time at which its message was sent. */
+  readonly apply: (move: Move, sentUs?: number) => void;
+}
+
+/** Returns the time of a move at the cursor, in ms. It is after all events that are on screen. */
+export function moveTime({ cursorUs, scene, record }: Player): number {
+  const lastUs = scene.model.data.timeUs[record] ?? 0;
+  return Math.max(Math.round(cursorUs), lastUs + 1) / 1000;
+}
+
+const NODE_MOVES: Readonly<Record<Status, readonly (readonly [NodeMove['do'], string])[]>> = {
+  up: [
+    ['crash', 'Crash'],
+    ['pause', 'Pause'],
+  ],
+  paused: [
+    ['resume', 'Resume'],
+    ['crash', 'Crash'],
+  ],
+  down: [['restart', 'Restart']],
+};
+
+export function NodeMenu({ player, apply, node }: MenuProps & { readonly node: string }): VNode {
+  const { scene, record } = player;
+  const atMs = moveTime(player);
+  const others = scene.cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
+  const status = scene.statusAfter(node, record);
+  return (
+    <>
+      <p>
+        <b>{player.named(node)}</b> <span class="dim">at {clockText(player.cursorUs)}</span>
+      </p>
+      <p class="actions">
+        {NODE_MOVES[status].map(([kind, label]) => (
+          <button key={kind} type="button" onClick={() => apply({ do: kind, node, atMs })}>
+            {label}
+          </button>
+        ))}
+        {status !== 'down' && others.length > 0 && (
+          <button
+            type="button"
+            onClick={() => apply({ do: 'partition', sides: [[node], others], atMs })}
+          >
+            Isolate
+          </button>
+        )}
+      </p>
+    </>
+  );
+}
+
+export function MessageMenu(props: MenuProps & { readonly message: DrawnMessage }): VNode {
+  const { player, apply, message } = props;
+  const { from, to, type, n, label, sent, fate } = message;
+  const { data } = player.scene.model;
+  const [delayMs, setDelayMs] = useState(() => suggestedDelayMs(player, message));
+  const change = (kind: MessageMove['do']): void =>
+    apply({ do: kind, from, to, type, n, ...(kind === 'delay' && { delayMs }) }, data.timeUs[sent]);
+  return (
+    <>
+      <p>
+        <b>{player.named(label)}</b> <span class="dim">{player.named(`${from} → ${to}`)}</span>
+      </p>
+      <pre class="payload" tabIndex={0}>
+        {type} {data.payloadText(sent)?.slice(0, 400)}
+      </pre>
+      {fate === 'lost' ? (
+        <p class="dim">This message is lost.</p>
+      ) : (
+        <p class="actions">
+          <button type="button" autofocus onClick={() => change('drop')}>
+            Drop
+          </button>
+          <button type="button" onClick={() => change('duplicate')}>
+            Duplicate
+          </button>
+          <button type="button" disabled={!(delayMs >= 0)} onClick={() => change('delay')}>
+            Delay
+          </button>
+          <label>
+            <input
+              type="number"
+              min="0"
+              step="any"
+              aria-label="Delay in ms"
+              value={delayMs}
+              onInput={({ currentTarget }) => setDelayMs(currentTarget.valueAsNumber)}
+            />{' '}
+            ms
+          </label>
+        </p>
+      )}
+    </>
+  );
+}
+
+/** Returns a power of ten that is long for this message, but short for the run. */
+function suggestedDelayMs({ scene }: Player, { flight }: DrawnMessage): number {
+  const { data, flights } = scene.model;
+  const tookMs = (flights.untilUs[flight]! - flights.fromUs[flight]!) / 1000;
+  return [10, 100, 1000].find((ms) => ms > 4 * tookMs && ms * 30_000 > data.endUs) ?? 1000;
+}
+
+const SIDES = ['Side A', 'Both', 'Side B'] as const;
+type Side = (typeof SIDES)[number];
+
+/** Lets the user assign each node to a side. It starts with a majority and a minority. */
+export function PartitionMenu({ player, apply }: MenuProps): VNode {
+  const { servers, clients } = player.scene;
+  const [sides, setSides] = useState(() => {
+    const split = servers.map(({ id }, i): [string, Side] => [
+      id,
+      i < Math.floor(servers.length / 2) ? 'Side A' : 'Side B',
+    ]);
+    return new Map([...split, ...clients.map(({ id }): [string, Side] => [id, 'Both'])]);
+  });
+  const on = (side: Side): string[] => [...sides.keys()].filter((id) => sides.get(id) === side);
+  const [a, b] = [on('Side A'), on('Side B')];
+  const atMs = moveTime(player);
+  return (
+    <>
+      <p>
+        <b>Partition the network</b> <span class="dim">at {clockText(player.cursorUs)}</span>
+      </p>
+      <div class="sides">
+        {[...sides].map(([id, chosen]) => (
+          <div key={id} role="radiogroup" aria-label={player.named(id)} data-side-of={id}>
+            <b>{player.named(id)}</b>
+            {SIDES.map((side) => (
+              <label key={side}>
+                <input
+                  type="radio"
+                  name={id}
+                  checked={side === chosen}
+                  onChange={() => setSides(new Map(sides).set(id, side))}
+                />
+                {side}
+              </label>
+            ))}
+          </div>
+        ))}
+      </div>
+      <p class="legend">A node marked “Both” can reach both sides.</p>
+      <p class="actions">
+        <button
+          type="button"
+          class="primary"
+          disabled={a.length === 0 || b.length === 0}
+          onClick={() => apply({ do: 'partition', sides: [a, b], atMs })}
+        >
+          Split
+        </button>
+      </p>
+    </>
+  );
+}
+
+export function RequestMenu({ player, apply }: MenuProps): VNode {
+  return (
+    <div class="menu-list">
+      {player.scene.cluster.requests.map(({ label, intent }) => (
+        <button
+          key={label}
+          type="button"
+          onClick={() => apply({ do: 'request', intent, atMs: moveTime(player) })}
+        >
+          {label}
+        </button>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,46 @@
+import type { VNode } from 'preact';
+import { useStore } from '../app/hooks.ts';
+import { momentText } from '../time/ticks.ts';
+import type { Session } from './session.ts';
+
+/** Warnings about the last action, and a way to stop a run that takes long. */
+export function Notices({ session }: { readonly session: Session }): VNode {
+  const { notices, isBusy, isTryingSeeds, sameUntilUs } = useStore(
+    session.store,
+    'notices',
+    'isBusy',
+    'isTryingSeeds',
+    'sameUntilUs',
+  );
+  const { view } = useStore(session.player.store, 'view');
+  const dismiss = (text: string): void =>
+    session.store.set({ notices: notices.filter((other) => other !== text) });
+  return (
+    <div class="notices" role="status">
+      {view === 'timeline' && sameUntilUs !== undefined && <p>{comparisonText(sameUntilUs)}</p>}
+      {notices.map((text) => (
+        <p key={text}>
+          {text}
+          <button type="button" aria-label="Dismiss" onClick={() => dismiss(text)}>
+            ✕
+          </button>
+        </p>
+      ))}
+      {isTryingSeeds && <p class="busy">Trying other seeds…</p>}
+      {isBusy && (
+        <p class="busy">
+          Simulating…
+          <button type="button" onClick={() => session.stop()}>
+            Stop
+          </button>
+        </p>
+      )}
+    </div>
+  );
+}
+
+function comparisonText(untilUs: number): string {
+  if (untilUs === Infinity) return 'The change had no effect on the run.';
+  if (untilUs === 0) return 'The run differs from the previous one from its start.';
+  return `The run is unchanged until ${momentText(untilUs, 1000)}.`;
+}

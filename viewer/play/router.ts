@@ -1,0 +1,196 @@
+/** Keeps the URL and the playground in step. */
+import { attemptSpec } from '../../harness/live/challenge.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
+import { prefixOfBug } from '../../report/page/playground-config.ts';
+import { FREE_PLAY, isSameSpec, stepSpec } from './activity.ts';
+import {
+  decodeRun,
+  encodeRun,
+  formatAddress,
+  mismatchWarning,
+  parseAddress,
+  type Address,
+} from './address.ts';
+import { begin, finishStep, openChallenge, openStep, openSystem, windowOf } from './lessons.ts';
+import { findFailure } from './seed-search.ts';
+import type { Session } from './session.ts';
+
+/** The delay before the URL follows the cursor. Browsers limit how often the URL may change. */
+const URL_DELAY_MS = 150;
+
+export class Router {
+  private readonly session: Session;
+  /** The number of addresses that are being opened. The URL is not written meanwhile. */
+  private opening = 0;
+  /** The current address without its cursor and view. A change of it adds a history entry. */
+  private place = '';
+  private timer = 0;
+
+  constructor(session: Session) {
+    this.session = session;
+  }
+
+  /** Starts to follow the URL, and to write it. Call it once a run is on screen. */
+  listen(): void {
+    const { store, player } = this.session;
+    const schedule = (): void => {
+      clearTimeout(this.timer);
+      this.timer = window.setTimeout(() => void this.write(), URL_DELAY_MS);
+    };
+    store.listen(schedule);
+    // While the run plays, the cursor changes in every frame and is not worth recording.
+    player.store.listen(() => player.state.isPlaying || schedule());
+    player.app.store.listen(() => player.app.state.isPlaying || schedule());
+    addEventListener('popstate', () => void this.open(location.hash));
+  }
+
+  /** Opens what a URL names. If a part of it is invalid, a notice says so and the rest opens. */
+  async open(hash: string): Promise<void> {
+    const { session } = this;
+    const { address, unknown } = parseAddress(hash);
+    const problems = unknown.map((name) => `This link has an unknown parameter "${name}".`);
+    this.opening++;
+    session.store.set({ notices: [] });
+    try {
+      const isOpen = await this.openPlace(address, problems);
+      problems.push(...session.state.notices);
+      if (!isOpen && (hash === '' || !session.hasRun)) await this.openDefault();
+      for (const problem of problems) session.notify(problem);
+      if (!session.hasRun) return;
+      if (isOpen) this.restoreCursor(address);
+      this.place = formatAddress(await this.placeAddress());
+    } finally {
+      this.opening--;
+    }
+  }
+
+  /** Returns the URL of the current state. */
+  async url(): Promise<string> {
+    const { player, state } = this.session;
+    const isAsking = state.activity.kind === 'lesson' && state.activity.phase !== 'done';
+    const t = isAsking ? undefined : String(Math.floor(player.cursorUs + 1e-3) / 1000);
+    const isUsual = player.state.view === (this.session.config.recorded ? 'timeline' : 'cluster');
+    const view = isUsual ? undefined : player.state.view;
+    return new URL(formatAddress({ ...(await this.placeAddress()), t, view }), location.href).href;
+  }
+
+  private async write(): Promise<void> {
+    const { state } = this.session;
+    const [place, url] = [formatAddress(await this.placeAddress()), await this.url()];
+    if (this.opening > 0 || state.isBusy || state !== this.session.state) return;
+    if (place === this.place) history.replaceState(null, '', url);
+    else history.pushState(null, '', url);
+    this.place = place;
+  }
+
+  /** Returns the address of the activity, with the run if the activity alone does not imply it. */
+  private async placeAddress(): Promise<Address> {
+    const { state, player } = this.session;
+    const { activity, spec, system } = state;
+    let address: Address = { system: system?.name };
+    let implied = system?.playground;
+    if (activity.kind === 'lesson') {
+      address = { lesson: activity.lesson.name, step: String(activity.step + 1) };
+      implied = stepSpec(activity.lesson, activity.step);
+    } else if (activity.kind === 'challenge') {
+      address = { challenge: activity.lesson.name };
+      implied = attemptSpec(activity.lesson.challenge!, []);
+    }
+    if (implied !== undefined && isSameSpec(spec, implied)) return address;
+    return { ...address, run: await encodeRun(spec, player.app.model.data.about.result.digest) };
+  }
+
+  private async openDefault(): Promise<void> {
+    const { session } = this;
+    const { recorded, system, systems } = session.config;
+    if (recorded === undefined) await openSystem(session, system ?? systems[0]!.name);
+    else await begin(session, recorded.wish, FREE_PLAY);
+  }
+
+  /** @returns false if nothing could be opened */
+  private async openPlace(address: Address, problems: string[]): Promise<boolean> {
+    const { session } = this;
+    const { system, scenario, bug, lesson, challenge, run } = address;
+    const hasActivity =
+      (lesson ?? challenge) !== undefined && (await this.openLesson(address, problems));
+    if (run !== undefined && (await this.openRun(run, hasActivity, problems))) return true;
+    if (hasActivity) return true;
+    if (bug !== undefined) return await this.openBug(bug, problems);
+    if (scenario !== undefined) return await begin(session, { scenario, seed: '1' }, FREE_PLAY);
+    if (system === undefined) return false;
+    const entry = session.config.systems.find(({ name, prefixes }) =>
+      [name, ...prefixes].includes(system),
+    );
+    if (entry === undefined) problems.push(`This page has no system "${system}".`);
+    return entry !== undefined && (await openSystem(session, entry.name));
+  }
+
+  private async openLesson(address: Address, problems: string[]): Promise<boolean> {
+    const { session } = this;
+    const { challenge, lesson: name = challenge ?? '', step = '1' } = address;
+    const entry = session.config.systems.find(({ lessons }) => lessons.includes(name));
+    if (entry === undefined) problems.push(`This page has no lesson "${name}".`);
+    const system = entry && (await session.loadSystem(entry.name));
+    const lesson = system?.lessons.find((one) => one.name === name);
+    if (lesson === undefined) return false;
+    if (challenge !== undefined) {
+      if (lesson.challenge !== undefined) return await openChallenge(session, lesson);
+      problems.push(`The lesson "${name}" has no challenge, so its first step is shown.`);
+    }
+    const exists = lesson.steps[Number(step) - 1] !== undefined;
+    if (!exists) problems.push(`This lesson has no step "${step}", so its first step is shown.`);
+    return await openStep(session, lesson, exists ? Number(step) - 1 : 0);
+  }
+
+  private async openRun(
+    encoded: string,
+    hasActivity: boolean,
+    problems: string[],
+  ): Promise<boolean> {
+    const { session } = this;
+    try {
+      const shared = await decodeRun(encoded);
+      // The worker validates the spec before it runs.
+      const spec = { ...(shared.wish as RunSpec) };
+      if (!(await begin(session, spec, hasActivity ? session.activityWith(spec) : FREE_PLAY)))
+        return false;
+      const warning = mismatchWarning(shared, session.player.app.model.data.about.result.digest);
+      if (warning !== undefined) problems.push(warning);
+      return true;
+    } catch (error) {
+      problems.push((error as Error).message);
+      return false;
+    }
+  }
+
+  private async openBug(id: string, problems: string[]): Promise<boolean> {
+    const { session } = this;
+    for (const { name, bugPrefixes } of session.config.systems) {
+      if (!bugPrefixes.includes(prefixOfBug(id))) continue;
+      const bug = (await session.loadSystem(name))?.bugs.find((one) => one.id === id.toUpperCase());
+      if (bug === undefined) continue;
+      const spec = { scenario: bug.scenarios[0]!, seed: '1', specimen: bug.id };
+      const isOpen = await begin(session, spec, FREE_PLAY);
+      // The search can take a while, so the page does not wait for it.
+      if (isOpen) void findFailure(session);
+      return isOpen;
+    }
+    problems.push(`This page has no bug "${id}" that can run in a browser.`);
+    return false;
+  }
+
+  private restoreCursor({ t, view }: Address): void {
+    const { session } = this;
+    const { player } = session;
+    if (view === 'cluster' || view === 'timeline') player.setView(view);
+    else if (view !== undefined) session.notify(`This link has an unknown view "${view}".`);
+    if (t === undefined) return;
+    const us = Math.round(Number(t) * 1000);
+    if (t === '' || !(us >= 0)) return session.notify(`This link has an invalid time "${t}".`);
+    player.pause();
+    player.seekTime(us);
+    const { activity } = session.state;
+    if (activity.kind === 'lesson')
+      finishStep(session, Math.abs(us - windowOf(session, activity)[1]) <= 1);
+  }
+}

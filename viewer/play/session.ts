@@ -1,0 +1,294 @@
+import type { FaultAction } from '../../sim/index.ts';
+import { attemptSpec, gradeAttempt } from '../../harness/live/challenge.ts';
+import { isMessageMove, type Move } from '../../harness/live/moves.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
+import { PageFile } from '../../report/page/page-file.ts';
+import {
+  CORE_SCRIPT,
+  prefixOfScenario,
+  type PlaygroundConfig,
+} from '../../report/page/playground-config.ts';
+import { Store } from '../app/store.ts';
+import { Player, prefersReducedMotion, type ViewName } from '../cluster/player.ts';
+import type { Aim } from '../live/aim.ts';
+import type { RunReply, SystemInfo, VerdictReply } from '../live/protocol.ts';
+import { Runner } from '../live/runner.ts';
+import { sameUntil } from '../live/same-until.ts';
+import { loadScript } from '../live/scripts.ts';
+import { RunData } from '../model/run-data.ts';
+import { runModel, type RunModel } from '../model/run-model.ts';
+import { FREE_PLAY, isSameSpec, stepSpec, type Activity } from './activity.ts';
+import { saveProgress } from './progress.ts';
+
+export interface SessionState {
+  /** The spec of the run on screen. */
+  readonly spec: RunSpec;
+  /** The faults of that run's plan. */
+  readonly faults: readonly FaultAction[];
+  /** The system of that run. Undefined until its code has loaded. */
+  readonly system: SystemInfo | undefined;
+  readonly activity: Activity;
+  readonly isBusy: boolean;
+  /** Warnings and errors about the last action, one sentence each. */
+  readonly notices: readonly string[];
+  /** The time up to which the run equals the previous one. Undefined if they are unrelated. */
+  readonly sameUntilUs: number | undefined;
+  /** The states that Undo returns to, oldest first. */
+  readonly undoStack: readonly Snapshot[];
+  /** The verdicts of other seeds that were tried. */
+  readonly seeds: readonly VerdictReply[];
+  readonly isTryingSeeds: boolean;
+  /** The subject of the timeline's menu. Undefined if the menu is closed. */
+  readonly aim: Aim | undefined;
+  /** True if that menu was opened with the keyboard, so that it takes the focus. */
+  readonly isMenuFocused: boolean;
+}
+
+interface Snapshot {
+  readonly spec: RunSpec;
+  readonly activity: Activity;
+  readonly cursorUs: number;
+}
+
+/** A system whose worker has been created. */
+interface LoadedSystem {
+  readonly name: string;
+  readonly runner: Runner;
+  info?: SystemInfo;
+}
+
+/** Computes the runs that the user asks for, and shows them in a {@link Player}. */
+export class Session {
+  readonly store: Store<SessionState>;
+  readonly config: PlaygroundConfig;
+  private readonly firstView: ViewName;
+  private shown: Player | undefined = undefined;
+  private loaded: LoadedSystem | undefined = undefined;
+  /** The last run that was not a preview, which is what the next change is compared with. */
+  private settled: { readonly data: RunData; readonly spec: RunSpec } | undefined = undefined;
+  /** Counts the requested runs, so that the reply to an outdated request is ignored. */
+  private requests = 0;
+
+  /** @param recorded the run of `config.recorded`, which is shown without computing it */
+  constructor(config: PlaygroundConfig, recorded: RunModel | undefined) {
+    const { wish: spec = { scenario: '', seed: '' }, faults = [] } = config.recorded ?? {};
+    this.config = config;
+    this.firstView = recorded === undefined ? 'cluster' : 'timeline';
+    if (recorded !== undefined) {
+      this.shown = new Player(recorded, this.firstView);
+      this.settled = { data: recorded.data, spec };
+    }
+    this.store = new Store<SessionState>({
+      spec,
+      faults,
+      system: undefined,
+      activity: FREE_PLAY,
+      isBusy: false,
+      notices: [],
+      sameUntilUs: undefined,
+      undoStack: [],
+      seeds: [],
+      isTryingSeeds: false,
+      aim: undefined,
+      isMenuFocused: false,
+    });
+  }
+
+  get state(): SessionState {
+    return this.store.get();
+  }
+
+  get hasRun(): boolean {
+    return this.shown !== undefined;
+  }
+
+  /** @throws Error if no run has been shown yet */
+  get player(): Player {
+    if (this.shown === undefined) throw new Error('no run has been shown yet');
+    return this.shown;
+  }
+
+  /** The moves that the user has added to those of the lesson step. */
+  get userMoves(): readonly Move[] {
+    const { spec, activity } = this.state;
+    const given = activity.kind === 'lesson' ? stepSpec(activity.lesson, activity.step).moves : [];
+    return spec.moves?.slice(given?.length ?? 0) ?? [];
+  }
+
+  get canUndo(): boolean {
+    return this.state.undoStack.length > 0 || this.userMoves.length > 0;
+  }
+
+  /** Loads a system's code. Returns undefined, and shows a notice, if that fails. */
+  async loadSystem(name: string): Promise<SystemInfo | undefined> {
+    if (this.loaded?.name !== name) {
+      this.loaded?.runner.close();
+      const scripts = [CORE_SCRIPT, name];
+      const load = (): Promise<string[]> =>
+        Promise.all(scripts.map((script) => loadScript(script, this.config)));
+      this.loaded = { name, runner: new Runner(load) };
+    }
+    const { loaded } = this;
+    const reply = loaded.info ?? (await loaded.runner.request({ kind: 'system' }));
+    if (reply?.kind === 'error') this.notify(reply.message);
+    else if (reply !== undefined) loaded.info = reply;
+    return loaded.info;
+  }
+
+  /** Loads the system that defines a scenario. */
+  async loadSystemOf(scenario: string): Promise<SystemInfo | undefined> {
+    const { systems } = this.config;
+    const entry = systems.find(({ prefixes }) => prefixes.includes(prefixOfScenario(scenario)));
+    if (entry !== undefined) return await this.loadSystem(entry.name);
+    const advice = systems.length === 1 ? ' Open the link in "faultlab play".' : '';
+    this.notify(`This page has no scenario "${scenario}".${advice}`);
+    return undefined;
+  }
+
+  /**
+   * Computes a run and shows it. If that fails, the previous run stays and a notice says why.
+   * @param isPreview true for the intermediate runs of a drag
+   * @returns undefined if the run failed, or a newer request replaced it
+   */
+  async show(
+    spec: RunSpec,
+    activity: Activity,
+    isPreview: boolean = false,
+  ): Promise<RunReply | undefined> {
+    const request = ++this.requests;
+    this.store.set({ isBusy: true, aim: undefined });
+    const system = await this.loadSystemOf(String(spec.scenario));
+    const reply = system && (await this.loaded!.runner.request({ kind: 'run', spec }));
+    // A preview is shown even if a newer one is on its way, so that a drag gives feedback.
+    if (request !== this.requests && !isPreview) return undefined;
+    if (reply?.kind !== 'run') {
+      if (reply !== undefined) this.store.set({ notices: [reply.message] });
+      if (request === this.requests) this.store.set({ isBusy: false });
+      return undefined;
+    }
+    const sameUntilUs = this.display(reply, isPreview);
+    this.player.store.set({ names: activity.kind === 'free' ? {} : namesOf(activity) });
+    const { faults, warnings: notices } = reply;
+    const seeds = spec.scenario === this.state.spec.scenario ? this.state.seeds : [];
+    const isBusy = request !== this.requests;
+    this.store.set({
+      spec: reply.spec,
+      faults,
+      system,
+      activity,
+      notices,
+      sameUntilUs,
+      seeds,
+      isBusy,
+    });
+    if (activity.kind === 'challenge') await this.grade(request);
+    return reply;
+  }
+
+  /** Shows a run that the user asked for, as a change that can be undone. */
+  async change(spec: RunSpec, activity: Activity = this.activityWith(spec)): Promise<boolean> {
+    const before = this.settled!.spec;
+    const snapshot = {
+      spec: before,
+      activity: this.state.activity,
+      cursorUs: this.player.cursorUs,
+    };
+    if ((await this.show(spec, activity)) === undefined) return false;
+    this.store.set({ undoStack: [...this.state.undoStack, snapshot] });
+    return true;
+  }
+
+  /** Applies a move, and continues the run from there so that its consequence is on screen. */
+  async move(move: Move, sentUs?: number): Promise<void> {
+    const { spec } = this.state;
+    const { player } = this;
+    if (!(await this.change({ ...spec, moves: [...(spec.moves ?? []), move] }))) return;
+    // A changed message is replayed from the moment at which it was sent.
+    player.seekTime(
+      isMessageMove(move) ? (sentUs ?? player.cursorUs) : Math.round(move.atMs * 1000),
+    );
+    // In a challenge the user usually needs several moves in a row, so playback waits.
+    const isWaiting =
+      this.state.activity.kind === 'challenge' && player.app.head.verdict === 'pass';
+    if (!isWaiting && !prefersReducedMotion()) player.play();
+  }
+
+  /** Reverts the last change. In a run from a link, it removes the last move. */
+  async undo(): Promise<void> {
+    if (!this.canUndo) return;
+    const { undoStack, spec, activity } = this.state;
+    const earlier = undoStack.at(-1) ?? {
+      spec: { ...spec, moves: spec.moves?.slice(0, -1) },
+      activity,
+      cursorUs: this.player.cursorUs,
+    };
+    if ((await this.show(earlier.spec, earlier.activity)) === undefined) return;
+    this.store.set({ undoStack: undoStack.slice(0, -1) });
+    this.player.seekTime(earlier.cursorUs);
+  }
+
+  /** Computes only the verdict of a run of the current system. */
+  async verdictOf(spec: RunSpec): Promise<VerdictReply | undefined> {
+    const system = await this.loadSystemOf(spec.scenario);
+    const reply = system && (await this.loaded!.runner.request({ kind: 'verdict', spec }));
+    if (reply?.kind === 'error') this.notify(reply.message);
+    return reply?.kind === 'verdict' ? reply : undefined;
+  }
+
+  notify(text: string): void {
+    this.store.set({ notices: [...new Set([...this.state.notices, text])] });
+  }
+
+  /** Stops a run that takes too long. */
+  stop(): void {
+    this.loaded?.runner.abortRun('The run was stopped.');
+  }
+
+  /**
+   * Returns the current activity if it can continue with a changed run, and otherwise free play.
+   */
+  activityWith(spec: RunSpec): Activity {
+    const { activity } = this.state;
+    if (activity.kind === 'free') return activity;
+    if (activity.kind === 'lesson') {
+      const isRelated = spec.scenario === this.state.spec.scenario;
+      return isRelated ? { ...activity, phase: 'done' } : FREE_PLAY;
+    }
+    const attempt = attemptSpec(activity.lesson.challenge!, spec.moves ?? []);
+    return isSameSpec(spec, attempt) ? { ...activity, outcome: undefined } : FREE_PLAY;
+  }
+
+  /** Puts a run on screen, and returns the time up to which it equals the previous run. */
+  private display({ page, spec }: RunReply, isPreview: boolean): number | undefined {
+    const model = runModel(new RunData(new PageFile(page)));
+    const { settled } = this;
+    const isRelated = settled?.spec.scenario === spec.scenario && settled.spec.seed === spec.seed;
+    const untilUs = isRelated ? sameUntil(settled.data, model.data) : undefined;
+    if (this.shown === undefined) this.shown = new Player(model, this.firstView);
+    else this.shown.replace(model, untilUs);
+    if (!isPreview) this.settled = { data: model.data, spec };
+    return untilUs;
+  }
+
+  private async grade(request: number): Promise<void> {
+    const { activity, spec } = this.state;
+    if (activity.kind !== 'challenge') return;
+    const { lesson } = activity;
+    const { result } = this.player.app.model.data.about;
+    const run = async (other: RunSpec): Promise<Pick<VerdictReply, 'verdict'>> =>
+      (await this.verdictOf(other)) ?? { verdict: 'unknown' };
+    const outcome = await gradeAttempt(lesson.challenge!, spec.moves ?? [], result, run);
+    if (request !== this.requests) return;
+    if (outcome === 'solved') saveProgress(lesson.name, { isSolved: true });
+    this.store.set({ activity: { ...activity, outcome } });
+  }
+}
+
+/** A challenge uses its lesson's display names only if both run the same scenario. */
+function namesOf({
+  kind,
+  lesson,
+}: Exclude<Activity, { kind: 'free' }>): Readonly<Record<string, string>> {
+  const isSame = kind === 'lesson' || lesson.challenge?.run.scenario === lesson.run.scenario;
+  return (isSame ? lesson.names : undefined) ?? {};
+}

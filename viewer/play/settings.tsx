@@ -1,0 +1,80 @@
+import type { VNode } from 'preact';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
+import { useStore } from '../app/hooks.ts';
+import { Seeds } from '../live/seeds.tsx';
+import { FREE_PLAY } from './activity.ts';
+import { chooseBug } from './seed-search.ts';
+import type { Session } from './session.ts';
+
+/** The choices that define a run: its scenario, size, known bug and seed. */
+export function RunSettings({ session }: { readonly session: Session }): VNode {
+  const { spec, system } = useStore(session.store, 'spec', 'system', 'notices');
+  const { scenarios = [], bugs = [] } = system ?? {};
+  const scenario = scenarios.find(({ name }) => name === spec.scenario);
+  const { params } = session.player.app.model.data.about;
+  const restart = async (changed: RunSpec): Promise<void> => {
+    if (await session.change(changed, FREE_PLAY)) session.player.seekTime(0);
+  };
+  // Moves and edits name nodes and messages that a cluster of another size may not have.
+  const { moves: _moves, edits: _edits, plan: _plan, ...unchanged } = spec;
+  return (
+    <div class="settings">
+      <label>
+        Scenario
+        <select
+          value={spec.scenario}
+          onChange={({ currentTarget }) =>
+            void restart({ scenario: currentTarget.value, seed: '1' })
+          }
+        >
+          {(scenario === undefined ? [{ name: spec.scenario }] : scenarios).map(({ name }) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+      <p class="legend">{scenario?.description}</p>
+      {sizesOf(scenario?.sizes ?? [], params).map((name) => (
+        <label key={name}>
+          Number of {name}
+          <input
+            type="number"
+            min="1"
+            value={Number(params[name])}
+            onChange={({ currentTarget: { valueAsNumber } }) =>
+              void restart({ ...unchanged, params: { ...spec.params, [name]: valueAsNumber } })
+            }
+          />
+        </label>
+      ))}
+      <label>
+        Known bug
+        <select
+          value={spec.specimen ?? ''}
+          onChange={({ currentTarget: { value } }) =>
+            void chooseBug(
+              session,
+              bugs.find(({ id }) => id === value),
+            )
+          }
+        >
+          <option value="">none</option>
+          {bugs.map(({ id, title }) => (
+            <option key={id} value={id}>
+              {id}: {title}
+            </option>
+          ))}
+        </select>
+      </label>
+      <p class="legend">{bugs.find(({ id }) => id === spec.specimen)?.lesson}</p>
+      <Seeds session={session} />
+    </div>
+  );
+}
+
+/**
+ * Returns the parameters that count nodes: those that the scenario declares, and the usual ones.
+ */
+function sizesOf(declared: readonly string[], params: Readonly<Record<string, unknown>>): string[] {
+  const names = new Set([...declared, 'servers', 'replicas', 'groups', 'workers', 'clients']);
+  return [...names].filter((name) => typeof params[name] === 'number');
+}

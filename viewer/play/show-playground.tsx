@@ -1,0 +1,40 @@
+import { PageError, type PageFile } from '../../report/page/page-file.ts';
+import type { PlaygroundConfig } from '../../report/page/playground-config.ts';
+import { Page } from '../app/page.tsx';
+import { livePage } from '../live/live-page.tsx';
+import { RunData } from '../model/run-data.ts';
+import { runModel } from '../model/run-model.ts';
+import { ClusterPage } from './cluster-page.tsx';
+import { Notices } from './notices.tsx';
+import { Router } from './router.ts';
+import { Session } from './session.ts';
+import { showShell } from './shell.tsx';
+import { TopBar } from './top-bar.tsx';
+
+/**
+ * Shows the run that the URL names, or else the page's recorded run or its first system.
+ * @throws PageError if no run can be shown
+ */
+export async function showPlayground(
+  root: Element,
+  config: PlaygroundConfig,
+  recording: PageFile | undefined,
+): Promise<void> {
+  const session = new Session(config, recording && runModel(new RunData(recording)));
+  const router = new Router(session);
+  if (location.hash !== '' || recording === undefined) await router.open(location.hash);
+  if (!session.hasRun) throw new PageError(session.state.notices.join(' '));
+  const { player } = session;
+  router.listen();
+  showShell(root, {
+    player,
+    bar: <TopBar player={player} live={{ session, router }} />,
+    cluster: <ClusterPage player={player} session={session} />,
+    timeline: <Page app={player.app} parts={livePage(session)} />,
+    overlay: <Notices session={session} />,
+  });
+  // A recorded run is on screen before the simulator has loaded.
+  if (session.state.system !== undefined) return;
+  const system = await session.loadSystemOf(session.state.spec.scenario);
+  if (system !== undefined) session.store.set({ system });
+}
