@@ -7,7 +7,7 @@ import { executeSpec, type SpecOutcome } from '../harness/live/execute-spec.ts';
 import type { Highlight, LessonStep, Shown } from '../harness/live/lesson.ts';
 import type { Move } from '../harness/live/moves.ts';
 import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
-import { playgroundSpec } from '../harness/live/playground-spec.ts';
+import { isPlayable, playgroundSpec } from '../harness/live/playground-spec.ts';
 import type { RunSpec } from '../harness/live/run-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { packageFile } from '../harness/user-code/node-user-code.ts';
@@ -85,36 +85,39 @@ async function attempt(challenge: Challenge, moves: readonly Move[]): Promise<st
 
 const withoutSpace = (text: string): string => text.replaceAll(/\s/g, '');
 
-describe.each(packs.map((pack) => [pack.name, pack] as const))('%s', (_name, pack) => {
-  const { lessons = [] } = pack;
+describe.each(packs.filter(isPlayable).map((pack) => [pack.name, pack] as const))(
+  '%s',
+  (_name, pack) => {
+    const { lessons = [] } = pack;
 
-  test('the playground opens with a run that passes', async () => {
-    const { report, cluster } = await view(playgroundSpec(pack));
-    expect(report.result.verdict).toBe('pass');
-    expect(cluster.nodes.length).toBeGreaterThan(0);
-  });
+    test('the playground opens with a run that passes', async () => {
+      const { report, cluster } = await view(playgroundSpec(pack));
+      expect(report.result.verdict).toBe('pass');
+      expect(cluster.nodes.length).toBeGreaterThan(0);
+    });
 
-  const steps = lessons.flatMap(({ name, run, steps: all }) =>
-    all.map((step) => [name, step.act, { ...run, ...step.change }, step] as const),
-  );
-  test.each(steps)('lesson %s: %s', async (_lesson, _act, spec, step) => {
-    const { reason, shows = [], highlight = [], windowMs = [0], ask } = step;
-    const run = await view(spec);
-    const { result } = run.report;
-    expect(result.reason ?? '').toContain(reason ?? '');
-    expect(result.verdict).toBe(reason === undefined ? 'pass' : 'violation');
-    expect(shows.filter((shown) => !hasShown(run, shown))).toEqual([]);
-    expect(highlight.filter((one) => !exists(one, run, step))).toEqual([]);
-    expect(windowMs[0]).toBeLessThan(result.simMs);
-    if (ask !== undefined) expect(ask.options).toContain(ask.answer);
-  });
+    const steps = lessons.flatMap(({ name, run, steps: all }) =>
+      all.map((step) => [name, step.act, { ...run, ...step.change }, step] as const),
+    );
+    test.each(steps)('lesson %s: %s', async (_lesson, _act, spec, step) => {
+      const { reason, shows = [], highlight = [], windowMs = [0], ask } = step;
+      const run = await view(spec);
+      const { result } = run.report;
+      expect(result.reason ?? '').toContain(reason ?? '');
+      expect(result.verdict).toBe(reason === undefined ? 'pass' : 'violation');
+      expect(shows.filter((shown) => !hasShown(run, shown))).toEqual([]);
+      expect(highlight.filter((one) => !exists(one, run, step))).toEqual([]);
+      expect(windowMs[0]).toBeLessThan(result.simMs);
+      if (ask !== undefined) expect(ask.options).toContain(ask.answer);
+    });
 
-  const challenges = lessons.flatMap(({ challenge }) => challenge ?? []);
-  test.each(challenges)('challenge: $title', async (challenge) => {
-    const { file, correct } = challenge.diff;
-    expect(await attempt(challenge, [])).toBe('open');
-    expect(await attempt(challenge, challenge.solution)).toBe('solved');
-    const source = withoutSpace(readFileSync(packageFile(file), 'utf8'));
-    expect(source.includes(withoutSpace(correct)), `${file} contains ${correct}`).toBe(true);
-  });
-});
+    const challenges = lessons.flatMap(({ challenge }) => challenge ?? []);
+    test.each(challenges)('challenge: $title', async (challenge) => {
+      const { file, correct } = challenge.diff;
+      expect(await attempt(challenge, [])).toBe('open');
+      expect(await attempt(challenge, challenge.solution)).toBe('solved');
+      const source = withoutSpace(readFileSync(packageFile(file), 'utf8'));
+      expect(source.includes(withoutSpace(correct)), `${file} contains ${correct}`).toBe(true);
+    });
+  },
+);

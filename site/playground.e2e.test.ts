@@ -1,13 +1,14 @@
 /** Bounds the sizes of the playground's downloads, in bytes after gzip. */
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { isPlayable } from '../harness/live/playground-spec.ts';
 import { playgroundFiles } from '../report/page/node-html-page.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { FIRST_SYSTEM } from './layout.ts';
 
 /** The page and the core script, which every visitor loads. */
-const MAX_FIRST_DOWNLOAD = 220_000;
+const MAX_FIRST_DOWNLOAD = 190_000;
 /** The script of one system, including the protocols that it builds on. */
 const MAX_SYSTEM = 90_000;
 
@@ -21,6 +22,6 @@ test('the first download is small, and contains no system', () => {
   expect(gzipSync(first).length).toBeLessThan(MAX_FIRST_DOWNLOAD);
 });
 
-test.each(packs)('the script of $name is small', ({ name }) => {
+test.each(packs.filter(isPlayable))('the script of $name is small', ({ name }) => {
   expect(gzipSync(scriptOf(name)).length).toBeLessThan(MAX_SYSTEM);
 });

@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
 import { executeSpec } from '../harness/live/execute-spec.ts';
+import { isPlayable } from '../harness/live/playground-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { packageFile } from '../harness/user-code/node-user-code.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
@@ -45,7 +46,7 @@ async function digestsOf({ scripts, requests }: WorkerInput): Promise<string[]> 
 }
 
 describePages("a page's worker computes the same runs as Node.js", (pages) => {
-  test.each(packs)('$name', async ({ name: pack, scenarios }) => {
+  test.each(packs.filter(isPlayable))('$name', async ({ name: pack, scenarios }) => {
     const specs = scenarios
       .filter(({ name, once }) => once !== true && !SLOW.test(name))
       .map(({ name }) => ({ scenario: name, seed: '2' }));

@@ -1,10 +1,13 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, expect, test } from 'vitest';
 import { checkerPage } from '../report/page/node-html-page.ts';
-import { linkTo } from './live/link.ts';
+import { encodeRun } from './play/address.ts';
 import { problemsIn } from './testing/node-axe.ts';
 import { describePages } from './testing/node-pages.ts';
 import { livePageOf, runOf } from './testing/views.ts';
+
+const linkTo = async (spec: unknown, digest: string): Promise<string> =>
+  `#run=${await encodeRun(spec, digest)}`;
 
 describePages('a page that runs worlds', (pages) => {
   let html: string;

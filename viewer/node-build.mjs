@@ -145,7 +145,8 @@ async function exportOf(pack) {
 }
 
 async function writeWorkerScripts() {
-  const { packs } = await importBuilt('scenarios/catalogue.ts');
+  const { isPlayable } = await importBuilt('harness/live/playground-spec.ts');
+  const packs = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
   const { CORE_SCRIPT, systemEntry } = await importBuilt('report/page/playground-config.ts');
   const exportNames = await Promise.all(packs.map(exportOf));
   const input = Object.fromEntries([

@@ -1,6 +1,11 @@
 import type { Pack } from '../define/pack.ts';
 import type { RunSpec } from './run-spec.ts';
 
+/** Returns true if a pack has a scenario that the playground can run. */
+export function isPlayable({ scenarios }: Pack): boolean {
+  return scenarios.some(({ once }) => once !== true);
+}
+
 /** Returns the run that the playground opens for free play with a pack. */
 export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): RunSpec {
   const [own] = views.flatMap((view) => (view.kind === 'cluster' ? (view.playground ?? []) : []));

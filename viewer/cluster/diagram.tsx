@@ -3,13 +3,14 @@ import { useMemo, useRef } from 'preact/hooks';
 import type { NodeLook } from '../../harness/define/cluster-view.ts';
 import type { ClusterNode } from '../../report/cluster/cluster-data.ts';
 import { useStore } from '../app/hooks.ts';
+import { sidesOf } from '../model/cuts.ts';
 import { useSize } from './drawing.ts';
 import { ringsOf, visibleMessages } from './emphasis.ts';
 import { arrange } from './layout.ts';
 import { MessageMarks } from './message-marks.tsx';
 import type { DrawnMessage } from './messages.ts';
 import { NetworkMarks } from './network-marks.tsx';
-import { NodeMark } from './node-mark.tsx';
+import { NodeMark } from './member-mark.tsx';
 import type { Player } from './player.ts';
 
 /** Something in the diagram that the user has clicked. */
@@ -37,11 +38,11 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
   );
   const cuts = scene.cutsAfter(record);
   const isRegions = cluster.layout === 'regions';
+  const cutIds = cuts.map(({ fault }) => fault.id).join();
+  const sides = useMemo(() => sidesOf(serverIds, cuts), [scene, cutIds]);
   const network = useMemo(
-    () => (
-      <NetworkMarks {...{ arrangement, cuts, isRegions }} servers={serverIds} clients={clientIds} />
-    ),
-    [arrangement, cuts.map(({ fault }) => fault.id).join()],
+    () => <NetworkMarks {...{ arrangement, cuts, sides, isRegions }} clients={clientIds} />,
+    [arrangement, sides],
   );
   const rings = ringsOf(player);
   const { width, height, places } = arrangement;
@@ -59,6 +60,7 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
               place={places.get(node.id)!}
               look={lookOf(node)}
               status={scene.statusAfter(node.id, record)}
+              isIsolated={sides.length > 1 && sides.some((side) => side.join() === node.id)}
               nowMs={player.cursorUs / 1000}
               ring={rings.get(node.id)}
               width={width}

@@ -1,7 +1,7 @@
 /** Finds the things on screen that a lesson's highlights or a violation refer to. */
 import type { MessageHighlight } from '../../harness/live/lesson.ts';
 import type { VisibleMessage } from './message-marks.tsx';
-import type { Ring } from './node-mark.tsx';
+import type { Ring } from './member-mark.tsx';
 import type { Emphasis, Player } from './player.ts';
 import type { Scene } from './scene.ts';
 

@@ -13,7 +13,7 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   const past = scene.notes.slice(0, scene.notes.findLastIndex((note) => note.record <= record) + 1);
   const ending = 'The run has ended, and all checks passed.';
   const latest = isAtEnd ? ending : (past.pop()?.text ?? 'The nodes have just started.');
-  const earlier = past.findLast(({ isMinor }) => !isMinor);
+  const earlier = past.findLast(({ isMinor, text }) => !isMinor && text !== latest);
   return (
     <section class="narration">
       <h2 class="eyebrow">What just happened</h2>

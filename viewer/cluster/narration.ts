@@ -44,7 +44,10 @@ export function narrationOf(
   add(storySentences(model, drawn));
   add(operationSentences(model, drawn));
   add(messageSentences(model, messages), true);
-  return [...notes.values()].toSorted((a, b) => a.record - b.record);
+  // Several faults that start together have the same sentence.
+  return [...notes.values()]
+    .toSorted((a, b) => a.record - b.record)
+    .filter((note, i, all) => note.isMinor || note.text !== all[i - 1]?.text);
 }
 
 /** Joins words as in `a, b and c`. */

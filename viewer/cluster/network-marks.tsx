@@ -1,11 +1,12 @@
 import type { VNode } from 'preact';
-import { sidesOf, type Cut } from '../model/cuts.ts';
+import type { Cut } from '../model/cuts.ts';
 import type { Arrangement, Place } from './layout.ts';
 import { toward } from './message-marks.tsx';
 
 interface NetworkProps {
   readonly arrangement: Arrangement;
-  readonly servers: readonly string[];
+  /** The servers, grouped by which of them can reach each other. */
+  readonly sides: readonly (readonly string[])[];
   readonly clients: readonly string[];
   readonly cuts: readonly Cut[];
   readonly isRegions: boolean;
@@ -16,15 +17,14 @@ const MAX_CUT_LINKS = 12;
 
 /** The background of the diagram: groups, the chain, the sides of a partition and cut links. */
 export function NetworkMarks(props: NetworkProps): VNode {
-  const { arrangement, servers, clients, cuts, isRegions } = props;
+  const { arrangement, sides, clients, cuts, isRegions } = props;
   const { places, boxes, chain } = arrangement;
   const place = (id: string): Place => places.get(id)!;
   const isCut = (a: string, b: string): boolean =>
     cuts.some((cut) => cut.blocks(a, b) || cut.blocks(b, a));
-  const sides = cuts.length === 0 ? [] : sidesOf(servers, cuts);
   const isSplit = sides.length > 1;
   // A client belongs to a side if it can reach that side only.
-  const sideOf = (client: string): string[][] =>
+  const sideOf = (client: string): typeof sides =>
     sides.filter((side) => side.some((id) => !isCut(client, id)));
   const areas = sides.map((side) => [
     ...side,
@@ -81,7 +81,7 @@ function Side({ places }: { readonly places: readonly Place[] }): VNode {
     <g class={name}>
       <path d={bridges.join('')} stroke-width={46 + 2 * grow} />
       {places.map(({ x, y, radius }) => (
-        <circle key={`${x} ${y}`} cx={x} cy={y} r={radius + 13 + grow} />
+        <circle key={`${x} ${y}`} cx={x} cy={y} r={radius + 12 + grow} />
       ))}
     </g>
   );

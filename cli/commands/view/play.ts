@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isPlayable } from '../../../harness/live/playground-spec.ts';
 import { ExitCode } from '../../../report/exit-code.ts';
 import { playgroundPage } from '../../../report/page/node-html-page.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
@@ -22,10 +23,10 @@ const FOLDER = '.faultlab';
 
 /** `play [system]`: writes the playground as one self-contained page, and opens it. */
 export async function playCommand(system: string, options: PlayCommandOptions): Promise<number> {
-  const [pack] = packsNamed(system);
+  const [pack] = packsNamed(system).filter(isPlayable);
   if (pack === undefined) {
-    const names = packs.flatMap(scenarioPrefixes).join(', ');
-    throw new UsageError(`unknown system "${system}"; choose one of ${names}`);
+    const names = packs.filter(isPlayable).flatMap(scenarioPrefixes).join(', ');
+    throw new UsageError(`the playground has no system "${system}"; choose one of ${names}`);
   }
   const { out = join(FOLDER, 'play.html'), serve = false, open = true } = options;
   if (serve && options.out !== undefined) {
