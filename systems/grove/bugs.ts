@@ -1,64 +1,80 @@
 import type { Bug } from '../../harness/index.ts';
-import type { GroveLayers } from './cluster.ts';
+import type { GroveLayers } from './reference.ts';
+import { type Operation, Replica } from './replica.ts';
 
-/** Known mistakes of Grove's store, each one decision replaced. */
+class UnsealedReplica extends Replica {
+  protected override seal(): void {}
+}
+
+class GapSkippingReplica extends Replica {
+  protected override onApply(operation: Operation, primary: string): void {
+    if (operation.epoch === this.epoch && operation.sn > this.received.delivered) {
+      this.received.delivered = operation.sn - 1;
+    }
+    super.onApply(operation, primary);
+  }
+}
+
 export const bugs: readonly Bug<GroveLayers>[] = [
   {
     id: 'GK1',
     title: 'A read does not wait for the commit',
-    guarantee: 'after a read has answered a value, none answers an older one',
+    guarantee: 'after a read has returned a value, no later read returns an older one',
     lesson:
-      'A replica applies an operation before the others have it. Who is told of it, and then ' +
-      'asks a slower replica, goes back in time.',
+      'A replica applies a write before the others have it. A client that reads the new value ' +
+      'there can then read the old value from a slower replica.',
     scenarios: ['grove/chaos'],
     layers: { rules: { readsAfter: () => -1 } },
   },
   {
     id: 'GK2',
-    title: 'The holder of a lease counts on the earliest time that it may be',
-    guarantee: 'no replica answers reads once another configuration may be in force',
+    title: 'A replica checks its lease against the earliest possible time',
+    guarantee: 'no replica replies to reads once a new configuration may have started',
     lesson:
-      'Clocks say between which times it is. The service waits until a lease is certainly over, ' +
-      'so its holder must stop as soon as it is perhaps over: each errs to the safe side.',
+      'The service waits until a lease has certainly expired. The holder must therefore stop as ' +
+      'soon as the lease may have expired, which it can tell from the latest possible time.',
     scenarios: ['grove/cut-off'],
     layers: { rules: { isHeld: (until, { earliest }) => earliest < until } },
   },
   {
     id: 'GK3',
-    title: 'The new configuration does not wait for leases',
-    guarantee: 'no replica answers reads once another configuration may be in force',
+    title: 'A new configuration does not wait for the leases to expire',
+    guarantee: 'no replica replies to reads once a new configuration may have started',
     lesson:
-      'A replica that is cut off goes on answering reads, and nobody can tell it to stop. All ' +
-      'that is known of it is when its lease is over.',
+      'A replica that is cut off keeps replying to reads, and no message can stop it. The service ' +
+      'knows only when its lease expires.',
     scenarios: ['grove/cut-off'],
     layers: { rules: { isOver: () => true } },
   },
   {
     id: 'GK4',
-    title: 'A replica hands over its state, and goes on taking operations',
-    guarantee: 'what was acknowledged is part of the next configuration',
+    title: 'A replica hands over its state without sealing itself',
+    guarantee: 'every acknowledged write is part of the next configuration',
     lesson:
-      'The old configuration goes on until its servers hear of the new one. What it commits ' +
-      'after its state was copied is lost, unless one sealed replica holds up every commit.',
+      'The old configuration keeps running after its state has been copied, and those writes are ' +
+      'lost. One sealed replica is enough to prevent all further commits.',
     scenarios: ['grove/chaos'],
-    layers: { rules: { seals: () => false } },
+    seam: 'contract',
+    layers: { makeGroveReplica: (...args) => new UnsealedReplica(...args) },
   },
   {
     id: 'GK5',
-    title: 'A primary that has restarted leads again in its epoch',
-    guarantee: 'an index has one operation in an epoch',
+    title: 'A restarted primary leads again in the same epoch',
+    guarantee: 'each index of an epoch holds one operation',
     lesson:
-      'What a primary has sent before a crash may be on the disks of others and not on its own. ' +
-      'It would give the same index to something else.',
+      "An operation that the primary sent before its crash may be on the backups' disks, but not " +
+      'on its own. It would assign the same index to a different operation.',
     scenarios: ['grove/chaos'],
     layers: { rules: { mayLead: () => true } },
   },
   {
     id: 'GK6',
-    title: 'A backup takes any operation that is newer',
+    title: 'A backup applies any operation that is newer than its last one',
     guarantee: 'all replicas apply the same operations',
-    lesson: 'A message that overtakes another one says that something is missing.',
+    lesson:
+      'If an operation arrives early, an earlier one is missing. The backup must wait for it.',
     scenarios: ['grove/chaos'],
-    layers: { rules: { isNext: (next, sn) => sn >= next } },
+    seam: 'contract',
+    layers: { makeGroveReplica: (...args) => new GapSkippingReplica(...args) },
   },
 ];

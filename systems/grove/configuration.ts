@@ -1,149 +1,80 @@
-/**
- * Which servers there are: the configuration service, and how anybody replaces a configuration. The
- * letters are the steps of a change, which `replica.ts` has, too.
- */
+/** The configuration service. It stores the current list of servers, and grants read leases. */
 import type { Env } from '../../sim/index.ts';
-import { firstMember, GroupClient } from '../parts/group-client.ts';
 import type { InEpoch } from '../parts/member.ts';
 import type { View } from '../parts/membership.ts';
-import type { Group, GroveRules, State } from './replica.ts';
+import type { GroveRules } from './rules.ts';
 
-/** What the service keeps on disk. */
-interface Configuration extends InEpoch {
+/** An epoch and its servers. The first server is the primary. */
+export interface Configuration extends InEpoch {
   readonly servers: readonly string[];
-  /** The highest number that was given out, and for which change. */
+}
+
+/** The result of `writeConfig`. A number is the time in ms until the last lease expires. */
+export type WriteResult = 'written' | 'stale' | number;
+
+/** The service's persistent state. */
+interface ServiceState extends Configuration {
+  /** The highest epoch that has been reserved, and the ID of the change that reserved it. */
   readonly reserved: number;
   readonly change: string;
-  /** No lease that was granted lasts longer. */
+  /** The time at which the last granted lease expires. */
   readonly leasesUntil: number;
-  /** Another configuration waits for the leases of this one. */
+  /** True if a new configuration is waiting, so that no more leases may be granted. */
   readonly isEnding: boolean;
 }
 
-export interface Reserved extends InEpoch {
+/** The settings of the configuration service. */
+export interface ServiceOptions {
+  /** The servers of epoch 0. They have an empty state and no primary. */
   readonly servers: readonly string[];
+  readonly leaseMs: number;
+  /** Called for each newly reserved epoch. */
+  readonly onReserve: (epoch: number) => void;
 }
 
-/** What becomes of a new configuration; a number: it has to wait for so many ms. */
-export type Written = 'written' | 'stale' | number;
+const FILE = 'configuration';
 
-/** @param servers have no state yet; the first configuration is made like any other */
-export function serveConfiguration(
-  env: Env,
-  { leaseMs }: Group,
-  servers: readonly string[],
-  rules: GroveRules,
-): void {
-  let now = env.disk.load<Configuration>('configuration', {
-    epoch: 0,
-    servers,
-    reserved: 0,
-    change: '',
-    leasesUntil: 0,
-    isEnding: true,
-  });
+/** Runs the configuration service on one node with a disk. */
+export function serveConfiguration(env: Env, options: ServiceOptions, rules: GroveRules): void {
+  const { servers, leaseMs, onReserve } = options;
+  const initial = { epoch: 0, servers, reserved: 0, change: '', leasesUntil: 0, isEnding: true };
+  let state = env.disk.load<ServiceState>(FILE, initial);
   const show = (): void => {
-    const { epoch, reserved } = now;
-    env.show({ epoch, reserved, servers: now.servers.join(' ') });
+    const { epoch, reserved, leasesUntil } = state;
+    env.show({ epoch, reserved, leasesUntil, servers: state.servers.join(' ') });
   };
-  const become = (changes: Partial<Configuration>): void => {
-    now = { ...now, ...changes };
-    env.disk.save('configuration', JSON.stringify(now));
+  const update = (changes: Partial<ServiceState>): void => {
+    state = { ...state, ...changes };
+    env.disk.save(FILE, JSON.stringify(state));
     show();
   };
   show();
   env.serve({
-    /** What clients ask. */
-    ask: (): View => ({ epoch: now.epoch, members: now.servers }),
+    /** Tells a client the current configuration. */
+    ask: (): View => ({ epoch: state.epoch, members: state.servers }),
+    /** Returns the time until which no newer epoch will start, or undefined to deny the lease. */
     lease({ epoch }: InEpoch): number | undefined {
-      if (epoch !== now.epoch || now.isEnding) return undefined;
-      become({ leasesUntil: env.interval().earliest + leaseMs });
-      return now.leasesUntil;
+      if (epoch !== state.epoch || state.isEnding) return undefined;
+      update({ leasesUntil: env.interval().earliest + leaseMs });
+      return state.leasesUntil;
     },
-    /** (a) Asked again for the same change, it gives the same number (ours). */
-    reserve({ change }: { readonly change: string }): Reserved {
-      if (change !== now.change) become({ reserved: now.reserved + 1, change });
-      return { epoch: now.reserved, servers: now.servers };
+    /** Returns a new epoch and the current servers. A repeated request gets the same epoch. */
+    reserve({ change }: { readonly change: string }): Configuration {
+      if (change !== state.change) {
+        onReserve(state.reserved + 1);
+        update({ reserved: state.reserved + 1, change });
+      }
+      return { epoch: state.reserved, servers: state.servers };
     },
-    /** (d) Until the last lease is over, replicas of the old configuration may answer reads. */
-    writeConfig({ epoch, servers: next }: Reserved): Written {
-      if (epoch < now.reserved) return 'stale';
-      if (epoch === now.epoch) return 'written';
-      if (!now.isEnding) become({ isEnding: true });
-      const time = env.interval();
-      if (!rules.isOver(now.leasesUntil, time)) return Math.ceil(now.leasesUntil - time.earliest);
-      become({ epoch, servers: next, isEnding: false });
+    /** Starts a new epoch, once no replica of the old one can still be replying to reads. */
+    writeConfig({ epoch, servers: next }: Configuration): WriteResult {
+      if (epoch < state.reserved) return 'stale';
+      if (epoch === state.epoch) return 'written';
+      if (!state.isEnding) update({ isEnding: true });
+      const now = env.interval();
+      if (!rules.isOver(state.leasesUntil, now)) return Math.ceil(state.leasesUntil - now.earliest);
+      update({ epoch, servers: next, isEnding: false });
       return 'written';
     },
   });
-}
-
-const RETRY_MS = 10;
-const ATTEMPTS = 3;
-
-/**
- * Step 6: replace the configuration. Anybody may do that, at any time.
- * @param servers to choose from: the first that answer
- * @returns whether there is a new primary; if not, it may be tried again
- */
-export async function reconfigure(
-  env: Env,
-  { masters: [config], replicas }: Group,
-  servers: readonly string[],
-): Promise<boolean> {
-  const ask = async <T>(node: string, method: string, request: object): Promise<T | undefined> => {
-    for (let i = 0; i < ATTEMPTS; i++) {
-      const answer = await env.call(node, method, request);
-      if (answer !== undefined) return answer as T;
-    }
-    return undefined;
-  };
-  const answers = await Promise.all(servers.map((node) => env.call(node, 'epoch', {})));
-  const next = servers.filter((_, i) => answers[i] !== undefined).slice(0, replicas);
-  const change = `${env.id} at ${env.monotonic()}`;
-  const reserved = await ask<Reserved>(config, 'reserve', { change });
-  if (next.length === 0 || reserved === undefined) return false;
-  const { epoch } = reserved;
-  let state: State | undefined;
-  for (const old of env.random.shuffle(reserved.servers)) {
-    state ??= await ask<State>(old, 'getState', { epoch });
-  }
-  env.point('config:after-seal');
-  if (state === undefined) return false;
-  const taken = await Promise.all(next.map((node) => ask(node, 'setState', { epoch, state })));
-  if (!taken.every((isTaken) => isTaken === true)) return false;
-  for (;;) {
-    const answer = await ask<Written>(config, 'writeConfig', { epoch, servers: next });
-    if (answer === 'written') break;
-    if (answer === 'stale') return false;
-    await env.sleep(answer ?? RETRY_MS);
-  }
-  env.point('config:after-write');
-  return (await ask(next[0]!, 'becomePrimary', { epoch, servers: next })) === true;
-}
-
-/** Replace the configuration whenever nothing was written for so long. */
-export async function watch(
-  env: Env,
-  group: Group,
-  servers: readonly string[],
-  silenceMs: number,
-): Promise<void> {
-  const client = new GroupClient(env, group);
-  let writtenAt = -Infinity;
-  const write = (): void =>
-    client.ask(firstMember, 'write', 'alive', '', () => {
-      writtenAt = env.monotonic();
-      env.setTimer(silenceMs / 4, write);
-    });
-  write();
-  for (let i = 0; ; i++) {
-    if (env.monotonic() - writtenAt >= silenceMs) {
-      const first = i % servers.length;
-      const inTurn = [...servers.slice(first), ...servers.slice(0, first)];
-      await reconfigure(env, group, inTurn);
-      writtenAt = env.monotonic();
-    }
-    await env.sleep(silenceMs / 4);
-  }
 }

@@ -1,44 +1,97 @@
-import type { Lesson } from '../../harness/index.ts';
+import type { Challenge, Lesson, Move } from '../../harness/index.ts';
 
-/** "Any replica can answer reads": until when? */
+const request = (op: 'get' | 'append', atMs: number): Move => ({
+  do: 'request',
+  intent: { op, key: 'k0', thinkMs: 0 },
+  atMs,
+});
+
+const challenge: Challenge = {
+  title: 'Read a value that then disappears',
+  text:
+    'In this store, a replica replies to a read without waiting for the commit. Make one read ' +
+    'return an append, and a later read miss it.',
+  run: {
+    scenario: 'grove/quiet',
+    seed: '1',
+    params: { servers: 2, spares: 0, clients: 1, operations: 1, keys: 1, silenceMs: 5000 },
+  },
+  bug: 'GK1',
+  goal: { check: 'linearizable' },
+  maxMoves: 8,
+  startMs: 300,
+  hints: [
+    'Both replicas must hold a lease, and only one of them may have the append.',
+    'Separate s0 from s1, send an append, and then send several reads. Each goes to a random replica.',
+  ],
+  diff: {
+    file: 'systems/grove/rules.ts',
+    correct: 'readsAfter: ({ index }) => index,',
+    buggy: 'readsAfter: () => -1,',
+  },
+  solution: [
+    { do: 'partition', sides: [['s0'], ['s1']], atMs: 300 },
+    request('append', 310),
+    ...[330, 350, 370, 390, 410].map((atMs) => request('get', atMs)),
+  ],
+  debrief:
+    'The primary returned an append that the backup did not have, and the backup then returned ' +
+    'the old value. A correct replica delays its reply until the write that it read is committed.',
+};
+
 export const readsWithoutARound: Lesson = {
   name: 'reads-without-a-round',
-  title: 'Any replica may answer a read',
-  source: 'Grove, SOSP 2023; lecture "Verified Primary/Backup"',
+  title: 'Any replica may reply to a read',
+  source: 'Grove, SOSP 2023',
   text:
-    'A write goes to the disks of all replicas, so each of them has whatever was acknowledged. ' +
-    'Then why not read from any of them, without asking the others? Because there may be others ' +
-    'by now. What must a new configuration wait for?',
-  run: { scenario: 'grove/cut-off', seed: '1' },
+    'A write is committed only when it is on the disks of all replicas, so each replica can reply ' +
+    'to reads alone. This is safe only as long as its configuration is the current one.',
+  run: { scenario: 'grove/cut-off', seed: '1', params: { clients: 2, operations: 4 } },
   steps: [
     {
-      act: 'Replace a configuration that works',
-      change: { edits: { gone: ['cut'] } },
+      act: 'Cut a replica off, together with a reader',
+      ask: {
+        question: 's2 and c0 are cut off from all other nodes. May s2 keep replying to c0?',
+        options: ['No, it must stop at once', 'Yes, until its lease expires', 'Yes, forever'],
+        answer: 'Yes, until its lease expires',
+      },
+      windowMs: [299, 330],
       say:
-        'At 0.3 s somebody replaces the configuration. s1 is sealed, hands over its state, and ' +
-        'from then on nothing can be written. All servers have the state 1 ms later, and still ' +
-        'the new configuration begins at 1.26 s only.',
-      windowMs: [290, 1300],
-      shows: [{ node: 's1', fields: { role: 'primary', epoch: 2 }, byMs: 1260 }],
+        'No write can commit without s2, and its lease promises that no new configuration starts. ' +
+        'Its values are therefore still current.',
+      highlight: [
+        { message: 'reply', from: 's2' },
+        { panel: 'Read leases', ids: ['s2'] },
+      ],
     },
     {
-      act: 'Cut a replica off, with one client',
+      act: 'Replace the configuration',
+      ask: {
+        question: 'a0 installs a new epoch on s0 and s1 within 110 ms. When can writes resume?',
+        options: ['As soon as both have the state', 'When the lease of s2 has expired'],
+        answer: 'When the lease of s2 has expired',
+      },
+      windowMs: [330, 1275],
       say:
-        'c0 goes on reading at s2, which hears of nothing. That is right as long as nothing is ' +
-        'written. The service granted s2 its last lease at 0.25 s, and lets the new ' +
-        'configuration begin when that is over by any clock.',
-      windowMs: [290, 1300],
-      shows: [{ node: 's1', fields: { role: 'primary', epoch: 2 }, byMs: 1261 }],
+        'The configuration service waits until the last lease has expired on every clock. Only ' +
+        'then does the new epoch get a primary. This delay is the price of local reads.',
+      highlight: [{ panel: 'Read leases', ids: ['s2'], note: 'expired before epoch 2 started' }],
     },
     {
-      act: 'Do not wait',
+      act: 'Do not wait for the lease',
       change: { specimen: 'GK3' },
+      ask: {
+        question: 'Now the new epoch starts at once, and c1 appends. What does c0 read from s2?',
+        options: ['The new value', 'A stale value', 'Nothing'],
+        answer: 'A stale value',
+      },
+      windowMs: [330, 640],
       say:
-        'The new configuration begins at once, and takes writes. c0 goes on reading what there ' +
-        'was before them. A lease is what lets a replica answer without a round, and its price ' +
-        'is paid by whoever wants to go on without that replica.',
-      windowMs: [290, 1300],
-      reason: 'before client c0 read',
+        'The new configuration acknowledges appends while s2 still holds a valid lease, so c0 ' +
+        'reads a value that has been overwritten.',
+      highlight: [{ node: 's2', note: 'returns stale data' }, { panel: 'Writes' }],
+      reason: 'c0',
     },
   ],
+  challenge,
 };

@@ -1,175 +1,116 @@
 /**
- * A replica of Grove's key/value store: Sharma and others, SOSP 2023, in the steps of its code.
- * Writes go to the primary and from there to all backups; any replica answers reads at once.
- *
- * "Ours" marks what a network that loses and repeats messages makes necessary.
+ * A replica of Grove's key/value store (Sharma et al., SOSP 2023). The primary sends each write to
+ * all backups, and commits it once it is on every disk. Any replica that holds a lease replies to
+ * reads without contacting another node.
  */
-import type { Env, Interval } from '../../sim/index.ts';
+import type { Env } from '../../sim/index.ts';
 import type { Reply, Request } from '../parts/group-client.ts';
 import type { InEpoch } from '../parts/member.ts';
-import { Stream } from '../parts/stream.ts';
+import { Stream, StreamReceiver } from '../parts/stream.ts';
+import type { ReconfigurationRpcs, ReplicaConfig } from './contract.ts';
+import type { GroveRules } from './rules.ts';
+import { type State, Store } from './store.ts';
 
-/** An operation, on its way to a backup. */
-export interface Apply extends InEpoch {
-  /** Its index: all replicas apply the same operations in the same order. */
+/** A write, as the primary sends it to a backup. */
+export interface Operation extends InEpoch {
+  /** The operation's index. All replicas apply the same operations in the same order. */
   readonly sn: number;
   readonly client: string;
   readonly request: Request;
 }
 
-/** (c) */
-export interface SetState extends InEpoch {
-  readonly state: State;
-}
-
-/** (e) */
-export interface BecomePrimary extends InEpoch {
-  readonly servers: readonly string[];
-}
-
-/** All operations before this index. */
-export interface UpTo extends InEpoch {
+/** A message that refers to all operations before index `next`. */
+export interface LogPrefix extends InEpoch {
   readonly next: number;
 }
 
-export interface Version {
-  readonly value: string;
-  /** Of the operation that wrote it. */
-  readonly index: number;
+/** The primary's record of one backup. */
+interface Backup {
+  readonly sent: Stream<Operation>;
+  /** The operations before this index are on the backup's disk. */
+  durable: number;
 }
 
-/** All that is replicated. */
-export interface State {
-  readonly next: number;
-  readonly versions: readonly (readonly [key: string, version: Version])[];
-  readonly replies: readonly (readonly [client: string, reply: Reply])[];
-}
-
-/** The decisions of replicas and of the configuration service. A known mistake replaces one. */
-export const groveRules = {
-  /** May a backup that has applied so many operations apply this one? */
-  isNext: (next: number, sn: number): boolean => sn === next,
-  /** Which operation must be committed before a read may tell of it? */
-  readsAfter: ({ index }: Version): number => index,
-  /** Is a lease certainly not over? */
-  isHeld: (until: number, { latest }: Interval): boolean => latest < until,
-  /** Is it certainly over? */
-  isOver: (until: number, { earliest }: Interval): boolean => earliest >= until,
-  /** Does a replica refuse operations once it has handed over its state? */
-  seals: (): boolean => true,
-  /** May it become primary? It is fresh until it was that once in its epoch, or has restarted. */
-  mayLead: (isFresh: boolean): boolean => isFresh,
-};
-export type GroveRules = typeof groveRules;
-
-/** What everybody knows. */
-export interface Group {
-  /** The node of the configuration service, as clients want it. */
-  readonly masters: readonly [string];
-  /** How many servers a configuration has, if there are as many. */
-  readonly replicas: number;
-  readonly leaseMs: number;
-  readonly repeatMs: number;
-}
-
-/** How often the primary says what is committed. */
-const TELL_MS = 5;
-const FILE = 'state';
-const UNWRITTEN: Version = { value: '', index: -1 };
-
-interface Saved extends State, InEpoch {
+interface SavedState extends State, InEpoch {
   readonly isSealed: boolean;
 }
 
-export class Replica {
-  // On disk:
-  epoch = 0;
-  isSealed = false;
-  /** Index of the next operation. */
-  next = 0;
-  readonly versions: Map<string, Version> = new Map();
-  private readonly replies = new Map<string, Reply>();
+/** The primary announces the commit index this often, in ms. */
+const ANNOUNCE_MS = 5;
+const FILE = 'state';
 
-  // In memory:
-  /** Operations before this index are on the disks of all replicas, as far as it has heard. */
-  committed = 0;
-  /** Those before this one are on its own. */
-  durable = 0;
+/** One incarnation of a replica. */
+export class Replica {
+  // Persistent state:
+  protected epoch = 0;
+  /** A sealed replica accepts no more operations in its epoch. */
+  protected isSealed = false;
+  private store = new Store();
+
+  // Volatile state:
+  /** The operations before this index are known to be on the disks of all replicas. */
+  private committed = 0;
+  /** The operations before this index are known to be on this replica's disk. */
+  private durable = 0;
+  private isSaving = false;
   private leaseUntil = 0;
   private isFresh = false;
-  /** Of the primary only: its backups, and how far their disks are. */
-  private backups: Map<string, { readonly sent: Stream<Apply>; durable: number }> | undefined;
-  /** Of a backup. */
+  /** The backups by node. Defined only while this replica is the primary. */
+  private backups: Map<string, Backup> | undefined;
+  /** The node from which this backup last received an operation. */
   private primary: string | undefined;
-  /** Operations that have overtaken others. */
-  private readonly early = new Map<number, Apply>();
-  /** Replies that may be sent once the operation with an index is committed. */
-  private waiting: { readonly index: number; readonly reply: () => void }[] = [];
-  private isSaving = false;
+  /** Replies that must wait until the operation with an index is committed. */
+  private waiting: { readonly index: number; readonly send: () => void }[] = [];
+  protected readonly received: StreamReceiver<Operation>;
+
   private readonly env: Env;
-  private readonly group: Group;
+  private readonly config: ReplicaConfig;
   private readonly rules: GroveRules;
 
-  constructor(env: Env, group: Group, rules: GroveRules) {
+  constructor(env: Env, config: ReplicaConfig, rules: GroveRules) {
     this.env = env;
-    this.group = group;
+    this.config = config;
     this.rules = rules;
-    const saved = env.disk.read(FILE);
-    if (saved !== undefined) {
-      const { epoch, isSealed, ...state } = JSON.parse(String(saved)) as Saved;
-      this.enter(epoch, state);
-      this.isSealed = isSealed;
-      this.show();
-    }
+    this.received = new StreamReceiver((operation) => void this.execute(operation));
+    this.recover();
     env.receive({
-      write: (request: Request, client) => this.write(request, client),
-      read: (request: Request, client) => this.read(request, client),
-      apply: (operation: Apply, primary) => this.apply(operation, primary),
-      durable: (upTo: UpTo, backup) => this.confirmed(upTo, backup),
-      committed: (upTo: UpTo, primary) => this.hear(upTo, primary),
-      stale: ({ epoch }: InEpoch) => {
-        if (epoch !== this.epoch) return;
-        this.retire();
-        this.show();
-      },
+      write: (request: Request, client) => this.onWrite(request, client),
+      read: (request: Request, client) => this.onRead(request, client),
+      apply: (operation: Operation, primary) => this.onApply(operation, primary),
+      durable: (prefix: LogPrefix, backup) => this.onDurable(prefix, backup),
+      committed: (prefix: LogPrefix, primary) => this.onCommitted(prefix, primary),
+      stale: (message: InEpoch) => this.onStale(message),
     });
-    env.serve({
+    const rpcs: ReconfigurationRpcs<State> = {
       epoch: () => this.epoch,
-      getState: ({ epoch }: InEpoch) => this.getState(epoch),
-      setState: ({ epoch, state }: SetState) => this.setState(epoch, state),
-      becomePrimary: ({ epoch, servers }: BecomePrimary) => this.becomePrimary(epoch, servers),
-    });
-    this.renew();
+      getState: ({ epoch }) => this.getState(epoch),
+      setState: ({ epoch, state }) => this.setState(epoch, state),
+      becomePrimary: ({ epoch, servers }) => this.becomePrimary(epoch, servers),
+    };
+    env.serve({ ...rpcs });
+    this.renewLease();
   }
 
-  // --- 1. Write: at the primary -----------------------------------------------------------------
+  // --- Writes at the primary --------------------------------------------------------------------
 
-  private write(request: Request, client: string): void {
+  private onWrite(request: Request, client: string): void {
     if (this.backups === undefined || this.isSealed) return;
-    const operation: Apply = { epoch: this.epoch, sn: this.next, client, request };
+    const operation: Operation = { epoch: this.epoch, sn: this.store.next, client, request };
     const reply = this.execute(operation);
     this.env.point('primary:before-send');
     for (const { sent } of this.backups.values()) sent.send(operation);
-    this.saveSoon();
-    this.reply(client, reply, operation.sn);
+    this.saveInBackground();
+    this.replyAfterCommit(client, reply, operation.sn);
   }
 
-  /** What is repeated changes nothing, and gets the reply of the first time (ours). */
-  private execute({ sn, client, request: { number, key, text = '' } }: Apply): Reply {
-    this.next = sn + 1;
-    let reply = this.replies.get(client);
-    if (reply === undefined || number > reply.number) {
-      const { value } = this.versions.get(key) ?? UNWRITTEN;
-      reply = { number, value };
-      this.versions.set(key, { value: value + text, index: sn });
-      this.replies.set(client, reply);
-    }
+  private execute({ epoch, sn: index, client, request }: Operation): Reply {
+    const reply = this.store.write(index, client, request);
+    this.config.report({ type: 'applied', epoch, index, client, number: request.number });
     this.show();
     return reply;
   }
 
-  /** From a backup, once operations are on its disk. */
-  private confirmed({ epoch, next }: UpTo, node: string): void {
+  private onDurable({ epoch, next }: LogPrefix, node: string): void {
     const backup = this.backups?.get(node);
     if (backup === undefined || epoch !== this.epoch) return;
     backup.sent.acknowledge(next - 1);
@@ -177,103 +118,113 @@ export class Replica {
     this.commit();
   }
 
-  /** What is on every disk is committed. */
+  /** Commits the operations that are on every disk. */
   private commit(): void {
     const others = [...this.backups!.values()].map(({ durable }) => durable);
-    this.learn(Math.min(this.durable, ...others));
+    this.advanceCommitted(Math.min(this.durable, ...others));
     this.env.point('primary:after-commit');
   }
 
-  // --- 2. Backup, 3. what is committed ----------------------------------------------------------
-
-  private apply(operation: Apply, primary: string): void {
-    if (this.isSealed || operation.epoch !== this.epoch) return this.refuse(operation, primary);
-    this.primary = primary;
-    if (operation.sn < this.next) return this.confirm();
-    this.early.set(operation.sn, operation);
-    if (!this.rules.isNext(this.next, operation.sn)) return;
-    for (let next: Apply | undefined = operation; next !== undefined;) {
-      this.early.delete(next.sn);
-      this.execute(next);
-      next = this.early.get(this.next);
-    }
-    this.saveSoon();
+  /** Tells the backups the commit index periodically, because their reads wait for it. */
+  private announceCommitted(): void {
+    const { env, epoch, committed: next } = this;
+    for (const node of this.backups!.keys()) env.send(node, 'committed', { epoch, next });
+    env.setTimer(ANNOUNCE_MS, () => {
+      if (this.backups !== undefined && epoch === this.epoch) this.announceCommitted();
+    });
   }
 
-  /** The primary is told how far the disk is; it may be itself. */
-  private confirm(): void {
+  /** A backup is sealed or in a newer epoch, so this primary can commit nothing more. */
+  private onStale({ epoch }: InEpoch): void {
+    if (epoch !== this.epoch) return;
+    if (this.backups !== undefined) this.config.report({ type: 'stopped', epoch });
+    this.stepDown();
+    this.show();
+  }
+
+  // --- Writes at a backup -----------------------------------------------------------------------
+
+  protected onApply(operation: Operation, primary: string): void {
+    if (this.isSealed || operation.epoch !== this.epoch) return this.reject(operation, primary);
+    this.primary = primary;
+    const before = this.store.next;
+    // A duplicate means that the primary missed an acknowledgement.
+    if (!this.received.receive(operation)) this.acknowledge();
+    else if (this.store.next > before) this.saveInBackground();
+  }
+
+  /** Tells the primary, which may be this replica, how many operations are on disk. */
+  private acknowledge(): void {
     const { env, epoch, durable, primary } = this;
     if (this.backups !== undefined) this.commit();
     else if (primary !== undefined) env.send(primary, 'durable', { epoch, next: durable });
   }
 
-  /** A new configuration has begun, or is about to. */
-  private refuse({ epoch }: InEpoch, primary: string): void {
+  private reject({ epoch }: InEpoch, primary: string): void {
     this.env.send(primary, 'stale', { epoch });
   }
 
-  private tell(): void {
-    const { env, epoch, committed } = this;
-    for (const node of this.backups!.keys())
-      env.send(node, 'committed', { epoch, next: committed });
-    env.setTimer(TELL_MS, () => {
-      if (this.backups !== undefined && epoch === this.epoch) this.tell();
-    });
+  private onCommitted(prefix: LogPrefix, primary: string): void {
+    if (prefix.epoch < this.epoch) this.reject(prefix, primary);
+    if (prefix.epoch === this.epoch) this.advanceCommitted(prefix.next);
   }
 
-  private hear(upTo: UpTo, primary: string): void {
-    if (upTo.epoch < this.epoch) this.refuse(upTo, primary);
-    if (upTo.epoch === this.epoch) this.learn(upTo.next);
-  }
-
-  private learn(committed: number): void {
-    if (committed <= this.committed) return;
-    this.committed = committed;
+  private advanceCommitted(next: number): void {
+    if (next <= this.committed) return;
+    this.committed = next;
+    this.config.report({ type: 'committed', epoch: this.epoch, next });
     this.show();
     const { waiting } = this;
-    this.waiting = waiting.filter(({ index }) => index >= committed);
-    for (const { index, reply } of waiting) if (index < committed) reply();
+    this.waiting = waiting.filter(({ index }) => index >= next);
+    for (const { index, send } of waiting) if (index < next) send();
   }
 
-  // --- 4. Read: at any replica, 5. its lease ----------------------------------------------------
+  // --- Reads at any replica ---------------------------------------------------------------------
 
-  private read({ number, key }: Request, client: string): void {
-    const version = this.versions.get(key) ?? UNWRITTEN;
+  /** While the lease lasts, no newer epoch exists, so this replica has every committed write. */
+  private onRead({ number, key }: Request, client: string): void {
+    const version = this.store.read(key);
     if (!this.rules.isHeld(this.leaseUntil, this.env.interval())) return;
-    this.reply(client, { number, value: version.value }, this.rules.readsAfter(version));
+    this.replyAfterCommit(client, { number, value: version.value }, this.rules.readsAfter(version));
   }
 
-  /** Once an operation is committed; never, if the epoch ends before that. */
-  private reply(client: string, reply: Reply, index: number): void {
+  /** If the epoch ends before the operation is committed, the reply is never sent. */
+  private replyAfterCommit(client: string, reply: Reply, index: number): void {
     const send = (): void => this.env.send(client, 'reply', reply);
     if (index < this.committed) send();
-    else this.waiting.push({ index, reply: send });
+    else this.waiting.push({ index, send });
   }
 
-  private renew(): void {
+  private renewLease(): void {
     const { env, epoch } = this;
-    const { masters, leaseMs } = this.group;
-    env.request(masters[0], 'lease', { epoch }, (until) => {
-      if (typeof until === 'number' && epoch === this.epoch) this.leaseUntil = until;
+    const { configService, leaseMs } = this.config;
+    env.request(configService, 'lease', { epoch }, (until) => {
+      if (typeof until !== 'number' || epoch !== this.epoch) return;
+      this.leaseUntil = until;
+      env.show({ leaseUntil: until });
     });
-    env.setTimer(leaseMs / 4, () => this.renew());
+    env.setTimer(leaseMs / 4, () => this.renewLease());
   }
 
-  // --- 6. A new configuration -------------------------------------------------------------------
+  // --- Reconfiguration; see reconfigure.ts ------------------------------------------------------
 
-  /** (b) From here on nothing is committed in this epoch that the state does not have. */
   private getState(epoch: number): State | undefined {
     if (epoch <= this.epoch) return undefined;
-    this.isSealed = this.rules.seals();
+    this.seal();
     this.save();
     this.show();
-    return this.state;
+    return this.store.state;
   }
 
-  /** (c) It may be repeated. */
+  /** A commit needs every replica, so the epoch can commit nothing beyond a sealed one's state. */
+  protected seal(): void {
+    this.isSealed = true;
+    this.config.report({ type: 'stopped', epoch: this.epoch });
+  }
+
   private setState(epoch: number, state: State): boolean {
     if (epoch > this.epoch) {
-      this.enter(epoch, state);
+      this.enterEpoch(epoch, state);
       this.isFresh = true;
       this.save();
       this.show();
@@ -281,88 +232,95 @@ export class Replica {
     return epoch === this.epoch;
   }
 
-  private enter(epoch: number, { next, versions, replies }: State): void {
-    this.retire();
+  private enterEpoch(epoch: number, state: State): void {
+    this.stepDown();
     this.epoch = epoch;
     this.isSealed = false;
-    this.next = next;
-    this.versions.clear();
-    for (const [key, version] of versions) this.versions.set(key, version);
-    this.replies.clear();
-    for (const [client, reply] of replies) this.replies.set(client, reply);
+    this.store = new Store(state);
+    this.received.delivered = state.next - 1;
+    this.received.discardEarly();
     this.primary = undefined;
     this.leaseUntil = 0;
-    this.early.clear();
     this.waiting = [];
   }
 
-  /** (e) All servers of the epoch have the state that this one has, so it is committed. */
   private becomePrimary(epoch: number, servers: readonly string[]): boolean {
-    const { env, group } = this;
     if (epoch === this.epoch && this.rules.mayLead(this.isFresh)) {
       this.isFresh = false;
-      this.retire();
-      const others = servers.filter((node) => node !== env.id);
-      this.backups = new Map(
-        others.map((node) => {
-          const sent = new Stream<Apply>(env, group.repeatMs, (operation) =>
-            env.send(node, 'apply', operation),
-          );
-          sent.open(-1);
-          return [node, { sent, durable: 0 }];
-        }),
-      );
-      this.learn(this.next);
-      this.tell();
+      this.stepDown();
+      const others = servers.filter((node) => node !== this.env.id);
+      this.backups = new Map(others.map((node) => [node, this.connectBackup(node)]));
+      this.config.report({ type: 'primary', epoch, servers });
+      // Every server of the epoch has stored the same initial state, so that state is committed.
+      this.advanceCommitted(this.store.next);
+      this.announceCommitted();
       this.show();
     }
     return epoch === this.epoch && this.backups !== undefined;
   }
 
-  private retire(): void {
+  private connectBackup(node: string): Backup {
+    const transmit = (operation: Operation): void => this.env.send(node, 'apply', operation);
+    const sent = new Stream(this.env, this.config.repeatMs, transmit);
+    sent.open(-1);
+    return { sent, durable: 0 };
+  }
+
+  private stepDown(): void {
     for (const { sent } of this.backups?.values() ?? []) sent.close();
     this.backups = undefined;
   }
 
-  // --- the disk ---------------------------------------------------------------------------------
+  // --- The disk ---------------------------------------------------------------------------------
 
-  private get state(): State {
-    return { next: this.next, versions: [...this.versions], replies: [...this.replies] };
+  private recover(): void {
+    const saved = this.env.disk.read(FILE);
+    if (saved === undefined) return;
+    const { epoch, isSealed, ...state } = JSON.parse(String(saved)) as SavedState;
+    this.enterEpoch(epoch, state);
+    this.isSealed = isSealed;
+    this.show();
   }
 
-  private get saved(): string {
-    const { epoch, isSealed, state } = this;
-    return JSON.stringify({ epoch, isSealed, ...state });
+  private serialize(): string {
+    const saved: SavedState = { epoch: this.epoch, isSealed: this.isSealed, ...this.store.state };
+    return JSON.stringify(saved);
   }
 
-  /** What others rely on from now on is on disk at once. */
+  /** Makes the state durable before returning. */
   private save(): void {
-    this.env.disk.save(FILE, this.saved);
-    this.durable = this.next;
+    this.env.disk.save(FILE, this.serialize());
+    this.markDurable(this.store.next);
   }
 
-  /** Operations take the time of the disk. Those that come meanwhile are written together. */
-  private saveSoon(): void {
+  /** Starts a flush. Operations that arrive during the flush are written together by the next. */
+  private saveInBackground(): void {
     if (this.isSaving) return;
     this.isSaving = true;
-    const { env, epoch, next } = this;
+    const { env, epoch } = this;
+    const { next } = this.store;
     env.point(`${this.role}:before-durable`);
-    env.disk.write(FILE, this.saved);
+    env.disk.write(FILE, this.serialize());
     env.disk.flush(FILE, (error) => {
       if (error !== undefined) throw error;
       this.isSaving = false;
-      if (epoch === this.epoch) this.durable = Math.max(this.durable, next);
-      if (this.durable < this.next) this.saveSoon();
-      this.confirm();
+      if (epoch === this.epoch && next > this.durable) this.markDurable(next);
+      if (this.durable < this.store.next) this.saveInBackground();
+      this.acknowledge();
     });
   }
 
-  private show(): void {
-    const { role, epoch, next, committed } = this;
-    this.env.show({ role, epoch, next, committed });
+  private markDurable(next: number): void {
+    this.durable = next;
+    this.config.report({ type: 'stored', epoch: this.epoch, next });
   }
 
-  get role(): 'sealed' | 'primary' | 'backup' {
+  private show(): void {
+    const { role, epoch, store, committed } = this;
+    this.env.show({ role, epoch, next: store.next, committed });
+  }
+
+  private get role(): 'sealed' | 'primary' | 'backup' {
     if (this.isSealed) return 'sealed';
     return this.backups === undefined ? 'backup' : 'primary';
   }

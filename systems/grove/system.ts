@@ -1,32 +1,106 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import {
+  defineSystem,
+  fleet,
+  type Pack,
+  refuseLong,
+  replicatedKinds,
+  settableMs,
+} from '../../harness/index.ts';
+import { clockProfile, type NodeOptions } from '../../sim/index.ts';
+import { GroupClient } from '../parts/group-client.ts';
 import { bugs } from './bugs.ts';
+import { serveConfiguration } from './configuration.ts';
+import { crashPoints } from './contract.ts';
 import { change, replacement } from './figure.ts';
+import { GroveObserver, invariants } from './invariants.ts';
 import { readsWithoutARound } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { monitor, reconfigurationPoints } from './reconfigure.ts';
+import { groveLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+import { type GroveSettings, groupOf, groveWorkload, serversOf } from './workload.ts';
 
-export const grove: Pack = definePack({
+/** Gives a node a clock that is set once per second, to within `clockMs` of the true time. */
+function boundedClock(_: string, { clockMs }: GroveSettings): NodeOptions {
+  const error = { syncErrorUs: 1000 * clockMs, boundUs: 1000 * clockMs, driftPpm: 0 };
+  return { clock: clockProfile({ name: 'grove', description: '', syncEveryMs: 1000, ...error }) };
+}
+
+export const grove: Pack = defineSystem({
   name: 'grove',
   file: 'systems/grove/system.ts',
   title: "Grove's key/value store",
+  params: {
+    servers: z.int().min(1).max(20).default(3).describe('number of replicas'),
+    spares: z.int().min(0).max(20).default(1).describe('number of spare servers'),
+    administrators: z.int().min(0).max(5).default(2).describe('number of nodes that reconfigure'),
+    leaseMs: settableMs(4, 1000, 'length of a read lease'),
+    silenceMs: settableMs(
+      4,
+      300,
+      'time without a successful write that triggers a reconfiguration',
+    ),
+    clockMs: settableMs(0, 10, "largest error of a server's clock"),
+  },
+  defaults: { warmUpMs: 300 },
+  sizes: ['servers'],
+  layers: groveLayers,
+  contract: { makeGroveReplica: [] },
+  workload: groveWorkload,
+  observer(t) {
+    refuseLong(t, 'leaseMs');
+    return new GroveObserver();
+  },
+  invariants,
+  roles: {
+    configuration: {
+      nodes: () => ['config'],
+      start(env, { params: { servers, leaseMs }, layers, observer }) {
+        const onReserve = (epoch: number): void => void (observer.reserved = epoch);
+        serveConfiguration(env, { servers: fleet('s', servers), leaseMs, onReserve }, layers.rules);
+      },
+      isSynchronous: true,
+      options: boundedClock,
+    },
+    replica: {
+      nodes: serversOf,
+      start(env, { params, layers, report }) {
+        const { masters, leaseMs, repeatMs } = groupOf(params);
+        const config = { configService: masters[0], leaseMs, repeatMs, report };
+        layers.makeGroveReplica(env, config, layers.rules);
+      },
+      crashPoints,
+      isSynchronous: true,
+      options: boundedClock,
+    },
+    monitor: {
+      nodes: () => ['watch'],
+      start: (env, { params }) =>
+        monitor(env, groupOf(params), serversOf(params), params.silenceMs),
+      crashPoints: reconfigurationPoints,
+    },
+  },
+  client: (env, { params, layers }) =>
+    new GroupClient(env, groupOf(params)).texts(layers.asked, 'read', 'write'),
+  timeouts: ({ leaseMs, silenceMs }) => ({ lease: leaseMs, silence: silenceMs }),
+  // Clocks are always somewhat wrong, but a clock fault would break the protocol's assumption.
+  chaos: () => ({ disks: ['perfect', 'lossy'], kinds: { ...replicatedKinds, clock: 0 } }),
   scenarios: [...scenarios, replacement],
   bugs,
-  figures: [change],
-  lessons: [readsWithoutARound],
-  views: [
+  hints: [
     {
-      kind: 'fields',
-      title: 'Replicas',
-      fields: [{ name: 'role' }, { name: 'epoch' }, { name: 'next' }, { name: 'committed' }],
-      strip: {
-        field: 'role',
-        tones: { primary: 'strong', backup: 'good', sealed: 'warn' },
-        beside: { name: 'epoch' },
-      },
-      story: [
-        { field: 'role', becomes: 'primary', words: 'is primary', beside: { name: 'epoch' } },
+      checks: invariants.map(({ name }) => name),
+      guarantee: 'in each epoch, one primary orders the writes and commits those on every disk',
+      source: 'the handout',
+      tests: [],
+      questions: [
+        'What does a replica do with a message from another epoch, or one that arrives twice?',
+        'Which operations can a primary have sent, but not stored, when it crashes?',
       ],
     },
-    words,
   ],
+  figures: [change],
+  lessons: [readsWithoutARound],
+  views,
 });

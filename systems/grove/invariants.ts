@@ -1,0 +1,94 @@
+import type { EventInvariant } from '../../harness/index.ts';
+import type { ReplicaEvent } from './contract.ts';
+
+/** The progress of reconfiguration in one run. */
+export class GroveObserver {
+  /** The highest epoch that the configuration service has reserved. */
+  reserved = 0;
+  /** The servers of each epoch that has had a primary. */
+  readonly servers: Map<number, readonly string[]> = new Map();
+  /** The highest epoch in which a replica has stopped, or -1. */
+  stopped = -1;
+
+  onEvent(event: ReplicaEvent): void {
+    if (event.type === 'primary') this.servers.set(event.epoch, event.servers);
+    if (event.type === 'stopped') this.stopped = Math.max(this.stopped, event.epoch);
+  }
+}
+
+type GroveInvariant = EventInvariant<ReplicaEvent, GroveObserver>;
+
+const onePrimary: GroveInvariant = {
+  name: 'one primary in an epoch',
+  needs: ['primary'],
+  start() {
+    const primaries = new Map<number, string>();
+    return (event, { node, incarnation }) => {
+      if (event.type !== 'primary') return undefined;
+      const primary = `${node} (incarnation ${incarnation})`;
+      const first = primaries.get(event.epoch) ?? primary;
+      primaries.set(event.epoch, first);
+      if (first === primary) return undefined;
+      return `${primary} became the primary of epoch ${event.epoch}, which ${first} had already led`;
+    };
+  },
+};
+
+const stopsOnlyForLaterEpoch: GroveInvariant = {
+  name: 'replicas stop only for a later configuration',
+  needs: ['stopped'],
+  start:
+    (observer) =>
+    (event, { node }) => {
+      if (event.type !== 'stopped' || observer.reserved > event.epoch) return undefined;
+      return `${node} stopped in epoch ${event.epoch}, although no later epoch has been reserved`;
+    },
+};
+
+const committedIsStored: GroveInvariant = {
+  name: 'what is committed is everywhere',
+  needs: ['stored', 'committed', 'primary'],
+  start({ servers }) {
+    const stored = new Map<string, number>();
+    return (event, { node }) => {
+      const storedBy = (server: string): number => stored.get(`${server} ${event.epoch}`) ?? 0;
+      if (event.type === 'stored') {
+        stored.set(`${node} ${event.epoch}`, Math.max(storedBy(node), event.next));
+      }
+      if (event.type !== 'committed') return undefined;
+      const behind = servers.get(event.epoch)?.find((server) => storedBy(server) < event.next);
+      if (behind === undefined) return undefined;
+      const count = storedBy(behind);
+      return `${node} counts ${event.next} operations as committed, but ${behind} stored ${count}`;
+    };
+  },
+};
+
+const sameOperations: GroveInvariant = {
+  name: 'the same at the same index',
+  needs: ['applied'],
+  start() {
+    const operations = new Map<string, string>();
+    const lastApplied = new Map<string, number>();
+    return (event, { node, incarnation }) => {
+      if (event.type !== 'applied') return undefined;
+      const { epoch, index } = event;
+      const replica = `${node} ${incarnation} ${epoch}`;
+      const last = lastApplied.get(replica) ?? index - 1;
+      lastApplied.set(replica, index);
+      if (index !== last + 1) return `${node} applied operation ${index} after operation ${last}`;
+      const operation = `request ${event.number} of ${event.client}`;
+      const first = operations.get(`${epoch} ${index}`) ?? operation;
+      operations.set(`${epoch} ${index}`, first);
+      if (first === operation) return undefined;
+      return `operation ${index} of epoch ${epoch} is ${operation} on ${node}, but was ${first}`;
+    };
+  },
+};
+
+export const invariants: readonly GroveInvariant[] = [
+  onePrimary,
+  stopsOnlyForLaterEpoch,
+  committedIsStored,
+  sameOperations,
+];

@@ -1,0 +1,94 @@
+/** Reconfiguration. Any node may replace the configuration at any time, even several at once. */
+import type { Env } from '../../sim/index.ts';
+import { firstMember, GroupClient } from '../parts/group-client.ts';
+import type { Group } from '../parts/membership.ts';
+import type { Configuration, WriteResult } from './configuration.ts';
+
+/** The settings that all nodes share. The only master is the configuration service. */
+export interface GroveGroup extends Group {
+  readonly masters: readonly [string];
+  /** The number of servers in a configuration, if that many are reachable. */
+  readonly replicas: number;
+}
+
+const RETRY_MS = 10;
+const ATTEMPTS = 3;
+
+/** The places at which scenarios can crash a node that is changing the configuration. */
+export const reconfigurationPoints: readonly string[] = ['config:after-seal', 'config:after-write'];
+
+/**
+ * Replaces the configuration with the first reachable servers of `candidates`.
+ * @returns true if the new configuration has a primary. Otherwise the caller may try again
+ */
+export async function reconfigure(
+  env: Env,
+  { masters: [service], replicas }: GroveGroup,
+  candidates: readonly string[],
+): Promise<boolean> {
+  const call = async <T>(node: string, method: string, request: object): Promise<T | undefined> => {
+    for (let i = 0; i < ATTEMPTS; i++) {
+      const reply = await env.call(node, method, request);
+      if (reply !== undefined) return reply as T;
+    }
+    return undefined;
+  };
+  const probes = await Promise.all(candidates.map((node) => env.call(node, 'epoch', {})));
+  const servers = candidates.filter((_, i) => probes[i] !== undefined).slice(0, replicas);
+
+  // 1. Reserve a new epoch.
+  const change = `${env.id} at ${env.monotonic()}`;
+  const reserved = await call<Configuration>(service, 'reserve', { change });
+  if (servers.length === 0 || reserved === undefined) return false;
+  const { epoch } = reserved;
+
+  // 2. Seal one old server and fetch its state, which includes every committed operation.
+  let state: unknown;
+  for (const old of env.random.shuffle(reserved.servers)) {
+    state ??= await call(old, 'getState', { epoch });
+  }
+  env.point('config:after-seal');
+  if (state === undefined) return false;
+
+  // 3. Install that state on all new servers.
+  const results = await Promise.all(servers.map((id) => call(id, 'setState', { epoch, state })));
+  if (!results.every((isInstalled) => isInstalled === true)) return false;
+
+  // 4. Write the configuration, which waits for the old leases to expire.
+  for (;;) {
+    const result = await call<WriteResult>(service, 'writeConfig', { epoch, servers });
+    if (result === 'written') break;
+    if (result === 'stale') return false;
+    await env.sleep(result ?? RETRY_MS);
+  }
+  env.point('config:after-write');
+
+  // 5. Make the first server the primary.
+  return (await call(servers[0]!, 'becomePrimary', { epoch, servers })) === true;
+}
+
+/** Writes a key periodically, and reconfigures whenever no write succeeds for `silenceMs`. */
+export async function monitor(
+  env: Env,
+  group: GroveGroup,
+  servers: readonly string[],
+  silenceMs: number,
+): Promise<void> {
+  const client = new GroupClient(env, group);
+  let writtenAt = -Infinity;
+  const write = (): void =>
+    client.ask(firstMember, 'write', 'alive', '', () => {
+      writtenAt = env.monotonic();
+      env.setTimer(silenceMs / 4, write);
+    });
+  write();
+  for (let round = 0; ; round++) {
+    if (env.monotonic() - writtenAt >= silenceMs) {
+      // Rotate the candidates, so that a slow server is not chosen again every time.
+      const first = round % servers.length;
+      await reconfigure(env, group, [...servers.slice(first), ...servers.slice(0, first)]);
+      writtenAt = env.monotonic();
+    }
+    await env.sleep(silenceMs / 4);
+  }
+}

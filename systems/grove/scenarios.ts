@@ -1,0 +1,139 @@
+/** The scenarios that Grove's store has in addition to the standard ones. */
+import {
+  type ClientPlan,
+  type DrawStream,
+  drawClients,
+  drawTextClients,
+  drawTexts,
+  fleet,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { lastMember } from '../parts/group-client.ts';
+import { crashPoints, type ReplicaEvent } from './contract.ts';
+import type { GroveObserver } from './invariants.ts';
+import type { GroveLayers } from './reference.ts';
+import { type GroveParams, groveWorkload, serversOf } from './workload.ts';
+
+export type GroveScenario<P = GroveParams> = SystemScenario<
+  P,
+  GroveLayers,
+  GroveObserver,
+  ReplicaEvent
+>;
+
+/** An administrator that replaces the configuration at 300 ms. */
+const ADMINISTRATOR: ClientPlan = {
+  id: 'a0',
+  settings: {},
+  intents: [{ op: 'reconfigure', thinkMs: 300 }],
+};
+
+const changes: GroveScenario = {
+  name: 'grove/changes',
+  description: 'epochs are so short that messages and disk writes of one arrive in the next',
+  defaults: {
+    servers: 2,
+    spares: 2,
+    leaseMs: 20,
+    clockMs: 1,
+    silenceMs: 40,
+    thinkMs: 10,
+    operations: 60,
+  },
+  atLeast: { operations: 150, crashes: 5 },
+  plan(stream, params) {
+    const nodes = serversOf(params);
+    const random = stream('crashes');
+    const crashes = Array.from({ length: 16 }, (_, i): FaultAction => {
+      const [id, atMs, downMs] = [`crash${i}`, random.between(50, 2000), random.between(1, 20)];
+      const point = random.pick(crashPoints);
+      const node = random.pick([...nodes, 'config']);
+      if (i % 2 === 0) return { id, kind: 'crash-point', node: nodes, point, atMs, downMs };
+      return { id, kind: 'crash', node, atMs, untilMs: atMs + downMs };
+    });
+    const slowDisks = nodes.map((node): FaultAction => {
+      return { id: `slow ${node}`, kind: 'disk-slow', atMs: 0, node, extraMs: [0, 10] };
+    });
+    return {
+      disk: 'lossy',
+      // A client that only reads keeps using old servers, because no write of its own fails.
+      clients: groveWorkload.drawClients(stream, params, { hasReader: true }),
+      faults: [
+        { id: 'twice', kind: 'duplicate', atMs: 0, ppm: 500_000, laterMs: [1, 200] },
+        ...slowDisks,
+        ...crashes,
+      ],
+    };
+  },
+};
+
+/** Plans a run in which the last replica is cut off with a reader, and is then replaced. */
+function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: number) {
+  const clients = drawClients(stream, params.clients, (random, i) => {
+    if (i === 0) return drawTexts(random, ['get'], { keys: 1, operations: 500, thinkMs: 5 });
+    // No write is in progress during the cut, because the replica's reads would wait for it.
+    const [first, ...others] = drawTexts(random, ['append'], { ...params, keys: 1 });
+    return [{ ...first!, thinkMs: 400 }, ...others];
+  });
+  const [reader, ...writers] = [...clients, ADMINISTRATOR].map(({ id }) => id);
+  const [replica, ...others] = fleet('s', params.servers).toReversed();
+  const groups = [
+    [replica!, reader!],
+    [...others, 'config', 'watch', ...writers],
+  ];
+  const faults: FaultAction[] = [
+    // The service must remember the leases that it granted before this crash.
+    { id: 'config', kind: 'crash', node: 'config', atMs: 290, untilMs: 292 },
+    { id: 'cut', kind: 'partition', atMs: 300, groups },
+  ];
+  if (clockErrorMs !== 0) {
+    faults.push({ id: 'clock', kind: 'clock', atMs: 0, node: replica!, offsetMs: clockErrorMs });
+  }
+  return { profile: 'steady', clients: [...clients, ADMINISTRATOR], faults };
+}
+
+const cutOff: GroveScenario = {
+  name: 'grove/cut-off',
+  description: 'a replica is cut off with a client, and must stop replying before it is replaced',
+  // The clock error is large enough for operations to complete within the uncertainty.
+  defaults: { clockMs: 100, silenceMs: 5000, spares: 0 },
+  layers: { asked: lastMember },
+  isGraded: true,
+  atLeast: { operations: 600 },
+  plan: (stream, params) => planCutOff(stream, params, 0),
+  run: (_, cluster) => cluster.healAndFinish(2000),
+};
+
+export const scenarios: readonly GroveScenario[] = [
+  {
+    name: 'grove/quiet',
+    description: 'clients read and append without any faults',
+    defaults: { administrators: 0 },
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  changes,
+  cutOff,
+  {
+    name: 'grove/sealed',
+    description: 'a backup is sealed, restarts, and then hears from its old primary again',
+    defaults: { servers: 2, spares: 6, silenceMs: 5000 },
+    atLeast: { operations: 150, crashes: 1 },
+    plan: (stream, params) => ({
+      clients: [...drawTextClients(stream, params), ADMINISTRATOR],
+      faults: [
+        { id: 'cut', kind: 'cut', atMs: 290, untilMs: 330, between: ['s0', 's1'] },
+        { id: 'crash', kind: 'crash', atMs: 320, untilMs: 325, node: 's1' },
+      ],
+    }),
+  },
+  {
+    name: 'grove/broken-clock',
+    basedOn: cutOff.name,
+    description:
+      "a cut-off replica's clock is slower than its error bound, so it returns stale data",
+    expect: 'violation',
+    plan: (stream, params) => planCutOff(stream, params, -1000),
+  },
+];

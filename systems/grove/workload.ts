@@ -1,0 +1,67 @@
+/** Clients that read and append, together with administrators that change the configuration. */
+import { z } from 'zod';
+import {
+  type ClientLoad,
+  drawClients,
+  fleet,
+  stringWorkload,
+  type SystemParams,
+  type TextClerk,
+  type Workload,
+} from '../../harness/index.ts';
+import { type GroveGroup, reconfigure } from './reconfigure.ts';
+
+/** The parameters that describe the cluster. */
+export interface GroveSettings {
+  readonly servers: number;
+  readonly spares: number;
+  readonly administrators: number;
+  readonly leaseMs: number;
+  readonly silenceMs: number;
+  readonly clockMs: number;
+}
+
+export type GroveParams = SystemParams<GroveSettings, ClientLoad>;
+
+/** Returns the settings that all nodes of a run share. */
+export function groupOf({ servers, leaseMs }: GroveSettings): GroveGroup {
+  return { masters: ['config'], replicas: servers, leaseMs, repeatMs: 30 };
+}
+
+/** Returns the names of all servers, including the spares. */
+export function serversOf({ servers, spares }: GroveSettings): string[] {
+  return fleet('s', servers + spares);
+}
+
+/** An administrator's plan: wait, and then replace the configuration even if it works. */
+const changeIntent = z.strictObject({
+  op: z.literal('reconfigure'),
+  thinkMs: z.number().min(0).max(3_600_000),
+});
+
+const strings = stringWorkload();
+
+/** The string workload, plus the administrators `a0`, `a1`, ... */
+export const groveWorkload: Workload<ClientLoad, TextClerk> = {
+  ...strings,
+  drawClients(stream, params: GroveParams, needs) {
+    const administrators = drawClients(
+      stream,
+      params.administrators,
+      (random) => [0, 1].map(() => ({ op: 'reconfigure', thinkMs: random.between(0, 1000) })),
+      { prefix: 'a' },
+    );
+    return [...strings.drawClients(stream, params, needs), ...administrators];
+  },
+  addClient(t, client, connect) {
+    if (!client.id.startsWith('a')) return strings.addClient(t, client, connect);
+    const params = t.params as GroveParams;
+    const changes = t.intentsOf(client, changeIntent);
+    t.addClient(client.id, async (env) => {
+      for (const { thinkMs } of changes) {
+        await env.sleep(thinkMs);
+        await reconfigure(env, groupOf(params), env.random.shuffle(serversOf(params)));
+      }
+    });
+  },
+};
