@@ -1,101 +1,93 @@
 import { z } from 'zod';
-import {
-  defineScenario,
-  type Figure,
-  fleet,
-  type Scenario,
-  type Tester,
-} from '../../harness/index.ts';
+import { defineScenario, type Figure, type Scenario } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { addHosts, connect, type HostLayers } from './cluster.ts';
-import { hostRules } from './host.ts';
+import { makeClient } from './client.ts';
+import type { Entry } from './log.ts';
+import { hostLayers } from './reference.ts';
 
-const params = z.object({
-  hosts: z.int().min(2).max(2).default(2).describe('a primary and a backup'),
-  extraMs: z.int().min(0).max(50).default(0).describe('how much longer each way of the log takes'),
-  bytes: z.int().min(1).max(100_000).default(1).describe('length of the texts'),
-  sends: z.boolean().default(false).describe('the guest sends texts, instead of receiving them'),
-  timeoutMs: z.int().min(1).default(1000).describe('a host that is silent for so long has failed'),
-  buffer: z.int().min(1).default(1000).describe('entries under way, before the primary stops'),
-  replaySteps: z.int().min(1).default(8).describe('steps of the backup to four of the primary'),
-});
-type LogTester = Tester<z.output<typeof params>, HostLayers>;
+const HOSTS = ['h0', 'h1'];
+const REQUESTS = 20;
 
-/** What is seen of the log. */
-interface Log {
-  bytes: number;
-  /** How long each output has waited. */
-  readonly waitedMs: number[];
-}
+/** Measures the primary's messages. It sees only what crosses the network. */
+class LogMeter {
+  /** The total size of all log entries. */
+  bytes = 0;
+  /** For each reply, the time since the entry of that output was sent. */
+  readonly delaysMs: number[] = [];
+  private lastOutputEntryMs = 0;
 
-/** The same tester, and its hosts tell what they do with the log. */
-function watched(t: LogTester, log: Log): LogTester {
-  const heldAt = new Map<number, number>();
-  const mayLeave = (sn: number, acknowledged: number): boolean => {
-    const now = t.world.now();
-    const since = heldAt.get(sn) ?? now;
-    heldAt.set(sn, since);
-    const leaves = hostRules.mayLeave(sn, acknowledged);
-    if (leaves) log.waitedMs.push(now - since);
-    return leaves;
-  };
-  const counting = (env: Env): Env => {
+  /** Returns an `env` whose sends are measured. */
+  wrap(env: Env): Env {
     const send: Env['send'] = (to, type, message) => {
-      if (type === 'entry') log.bytes += JSON.stringify(message).length;
+      const { entry } = message as { readonly entry?: Entry };
+      if (entry !== undefined) this.bytes += JSON.stringify(message).length;
+      if (entry?.kind === 'output') this.lastOutputEntryMs = env.now();
+      if (type === 'reply') this.delaysMs.push(env.now() - this.lastOutputEntryMs);
       env.send(to, type, message);
     };
     return Object.assign(Object.create(env) as Env, { send });
-  };
-  const addNodes: LogTester['addNodes'] = (ids, program, options) =>
-    t.addNodes(ids, (env) => program(counting(env)), options);
-  const layers = (): HostLayers => ({ rules: { ...hostRules, mayLeave } });
-  return Object.assign(Object.create(t) as LogTester, { addNodes, layers });
+  }
 }
 
-const REQUESTS = 20;
-
-/** One request after the other, while nothing fails. */
-export const logging: Scenario = defineScenario<typeof params, HostLayers, Log>({
+/** One client sends one request at a time, and nothing fails. */
+export const logging: Scenario = defineScenario({
   name: 'vm-ft/logging',
-  description: 'how long outputs wait, and what crosses the log',
-  params,
-  layers: { rules: hostRules },
-  plan: (_stream, { extraMs }) => ({
+  description: 'measures how long outputs wait, and how much data crosses the logging channel',
+  params: z.object({
+    hosts: z.int().min(2).max(2).default(2).describe('number of hosts'),
+    extraMs: z.int().min(0).max(50).default(0).describe('extra one-way delay of the log, in ms'),
+    bytes: z.int().min(1).max(100_000).default(1).describe('length of the strings'),
+    sends: z.boolean().default(false).describe('the guest sends strings instead of receiving them'),
+    timeoutMs: z.int().min(1).default(1000).describe('failure timeout, in ms'),
+    buffer: z.int().min(1).default(1000).describe('maximum number of unacknowledged entries'),
+    replaySteps: z.int().min(1).default(8).describe("backup's steps per four of the primary"),
+  }),
+  layers: hostLayers,
+  plan: (_, { extraMs }) => ({
     profile: 'steady',
     faults: [
       { id: 'far', kind: 'delay', atMs: 0, between: ['h0', 'h1'], extraMs: [extraMs, extraMs] },
     ],
   }),
   setup(t) {
-    const log: Log = { bytes: 0, waitedMs: [] };
-    addHosts(watched(t, log));
-    return log;
+    const meter = new LogMeter();
+    const config = { ...t.params, hosts: HOSTS, report: () => {} };
+    const start = (env: Env): void => {
+      const { makeFtHost, rules } = t.layers(env);
+      makeFtHost(meter.wrap(env), config, rules);
+    };
+    t.addNodes(HOSTS, start, { disk: 'shared' });
+    return meter;
   },
-  async run(t, log) {
+  async run(t, meter) {
     const { bytes, sends } = t.params;
     const text = 'x'.repeat(bytes);
-    let before = 0;
+    let bytesBefore = 0;
     t.addClient('c', async (env) => {
-      const ask = connect(env, fleet('h', t.params.hosts));
-      await ask({ key: 'k', text });
-      before = log.bytes;
-      for (let i = 0; i < REQUESTS; i++) await ask(sends ? { key: 'k' } : { key: `k${i}`, text });
+      const client = makeClient(env, HOSTS);
+      await client.append('k', text);
+      bytesBefore = meter.bytes;
+      for (let i = 0; i < REQUESTS; i++) {
+        await (sends ? client.get('k') : client.append(`k${i}`, text));
+      }
     });
     await t.clientsDone();
-    const total = log.waitedMs.reduce((sum, ms) => sum + ms, 0);
-    t.count('ms', total / log.waitedMs.length);
-    t.count('log/data', (log.bytes - before) / (REQUESTS * bytes));
+    const { delaysMs } = meter;
+    t.count('ms', delaysMs.reduce((sum, ms) => sum + ms, 0) / delaysMs.length);
+    t.count('log/data', (meter.bytes - bytesBefore) / (REQUESTS * bytes));
   },
 });
 
 export const figures: readonly Figure[] = [
   {
     name: 'output-rule',
-    title: 'An output waits for one round trip of the log',
-    source: 'follows from the Output Rule, §2.2 of Scales and others, 2010',
+    title: 'An output waits for one round trip to the backup',
+    source: 'one round trip, which follows from the Output Rule in §2.2 of Scales et al., 2010',
+    kind: 'formula',
+    brokenBy: 'VM1',
     scenario: logging.name,
     measure: 'ms',
-    axes: { x: 'ms more each way', y: 'ms' },
+    axes: { x: 'extra one-way delay (ms)', y: 'delay of an output (ms)' },
     vary: 'extraMs',
     runs: 1,
     curves: [
@@ -103,18 +95,22 @@ export const figures: readonly Figure[] = [
         name: 'one round trip',
         set: {},
         tolerance: 0.05,
-        // A message takes half a millisecond in any case.
+        // The network's own latency is half a millisecond each way.
         points: [0, 1, 2, 5, 10].map((extraMs) => [extraMs, 2 * extraMs + 1]),
       },
     ],
   },
   {
     name: 'table-2',
-    title: 'What a guest receives crosses the log, and what it sends does not',
-    source: 'Scales and others, 2010, Table 2: 730 to 604, and 42 to 855 Mbit/s, as bounds',
+    title: 'Data that the guest receives crosses the log, but data that it sends does not',
+    source:
+      'limits chosen from Table 2 of Scales et al., 2010, in which the log takes 730 Mbit/s for ' +
+      '604 received, and 42 for 855 sent',
+    kind: 'bound',
+    brokenBy: 'VM7',
     scenario: logging.name,
     measure: 'log/data',
-    axes: { x: 'bytes of a text', y: 'bytes of the log to one of data' },
+    axes: { x: 'length of a string (bytes)', y: 'log bytes per data byte' },
     vary: 'bytes',
     runs: 1,
     curves: [

@@ -1,84 +1,93 @@
 /**
- * The virtual machine that is replicated: a server of texts, each behind a token that it has drawn.
- * It is deterministic but for what its devices tell it, one thing a step at most.
+ * The virtual machine that is replicated. It serves strings by key, and labels each key with a token
+ * that depends on a random number, the clock and the timing of interrupts. A backup that diverges
+ * therefore returns a different token. The guest is deterministic except for its interrupts and the
+ * results of its devices. It uses at most one device per step.
  */
+
+/** A client's request. */
 export interface Packet {
   readonly client: string;
   readonly number: number;
   readonly key: string;
-  /** Added to the end of the text; absent in reads. */
+  /** The string to append. Undefined for a read. */
   readonly text?: string | undefined;
 }
 
+/** The guest's reply to a {@link Packet}. */
 export interface Reply {
   readonly number: number;
-  /** The token of the key, and its text as it was. */
+  /** The key's token, a space, and the key's string before the request. */
   readonly value: string;
 }
 
-/** What comes at any time, between two steps. */
+/** An event that the host delivers between two steps. */
 export type Interrupt =
   | { readonly kind: 'packet'; readonly packet: Packet }
   | { readonly kind: 'timer' }
-  /** The disk has done what it was told. */
+  /** The last disk write has completed. */
   | { readonly kind: 'written' };
 
-/** What the guest can ask for in a step. */
+/** The virtual devices that the host provides to the guest. */
 export interface Devices {
   clock(): number;
   random(): number;
-  /** Undefined: the disk does not answer. */
+  /** Returns a block, or undefined if the disk is unavailable. The guest then tries again. */
   read(block: string): string | undefined;
-  /** Ends with an interrupt. */
+  /** Starts a write. The guest waits for a `written` interrupt. */
   write(block: string, content: string): void;
   send(client: string, reply: Reply): void;
 }
 
-/** What it is at. */
+/** The request that the guest is serving. */
 interface Task {
   readonly packet: Packet;
-  /** The next instruction: its program counter. */
+  /** The next instruction. */
   next: 'read' | 'random' | 'clock' | 'write' | 'wait' | 'answer';
-  /** Nothing but work until this step. */
+  /** The guest only computes until this step. */
   until: number;
   token: string;
 }
 
 interface State {
-  /** Steps so far: the instruction counter. */
+  /** The instruction counter: the number of steps so far. */
   ic: number;
-  /** Changes with every timer interrupt, and by the step at which it comes. */
+  /** A hash of the steps at which timer interrupts arrived. */
   ticks: number;
   task: Task | null;
-  /** The block that was used last. */
+  /** The cached copy of the last block that was used. */
   block: { readonly key: string; text: string } | null;
   readonly packets: Packet[];
   readonly tokens: [key: string, token: string][];
   readonly replies: [client: string, reply: Reply][];
 }
 
-/** Steps of work between an input and what follows from it. */
+/** The number of steps of computation between an input and the output that depends on it. */
 const WORK = 6;
 
+/** One copy of the virtual machine. */
 export class Guest {
   private readonly state: State;
   private readonly devices: Devices;
 
+  /** @param copy the result of another guest's {@link copy}. Default: a machine that just booted */
   constructor(devices: Devices, copy?: string) {
     this.devices = devices;
     const empty = { task: null, block: null, packets: [], tokens: [], replies: [] };
     this.state = copy === undefined ? { ic: 0, ticks: 0, ...empty } : (JSON.parse(copy) as State);
   }
 
+  /** The number of steps that the guest has executed. */
   get ic(): number {
     return this.state.ic;
   }
 
+  /** Returns the guest's whole state. */
   copy(): string {
     return JSON.stringify(this.state);
   }
 
-  /** In what two guests would differ first; the whole state would take long to compare. */
+  /** Returns the parts of the state that diverge first. This is much faster than a full copy. */
   summary(): string {
     const { ic, ticks, task, block, packets, replies } = this.state;
     const at = `${task?.packet.client} ${task?.next} ${task?.token}`;
@@ -86,6 +95,7 @@ export class Guest {
     return `${ic} ${ticks} ${at} ${block?.text.length} ${packets.length} ${last}`;
   }
 
+  /** Delivers an interrupt before the next step. */
   interrupt(interrupt: Interrupt): void {
     const { state } = this;
     const { task, ic } = state;
@@ -96,22 +106,23 @@ export class Guest {
     }
   }
 
-  /** What the disk was told and has not confirmed: it may have been done, or not (§3.4). */
+  /** Issues the pending disk write again, because it may not have completed (§3.4). */
   repeatWrite(): void {
     if (this.state.task?.next === 'wait') this.write(this.state.task);
   }
 
+  /** Executes one instruction. */
   step(): void {
     const { state } = this;
     state.ic++;
-    if (state.task === null) this.take(state.packets.shift());
+    if (state.task === null) this.startTask(state.packets.shift());
     else if (state.ic >= state.task.until) this.execute(state.task);
   }
 
-  private take(packet: Packet | undefined): void {
+  private startTask(packet: Packet | undefined): void {
     if (packet === undefined) return;
     const { state, devices } = this;
-    const last = found(state.replies, packet.client);
+    const last = lookUp(state.replies, packet.client);
     if (last === undefined || packet.number > last.number) {
       const next = state.block?.key === packet.key ? 'random' : 'read';
       state.task = { packet, next, until: 0, token: '' };
@@ -123,9 +134,9 @@ export class Guest {
     const { key, text } = task.packet;
     switch (task.next) {
       case 'read': {
-        const found = devices.read(key);
-        if (found === undefined) return;
-        state.block = { key, text: found };
+        const content = devices.read(key);
+        if (content === undefined) return;
+        state.block = { key, text: content };
         task.next = 'random';
         return;
       }
@@ -144,7 +155,7 @@ export class Guest {
       case 'wait':
         return;
       case 'answer':
-        return this.answer(task);
+        return this.reply(task);
     }
   }
 
@@ -152,13 +163,13 @@ export class Guest {
     this.devices.write(packet.key, this.state.block!.text + packet.text!);
   }
 
-  private answer({ packet, token }: Task): void {
+  private reply({ packet, token }: Task): void {
     const { state, devices } = this;
     const { client, number, key, text = '' } = packet;
-    if (found(state.tokens, key) === undefined) {
+    if (lookUp(state.tokens, key) === undefined) {
       state.tokens.push([key, `${token}.${state.ticks}`]);
     }
-    const reply = { number, value: `${found(state.tokens, key)} ${state.block!.text}` };
+    const reply = { number, value: `${lookUp(state.tokens, key)} ${state.block!.text}` };
     state.block!.text += text;
     const last = state.replies.findIndex(([id]) => id === client);
     state.replies.splice(last, last < 0 ? 0 : 1);
@@ -168,6 +179,6 @@ export class Guest {
   }
 }
 
-function found<T>(entries: readonly (readonly [string, T])[], name: string): T | undefined {
+function lookUp<T>(entries: readonly (readonly [string, T])[], name: string): T | undefined {
   return entries.find(([known]) => known === name)?.[1];
 }

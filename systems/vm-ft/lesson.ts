@@ -1,44 +1,93 @@
-import type { Lesson } from '../../harness/index.ts';
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** "The backup goes live when the primary has failed": what if it has not? */
+const run: RunSpec = {
+  scenario: 'vm-ft/quiet',
+  seed: '1',
+  params: { hosts: 2, clients: 1, operations: 1, keys: 1, chaosMs: 600 },
+};
+
+const append = (atMs: number): Move => ({
+  do: 'request',
+  intent: { op: 'append', key: 'k0', thinkMs: 0 },
+  atMs,
+});
+
+const cutApart: Move = { do: 'partition', sides: [['h0'], ['h1']], atMs: 100 };
+
+const challenge: Challenge = {
+  title: 'Run two live copies of the guest',
+  text: 'These hosts ignore the result of the test-and-set. Make both of them go live.',
+  run,
+  bug: 'VM4',
+  goal: { check: 'one host goes live in a generation' },
+  maxMoves: 2,
+  startMs: 100,
+  hints: [
+    'A host goes live when it has not heard from its peer for 100 ms.',
+    'A crashed host cannot go live. Make each host believe that the other has crashed.',
+  ],
+  diff: {
+    file: 'systems/vm-ft/log.ts',
+    correct: 'mayGoLive: (hasWon) => hasWon,',
+    buggy: 'mayGoLive: () => true,',
+  },
+  solution: [cutApart],
+  debrief:
+    'Neither host can tell a failed peer from a failed network, so both went live. This is called ' +
+    'split brain. The test-and-set on the shared disk lets only one of them continue.',
+};
+
 export const twoAlive: Lesson = {
   name: 'two-hosts-alive',
-  title: 'Two hosts, and each thinks that it is alone',
+  title: 'The Output Rule and split brain',
   source: 'VMware FT §2.2, §2.3',
   text:
-    'Primary and backup run the same guest, and either can go on alone. If they are cut off ' +
-    'from each other, both hear nothing, and both reach the clients. Who may answer them?',
-  run: { scenario: 'vm-ft/cut-off', seed: '1' },
+    'The primary and the backup run the same virtual machine, and either can continue alone. The ' +
+    'outside world must never see anything that could be lost with the primary.',
+  run,
   steps: [
     {
-      act: 'Watch an answer wait',
-      change: { edits: { gone: ['cut0', 'cut1', 'cut2'] } },
+      act: 'Send a request',
+      change: { moves: [append(100)] },
+      ask: {
+        question: 'The guest on h0 has computed its reply. When does h0 send it?',
+        options: ['At once', 'When h1 has received the log', 'When h1 has computed it too'],
+        answer: 'When h1 has received the log',
+      },
+      windowMs: [99, 120],
       say:
-        'h0 logs what its guest hears, and h1 says how much of that it has. An answer leaves ' +
-        'only when its own entry has been acknowledged; the guest runs on meanwhile.',
-      windowMs: [0, 12],
-      shows: [{ node: 'h1', fields: { role: 'backup' }, byMs: 1 }],
+        'h0 logs every input, and an entry for each output. It sends the reply when h1 has ' +
+        'acknowledged that entry, because h1 could then reproduce the reply by replaying the log.',
+      highlight: [{ message: 'reply' }, { panel: 'Logging channel' }],
     },
     {
-      act: 'Cut the two off from each other',
+      act: 'Cut the hosts off from each other',
+      change: { moves: [cutApart, append(110)] },
+      ask: {
+        question: 'The client reaches both hosts, but they cannot reach each other. Who replies?',
+        options: ['h0', 'h1', 'Neither, for now'],
+        answer: 'Neither, for now',
+      },
+      windowMs: [99, 160],
       say:
-        'From 200 ms on no answer can leave, for h1 acknowledges nothing. At 300 ms both hosts ' +
-        'go to the shared disk. h1 is the first, so h0 finds its name there and halts, though it ' +
-        'has not failed. h1 is alone, until h2 has got a copy of its guest.',
-      windowMs: [190, 330],
-      shows: [
-        { node: 'h1', fields: { live: 1 }, byMs: 301 },
-        { node: 'h2', fields: { role: 'backup', generation: 2 }, byMs: 330 },
-      ],
+        'The guest on h0 keeps running, but its write to the shared disk is an output. h0 must ' +
+        'hold it, because h1 may take over without knowing about the request.',
+      highlight: [{ panel: 'Outputs', ids: ['h0'], note: 'waiting for an acknowledgement' }],
     },
     {
-      act: 'Do not ask the disk',
-      change: { specimen: 'VM4' },
+      act: 'Let the timeout expire',
+      change: { moves: [cutApart, append(110)] },
+      ask: {
+        question: 'After 100 ms, each host suspects that the other has failed. Which goes live?',
+        options: ['Both', 'Always the primary', 'The first to reach the shared disk'],
+        answer: 'The first to reach the shared disk',
+      },
+      windowMs: [160, 250],
       say:
-        'Each host concludes from silence that the other one has failed. Both go live with the ' +
-        'same past, and from here on each would tell its clients another future.',
-      windowMs: [190, 300],
-      reason: 'h1 and h0 are live',
+        'Both hosts try a test-and-set on the shared disk. The winner goes live and serves the ' +
+        'request. The loser stops its guest, although it has not failed.',
+      highlight: [{ node: 'h0' }, { node: 'h1' }, { message: 'reply' }],
     },
   ],
+  challenge,
 };

@@ -1,30 +1,88 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import { defineSystem, fleet, type Pack, refuseLong, settableMs } from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import { makeClient, tokenWorkload } from './client.ts';
+import { crashPoints } from './contract.ts';
 import { figures, logging } from './figure.ts';
+import { HostObserver, invariants } from './invariants.ts';
 import { twoAlive } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { hostLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
 
-export const vmFt: Pack = definePack({
+/** The time that a spare host gets to become a backup. */
+const REJOIN_MS = 500;
+
+export const vmFt: Pack = defineSystem({
   name: 'vm-ft',
   file: 'systems/vm-ft/system.ts',
   title: 'VMware FT',
-  scenarios: [...scenarios, logging],
+  params: {
+    hosts: z.int().min(2).max(5).default(3).describe('number of hosts, including spares'),
+    timeoutMs: settableMs(20, 100, 'silence after which a host suspects that its peer has failed'),
+    buffer: z.int().min(1).default(50).describe('maximum number of unacknowledged log entries'),
+    replaySteps: z.int().min(1).default(8).describe("backup's steps per four of the primary"),
+  },
+  defaults: { operations: 30 },
+  layers: hostLayers,
+  contract: { makeFtHost: ['status'] },
+  workload: tokenWorkload,
+  observer(t) {
+    refuseLong(t, 'timeoutMs');
+    return new HostObserver(t.world);
+  },
+  invariants,
+  roles: {
+    host: {
+      nodes: ({ hosts }) => fleet('h', hosts),
+      start(env, { params: { hosts, timeoutMs, buffer, replaySteps }, layers, observer, report }) {
+        const config = { hosts: fleet('h', hosts), timeoutMs, buffer, replaySteps, report };
+        observer.add(env, layers.makeFtHost(env, config, layers.rules));
+      },
+      crashes: 'one-at-a-time',
+      crashPoints,
+      isSynchronous: true,
+      options: () => ({ disk: 'shared' }),
+    },
+  },
+  client: (env, { params }) => makeClient(env, fleet('h', params.hosts)),
+  timeouts: ({ timeoutMs }) => ({ failure: timeoutMs }),
+  recoveryMs: ({ timeoutMs }) => timeoutMs + REJOIN_MS,
+  selectors: {
+    primary: (_, { observer }) => observer.expendable('primary'),
+    backup: (_, { observer }) => observer.expendable('backup'),
+  },
+  chaos: () => ({ disks: ['perfect'] }),
+  async afterHealing(t, { observer }) {
+    await t.sleep(REJOIN_MS);
+    t.expectInTime('there is a backup again', observer.expendable('backup') !== undefined, () => {
+      return `the primary has no backup ${REJOIN_MS} ms after the clients have finished`;
+    });
+  },
+  scenarios,
+  measurements: [logging],
   bugs,
+  hints: [
+    {
+      checks: invariants.map(({ name }) => name),
+      guarantee: 'the backup executes exactly what the primary did, and only one of them goes live',
+      source: 'VMware FT §2',
+      tests: [],
+      questions: [
+        'Is every input in the log, and is every interrupt delivered at its exact step?',
+        'Which entry must the backup acknowledge before an output is released?',
+        'What does a host do if its peer is only cut off?',
+      ],
+    },
+    {
+      checks: ['there is a backup again'],
+      guarantee: 'a host that runs alone gets a new backup',
+      source: 'VMware FT §3.1',
+      tests: [],
+      questions: ['What happens if the copy of the guest, or the request for it, is lost?'],
+    },
+  ],
   figures,
   lessons: [twoAlive],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Hosts',
-      fields: [{ name: 'role' }, { name: 'generation' }, { name: 'live', title: 'alone since' }],
-      strip: {
-        field: 'role',
-        tones: { primary: 'strong', backup: 'good', spare: 'quiet' },
-        beside: { name: 'generation' },
-      },
-      story: [{ field: 'live', words: 'goes live alone in generation' }],
-    },
-    words,
-  ],
+  views,
 });

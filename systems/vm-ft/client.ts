@@ -1,0 +1,77 @@
+/** The clients of the guest, and the model against which their results are checked. */
+import { linearizable, stringWorkload } from '../../harness/index.ts';
+import type { ClientLoad, TextClerk, Workload } from '../../harness/index.ts';
+import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
+import type { Env } from '../../sim/index.ts';
+import type { Packet, Reply } from './guest.ts';
+
+const RETRY_MS = 60;
+
+/**
+ * Creates a client that repeats each packet to all hosts until the live one replies. This replaces
+ * the paper's network address, which moves to the live host.
+ */
+export function makeClient(env: Env, hosts: readonly string[]): Required<Omit<TextClerk, 'put'>> {
+  let number = 0;
+  let resolvePending: ((value: string) => void) | undefined;
+  env.receive({
+    reply(reply: Reply) {
+      if (reply.number !== number) return;
+      resolvePending?.(reply.value);
+      resolvePending = undefined;
+    },
+  });
+  const call = (request: Pick<Packet, 'key' | 'text'>): Promise<string> =>
+    new Promise((resolve) => {
+      const packet: Packet = { client: env.id, number: ++number, ...request };
+      const send = (): void => {
+        if (resolvePending !== resolve) return;
+        for (const host of hosts) env.send(host, 'packet', packet);
+        env.setTimer(RETRY_MS, send);
+      };
+      resolvePending = resolve;
+      send();
+    });
+  return { get: (key) => call({ key }), append: (key, text) => call({ key, text }) };
+}
+
+interface Operation {
+  readonly op: 'get' | 'append';
+  readonly key: string;
+  readonly value?: string;
+}
+
+/** A string with a token. The first reply may reveal any token, and later ones must repeat it. */
+const tokenModel: Model<{ token: string; text: string }, Operation, { value: string }> = {
+  name: 'texts with tokens',
+  partitionKey: ({ key }) => key,
+  init: () => ({ token: '', text: '' }),
+  step({ token, text }, { value = '' }, output) {
+    const next = text + value;
+    if (output === undefined) return { token, text: next };
+    const end = output.value.indexOf(' ');
+    const returned = output.value.slice(0, end);
+    const isSame = (token === '' || token === returned) && output.value.slice(end + 1) === text;
+    return isSame ? { token: returned, text: next } : ILLEGAL;
+  },
+  describeOperation: ({ op, key, value = '' }, output) =>
+    `${op}(${key}${value === '' ? '' : `, ${value}`}) -> ${output?.value ?? '?'}`,
+};
+
+/** The string workload, with a check that a key's token never changes. */
+export const tokenWorkload: Workload<ClientLoad, TextClerk> = {
+  ...stringWorkload(),
+  checks: [linearizable(tokenModel)],
+  hints: [
+    {
+      checks: ['linearizable'],
+      guarantee: 'a backup that goes live is consistent with every output of the primary',
+      source: 'VMware FT §2.2, the Output Requirement',
+      tests: [],
+      questions: [
+        'Has the backup replayed the step that produced the last output before it goes live?',
+        'Can a primary that was only paused still write to the shared disk?',
+      ],
+    },
+  ],
+};

@@ -1,0 +1,47 @@
+/** The logging channel (§2.1), and what the primary and the backup have in common. */
+import type { Env } from '../../sim/index.ts';
+import type { HostConfig } from './contract.ts';
+import type { Guest } from './guest.ts';
+
+/** An entry records an interrupt, the result of a device, or that the guest produced an output. */
+export type EntryKind = 'interrupt' | 'clock' | 'random' | 'read' | 'output';
+
+/** An entry of the log. */
+export interface Entry {
+  /** The entry's position in the log of its generation, from 1. */
+  readonly sn: number;
+  /** The step of the guest at which the event happened. */
+  readonly ic: number;
+  readonly kind: EntryKind;
+  readonly data?: unknown;
+}
+
+/** The decisions that the paper states. Known bugs replace them. */
+export interface HostRules {
+  /** The Output Rule (§2.2). Returns true if the output with entry `sn` may be released. */
+  mayLeave(sn: number, acknowledged: number): boolean;
+  /** Returns true if a backup with `left` entries still to replay may go live (§2.3). */
+  hasReplayed(left: number): boolean;
+  /** Returns true if a host may go live after the test-and-set on the shared disk (§2.3). */
+  mayGoLive(hasWon: boolean): boolean;
+}
+
+export const hostRules: HostRules = {
+  mayLeave: (sn, acknowledged) => sn <= acknowledged,
+  hasReplayed: (left) => left === 0,
+  mayGoLive: (hasWon) => hasWon,
+};
+
+/** What a host gives to its current role. */
+export interface RoleContext {
+  readonly env: Env;
+  readonly config: HostConfig;
+  readonly rules: HostRules;
+  readonly guest: Guest;
+  readonly generation: number;
+  /** Sends a message of this generation to the peer. */
+  readonly sendToPeer: (type: string, message?: object) => void;
+}
+
+/** Entries, disk writes and requests to join are repeated after this many ms. */
+export const RETRY_MS = 40;

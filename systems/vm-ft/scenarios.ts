@@ -1,0 +1,198 @@
+/** The scenarios that VMware FT has in addition to the standard ones. */
+import {
+  type ClientLoad,
+  drawTextClients,
+  expectClientsDone,
+  expectPrompt,
+  fleet,
+  lastingKinds,
+  planChaos,
+  roles,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { lossyChannel } from './bugs.ts';
+import { crashPoints, type HostEvent } from './contract.ts';
+import { type HostObserver, stateInvariants } from './invariants.ts';
+import type { HostLayers } from './reference.ts';
+
+export type HostParams = SystemParams<
+  Readonly<Record<'hosts' | 'timeoutMs' | 'buffer' | 'replaySteps', number>>,
+  ClientLoad
+>;
+
+type HostScenario = SystemScenario<HostParams, HostLayers, HostObserver, HostEvent>;
+
+/** With this many keys, many replies reveal a token for the first time. */
+const MANY_KEYS = 40;
+
+const chaos: HostScenario = {
+  name: 'vm-ft/chaos',
+  description: 'hosts crash one at a time, pause, and are cut off from each other',
+  plan(stream, params) {
+    const aimed = { node: roles('primary', 'backup'), counts: [0, 1, 2, 4] };
+    const { faults = [], ...decisions } = planChaos(stream, params, {
+      profiles: ['lan', 'madsim', 'vopr'],
+      clients: drawTextClients(stream, params),
+      servers: fleet('h', params.hosts),
+      kinds: { ...lastingKinds, 'disk-error': 1 },
+      aimed: [
+        { ...aimed, name: 'crash', kinds: ['crash'], lastingMs: [1, 400] },
+        { ...aimed, name: 'aside', kinds: ['pause', 'off', 'mute'], lastingMs: [50, 400] },
+      ],
+    });
+    // The crash that comes with a disk error could hit the only copy of the guest.
+    const isTolerated = ({ id }: FaultAction): boolean =>
+      !id.startsWith('disk-error') || !id.endsWith('crash');
+    return { ...decisions, faults: faults.filter(isTolerated) };
+  },
+  run(t, cluster) {
+    const { warmUpMs, chaosMs } = t.params;
+    // The `vopr` network is lossy enough to keep triggering the failure timeout after healing.
+    void t.sleep(warmUpMs + chaosMs).then(() => t.world.network.setProfile('lan'));
+    return cluster.healAndFinish();
+  },
+};
+
+/** In half of the runs the log is cut just before the crash, so no output may leave either. */
+const takeover: HostScenario = {
+  name: 'vm-ft/takeover',
+  description: 'the primary crashes just before or after an output, and its backup takes over',
+  defaults: { keys: MANY_KEYS },
+  invariants: stateInvariants,
+  atLeast: { operations: 110 },
+  plan(stream, params) {
+    const random = stream('crash');
+    const point = random.pick(crashPoints.slice(0, 2));
+    const [atMs, nth, downMs] = [random.between(1, 300), random.between(1, 3), random.below(600)];
+    const crash = { id: 'primary', kind: 'crash-point', node: 'h0', point, atMs, downMs } as const;
+    const cut = { id: 'log', kind: 'cut', atMs, untilMs: atMs + 50, from: 'h0', to: 'h1' } as const;
+    return {
+      profile: random.pick(['lan', 'madsim']),
+      clients: drawTextClients(stream, { ...params, thinkMs: 10 }),
+      faults: random.chance(1, 2) ? [{ ...crash, nth }] : [cut, crash],
+    };
+  },
+  async run(t) {
+    const { timeoutMs, replaySteps } = t.params;
+    await t.clientsDone();
+    // A backup that is slower than the primary's four steps per slice has more left to replay.
+    const limitMs = timeoutMs + 600 * Math.max(1, 4 / replaySteps);
+    expectPrompt(t, 'clients are served again in time', limitMs);
+  },
+};
+
+/** The primary reaches the disk first. If the backup won and then crashed, the guest would be lost. */
+const backupFails: HostScenario = {
+  name: 'vm-ft/backup-fails',
+  description: 'the backup is cut off, and crashes at the test-and-set',
+  // Which host reaches the disk first depends on the timing of the implementation.
+  isGraded: false,
+  atLeast: { operations: 110, crashes: 1 },
+  plan(stream) {
+    const point = stream('crash').pick(crashPoints.slice(2));
+    return {
+      faults: [
+        { id: 'cut', kind: 'cut', atMs: 200, untilMs: 500, between: ['h0', 'h1'] },
+        { id: 'backup', kind: 'crash-point', node: 'h1', point, atMs: 0, downMs: 300 },
+      ],
+    };
+  },
+  run: async (t) => expectClientsDone(t, await t.inTime(10_000, t.clientsDone())),
+};
+
+const shortLives: HostScenario = {
+  name: 'vm-ft/short-lives',
+  description: 'two hosts keep restarting, and receive late messages of earlier generations',
+  defaults: { hosts: 2, timeoutMs: 40 },
+  atLeast: { operations: 110, crashes: 3 },
+  plan: (stream) => ({
+    faults: [
+      { id: 'twice', kind: 'duplicate', atMs: 0, ppm: 300_000, laterMs: [1, 300] },
+      ...Array.from({ length: 12 }, (_, i): FaultAction => {
+        const random = stream(`crash${i}`);
+        const atMs = 100 + 200 * i + random.below(100);
+        const node = { select: random.pick(['backup', 'backup', 'primary']) };
+        const untilMs = atMs + random.between(1, 50);
+        return { id: `crash${i}`, kind: 'crash', node, atMs, untilMs };
+      }),
+    ],
+  }),
+  run: (_, cluster) => cluster.healAndFinish(),
+};
+
+const cutOff: HostScenario = {
+  name: 'vm-ft/cut-off',
+  description: 'the primary and the backup are cut off from each other, but clients reach both',
+  defaults: { buffer: 10 },
+  atLeast: { operations: 110 },
+  plan: () => ({
+    // Both hosts may reach the disk at the same instant, and then either may win.
+    ties: 'random',
+    faults: [200, 700, 1200].map((atMs, i) => ({
+      id: `cut${i}`,
+      kind: 'cut',
+      atMs,
+      untilMs: atMs + 300,
+      between: [{ select: 'primary' }, { select: 'backup' }],
+    })),
+  }),
+  run: (_, cluster) => cluster.healAndFinish(),
+};
+
+const paused: HostScenario = {
+  name: 'vm-ft/paused',
+  description: 'the primary pauses for longer than the timeout, and then performs an old write',
+  atLeast: { operations: 110 },
+  plan: (stream, params) => ({
+    clients: drawTextClients(stream, { ...params, thinkMs: 5 }),
+    faults: [100, 500, 900, 1300].map((fromMs, i) => {
+      const atMs = fromMs + stream(`pause${i}`).below(50);
+      const node = { select: 'primary' };
+      return { id: `pause${i}`, kind: 'pause', atMs, untilMs: atMs + 200, node };
+    }),
+  }),
+  run: (_, cluster) => cluster.healAndFinish(),
+};
+
+const slowBackup: HostScenario = {
+  name: 'vm-ft/slow-backup',
+  description: 'the primary crashes after an output, while the backup has much left to replay',
+  defaults: { keys: MANY_KEYS, replaySteps: 2 },
+  atLeast: { operations: 110 },
+  plan(stream, params) {
+    const atMs = stream('crash').between(50, 300);
+    const point = 'primary:after-output';
+    return {
+      clients: drawTextClients(stream, { ...params, thinkMs: 10 }),
+      faults: [{ id: 'crash', kind: 'crash-point', node: 'h0', point, atMs, downMs: 1000 }],
+    };
+  },
+  run: (_, cluster) => cluster.healAndFinish(),
+};
+
+export const scenarios: readonly HostScenario[] = [
+  chaos,
+  {
+    name: 'vm-ft/quiet',
+    description: 'clients read and append without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  takeover,
+  backupFails,
+  shortLives,
+  cutOff,
+  paused,
+  slowBackup,
+  {
+    name: 'vm-ft/lost-entry',
+    description: 'the logging channel loses entries unnoticed, so the guests diverge',
+    expect: 'violation',
+    layers: lossyChannel,
+    plan: () => ({
+      faults: [{ id: 'loss', kind: 'loss', atMs: 0, from: 'h0', to: 'h1', ppm: 50_000 }],
+    }),
+  },
+];

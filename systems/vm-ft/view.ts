@@ -1,0 +1,121 @@
+import {
+  type ClusterView,
+  clusterView,
+  type FieldsView,
+  type MessagesView,
+  type PackView,
+  type Sent,
+  type Tone,
+} from '../../harness/index.ts';
+import type { HostRole } from './contract.ts';
+import type { Interrupt, Packet, Reply } from './guest.ts';
+import type { InGeneration } from './host.ts';
+import type { Entry } from './log.ts';
+
+/** The fields that a host shows. */
+interface ShownHost {
+  readonly role: HostRole;
+  readonly generation: number;
+  readonly isAlone: boolean;
+  /** The number of entries that the primary has logged, or the backup has replayed. */
+  readonly entries: number;
+  /** The number of outputs that the primary is holding. */
+  readonly held: number;
+}
+
+const TONES: Readonly<Record<HostRole, Tone>> = { primary: 'strong', backup: 'good', spare: 'quiet' };
+
+/** Returns the interrupt's kind for an interrupt entry, and otherwise the entry's own kind. */
+function subjectOf({ kind, data }: Entry): string {
+  return kind === 'interrupt' ? (data as Interrupt).kind : kind;
+}
+
+const cluster: ClusterView = clusterView<ShownHost>({
+  isHidden: (id) => id === 'auditor',
+  background: ['beat', 'received', 'join', 'log: timer'],
+  node({ isClient, fields: { role = 'spare', generation, isAlone } }) {
+    if (isClient) return {};
+    if (role === 'spare') return { role, tone: TONES.spare };
+    const caption = isAlone === true ? 'live, no backup' : role;
+    return { role: caption, tone: TONES[role], detail: `pair ${generation}`, color: generation };
+  },
+  narrate({ id, fields: { role, isAlone, held = 0 } }, before) {
+    if (role === 'spare' && before.role !== undefined && before.role !== role) {
+      return `${id} lost the test-and-set on the shared disk, so it stops its guest.`;
+    }
+    if (role === 'primary' && isAlone === true && before.isAlone === false) {
+      return `${id} suspects that its peer has failed, and goes live.`;
+    }
+    return held > (before.held ?? 0)
+      ? `${id} holds an output until the backup has acknowledged its log entry.`
+      : undefined;
+  },
+  requests: [
+    { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
+    { label: 'Read k0', intent: { op: 'get', key: 'k0', thinkMs: 0 } },
+  ],
+  panels: [
+    {
+      kind: 'log',
+      title: 'Logging channel',
+      caption: 'entries that the backup has received; solid = replayed',
+      read({ messages, servers }) {
+        const newest = Math.max(...servers.map(({ fields }) => fields.generation ?? 0));
+        const backups = servers.filter(({ fields }) => fields.role === 'backup');
+        const entries = messages
+          .filter(({ type }) => type === 'entry')
+          .map(({ content }) => content as InGeneration & { readonly entry: Entry })
+          .filter(({ generation }) => generation === newest)
+          .map(({ entry }) => [entry.sn, entry] as const);
+        return {
+          rows: backups.map(({ id, fields }) => ({
+            id,
+            cells: [...new Map(entries).values()].map((entry) => ({
+              index: entry.sn,
+              text: subjectOf(entry).slice(0, 6),
+              tone: entry.kind === 'output' ? 'warn' : 'quiet',
+              isFinal: entry.sn <= (fields.entries ?? 0),
+              detail: `${subjectOf(entry)} at step ${entry.ic}`,
+            })),
+          })),
+        };
+      },
+    },
+    {
+      kind: 'table',
+      title: 'Outputs',
+      read: ({ servers }) => ({
+        columns: ['primary', 'entries logged', 'outputs held'],
+        rows: servers
+          .filter(({ fields }) => fields.role === 'primary')
+          .map(({ id, fields: { entries = 0, held = 0 } }) => ({ id, cells: [entries, held] })),
+      }),
+    },
+  ],
+});
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Hosts',
+  fields: [{ name: 'role' }, { name: 'generation' }, { name: 'live', title: 'went live in' }],
+  strip: { field: 'role', tones: TONES, beside: { name: 'generation' } },
+  story: [{ field: 'live', words: 'goes live in generation' }],
+};
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    packet: ({ key, text }: Packet) => `${text === undefined ? 'get' : 'append to'} ${key}`,
+    reply: ({ value }: Reply) => `token ${value.slice(0, value.indexOf('.'))}`,
+    entry: ({ entry }: { readonly entry: Entry }) => `log: ${subjectOf(entry)}`,
+    received: ({ sn }: { readonly sn: number }) => `ack ${sn}`,
+    beat: () => 'heartbeat',
+    join: () => 'offer to back up',
+    copy: (_: InGeneration, { to }: Sent) => ({
+      short: 'copy of the guest',
+      told: `sends ${to} a copy of the guest, and holds all outputs for it from now on`,
+    }),
+  },
+};
+
+export const views: readonly PackView[] = [cluster, timeline, messageLabels];
