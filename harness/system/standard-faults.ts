@@ -33,7 +33,7 @@ const EPISODES = 3;
 /** A quick restart takes at most this many ms, so that no other node notices the crash. */
 const QUICK_RESTART_MS = 20;
 
-/** Pauses each server briefly at the start, so that periodic timers start at random phases. */
+/** Delays the start of each server, so that periodic timers start at random phases. */
 export const randomPhases: DrawFaults = (random, targets) => {
   const maxMs = Math.ceil(Math.min(...targets.timeoutsMs) / 2);
   return serversOf(targets).map((node) => {

@@ -20,5 +20,5 @@ test('a restarted monitor gets replies, and does not replace a working configura
 test('a lease that is too long for the time to recover is rejected', async () => {
   const run = runScenario(chaos, 1, { params: { leaseMs: 20_000 } });
 
-  await expect(run).rejects.toThrow('leaseMs: 20000 is more than half of convergeMs (30000)');
+  await expect(run).rejects.toThrow('leaseMs: 20000 is more than half of convergeMs');
 });

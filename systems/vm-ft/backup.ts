@@ -8,7 +8,7 @@ export class Backup implements Devices {
   protected readonly context: RoleContext;
   protected readonly channel: StreamReceiver<Entry>;
   /** The entries that have been received, but not replayed. */
-  private readonly log: Entry[] = [];
+  protected readonly log: Entry[] = [];
 
   constructor(context: RoleContext) {
     this.context = context;

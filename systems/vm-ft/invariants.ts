@@ -42,7 +42,10 @@ const sameState: HostInvariant = {
       if (first === undefined) states.set(entry, event.guest);
       if (first === undefined || first === event.guest) return undefined;
       const difference = `is in state "${event.guest}", but the primary's was in "${first}"`;
-      return { message: `at ${entry}, the guest on ${node} ${difference}`, kind: 'the guests differ' };
+      return {
+        message: `at ${entry}, the guest on ${node} ${difference}`,
+        kind: 'the guests differ',
+      };
     };
   },
 };

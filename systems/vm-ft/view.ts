@@ -23,7 +23,11 @@ interface ShownHost {
   readonly held: number;
 }
 
-const TONES: Readonly<Record<HostRole, Tone>> = { primary: 'strong', backup: 'good', spare: 'quiet' };
+const TONES: Readonly<Record<HostRole, Tone>> = {
+  primary: 'strong',
+  backup: 'good',
+  spare: 'quiet',
+};
 
 /** Returns the interrupt's kind for an interrupt entry, and otherwise the entry's own kind. */
 function subjectOf({ kind, data }: Entry): string {

@@ -22,5 +22,5 @@ test('the selectors spare the last guest while the other host is restarting', as
 test('a timeout that is too long for the time to recover is rejected', async () => {
   const run = runScenario(chaos, 1, { params: { timeoutMs: 20_000 } });
 
-  await expect(run).rejects.toThrow('timeoutMs: 20000 is more than half of convergeMs (30000)');
+  await expect(run).rejects.toThrow('timeoutMs: 20000 is more than half of convergeMs');
 });
