@@ -16,7 +16,7 @@ export interface Files {
 /** Implements {@link Files} on a disk that all workers share, as in the lab. */
 export function sharedFiles({ disk }: Pick<Env, 'disk'>): Files {
   return {
-    read: (name) => Promise.resolve(textOf(disk.read(name))),
+    read: (name) => Promise.resolve(contentToString(disk.read(name))),
     async write(name, content) {
       disk.write(name, content);
       await disk.fsync(name);
@@ -30,7 +30,7 @@ export function sharedFiles({ disk }: Pick<Env, 'disk'>): Files {
 /** Returns the RPC handlers of a file server that serves its own disk. It stands in for GFS. */
 export function fileServer({ disk }: Pick<Env, 'disk'>): Readonly<Record<string, CallHandler>> {
   return {
-    read: ({ name }: { name: string }) => ({ content: textOf(disk.read(name)) }),
+    read: ({ name }: { name: string }) => ({ content: contentToString(disk.read(name)) }),
     write({ name, content }: { name: string; content: string }) {
       disk.save(name, content);
       return {};
@@ -86,6 +86,6 @@ function ownerOf(name: string): string {
   return `${name}.from`;
 }
 
-function textOf(content: string | Uint8Array | undefined): string | undefined {
+function contentToString(content: string | Uint8Array | undefined): string | undefined {
   return content === undefined ? undefined : String(content);
 }

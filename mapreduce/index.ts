@@ -54,4 +54,9 @@ export { bytesOf, linesOf, offsetOf } from './records.ts';
 export { copyable, mapOf, RecordError, reduceOf } from './user-code.ts';
 export { sequential } from './sequential.ts';
 export { makeWorker, workerOf } from './worker.ts';
-export { workerPorts, type Kept, type WorkerPorts } from './worker-ports.ts';
+export {
+  workerPorts,
+  type MapOutputSpec,
+  type MapOutputSpec as Kept,
+  type WorkerPorts,
+} from './worker-ports.ts';

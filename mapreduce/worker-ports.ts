@@ -5,7 +5,7 @@ import { intermediateName } from './names.ts';
 import { encode, type Buckets } from './pairs.ts';
 
 /** Identifies a map attempt's output, and the number of reduce tasks that it is split for. */
-export interface Kept {
+export interface MapOutputSpec {
   readonly task: number;
   readonly attempt: number;
   readonly reduces: number;
@@ -20,7 +20,7 @@ export interface WorkerPorts {
    */
   readonly patience: number;
   /** Durably stores a map attempt's output on this worker's disk (§3.1, step 4). */
-  keep(env: Env, output: Kept, buckets: Buckets): Promise<void>;
+  keep(env: Env, output: MapOutputSpec, buckets: Buckets): Promise<void>;
   /**
    * Fetches a reduce task's input from another node. Resolves with undefined if it is unreachable.
    */

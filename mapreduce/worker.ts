@@ -115,7 +115,7 @@ class Worker {
   /** Reads a reduce task's input from this worker's own disk. */
   private heldHere(args: FetchArgs): Promise<FetchReply> {
     return heldFor(this.held, args, ({ map, attempt }) =>
-      textOf(this.env.disk.read(intermediateName(map, attempt, args.reduce))),
+      contentToString(this.env.disk.read(intermediateName(map, attempt, args.reduce))),
     );
   }
 
@@ -133,7 +133,7 @@ class Worker {
   }
 }
 
-function textOf(content: string | Uint8Array | undefined): string | undefined {
+function contentToString(content: string | Uint8Array | undefined): string | undefined {
   return content === undefined ? undefined : String(content);
 }
 

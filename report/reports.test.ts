@@ -69,7 +69,7 @@ describe('GitHub', () => {
     [9, []],
     [10, ['::error title=9::']],
     [12, ['::error title=3 more::See the job summary or the log for the rest.']],
-  ])('of %i annotations none is dropped in silence', (count, rest) => {
+  ])('of %i annotations, those that are omitted are reported', (count, rest) => {
     const shown = new ShownAnnotations();
     const lines = Array.from({ length: count }, (_, i) => `::error title=${i}::`);
     const taken = lines.flatMap((line) => shown.take([line]));
@@ -78,7 +78,7 @@ describe('GitHub', () => {
     expect(shown.rest()).toEqual(rest);
   });
 
-  test('an annotation is one line, whatever it says', () => {
+  test('an annotation is a single line, whatever its text contains', () => {
     const lines = annotations(summary);
 
     expect(lines).toHaveLength(2);
@@ -91,13 +91,13 @@ describe('GitHub', () => {
     );
   });
 
-  test('what was not deterministic is an error', () => {
+  test('nondeterminism is reported as an error', () => {
     expect(annotations({ ...summary, drift: 'seed 7' })).toContain(
       '::error title=a/b%3A not deterministic::seed 7',
     );
   });
 
-  test('the summary of a job is a table, and fences are longer than what they hold', () => {
+  test('the job summary is a table, and code fences are longer than any in their content', () => {
     const text = markdown([summary]);
 
     expect(text).toMatch(/^\| a\/b \| VIOLATION \| 2 \| 1 \|/m);

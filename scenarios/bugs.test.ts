@@ -32,11 +32,14 @@ const FROM_OUTSIDE: Readonly<Record<string, readonly [string, number, RegExp]>> 
   R41: ['raft/slow-service', 1, /^agreement within 10 s$/],
 };
 
-describe('the specimens', () => {
+describe('the known bugs', () => {
   // Test one bug per lab. The saved plans in regressions/ cover all bugs with shorter runs, and
   // bugs.deep.test.ts checks that every listed scenario finds them.
   const first = rows.filter(({ specimen }, at) => specimen.lab !== rows[at - 1]?.specimen.lab);
-  test.each(first)('$id is caught by $scenario, and ours passes the same plan', expectCaught);
+  test.each(first)(
+    '$id is caught by $scenario, and the reference passes the same plan',
+    expectCaught,
+  );
 
   const hidden = Object.entries(FROM_OUTSIDE).map(([id, [scenario, within, check]]) => ({
     id,
@@ -44,7 +47,7 @@ describe('the specimens', () => {
     within,
     check,
   }));
-  test.each(hidden)('$id is caught by $scenario from outside, too', async (row) => {
+  test.each(hidden)('$id is also caught by $scenario with black-box checks only', async (row) => {
     const target = await open(row.scenario, row.id, { view: false });
     const found: (string | undefined)[] = [];
     for (let seed = 1; seed <= row.within; seed++) {
@@ -55,7 +58,7 @@ describe('the specimens', () => {
     expect(found.find((check) => check !== undefined)).toMatch(row.check);
   });
 
-  test('each invariant of Raft is tripped by one of them', async () => {
+  test('every Raft invariant catches at least one bug', async () => {
     const tripped = new Set<string>();
     const checks = Object.values(CAUGHT).flatMap((scenarios) => Object.values(scenarios));
     for (const [, check] of checks) tripped.add(check.source.replace(/^\^|\$$/g, ''));
@@ -71,7 +74,7 @@ describe('the specimens', () => {
     expect(INVARIANTS.filter((name) => !tripped.has(name))).toEqual([]);
   });
 
-  test('all are there, each with its bound', () => {
+  test('every bug has a seed limit for each of its scenarios', () => {
     const ids = specimens.map(({ id }) => id);
 
     expect(ids.slice(0, 16)).toEqual([
@@ -93,7 +96,7 @@ describe('the specimens', () => {
   });
 
   test.each(specimens.map((specimen) => ({ id: specimen.id, specimen })))(
-    '$id is complete: it says what it breaks, and changes one seam',
+    '$id names the guarantee that it violates, and replaces exactly one part',
     ({ specimen }) => {
       const { layers, edit, scenarios, title, guarantee, lesson } = specimen;
 
@@ -105,7 +108,7 @@ describe('the specimens', () => {
     },
   );
 
-  test('an edit finds its place exactly once, and changes it', () => {
+  test('each source edit matches exactly once and changes the code', () => {
     for (const { edit } of specimens) {
       if (edit === undefined) continue;
       const source = readFileSync(packageFile(edit.file), 'utf8');
@@ -115,7 +118,7 @@ describe('the specimens', () => {
     }
   });
 
-  test('a specimen names itself whether written small or large', () => {
+  test('bug IDs are case-insensitive', () => {
     expect(registry.specimen('lk3').id).toBe('LK3');
   });
 });

@@ -10,7 +10,7 @@ const registry = new Registry(packs);
 
 const official = registry.scenarios.filter(({ test: name }) => name !== undefined);
 
-test('every official test can judge by the rules of the course alone', () => {
+test('every official test supports rules=course', () => {
   const without = official.filter(({ params }) => !('rules' in params.shape));
 
   expect(without.map(({ name }) => name)).toEqual([]);
@@ -32,13 +32,16 @@ const odd: MakeRaft = Object.assign(
 test.each([
   ['all', 'violation'],
   ['course', 'pass'],
-])('an invariant that only a view shows counts by %s rules as a %s', async (rules, verdict) => {
-  const layers = { makeRaft: odd };
-  const options = { layers, params: { rules } };
-  const { result } = await runScenario(registry.scenario('raft/basic-agree'), 1, options);
+])(
+  'with %s rules, a violation that only the view shows gives the verdict %s',
+  async (rules, verdict) => {
+    const layers = { makeRaft: odd };
+    const options = { layers, params: { rules } };
+    const { result } = await runScenario(registry.scenario('raft/basic-agree'), 1, options);
 
-  expect(result.verdict).toBe(verdict);
-});
+    expect(result.verdict).toBe(verdict);
+  },
+);
 
 /** A correct Raft, except that it applies each command twice. */
 const twice: MakeRaft = Object.assign(
@@ -77,7 +80,7 @@ test.each<[scenario: string, check: string, layers: object]>([
   ['raft/basic-agree', 'apply order', { makeRaft: twice }],
   ['shardkv/join-leave', 'the configuration is what was asked for', { makeShardCtrler: choosy }],
   ['kvraft/one-partition', 'completion after healing', { makeReplicatedKvClerk: impatient }],
-])('%s: by the rules of the course "%s" does not count', async (name, check, layers) => {
+])('%s: rules=course disables the check "%s"', async (name, check, layers) => {
   const scenario = registry.scenario(name);
   const [strict, ofCourse] = await Promise.all(
     ['all', 'course'].map((rules) => runScenario(scenario, 1, { layers, params: { rules } })),
@@ -87,7 +90,7 @@ test.each<[scenario: string, check: string, layers: object]>([
   expect(ofCourse!.result).toMatchObject({ verdict: 'pass' });
 });
 
-test('what breaks the test of the course fails by its rules, too', async () => {
+test('a bug that fails the course test also fails with rules=course', async () => {
   const mute: MakeRaft = Object.assign(
     (...args: Parameters<MakeRaft>) =>
       makeRaft(args[0], args[1], args[2], args[3], () => undefined),

@@ -9,7 +9,7 @@ import { suiteOf } from '../harness/grade/suite.ts';
 const scenario = (name: string): boolean =>
   packs.some(({ scenarios }) => scenarios.some((one) => one.name === name));
 
-describe('what is graded', () => {
+describe('selecting the tests to grade', () => {
   test.each([
     [['makeRaft'], ['3']],
     [['makeLock'], ['2']],
@@ -24,13 +24,13 @@ describe('what is graded', () => {
     expect(labsOf(packs, layers)).toEqual(labs);
   });
 
-  test('is of the layers that its tests know', () => {
+  test('includes only layers that the tests of the lab use', () => {
     expect(layersOf(packs, ['3A'])).toEqual(['makeRaft']);
     expect(layersOf(packs, ['2'])).toEqual(['makeKvServer', 'makeKvClerk', 'makeLock']);
     expect(layersOf(packs, [])).toContain('makeShardCtrler');
   });
 
-  test('of a Raft: the official tests of lab 3 in their order, then what lies beyond', () => {
+  test('a Raft gets the official lab 3 tests in order, and then the extra scenarios', () => {
     const tests = gradedTests(packs, ['3'], ['makeRaft']);
     const official = suiteOf(packs).filter(({ lab }) => lab === 3);
 
@@ -39,7 +39,7 @@ describe('what is graded', () => {
     expect(tests.length).toBeGreaterThan(35);
   });
 
-  test('of a part only what that part needs', () => {
+  test('a lab part gets only the tests for that part', () => {
     const tests = gradedTests(packs, ['3a'], ['makeRaft']);
 
     expect(tests.map(({ name }) => name)).toEqual([
@@ -53,14 +53,14 @@ describe('what is graded', () => {
     ]);
   });
 
-  test('no test in which none of the layers takes part', () => {
+  test('omits tests that use none of the exported layers', () => {
     const tests = gradedTests(packs, ['4'], ['makeReplicatedKvClerk']);
 
     expect(tests.length).toBeGreaterThan(20);
     expect(tests.filter(({ scenario: name }) => name.startsWith('rsm/'))).toEqual([]);
   });
 
-  test('nothing that is not there', () => {
+  test('lists only scenarios that exist', () => {
     const beyond = packs.flatMap((pack) => pack.beyond ?? []);
 
     expect(beyond.filter(({ scenario: name }) => !scenario(name))).toEqual([]);
@@ -118,7 +118,7 @@ describe('hints', () => {
     expect(checks.filter((check) => hintOn(packs, lab, check) === undefined)).toEqual([]);
   });
 
-  test('of whatever judges a run that is graded', () => {
+  test('exist for every check of a graded run', () => {
     const graded = packs.flatMap(({ lab, scenarios }) => {
       const layers = scenarios.flatMap((one) => Object.keys(one.layers));
       return gradedTests(packs, [String(lab)], layers);
@@ -131,14 +131,14 @@ describe('hints', () => {
     expect(judges.filter(([lab, check]) => hintOn(packs, lab, check) === undefined)).toEqual([]);
   });
 
-  test('of our invariants', () => {
+  test('exist for every Raft invariant', () => {
     const names = invariantNames();
 
     expect(names.length).toBeGreaterThan(8);
     expect(names.filter((name) => hintOn(packs, 3, name) === undefined)).toEqual([]);
   });
 
-  test('of a premise are those of the check, and all of them are of checks that are there', () => {
+  test('are shared by a premise and its check, and refer only to existing checks', () => {
     const check = 'a leader stays without failures';
 
     expect(hintOn(packs, 3, `premise: ${check}`)).toBe(hintOn(packs, 3, check));
@@ -150,14 +150,14 @@ describe('hints', () => {
     expect(told.filter((name) => !there.has(name))).toEqual([]);
   });
 
-  test('name official tests that are there', () => {
+  test('refer only to official tests that exist', () => {
     const tests = new Set(suiteOf(packs).map(({ test: name }) => name));
     const named = packs.flatMap(({ hints = [] }) => hints.flatMap((hint) => hint.tests));
 
     expect(named.filter((name) => !tests.has(name))).toEqual([]);
   });
 
-  test('ask, and do not answer', () => {
+  test('ask questions instead of giving the solution', () => {
     const hints = packs.flatMap((pack) => pack.hints ?? []);
 
     for (const { questions } of hints) {
@@ -166,7 +166,7 @@ describe('hints', () => {
     }
   });
 
-  test('say of a lab what holds there, and of what lies below it the same as there', () => {
+  test('are specific to a lab, and fall back to those of the lower layers', () => {
     expect(hintOn(packs, 2, 'linearizable')?.source).toMatch(/lab 2/);
     expect(hintOn(packs, 4, 'linearizable')?.source).toMatch(/Raft §8/);
     expect(hintOn(packs, 4, 'Election Safety')?.source).toMatch(/Raft §5.2/);

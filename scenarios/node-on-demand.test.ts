@@ -11,7 +11,7 @@ test('every scenario is found without loading all packs', async () => {
   expect(others).toEqual([]);
 });
 
-test('what the name of a scenario does not tell is looked for in all packs', async () => {
+test('a name that does not identify its pack is searched for in all packs', async () => {
   const names = ['TestReliablePut', 'kv/no-such', 'no-such/chaos', './my-scenario.ts'];
   for (const scenario of names) {
     expect((await catalogueFor({ scenario, overrides: {} })).packs).toBe(packs);

@@ -40,7 +40,7 @@ const planted: readonly Planted[] = [
     shows: ['raft/chaos-5', 2, 'apply order'],
   },
   {
-    bug: 'lastApplied goes back when a snapshot comes while an entry is applied',
+    bug: 'lastApplied decreases if a snapshot arrives while an entry is being applied',
     file: raft,
     find: 'await this.apply(message);',
     replace: 'await this.apply(message);\n      this.lastApplied = message.index;',
@@ -54,21 +54,21 @@ const planted: readonly Planted[] = [
     shows: ['raft/chaos-3', 3, 'Durable Promises'],
   },
   {
-    bug: 'a leader does not persist what it is asked to agree on',
+    bug: 'a leader does not persist a new command',
     file: raft,
     find: '    log.replaceFrom(index, [{ term, command }]);\n    this.persist();',
     replace: '    log.replaceFrom(index, [{ term, command }]);',
     shows: ['raft/chaos-3', 4, 'Leader Completeness'],
   },
   {
-    bug: 'the election timer goes on when a server has voted',
+    bug: 'granting a vote does not reset the election timer',
     file: raft,
     find: '      this.persist();\n      this.restartElectionTimer();\n',
     replace: '      this.persist();\n',
     shows: ['raft/failovers', 1, 'who has voted waits'],
   },
   {
-    bug: 'election time-outs are hardly longer than the time between heartbeats',
+    bug: 'election timeouts are barely longer than the heartbeat interval',
     file: raft,
     find: 'const ELECTION_TICKS = [35, 75] as const;',
     replace: 'const ELECTION_TICKS = [11, 14] as const;',
@@ -82,7 +82,7 @@ const planted: readonly Planted[] = [
     shows: ['raft/stale-leader', 1, 'agreement within 10 s'],
   },
   {
-    bug: 'each heartbeat to a dead server leaves a task behind that calls it for ever',
+    bug: 'each heartbeat to a dead server leaves a task that retries forever',
     file: raft,
     find: 'if (reply === undefined) return false;\n    if (reply.success) {',
     replace: 'if (reply === undefined) return true;\n    if (reply.success) {',
@@ -104,7 +104,7 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'the heartbeats of a term go on in all later ones',
+    bug: 'the heartbeat task of a term keeps running in later terms',
     file: raft,
     find: 'while (this.isLeading(term)) {\n      await this.env.sleep',
     replace: 'for (;;) {\n      await this.env.sleep',
@@ -112,14 +112,14 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'a candidate stays one when it hears of the winner',
+    bug: 'a candidate does not step down when the winner contacts it',
     file: raft,
     find: "return false;\n    this.role = 'follower';",
     replace: 'return false;',
     shows: ['raft/failovers', 1, 'a candidate follows the winner'],
   },
   {
-    bug: 'a snapshot does not wake who applies',
+    bug: 'installing a snapshot does not wake the applier',
     file: raft,
     find: 'snapshot: data };\n      this.applicable.signal();',
     replace: 'snapshot: data };',
@@ -145,7 +145,7 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'what followers had in a former term counts',
+    bug: 'matchIndex values from an earlier term are reused',
     file: raft,
     find: 'this.matchIndex = this.peers.map(() => 0);',
     replace: 'if (this.matchIndex.length === 0) this.matchIndex = this.peers.map(() => 0);',
@@ -153,7 +153,7 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'entries that take the place of others are not persisted',
+    bug: 'entries that overwrite others are not persisted',
     file: raft,
     find: `log.replaceFrom(first + firstNew, entries.slice(firstNew));
       this.persist();`,
@@ -164,14 +164,14 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'the log is cut in one save, and the snapshot comes with the next',
+    bug: 'the trimmed log and the snapshot are saved separately',
     file: raft,
     find: '    this.persist(snapshot);\n',
     replace: '    this.persist();\n    this.persist(snapshot);\n',
     shows: ['raft/crash-at-save', 1, 'apply order'],
   },
   {
-    bug: 'a snapshot is installed that lies behind what was applied',
+    bug: 'a snapshot older than the applied state is installed',
     file: raft,
     find: 'index > this.commitIndex) {\n      this.log.compact',
     replace: 'index > this.log.snapshotIndex) {\n      this.log.compact',
@@ -179,7 +179,7 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'a server whose log is empty takes its disk for a new one',
+    bug: 'a server with an empty log ignores its persisted term and vote',
     file: raft,
     find: '    this.currentTerm = currentTerm;\n    this.votedFor = votedFor;\n',
     replace: `    if (log.entries.length === 1) return;
@@ -189,14 +189,14 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'the mutex is held while the service takes a command',
+    bug: 'the mutex is held while the service applies a command',
     file: raft,
     find: '      this.mutex.unlock();\n      await this.apply(message);',
     replace: '      await this.apply(message);\n      this.mutex.unlock();',
     shows: ['raft/busy-service', 1, 'a leader stays without failures'],
   },
   {
-    bug: 'a command that counts as false is not applied',
+    bug: 'a falsy command is not applied',
     file: raft,
     find: '      await this.apply(message);',
     replace: "      if (message.kind === 'snapshot' || message.command) await this.apply(message);",
@@ -210,7 +210,7 @@ const planted: readonly Planted[] = [
     shows: ['raft/chaos-3', 1, AGREE],
   },
   {
-    bug: 'a put may name a version that the key has not come to',
+    bug: 'a put with a future version is accepted',
     file: kv,
     find: 'row.version !== version',
     replace: 'row.version > version',
@@ -226,7 +226,7 @@ const planted: readonly Planted[] = [
     shows: ['kv/any-version', 1, 'linearizable'],
   },
   {
-    bug: 'a get is given up after a hundred attempts',
+    bug: 'a get gives up after a hundred attempts',
     file: kv,
     find: '    while (reply === undefined) {',
     replace: `    for (let n = 0; reply === undefined; n++) {
@@ -234,42 +234,42 @@ const planted: readonly Planted[] = [
     shows: ['kv/long-outage', 1, 'clerks do not give up'],
   },
   {
-    bug: 'a put is answered before it is saved',
+    bug: 'a put is acknowledged before it is saved',
     file: kv,
     find: 'await this.saved();',
     replace: 'void this.saved();',
     shows: ['kv/crash-points', 10, 'linearizable'],
   },
   {
-    bug: 'a clerk that has asked twice doubts an OK, too',
+    bug: 'a clerk returns ErrMaybe for a retry that succeeded',
     file: kv,
     find: "isRetry && err !== 'OK'",
     replace: 'isRetry',
     shows: ['kv/long-outage', 1, 'a clerk says what the server said'],
   },
   {
-    bug: 'a clerk doubts a refusal of its first request',
+    bug: 'a clerk returns ErrMaybe when its first attempt is rejected',
     file: kv,
     find: "isRetry && err !== 'OK'",
     replace: "err !== 'OK'",
     shows: ['kv/any-version', 1, 'a clerk says what the server said'],
   },
   {
-    bug: 'a clerk takes a refusal of its second request for a success of the first',
+    bug: 'a clerk returns OK when its retry is rejected',
     file: kv,
     find: "? 'ErrMaybe' : err",
     replace: "? 'OK' : err",
     shows: ['kv/chaos', 2, 'linearizable'],
   },
   {
-    bug: 'a release frees the lock of whoever has it by then',
+    bug: 'a release frees the lock even if another client holds it',
     file: kv,
     find: 'if (value !== this.ticket) return;',
     replace: "if (value === '') return;",
     shows: ['lock/lost-puts', 1, 'mutual exclusion'],
   },
   {
-    bug: 'a release in doubt waits until it sees the lock free',
+    bug: 'a release that got ErrMaybe waits until it sees the lock free',
     file: kv,
     find: "await this.clerk.put(this.key, '', version);",
     replace: `if ((await this.clerk.put(this.key, '', version)) === 'OK') return;
@@ -293,14 +293,14 @@ const planted: readonly Planted[] = [
     shows: ['mapreduce/chaos-shared', 1, 'outputs are written once'],
   },
   {
-    bug: 'what a map task leaves is not synced before it is reported',
+    bug: 'map output is not synced before the task is reported',
     file: mapreduce,
     find: '      await env.disk.fsync(file);\n',
     replace: '',
     shows: ['mapreduce/power-cuts', 5, 'uncaught error'],
   },
   {
-    bug: 'a worker that has lost its disk hands out empty files',
+    bug: 'a worker that has lost its disk serves empty files',
     file: mapreduce,
     find: 'return reply.text;',
     replace: "return reply.text ?? '';",
@@ -315,21 +315,21 @@ const planted: readonly Planted[] = [
     shows: ['mapreduce/any-pairs', 1, 'the output is that of the sequential run'],
   },
   {
-    bug: 'a worker that is dead is asked for ever',
+    bug: 'a fetch from a dead worker is retried forever',
     file: mapreduce,
     find: 'tries < 4;',
     replace: 'tries < Infinity;',
     shows: ['mapreduce/dead-worker', 1, 'the job is done in time'],
   },
   {
-    bug: 'a worker without work asks again at once',
+    bug: 'an idle worker polls without a pause',
     file: mapreduce,
     find: '      else await env.sleep(100);\n',
     replace: '',
     shows: ['mapreduce/dead-worker', 1, 'workers pause before they ask again'],
   },
   {
-    bug: 'a get is given up after a hundred refusals',
+    bug: 'a get gives up after a hundred rejections',
     file: kvraft,
     find: `    for (;;) {
       const attempt = await this.attempt<ReplicatedGetReply>('get', { key });`,
@@ -339,14 +339,14 @@ const planted: readonly Planted[] = [
     shows: ['kvraft/long-outage', 2, 'clerks do not give up'],
   },
   {
-    bug: 'a clerk of lab 4 says ErrMaybe of every refusal',
+    bug: 'a lab 4 clerk returns ErrMaybe for every rejection',
     file: kvraft,
     find: "isMaybe && err !== 'OK'",
     replace: "err !== 'OK'",
     shows: ['kvraft/any-version', 1, 'a clerk says what the server said'],
   },
   {
-    bug: 'who takes itself for the leader answers gets out of its table',
+    bug: 'a server that believes it is the leader serves gets locally',
     file: kvraft,
     find: GET,
     replace: `get: ({ key }) => rsm.getState().isLeader
@@ -368,7 +368,7 @@ const planted: readonly Planted[] = [
     shows: ['kvraft/old-leader', 1, 'linearizable'],
   },
   {
-    bug: 'the mutex is let go of for a moment between start and registration',
+    bug: 'the mutex is briefly released between start and registration',
     file: kvraft,
     find: '    // Do not await before registering, or the reader could apply it first.\n',
     replace: '    this.mu.unlock();\n    await this.env.sleep(0);\n    await this.mu.lock();\n',
@@ -376,7 +376,7 @@ const planted: readonly Planted[] = [
     schedule: 'late-wakes',
   },
   {
-    bug: 'who is woken takes the result of what was applied last',
+    bug: 'a woken handler returns the result of the last applied request',
     file: kvraft,
     find: 'if (own === ticket) return { result };',
     replace: 'if (own === ticket) return Object.assign((this.last ??= {}), { result });',
@@ -384,7 +384,7 @@ const planted: readonly Planted[] = [
     schedule: 'late-wakes',
   },
   {
-    bug: 'who is woken and no longer leads says that nothing has happened',
+    bug: 'a woken handler reports failure if its server is no longer the leader',
     file: kvraft,
     find: "if (typeof end === 'string') {",
     replace: "if (typeof end === 'string' || !this.raft.getState().isLeader) {",
@@ -392,7 +392,7 @@ const planted: readonly Planted[] = [
     schedule: 'late-wakes',
   },
   {
-    bug: 'the leader of a group answers gets out of its table',
+    bug: 'the leader of a group serves gets locally',
     file: shardkv,
     find: "get: (args) => this.submit({ op: 'get', ...args }),",
     replace: `get: ({ key }) =>
@@ -400,7 +400,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/old-owner', 1, 'linearizable'],
   },
   {
-    bug: 'a frozen shard is deleted for an earlier configuration, too',
+    bug: 'a stale delete request removes a frozen shard',
     file: shardkv,
     find: `if (num < own.num) return { err: 'ErrOldConfig', num: own.num };
     if (num > own.num ||`,
@@ -411,7 +411,7 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
-    bug: 'a frozen shard goes on answering gets',
+    bug: 'a frozen shard still serves gets',
     file: shardkv,
     find: `    if (status !== 'serving') return WRONG_GROUP;
     const row = entries.get(key);
@@ -422,7 +422,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/ctrler-crash', 3, 'linearizable'],
   },
   {
-    bug: 'nobody waits for deletions before the configuration is in force',
+    bug: 'the configuration is published before the old shards are deleted',
     file: shardkv,
     find: 'await this.step(num, (givesUp) => source.deleteShard({ shard, num }, givesUp));',
     replace: `this.env.spawn('delete', async () => {
@@ -438,7 +438,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/chaos-3', 4, 'all is as it should be once the world has healed'],
   },
   {
-    bug: 'whoever recovers says that the change is made, and moves nothing',
+    bug: 'recovery publishes the next configuration without moving its shards',
     file: shardkv,
     find: '    await this.finish(current, next.config);\n    return true;',
     replace: `    await this.store.put(CURRENT, configText(next.config), current.version);
@@ -446,7 +446,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/ctrler-crash', 2, 'whoever owns a shard serves it'],
   },
   {
-    bug: 'shards are moved before it is known whose the number is',
+    bug: 'shards are moved before the controller has claimed the number',
     file: shardkv,
     find: '      if (isThere || (await',
     replace: `      const moves = movesBetween(current.config, config);
@@ -457,14 +457,14 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/ctrler-crash', 2, 'whoever owns a shard serves it'],
   },
   {
-    bug: 'a controller takes ErrMaybe for a yes',
+    bug: 'a controller treats ErrMaybe as success',
     file: shardkv,
     find: `(await this.store.put(NEXT, text, next.version)) === 'OK'`,
     replace: `(await this.store.put(NEXT, text, next.version)) !== 'ErrVersion'`,
     shows: ['shardkv/chaos-5', 8, 'every number belongs to one change'],
   },
   {
-    bug: 'whoever recovers takes for two neighbours what it has read one after the other',
+    bug: 'recovery assumes that the two configurations it read are consecutive',
     file: shardkv,
     find: 'else if (next.config.num <= current.config.num + 1) return { current, next };',
     replace: 'else return { current, next };',
@@ -478,7 +478,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/skipped-number', 1, 'a change that skips a number is refused'],
   },
   {
-    bug: 'the first configuration is put until it is there, whatever is in its place',
+    bug: 'initConfig overwrites an existing configuration',
     file: shardkv,
     find: '    await this.store.put(CURRENT, configText(config), 0);\n',
     replace: `    for (;;) {
@@ -489,7 +489,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/slow-ctrler', 1, 'the configuration is what was asked for'],
   },
   {
-    bug: 'an installation that comes twice takes back what was written since',
+    bug: 'a duplicate install overwrites newer writes',
     file: shardkv,
     find: "    if (num === own.num && own.pieces === undefined) return { err: 'OK' };\n",
     replace: `    if (num === own.num && own.pieces === undefined) {
@@ -500,21 +500,21 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/chaos-3', 2, 'what is acknowledged is kept'],
   },
   {
-    bug: 'of the two owners that a clerk has asked, it remembers the failures of the last',
+    bug: 'a clerk counts only the failed attempts at the last group that it tried',
     file: shardkv,
     find: 'failed += tried.failed;',
     replace: 'failed = tried.failed;',
     shows: ['shardkv/lost-reply', 1, 'what was carried out is not refused'],
   },
   {
-    bug: 'a way to a group counts what was lost, and not what a deposed leader may have started',
+    bug: 'a group clerk ignores requests that a deposed leader may have started',
     file: shardkv,
     find: 'if (rejection === undefined || rejection.isMaybe === true) failed++;',
     replace: 'if (rejection === undefined) failed++;',
     shows: ['shardkv/chaos-5', 22, 'linearizable'],
   },
   {
-    bug: 'a server that restarts from a snapshot forgets what it has heard of shards that are gone',
+    bug: 'a restored snapshot loses the numbers of shards that have moved away',
     file: shardkv,
     find: 'this.shards = shards.map((own) => ({ ...own, entries: new Map(own.entries) }));',
     replace: `this.shards = shards.map(({ status, num, entries }) => {
@@ -523,7 +523,7 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/chaos-3', 9, 'numbers never go back'],
   },
   {
-    bug: 'ways to groups are kept by gid alone',
+    bug: 'group clerks are cached by gid alone',
     file: shardkv,
     find: 'const name = `${gid} at ${servers.join()}`;',
     replace: 'const name = String(gid);',

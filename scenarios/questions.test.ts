@@ -34,7 +34,7 @@ const lines = text.split('\n').flatMap((line): Line[] => {
 });
 
 describe('docs/questions.md', () => {
-  test('names scenarios and specimens that there are', () => {
+  test('names only scenarios and bugs that exist', () => {
     for (const { scenario, specimen } of lines) {
       expect(() => registry.scenario(scenario)).not.toThrow();
       if (specimen !== undefined) expect(() => registry.specimen(specimen)).not.toThrow();
@@ -59,7 +59,7 @@ describe('docs/questions.md', () => {
       .filter(({ specimen }) => specimen !== undefined)
       .map((line) => [`${line.scenario} ${line.seed} ${JSON.stringify(line.params)}`, line]),
   );
-  test.each([...plans])('the right code passes %s', async (_name, line) => {
+  test.each([...plans])('the correct code passes %s', async (_name, line) => {
     expect(await resultOf({ ...line, specimen: undefined })).toMatchObject({ verdict: 'pass' });
   });
 

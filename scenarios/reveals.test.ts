@@ -19,7 +19,7 @@ const rows = section
 
 const SEEDS = 60;
 
-test('it names what each scenario draws, and nothing else', () => {
+test('the table lists exactly the faults that each scenario generates', () => {
   // Each row lists the fault kinds that its scenarios add to those of the rows above.
   const said: string[] = [];
   expect(rows.flatMap(([, scenarios = []]) => scenarios)).toHaveLength(6);
@@ -36,7 +36,7 @@ test('it names what each scenario draws, and nothing else', () => {
   }
 });
 
-test('the specimens that it names are there, and of lab 3', () => {
+test('the table names only existing lab 3 bugs', () => {
   const ids = section.match(/\bR\d+\b/g) ?? [];
 
   expect(ids.length).toBeGreaterThan(10);

@@ -34,18 +34,18 @@ describe.each(['raft', 'kvsrv', 'mapreduce', 'shardkv'])('%s/README.md', (folder
     expect(rows.length).toBeGreaterThanOrEqual(8);
   });
 
-  test('names functions that there are', () => {
+  test('names only functions that exist', () => {
     const missing = rows.filter(({ code }) => !new RegExp(`\\b${code}[(:]`).test(sources));
     expect(missing).toEqual([]);
   });
 
-  test('names tests that there are', () => {
+  test('names only tests that exist', () => {
     const written = (name: string): boolean =>
       tests.includes(`'${name}'`) || tests.includes(`"${name}"`);
     expect(rows.filter(({ name }) => !written(name))).toEqual([]);
   });
 
-  test('names specimens that there are', () => {
+  test('names only bugs that exist', () => {
     const ids = rows.flatMap((row) => row.ids.split(', ')).filter((id) => id !== '');
     for (const id of ids) expect(() => registry.specimen(id)).not.toThrow();
     expect(ids.length).toBeGreaterThanOrEqual(7);

@@ -1,15 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { configText, type ShardConfig } from './config.ts';
-import { type Both, ctrlerRules, storedIn } from './ctrler-rules.ts';
+import { type StoredConfigs, ctrlerRules, storedIn } from './ctrler-rules.ts';
 
 /** Builds a configuration with one shard, owned by group `gid`. */
 function config(num: number, gid = 1): ShardConfig {
   return { num, shards: [gid], groups: { 1: ['a'], 2: ['b'] } };
 }
 
-const stored = (one: ShardConfig | undefined): Both['next'] => ({ config: one, version: 7 });
+const stored = (one: ShardConfig | undefined): StoredConfigs['next'] => ({
+  config: one,
+  version: 7,
+});
 
-function both(current: ShardConfig | undefined, next: ShardConfig | undefined): Both {
+function both(current: ShardConfig | undefined, next: ShardConfig | undefined): StoredConfigs {
   return { current: stored(current), next: stored(next) };
 }
 

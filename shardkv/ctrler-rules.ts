@@ -11,7 +11,7 @@ export interface Stored {
 }
 
 /** The controller's two stored configurations: the current one, and the one being moved to. */
-export interface Both {
+export interface StoredConfigs {
   readonly current: Stored;
   readonly next: Stored;
 }
@@ -33,9 +33,9 @@ export interface CtrlerRules {
    * Decides whether the controller may use the number of `config`. `isMaybe` is true if its earlier
    * put of `config` may have succeeded.
    */
-  claim(config: ShardConfig, both: Both, isMaybe: boolean): Claim;
+  claim(config: ShardConfig, both: StoredConfigs, isMaybe: boolean): Claim;
   /** Returns the configuration of an incomplete change that must be finished, if any. */
-  unfinished(both: Both): ShardConfig | undefined;
+  unfinished(both: StoredConfigs): ShardConfig | undefined;
   /**
    * Returns true if a group has seen a later configuration than `num`, so the change is complete.
    */

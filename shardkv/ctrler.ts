@@ -11,7 +11,13 @@ import type {
   ShardCtrler,
   Tried,
 } from './contract.ts';
-import { type Both, type CtrlerRules, ctrlerRules, type Stored, storedIn } from './ctrler-rules.ts';
+import {
+  type StoredConfigs,
+  type CtrlerRules,
+  ctrlerRules,
+  type Stored,
+  storedIn,
+} from './ctrler-rules.ts';
 import { knownGroups } from './known-groups.ts';
 import { type Move, movesBetween } from './rebalance.ts';
 
@@ -256,7 +262,7 @@ class Controller implements ShardCtrler {
    * Reads the next and the current configuration. It reads `next` first, because otherwise a whole
    * change could complete between the two reads.
    */
-  private async readBoth(): Promise<Both> {
+  private async readBoth(): Promise<StoredConfigs> {
     const next = await this.read(NEXT);
     const current = await this.read(CURRENT);
     return { next, current };

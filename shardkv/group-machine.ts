@@ -22,7 +22,7 @@ export type GroupRequest =
   | ({ readonly op: 'deleteShard' } & DeleteArgs);
 
 /** The total number of shards, and those that a group owns in the first configuration. */
-export interface Birth {
+export interface InitialShards {
   readonly shards: number;
   readonly owned: readonly number[];
 }
@@ -36,9 +36,9 @@ export class GroupMachine implements StateMachine, GroupView {
   changes = 0;
   shards: Shard[];
   private readonly rules: GroupRules;
-  private readonly initial: Birth;
+  private readonly initial: InitialShards;
 
-  constructor(rules: GroupRules, initial: Birth) {
+  constructor(rules: GroupRules, initial: InitialShards) {
     this.rules = rules;
     this.initial = initial;
     this.shards = bornShards(initial.shards, initial.owned);

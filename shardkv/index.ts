@@ -45,7 +45,12 @@ export type {
   Tried,
   WrongGroup,
 } from './contract.ts';
-export { GroupMachine, type Birth, type GroupRequest } from './group-machine.ts';
+export {
+  GroupMachine,
+  type InitialShards,
+  type InitialShards as Birth,
+  type GroupRequest,
+} from './group-machine.ts';
 export {
   bornShards,
   groupRules,
@@ -75,7 +80,8 @@ export {
 export {
   ctrlerRules,
   storedIn,
-  type Both,
+  type StoredConfigs,
+  type StoredConfigs as Both,
   type Claim,
   type CtrlerRules,
   type Stored,

@@ -56,12 +56,12 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
     /**
      * Returns the groups that may serve a key: its current owner, and its next owner during a move.
      */
-    const placesOf = async (key: string, rounds: number): Promise<Place[]> => {
-      if (config !== undefined && rounds === 0) return [placeOf(config, key)];
+    const findOwners = async (key: string, rounds: number): Promise<GroupAddress[]> => {
+      if (config !== undefined && rounds === 0) return [findOwner(config, key)];
       config = await directory.query();
       const next = rounds === 0 ? undefined : await directory.queryNext?.();
-      const now = placeOf(config, key);
-      const then = next === undefined ? now : placeOf(next, key);
+      const now = findOwner(config, key);
+      const then = next === undefined ? now : findOwner(next, key);
       // Try both: the current owner may have frozen the shard, and the next may not have it yet.
       return then.gid === now.gid ? [now] : [now, then];
     };
@@ -74,7 +74,7 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
       let [sent, failed] = [0, 0];
       for (let rounds = 0; ; rounds++) {
         if (rounds > 0) await ports.pause(env, rounds);
-        for (const place of await placesOf(key, rounds)) {
+        for (const place of await findOwners(key, rounds)) {
           const most = ROUNDS * place.servers.length;
           const givesUp = (asked: number): boolean => asked >= most || env.monotonic() >= deadline;
           const tried = await tryAt(known(place.gid, place.servers), givesUp);
@@ -113,12 +113,12 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
 export const makeShardClerk: MakeShardClerk = shardClerk(shardClerkRules, shardClerkPorts);
 
 /** A group id and the group's servers. */
-interface Place {
+interface GroupAddress {
   readonly gid: Gid;
   readonly servers: readonly string[];
 }
 
-function placeOf(config: ShardConfig, key: string): Place {
+function findOwner(config: ShardConfig, key: string): GroupAddress {
   const gid = ownerOf(config, key);
   return { gid, servers: config.groups[gid]! };
 }

@@ -55,7 +55,7 @@ describe('fault actions', () => {
     );
   });
 
-  test('can be carried out by a world with these nodes', async () => {
+  test('can be applied to a world with the given nodes', async () => {
     const world = defineScenario({
       name: 'three nodes',
       description: 'nothing happens but faults',
@@ -82,7 +82,7 @@ describe('fault actions', () => {
     );
   });
 
-  test('shrink to the one that matters, as early and short as can be, with its own id', () => {
+  test('shrink to the one that matters, as early and short as possible, with its ID', () => {
     const tried = shrinkTo(actions, (list) => list.some(({ kind }) => kind === 'crash'));
     const first = new Map(tried[0]!.map((action) => [action.id, action.kind]));
 
@@ -115,8 +115,8 @@ const intent: fc.Arbitrary<Intent> = fc.record({
   thinkMs: fc.nat(100),
 });
 
-describe('intents of clients', () => {
-  test('shrink to the one that matters, of a client that keeps its id', () => {
+describe('client operations', () => {
+  test('shrink to the one operation that matters, and the client keeps its ID', () => {
     const tried = shrinkTo(clientIntents(intent), ([, , c2]) =>
       (c2?.intents ?? []).some(({ op }) => op === 'put'),
     );
@@ -224,7 +224,7 @@ describe('params', () => {
   const sample = fc.sample(paramsOf(scenario), { seed: 1, numRuns: 2000 });
   const valuesOf = (name: string): unknown[] => [...new Set(sample.map((p) => p[name]))];
 
-  test('go from the least to twice the default; flags and words take every value', () => {
+  test('range from the minimum to twice the default, and flags and enums take every value', () => {
     const numbers = (name: string): number[] => valuesOf(name).map(Number);
     expect([Math.min(...numbers('count')), Math.max(...numbers('count'))]).toEqual([2, 16]);
     expect([Math.min(...numbers('balance')), Math.max(...numbers('balance'))]).toEqual([-6, 1]);
@@ -233,7 +233,7 @@ describe('params', () => {
     expect(valuesOf('label')).toEqual(['x']);
   });
 
-  test('shrink to the defaults, but for the one that matters', () => {
+  test('shrink to the defaults, except for the one that matters', () => {
     const smallest = (holds: (params: JsonObject) => boolean): JsonObject | undefined =>
       shrinkTo(paramsOf(scenario), holds).at(-1);
 

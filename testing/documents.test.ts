@@ -5,7 +5,7 @@ import * as testing from './index.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
 
-test('the property of docs/testing.md is the example that runs with these tests', () => {
+test('the property test in docs/testing.md matches examples/property.test.ts', () => {
   const example = read('examples/property.test.ts');
   expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${example}\`\`\``);
 });
@@ -17,7 +17,7 @@ test('the primary-backup register has fewer than 60 lines, as docs/testing.md sa
   expect(read('docs/testing.md')).toContain(`in ${lines} lines`);
 });
 
-test('docs/testing.md names everything that can be called', () => {
+test('docs/testing.md mentions every exported function', () => {
   const text = read('docs/testing.md');
   const functions = Object.keys(testing).filter((name) => name !== 'SeedsFailed');
 

@@ -28,7 +28,7 @@ const known = new WeakMap<Scenario, Map<string, Promise<RunResult>>>();
  * Runs a plan with the reference implementation. The result is cached, because many broken layers
  * fail on the same plan and runs are deterministic.
  */
-export function resultOfOurs(scenario: Scenario, plan: Plan): Promise<RunResult> {
+export function runReference(scenario: Scenario, plan: Plan): Promise<RunResult> {
   const results = known.get(scenario) ?? new Map<string, Promise<RunResult>>();
   known.set(scenario, results);
   const key = JSON.stringify({ ...plan, code: undefined });
@@ -47,7 +47,7 @@ export async function firstFailure(
   for (let seed = from; seed < from + seeds; seed++) {
     const broken = await runScenario(scenario, seed, { layers, params });
     if (broken.result.verdict === 'pass') continue;
-    return { broken: broken.result, ours: await resultOfOurs(scenario, broken.plan) };
+    return { broken: broken.result, ours: await runReference(scenario, broken.plan) };
   }
   return { broken: undefined, ours: undefined };
 }

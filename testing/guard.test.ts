@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
-import { objections, type Guard } from './guard.ts';
+import { findDiscrepancies, type Guard } from './guard.ts';
 
 const registry = new Registry(packs);
 const layers = registry.specimen('LK1').layers!;
@@ -28,7 +28,7 @@ test.each<[string, Partial<Guard>, RegExp[]]>([
     [/^broken: violation, .* while c\d still held it/],
   ],
 ])('%s', async (_title, change, said) => {
-  const found = await objections(registry.scenario('lock/chaos'), { ...right, ...change });
+  const found = await findDiscrepancies(registry.scenario('lock/chaos'), { ...right, ...change });
 
   expect(found).toEqual(said.map((words): unknown => expect.stringMatching(words)));
 });

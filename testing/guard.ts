@@ -18,7 +18,7 @@ export interface Guard<Layers extends object = object> extends Broken {
 }
 
 /** Returns rows for `test.each`, each with a title and the test case. */
-export function titled(guards: readonly Guard[]): [title: string, guard: Guard][] {
+export function withTitles(guards: readonly Guard[]): [title: string, guard: Guard][] {
   return guards.map((guard) => {
     const { broken, check, scenario } = guard;
     return [`${broken} trips "${check}" in ${scenario}`, guard];
@@ -29,7 +29,7 @@ export function titled(guards: readonly Guard[]): [title: string, guard: Guard][
  * Verifies that the broken layers fail the check and that the reference passes the same plan.
  * Returns a description of each discrepancy.
  */
-export async function objections(scenario: Scenario, guard: Guard): Promise<string[]> {
+export async function findDiscrepancies(scenario: Scenario, guard: Guard): Promise<string[]> {
   const { broken, ours } = await firstFailure(scenario, guard);
   if (broken === undefined || ours === undefined)
     return ['the deliberately broken code passed every seed'];

@@ -15,7 +15,7 @@ export interface HistoryVerdict {
 }
 
 /** Maximum number of operations to print per section of the explanation. */
-const SHOWN_MAX = 4;
+const MAX_SHOWN = 4;
 
 /**
  * Checks whether a history is linearizable, and explains a violation with the operations involved.
@@ -42,23 +42,23 @@ export function judgeHistory<S, I, O>(
   }
   const lineOf = (index: number): string => `     ${describeOperation(model, operations[index]!)}`;
   const { operations: involved, attempt, index, reason } = violation;
-  const others = involved.filter((other) => other !== index).slice(0, SHOWN_MAX);
+  const others = involved.filter((other) => other !== index).slice(0, MAX_SHOWN);
   const lines = [`not linearizable for the model ${model.name}`, ...wrap(reason, '   ')];
   if (attempt === undefined) {
     const about = [...others, index].toSorted((a, b) => operations[a]!.call - operations[b]!.call);
     return { isLinearizable: false, text: [...lines, ...about.map(lineOf)].join('\n') };
   }
   lines.push(
-    ...titled(
+    ...withHeading(
       '   the longest valid order ends with:',
-      attempt.prefix.slice(-SHOWN_MAX).map(lineOf),
+      attempt.prefix.slice(-MAX_SHOWN).map(lineOf),
     ),
-    ...titled('   this operation cannot come next:', [lineOf(index)]),
-    ...titled('   these concurrent operations cannot come next either:', others.map(lineOf)),
+    ...withHeading('   this operation cannot come next:', [lineOf(index)]),
+    ...withHeading('   these concurrent operations cannot come next either:', others.map(lineOf)),
   );
   return { isLinearizable: false, text: lines.join('\n') };
 }
 
-function titled(title: string, lines: readonly string[]): string[] {
+function withHeading(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [title, ...lines];
 }

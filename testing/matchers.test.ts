@@ -55,7 +55,7 @@ describe('toPass', () => {
     expect(text).toContain(`\n   rerun    ${again}`);
   });
 
-  test('keeps a plan that came from no seed, and says how to replay it', async () => {
+  test('saves a plan that has no seed, and prints how to replay it', async () => {
     const plan: Plan = { ...makePlan(lock, String(failing)), seed: 'made up' };
     const run = await runScenario(lock, plan, wrong);
     const text = await textOf(async () => expect(run).toPass());
@@ -171,7 +171,7 @@ describe('toBeLinearizable', () => {
     expect(bad.map(line)).not.toBeLinearizable(registerModel);
   });
 
-  test('leaves out what is known to have failed, and keeps open what never returned', () => {
+  test('omits failed operations, and treats those that never returned as pending', () => {
     const [write, read] = good.map(line);
     const later = { ...write!, id: 2, invoked: 4, input: { op: 'write', value: 2 } };
     const readsTwo = { ...read!, id: 3, invoked: 6, completed: 7, output: { value: 2 } };

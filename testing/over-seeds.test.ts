@@ -31,7 +31,7 @@ describe('a scenario over many seeds, as one test', () => {
     expect(probes.every(({ status }) => status === 'hit')).toBe(true);
   });
 
-  test('fails at the first seed that does, and says how to run it again', async () => {
+  test('fails at the first failing seed, and prints the rerun command', async () => {
     const { layers } = registry.specimen('LK1');
     const code = { specimen: 'LK1' };
     let first = 1;
@@ -64,10 +64,10 @@ describe('a scenario over many seeds, as one test', () => {
   });
 });
 
-describe('a sweep in which too little happened fails', () => {
+describe('a sweep with too little activity fails', () => {
   const dull = ['1', '2', '3', '4', '5', '6'];
 
-  test('since a probe was not hit in as many seeds as it names', async () => {
+  test('if a probe was not hit within its expected number of seeds', async () => {
     const seeds = Array.from({ length: 15 }, (_, i) => `${i}1`);
 
     await expect(overSeeds(odd, { seeds })).rejects.toThrow(
@@ -77,7 +77,7 @@ describe('a sweep in which too little happened fails', () => {
     await expect(overSeeds(odd, { seeds: [...seeds, 9] })).resolves.toBeDefined();
   });
 
-  test('since a median is below the bound of the test, however few the seeds', async () => {
+  test('if a median is below the bound given by the test, even with few seeds', async () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
     await expect(bounded).rejects.toThrow(
@@ -87,7 +87,7 @@ describe('a sweep in which too little happened fails', () => {
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
 
-  test('since a median of twenty seeds is below the bound of the scenario', async () => {
+  test('if the median of twenty seeds is below the bound of the scenario', async () => {
     const demanding = { ...odd, probes: [], atLeast: { done: 2 } };
     const seeds = Array.from({ length: 20 }, (_, i) => `${i}1`);
 

@@ -24,7 +24,7 @@ function node(cwd: string, ...args: string[]): { status: number | null; stdout: 
   });
 }
 
-test('faultlab/testing is there, and draws plans', () => {
+test('faultlab/testing can be imported and generates plans', () => {
   const program = `
     import fc from 'fast-check';
     import { packs, Registry } from 'faultlab/scenarios';
@@ -39,7 +39,7 @@ test('faultlab/testing is there, and draws plans', () => {
   expect({ stdout, status }).toEqual({ stdout: 'kv/chaos pass\n', status: 0 });
 });
 
-test('a plan that a test kept is replayed by the line that the test printed', async () => {
+test('the command that a failing test prints replays its saved plan', async () => {
   const scenario = new Registry(packs).scenario('kv/chaos');
   const { layers } = new Registry(packs).specimen('KV5');
   const plan = { ...makePlan(scenario, '1'), seed: 'kept for the shell' };

@@ -5,7 +5,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { runScenario, type CodeUnderTest } from './run-scenario.ts';
 
 /** Totals the activity of a property's runs, so that a test can assert that enough happened. */
-export class Seen {
+export class ActivityTotals {
   private readonly totals = new Map<string, number>();
 
   add({ faults, profile }: Plan, { activity, operations }: RunResult): void {
@@ -48,7 +48,7 @@ export function drawing(plansInDeepTests: number): { readonly numRuns: number } 
 export function passing(
   scenario: Scenario,
   plans: fc.Arbitrary<Plan>,
-  { code = {}, seen }: { readonly code?: CodeUnderTest; readonly seen?: Seen } = {},
+  { code = {}, seen }: { readonly code?: CodeUnderTest; readonly seen?: ActivityTotals } = {},
 ): fc.IAsyncProperty<[Plan]> {
   return fc.asyncProperty(plans, async (plan) => {
     const { result } = await runScenario(scenario, plan, code);

@@ -11,7 +11,7 @@ const kv = registry.scenario('kv/chaos');
 const wrong = { layers: registry.specimen('KV5').layers, code: { specimen: 'KV5' } };
 
 describe('running a scenario in a test', () => {
-  test('a seed, given as number or text, is the run of the plan that it stands for', async () => {
+  test('a seed, as a number or a string, gives the same run as its plan', async () => {
     const runs = [
       await runScenario(kv, 3),
       await runScenario(kv, '3'),
@@ -34,7 +34,7 @@ describe('running a scenario in a test', () => {
     await expect(runScenario(kv, 1, { params: { nope: 1 } })).rejects.toThrow('nope');
   });
 
-  test('runs the layers that it is given instead of the own ones', async () => {
+  test('runs the given layers instead of the reference ones', async () => {
     expect((await runScenario(kv, 1, wrong)).result.verdict).toBe('violation');
   });
 
@@ -49,7 +49,7 @@ describe('running a scenario in a test', () => {
 });
 
 describe('the rerun command', () => {
-  test('has every choice', async () => {
+  test('includes every option', async () => {
     const options = { params: { clients: 2 }, profile: 'lan', faults: [] };
     const ours = await runScenario(kv, 'a b', options);
     const theirs = await runScenario(kv, 2, wrong);

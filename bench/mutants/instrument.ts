@@ -32,7 +32,7 @@ const NAMED = new Set(['FunctionDeclaration', 'MethodDefinition', 'Property']);
  * @param mutants the mutants of earlier files. This file's mutants are appended.
  */
 export function instrument(file: string, source: string, mutants: Mutant[]): string {
-  const textOf = ({ start, end }: Node): string => source.slice(start, end);
+  const sourceText = ({ start, end }: Node): string => source.slice(start, end);
 
   function written(node: Node, parent: Node | undefined, outer: string): string {
     const within = functionName(node) ?? outer;
@@ -40,7 +40,7 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
     const choice = (right: string, wrong: Readonly<Record<string, string>>): string => {
       const id = mutants.length;
       const line = source.slice(0, node.start).split('\n').length;
-      const was = textOf(node).replaceAll(/\s+/g, ' ');
+      const was = sourceText(node).replaceAll(/\s+/g, ' ');
       for (const how of Object.keys(wrong)) {
         mutants.push({ file, line, name: `${within}: ${was} -> ${how}` });
       }
@@ -65,14 +65,14 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
   return written(parseSync(file, source).program, undefined, file);
 }
 
-/** Returns the source of `node` with each child replaced by `textOf(child)`. */
-function spliced(source: string, node: Node, textOf: (child: Node) => string): string {
+/** Returns the source of `node` with each child replaced by `sourceText(child)`. */
+function spliced(source: string, node: Node, sourceText: (child: Node) => string): string {
   const children = visitorKeys[node.type]!.flatMap((key) => part(node, key) ?? []);
   let [text, at] = ['', node.start];
   for (const child of children.filter(Boolean).toSorted((a, b) => a.start - b.start)) {
     // In a shorthand property such as `{ term }`, key and value cover the same source range.
     if (child.start < at) continue;
-    text += source.slice(at, child.start) + textOf(child);
+    text += source.slice(at, child.start) + sourceText(child);
     at = child.end;
   }
   return text + source.slice(at, node.end);

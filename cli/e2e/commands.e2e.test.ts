@@ -95,7 +95,7 @@ describe('metrics and exports', () => {
     for (const line of again.out.split('\n').slice(9)) expect(line.length).toBeLessThanOrEqual(80);
   });
 
-  test('replay writes files for other tools, and says which', async () => {
+  test('replay exports files for other tools and prints their names', async () => {
     const cwd = mkdtempSync(join(folder, 'export-'));
     const line = 'replay kv/chaos --seed 3 --perfetto p.json --shiviz s.log --json';
     expect(jsonLines(await faultlab(line, { cwd }))).toEqual([
@@ -270,7 +270,7 @@ test('run and replay warn about faults without effect, and still pass', async ()
 });
 
 describe('the files of a saved run', () => {
-  test('result, plan, history and trace; a replay of the folder is the same run', async () => {
+  test('include the result, plan, history and trace, and replay to the same run', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     const [result] = jsonLines(await faultlab('run kv/chaos --seed 12 --json', { cwd }));
     const kept = join(cwd, '.faultlab', 'kv', 'chaos', '12');
@@ -517,19 +517,22 @@ describe('verify', () => {
     ['mapreduce/chaos-shared', '--set chaosMs=1000 --set files=8'],
     ['kv/chaos', '--set chaosMs=500 --set operations=10'],
     ['shardkv/chaos-3', '--set chaosMs=1000 --set operations=30'],
-  ])('%s: the same in a worker, after another seed, on this thread', async (name, set) => {
-    const outcome = await faultlab(`verify ${name} ${set} --seed 5 --json`);
-    const [line] = jsonLines(outcome);
-    const digests = line?.['digests'] as { way: string; digest: string }[];
+  ])(
+    '%s is identical in a worker, after another seed and on the main thread',
+    async (name, set) => {
+      const outcome = await faultlab(`verify ${name} ${set} --seed 5 --json`);
+      const [line] = jsonLines(outcome);
+      const digests = line?.['digests'] as { way: string; digest: string }[];
 
-    expect(outcome.code).toBe(0);
-    expect(line).toMatchObject({ format: 1, scenario: name, seed: '5', verdict: 'pass' });
-    const ways = digests.map(({ way }) => way).join('; ');
-    expect(ways).toMatch(/worker.*after another seed.*without a trace.*main thread/);
-    expect(new Set(digests.map(({ digest }) => digest)).size).toBe(1);
-  });
+      expect(outcome.code).toBe(0);
+      expect(line).toMatchObject({ format: 1, scenario: name, seed: '5', verdict: 'pass' });
+      const ways = digests.map(({ way }) => way).join('; ');
+      expect(ways).toMatch(/worker.*after another seed.*without a trace.*main thread/);
+      expect(new Set(digests.map(({ digest }) => digest)).size).toBe(1);
+    },
+  );
 
-  test('of user code, too', async () => {
+  test('works with user code', async () => {
     const { code, out } = await faultlab(`verify examples/counter.scenario.ts`);
 
     expect(code).toBe(0);

@@ -74,7 +74,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
 const row = (csv: string, name: string): string =>
   csv.split(/\r\n(?!\s)/).find((line) => line.startsWith(`${name},`))!;
 
-test('each file has its lines and its row, whatever is wrong with the others', async () => {
+test('every file gets its output and its CSV row, even if other files are broken', async () => {
   for (const [name, [source]] of Object.entries(CLASS)) writeFileSync(join(folder, name), source);
   const line = ['grade', '*.ts', '--lab', '3A', '--count', '1', '--csv', 'grades.csv'];
   const { code, out, err } = await grade(line);
@@ -99,7 +99,7 @@ test('each file has its lines and its row, whatever is wrong with the others', a
   expect(row(csv, 'text.ts')).toMatch(/^text\.ts,,,,,,,,"text\.ts: makeRaft: expected a function/);
 });
 
-test('a class goes on where it was interrupted, and each solution has a report', async () => {
+test('an interrupted class resumes, and each solution gets a report', async () => {
   const source = 'export const makeRaft = () => ({ start() {} });\n';
   mkdirSync(join(folder, 'class/ben/src'), { recursive: true });
   writeFileSync(join(folder, 'class/ben/src/raft.ts'), source);
@@ -127,7 +127,7 @@ test('a class goes on where it was interrupted, and each solution has a report',
   expect(table()).toMatch(/^class\/eve\.zip,,.*leads out of it/m);
 });
 
-test('one file: a table, a score, what broke, and the smallest plan that shows it', async () => {
+test('grading one file prints a table, a score, the violation and a shrunk plan', async () => {
   const source = readFileSync(join(EXAMPLES, 'raft-async.ts'), 'utf8');
   const wrong = source.replace('const isFree = votedFor === undefined', 'const isFree = true');
   expect(wrong).not.toBe(source);
@@ -154,7 +154,7 @@ test('one file: a table, a score, what broke, and the smallest plan that shows i
   expect((await grade(['replay', replay])).out).toContain('VIOLATION');
 });
 
-test('a table in the place of what is graded is refused: nothing is lost', async () => {
+test('a CSV path that would overwrite a solution is rejected', async () => {
   writeFileSync(join(folder, 'mine.mts'), 'export const makeRaft = 1;');
   const { code, err } = await grade(['grade', 'mine.mts', '--csv', './mine.mts']);
 
@@ -163,7 +163,7 @@ test('a table in the place of what is graded is refused: nothing is lost', async
   expect(readFileSync(join(folder, 'mine.mts'), 'utf8')).toBe('export const makeRaft = 1;');
 });
 
-test('a file that cannot be loaded: 64, and nothing on stdout', async () => {
+test('a file that cannot be loaded gives exit code 64 and no output on stdout', async () => {
   const { code, out, err } = await grade(['grade', 'nowhere.ts']);
 
   expect({ code, out }).toEqual({ code: 64, out: '' });

@@ -23,7 +23,7 @@ const home = (): string => mkdtempSync(join(folder, 'home-'));
 
 const faultlab = (line: string, cwd: string): Promise<Outcome> => run(line, { cwd });
 
-/** What `shrink --json` prints. */
+/** The output of `shrink --json`. */
 interface Told extends RunResult {
   readonly isShrunk: boolean;
   readonly isInterrupted: boolean;
@@ -77,7 +77,7 @@ describe('shrink', () => {
     expect(lost.out).toMatch(/message faults:\n {2}put.reply #0 from server to c0 is dropped$/m);
   });
 
-  test('of a result folder or a plan: the same plan in, the same plan out', async () => {
+  test('gives the same plan for a result folder and for its plan file', async () => {
     const cwd = home();
     const bySeed = told(await faultlab(`${SHRINK} --json`, cwd));
     await faultlab('run lock/chaos --bug LK5 --seed 1', cwd);
@@ -92,7 +92,7 @@ describe('shrink', () => {
     expect(again.after).toEqual(again.before);
   });
 
-  test('a plan that does not fail: says so, leaves no folder, exit 0', async () => {
+  test('reports a plan that does not fail, creates no folder and exits with 0', async () => {
     const cwd = home();
     const text = await faultlab('shrink kv/reliable-put', cwd);
     const json = await faultlab('shrink kv/reliable-put --json', cwd);
@@ -251,7 +251,7 @@ test('Ctrl-C saves and prints the smallest plan so far, exit 130', async () => {
   const line = 'shrink lock/chaos --bug LK7 --set convergeMs=2000 --json';
   const { child, done } = start(line, { cwd });
   const shrunk = join(cwd, '.faultlab', 'lock', 'chaos', '1-shrunk');
-  // The folder is made right before the first of many long runs.
+  // The folder is created just before the first of many long runs.
   while (!existsSync(shrunk) && child.exitCode === null) {
     await new Promise((resolve) => setTimeout(resolve, 20));
   }

@@ -9,7 +9,7 @@ let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-suite-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Run the built command; each call in a folder of its own, unless one is given. */
+/** Runs the built command in a new folder, unless a folder is given. */
 function faultlab(
   line: string,
   { cwd = mkdtempSync(join(folder, 'run-')), ...rest }: Partial<StartOptions> = {},
@@ -37,7 +37,7 @@ describe('suite', () => {
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });
 
-  test('as JSON: a line a test, then the summary', async () => {
+  test('prints one JSON line per test, and then the summary', async () => {
     const outcome = await faultlab('suite --lab 3A --seeds v1/1..2 --json');
     const lines = jsonLines(outcome);
     const { summary } = lines.pop() as { summary: Json };
@@ -75,7 +75,7 @@ describe('suite', () => {
     });
   });
 
-  test('gives each test the run that it has alone', async () => {
+  test('runs each test exactly as the run command does', async () => {
     const [[alone], rows] = await Promise.all([
       faultlab('run TestBackup3B --seed 3 --json').then(jsonLines),
       faultlab('suite --lab 3B --seeds 3 --json').then(jsonLines),
@@ -109,14 +109,14 @@ describe('suite', () => {
     expect(table.out).toMatch(/^Official tests with also=drift, seed 3\. /);
   });
 
-  test('refuses a param that a test does not have', async () => {
+  test('rejects a parameter that a test does not have', async () => {
     const { code, out, err } = await faultlab('suite --lab 3A --set also=hail');
 
     expect({ code, out }).toEqual({ code: 64, out: '' });
     expect(err).toContain('invalid parameters for raft/initial-election: also: ');
   });
 
-  test('judges code of a user: a pass is 0', async () => {
+  test('exits with 0 if user code passes', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     writeFileSync(join(cwd, 'raft.ts'), `export { makeRaft } from 'faultlab/raft';`);
     const { code, out } = await faultlab('suite --lab 3A --impl raft.ts', { cwd });
@@ -125,7 +125,7 @@ describe('suite', () => {
     expect(out).toMatch(/^3 of 3 tests pass/m);
   });
 
-  test('judges code of a user: a failure is 1, with reason and command', async () => {
+  test('exits with 1 if user code fails, and prints the reason and the rerun command', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     writeFileSync(join(cwd, 'raft.ts'), LEADERLESS);
     const { code, out } = await faultlab('suite --lab 3A --impl raft.ts', { cwd });
@@ -140,7 +140,7 @@ describe('suite', () => {
     expect(existsSync(join(cwd, '.faultlab', 'raft', 'initial-election', '1'))).toBe(true);
   });
 
-  test('passes where the course would, and shows stricter rules beside it', async () => {
+  test('passes code that the course would pass, and also shows the stricter result', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     writeFileSync(join(cwd, 'raft.ts'), AHEAD);
     const [table, [row]] = await Promise.all([
@@ -158,7 +158,7 @@ describe('suite', () => {
     });
   });
 
-  test('goes on after code that takes its worker down', async () => {
+  test('continues after user code kills its worker', async () => {
     const cwd = mkdtempSync(join(folder, 'home-'));
     const exits = 'globalThis.process.reallyExit(0)';
     const ending = LEADERLESS.replace('getState: () => (', `getState: () => (${exits}, `);
@@ -182,7 +182,7 @@ describe('suite', () => {
     expect(out).not.toContain('TestSnapshotInit3D');
   });
 
-  test('runs a specimen; Ctrl-C as JSON: the summary says so', async () => {
+  test('runs with a known bug, and marks the JSON summary as interrupted on Ctrl-C', async () => {
     const { child, done } = start('suite --specimen KV1 --count 10 --json', { cwd: folder });
     child.stdout?.once('data', () => child.kill('SIGINT'));
     const lines = jsonLines(await done);
@@ -192,7 +192,7 @@ describe('suite', () => {
   });
 });
 
-/** A right Raft that shows a commit index beyond its log. */
+/** A correct Raft whose view reports a commit index beyond its log. */
 const AHEAD = `
 import { makeRaft as ours } from 'faultlab/raft';
 export const makeRaft = Object.assign(
@@ -205,7 +205,7 @@ export const makeRaft = Object.assign(
 );
 `;
 
-/** A Raft in which nobody ever leads. */
+/** A Raft that never elects a leader. */
 const LEADERLESS = `
 export function makeRaft() {
   return {

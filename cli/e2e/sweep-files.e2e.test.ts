@@ -154,7 +154,7 @@ test('--bail stops at the n-th failure for any number of workers', async () => {
   expect(results(`one/${FILE}`).slice(0, 5)).toEqual(results(`three/${FILE}`));
 });
 
-test('reporters: dots for people, annotations for a service, and files', async () => {
+test('the dot, GitHub and file reporters can be combined', async () => {
   const files = '--reporter junit=out/j.xml --reporter html=out/page.html';
   const dots = await on('a', `${WHOLE} --reporter dot ${files}`);
   const env = { GITHUB_STEP_SUMMARY: path.join(root, 'summary.md') };

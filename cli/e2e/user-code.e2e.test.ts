@@ -40,7 +40,7 @@ describe('user code', () => {
     expect(code).toBe(0);
   });
 
-  test('an implementation: it passes, and the repro line names it with its hash', async () => {
+  test('an implementation passes, and the rerun command includes its path and hash', async () => {
     const impl = 'examples/kv-async.ts';
     const { code, out } = await faultlab(`run lock/chaos --impl ${impl} --json`);
     const { verdict, repro } = JSON.parse(out) as Record<string, string>;
@@ -94,7 +94,7 @@ describe('user code', () => {
     expect(out).toMatch(/npx faultlab run \.\/twice\.scenario\.ts --seed \d/);
   });
 
-  test('a crash has stack, node, incarnation and virtual time; the sweep goes on', async () => {
+  test('a crash has its stack, node, incarnation and time, and the sweep continues', async () => {
     const impl = fileOf('throws.ts', serverThat(`throw new TypeError('no such thing');`));
     const { code, out } = await faultlab(`sweep kv/reliable-put --impl ${impl} --count 3`);
 
@@ -177,7 +177,7 @@ describe('user code', () => {
     expect(code).toBe(3);
   });
 
-  test('what it prints goes to stderr: stdout carries data', async () => {
+  test('prints to stderr, so that stdout contains only results', async () => {
     const impl = fileOf('prints.ts', serverThat(`console.log('hello'); return { err: 'OK' };`));
     const line = `run kv/reliable-put --impl ${impl} --json`;
     const { out, err } = await start(line, { cwd: folder }).done;
@@ -189,7 +189,7 @@ describe('user code', () => {
 
 describe('code that hangs', () => {
   test('an infinite loop is a crash with a location, and the next seed runs', async () => {
-    // The first put of seed 1 arrives within this time, that of seed 2 before it.
+    // The first put arrives within this time window with seed 1, but before it with seed 2.
     const impl = fileOf(
       'loops.ts',
       serverThat(`if (env.now() > 0.3 && env.now() < 0.7) for (;;) {} return { err: 'OK' };`),

@@ -65,14 +65,14 @@ describe('the files that a pattern matches', () => {
 
   // Even root cannot read this file.
   const isRoot = process.getuid?.() === 0;
-  test('a file that is there and cannot be read is refused', () => {
+  test('an unreadable file is rejected', () => {
     const file = isRoot ? '/proc/self/mem' : join(folder, 'secret');
     if (!isRoot) writeFileSync(file, 'x', { mode: 0 });
     expect(() => inputFiles([file])).toThrow(`${file}: cannot be read: E`);
     if (!isRoot) rmSync(file);
   });
 
-  test.skipIf(isRoot)('a folder on the way that cannot be read is refused', () => {
+  test.skipIf(isRoot)('an unreadable parent folder is rejected', () => {
     const closed = join(folder, 'closed');
     mkdirSync(closed, { mode: 0 });
     expect(() => found('closed/*.md')).toThrow(`${closed}: cannot be read: EACCES`);
@@ -93,7 +93,7 @@ describe('the files that a pattern matches', () => {
 });
 
 describe('a folder for outputs', () => {
-  test('is made with all files, and is refused unless it is empty', () => {
+  test('is created with all files, and is rejected if it exists and is not empty', () => {
     const out = join(folder, 'new', 'out');
     writeOutFolder(out, [
       ['one', '1'],
@@ -108,11 +108,11 @@ describe('a folder for outputs', () => {
     expect(() => checkOutFolder('')).toThrow('--out: the folder name is empty');
   });
 
-  test('is refused where no folder can be made', () => {
+  test('is rejected if it cannot be created', () => {
     expect(() => checkOutFolder(join(folder, 'a.md', 'x', 'out'))).toThrow(/a\.md is not a folder/);
   });
 
-  test('has nothing half-written if a file cannot be written', () => {
+  test('contains no partial file after a failed write', () => {
     const out = join(folder, 'half');
 
     expect(() =>

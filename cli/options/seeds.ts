@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import {
-  MOST_SEEDS,
+  MAX_SEEDS,
   parseSeedRange,
   SeedRangeError,
   seedsIn,
@@ -31,7 +31,7 @@ export function seedRange(options: SeedOptions): SeedRange {
   const last =
     options.count === undefined
       ? isTimed
-        ? MOST_SEEDS
+        ? MAX_SEEDS
         : 100
       : parseCount('--count', options.count);
   return { prefix, first: 1, last };
@@ -93,8 +93,8 @@ export function parseCount(option: string, text: string): number {
   if (!Number.isInteger(value) || value < 1) {
     throw new UsageError(`${option}: expected a positive integer, not "${text}"`);
   }
-  if (value <= MOST_SEEDS) return value;
-  throw new UsageError(`${option}: ${text} is too large; the maximum is ${MOST_SEEDS}`);
+  if (value <= MAX_SEEDS) return value;
+  throw new UsageError(`${option}: ${text} is too large; the maximum is ${MAX_SEEDS}`);
 }
 
 /** Parses a duration such as `60s`, `5m` or `500ms` to ms. */

@@ -6,7 +6,7 @@ export interface SeedRange {
 }
 
 /** Maximum number of seeds in a range. A larger number is almost certainly a typo. */
-export const MOST_SEEDS = 100_000_000;
+export const MAX_SEEDS = 100_000_000;
 
 /** Thrown if a string is not a valid seed range. */
 export class SeedRangeError extends Error {
@@ -32,8 +32,8 @@ export function parseSeedRange(text: string): SeedRange {
     throw new SeedRangeError(
       `the range ends at ${last}, before its start ${first}; swap the numbers`,
     );
-  if (last - first >= MOST_SEEDS)
-    throw new SeedRangeError(`"${text}" has more than ${MOST_SEEDS} seeds; use a smaller range`);
+  if (last - first >= MAX_SEEDS)
+    throw new SeedRangeError(`"${text}" has more than ${MAX_SEEDS} seeds; use a smaller range`);
   // Above the safe integers, adding 1 may not change the number.
   if (!Number.isSafeInteger(last))
     throw new SeedRangeError(`${to} is too large; the maximum is ${Number.MAX_SAFE_INTEGER}`);

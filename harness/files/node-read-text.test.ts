@@ -35,7 +35,7 @@ describe('the same text is read from every encoding', () => {
     expect([...textPieces(file)].join('')).toBe(TEXT);
   });
 
-  test('an empty file is an empty text', () => {
+  test('an empty file is read as an empty string', () => {
     expect(readText(fileOf(''))).toBe('');
     expect(readText(fileOf(MARK))).toBe('');
   });
@@ -61,25 +61,25 @@ describe('binary input is rejected with its line and a remedy', () => {
     expect(() => [...textPieces(file)]).toThrow(`file: ${message}`);
   });
 
-  test('a folder, and a file that is not there', () => {
+  test('a folder or a missing file is rejected', () => {
     expect(() => readText(folder)).toThrow(/: cannot be read: EISDIR/);
     expect(() => readText(join(folder, 'none'))).toThrow(/none: cannot be read: no such file/);
   });
 
-  test('a file that is too large, before it is read', () => {
+  test('a file that is too large is rejected before it is read', () => {
     const file = fileOf('');
     truncateSync(file, 2 ** 36);
     expect(() => readText(file)).toThrow('too large: more than 536870888 bytes');
   });
 
-  test('an overlong line, compressed or not', () => {
+  test('an overlong line is rejected, whether or not the file is compressed', () => {
     const long = Buffer.concat([Buffer.from('a\nb\n'), Buffer.alloc(34 << 20, 'x')]);
     const message = 'file: line 3 is longer than the limit of 32 MB';
     expect(() => readText(fileOf(long))).toThrow(message);
     expect(() => readText(fileOf(gzipSync(long, { level: 1 })))).toThrow(message);
   });
 
-  test('an overlong line, before the rest of it is read', () => {
+  test('an overlong line is rejected before the rest of it is read', () => {
     const pieces = new TextPieces('pipe');
     let added = 0;
     const addAll = (): void => {

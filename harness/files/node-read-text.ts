@@ -4,9 +4,9 @@ import { gunzipSync } from 'node:zlib';
 import { FileError } from './file-error.ts';
 
 /** The maximum length of a string in Node, in bytes of ASCII. */
-const BYTES_MAX = 0x1fffffe8;
+const MAX_BYTES = 0x1fffffe8;
 /** Longer lines are rejected, because parsing one takes several times its size in memory. */
-const LINE_BYTES_MAX = 32 << 20;
+const MAX_LINE_BYTES = 32 << 20;
 /** Number of bytes to read at a time. */
 const PIECE_BYTES = 1 << 20;
 const LINE_FEED = 10;
@@ -28,7 +28,7 @@ export function readText(file: string): string {
 export function* textPieces(file: string): Generator<string, void> {
   const { size = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
   // Read a small file whole, so that encoding errors are reported before any line is parsed.
-  if (size <= PIECE_BYTES || size > BYTES_MAX) return yield readText(file);
+  if (size <= PIECE_BYTES || size > MAX_BYTES) return yield readText(file);
   let isCut = false;
   let opened: number | undefined;
   try {
@@ -64,7 +64,7 @@ function* wholeLines(opened: number): Generator<Buffer | undefined, void> {
     if (count === 0) return;
     // Move the incomplete last line to the front of the buffer.
     kept = filled.copy(bytes, 0, end);
-    if (kept > LINE_BYTES_MAX) return yield undefined;
+    if (kept > MAX_LINE_BYTES) return yield undefined;
     if (kept === bytes.length) bytes = Buffer.concat([bytes], 2 * kept);
   }
 }
@@ -96,15 +96,15 @@ export class TextPieces {
   add(piece: Buffer): void {
     this.pieces.push(piece);
     this.bytes += piece.length;
-    if (this.bytes > BYTES_MAX) throw new FileError(this.name, tooLarge(''));
+    if (this.bytes > MAX_BYTES) throw new FileError(this.name, tooLarge(''));
     const lineEnd = piece.lastIndexOf(LINE_FEED);
     if (lineEnd !== -1) this.lineBytes = 0;
     this.lineBytes += piece.length - lineEnd - 1;
-    if (this.lineBytes <= LINE_BYTES_MAX) return;
+    if (this.lineBytes <= MAX_LINE_BYTES) return;
     const line = this.pieces.reduce((count, each) => count + lineEndsIn(each), 1);
     throw new FileError(
       this.name,
-      `line ${line} is longer than the limit of ${LINE_BYTES_MAX >> 20} MB`,
+      `line ${line} is longer than the limit of ${MAX_LINE_BYTES >> 20} MB`,
     );
   }
 
@@ -116,7 +116,7 @@ export class TextPieces {
     const bytes = Buffer.concat(this.pieces);
     // Free the chunks, so that a large input is not in memory three times.
     this.pieces.length = 0;
-    return textOf(bytes, this.name);
+    return decodeText(bytes, this.name);
   }
 }
 
@@ -126,7 +126,7 @@ function lineEndsIn(bytes: Buffer): number {
   return count;
 }
 
-function textOf(bytes: Buffer, name: string): string {
+function decodeText(bytes: Buffer, name: string): string {
   const text = decoded(unpacked(bytes, name));
   if (typeof text !== 'string') throw new FileError(name, text.problem);
   const zero = text.indexOf('\0');
@@ -142,7 +142,7 @@ function piecesOf(file: string): TextPieces {
   let opened: number | undefined;
   try {
     opened = openSync(file, 'r');
-    if (fstatSync(opened).size > BYTES_MAX) throw new FileError(file, tooLarge(''));
+    if (fstatSync(opened).size > MAX_BYTES) throw new FileError(file, tooLarge(''));
     for (;;) {
       const piece = Buffer.allocUnsafe(PIECE_BYTES);
       const count = readSync(opened, piece);
@@ -166,7 +166,7 @@ export function unreadable(file: string, error: unknown): FileError {
 function unpacked(bytes: Buffer, name: string): Buffer {
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   try {
-    const text = gunzipSync(bytes, { maxOutputLength: BYTES_MAX });
+    const text = gunzipSync(bytes, { maxOutputLength: MAX_BYTES });
     const pieces = new TextPieces(name);
     for (let at = 0; at < text.length; at += PIECE_BYTES) {
       pieces.add(text.subarray(at, at + PIECE_BYTES));
@@ -181,7 +181,7 @@ function unpacked(bytes: Buffer, name: string): Buffer {
 }
 
 function tooLarge(when: string): string {
-  return `too large: more than ${BYTES_MAX} bytes${when}`;
+  return `too large: more than ${MAX_BYTES} bytes${when}`;
 }
 
 function decoded(bytes: Buffer): string | { readonly problem: string } {

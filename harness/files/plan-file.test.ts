@@ -16,14 +16,14 @@ function changed(change: (plan: Record<string, unknown>) => void): string {
   return JSON.stringify(plan);
 }
 
-describe('a plan that can be read', () => {
-  test.each(registry.scenarios.map(({ name }) => name))('one of %s, as drawn', (name) => {
+describe('valid plans', () => {
+  test.each(registry.scenarios.map(({ name }) => name))('a generated plan of %s', (name) => {
     const plan = makePlan(registry.scenario(name), '3');
 
     expect(parsePlan(JSON.stringify(plan), 'plan.json')).toEqual(plan);
   });
 
-  test('one with every kind of fault, override and code', () => {
+  test('a plan with every kind of fault, override and code reference', () => {
     const text = changed((plan) => {
       plan['faults'] = [
         { id: 'p', kind: 'partition', atMs: 1, untilMs: 2, groups: [['server'], ['c0', 'c1']] },
@@ -47,7 +47,7 @@ describe('a plan that can be read', () => {
     expect(parsePlan(text, 'plan.json')).toEqual(JSON.parse(text));
   });
 
-  test('one of a scenario in JavaScript whose intents have no op', () => {
+  test('a plan of a JavaScript scenario whose operations have no op field', () => {
     const clients = [{ id: 'c0', settings: {}, intents: [{ from: 'ann', to: 'bob' }] }];
     const text = changed((plan) => (plan['clients'] = clients));
 
@@ -135,7 +135,7 @@ describe('a plan that cannot be read is refused with file, field and expected fo
     ],
   ];
 
-  test.each(cases)('one %s', (_what, change, message) => {
+  test.each(cases)('a plan %s', (_what, change, message) => {
     const parse = (): Plan => parsePlan(changed(change), 'p.json');
 
     expect(parse).toThrow(FileError);

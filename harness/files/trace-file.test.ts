@@ -9,7 +9,7 @@ const read = (...lines: readonly object[]): ReturnType<typeof parseTrace> =>
   parseTrace(lines.map((line) => `${JSON.stringify(line)}\n`).join(''), 'trace.ndjson');
 
 describe('a trace file', () => {
-  test('gives back header and records', () => {
+  test('round-trips its header and records', () => {
     const message = { ...RECORD, kind: 'message', from: 'a', to: 'b', n: 3, payload: { x: 1 } };
     expect(read(HEADER, RECORD, message)).toEqual({ header: HEADER, records: [RECORD, message] });
   });

@@ -104,7 +104,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 describe('the official tests', () => {
-  test.each(Object.entries(PARTS))('of %s are there, in the official order', (part, names) => {
+  test.each(Object.entries(PARTS))('of %s are listed in the order of the course', (part, names) => {
     expect(ofLab(all, part).map(({ test: name }) => name)).toEqual(names);
     expect(ofLab(all, part.toLowerCase())).toEqual(ofLab(all, part));
   });
@@ -117,7 +117,7 @@ describe('the official tests', () => {
     );
   });
 
-  test('without a part belong to their lab; a year is none', () => {
+  test('belong to the lab itself if their name has no part, and a year is not a part', () => {
     expect(new Set(ofLab(all, '2').map(({ part }) => part))).toEqual(new Set(['2']));
     expect(labsAndParts(all)).toEqual([
       '1',
@@ -129,7 +129,7 @@ describe('the official tests', () => {
     expect(ofLab(all, '9')).toEqual([]);
   });
 
-  test('leave out what the course does not have', () => {
+  test('exclude scenarios that are not in the course', () => {
     const names = all.map(({ scenario }) => scenario.name);
 
     expect(names).toContain('kv/reliable-put');
@@ -137,10 +137,10 @@ describe('the official tests', () => {
   });
 });
 
-describe('the figures of the course', () => {
+describe('the timings of the course', () => {
   test.each(
     packs.map(({ name, courseFigures = {} }) => [name, Object.keys(courseFigures)] as const),
-  )('of %s are those of official tests', (_name, tests) => {
+  )('of %s refer only to official tests', (_name, tests) => {
     expect(all.map(({ test: name }) => name)).toEqual(expect.arrayContaining([...tests]));
   });
 
@@ -157,7 +157,7 @@ describe('the figures of the course', () => {
     expect(Math.abs(sum - seconds)).toBeLessThan(0.5);
   });
 
-  test('are known of every test of lab 3', () => {
+  test('exist for every lab 3 test', () => {
     expect(lab3.filter(({ course }) => course === undefined)).toEqual([]);
   });
 });

@@ -58,6 +58,6 @@ test.each([
   expect(() => readInput(file, 3, 100)).toThrow(why);
 });
 
-test('a file that is not there is named', () => {
+test('the error for a missing file includes its name', () => {
   expect(() => readInput(join(folder, 'none'), 0, 1)).toThrow(/none/);
 });

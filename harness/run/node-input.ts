@@ -19,7 +19,7 @@ export function readInput(file: string, from: number, to: number): string {
     const start = from === 0 ? 0 : lineAfter(fd, from - 1, Math.min(to, size));
     if (start >= Math.min(to, size)) return '';
     const end = to >= size ? size : lineAfter(fd, to - 1, size);
-    return textOf(bytesOf(fd, start, end), start);
+    return decodeText(bytesOf(fd, start, end), start);
   } finally {
     closeSync(fd);
   }
@@ -35,7 +35,7 @@ function lineAfter(fd: number, at: number, end: number): number {
 }
 
 /** Decodes UTF-8. `from` is the offset of the bytes in their file, for error messages. */
-function textOf(bytes: Buffer, from: number): string {
+function decodeText(bytes: Buffer, from: number): string {
   const zero = bytes.indexOf(0);
   if (zero !== -1) throw new Error(`not a text file: it has a zero byte at offset ${from + zero}`);
   if (isUtf8(bytes)) return bytes.toString('utf8');

@@ -127,7 +127,7 @@ describe('an error in node code is a crash with a location', () => {
     expect(result.where).toBe('n1#1 at 0.003000 s');
   });
 
-  test('a client that fails, too', async () => {
+  test('a failing client is also a crash', async () => {
     const result = await resultOf(
       scenarioOf(() => {}, {
         setup: (t) =>
@@ -215,21 +215,18 @@ describe('a run that does not finish is a liveness violation', () => {
   test.each([
     ['safety', 'it is right'],
     ['performance', 'the run comes to an end'],
-  ] as const)(
-    'a check that finds a violation of %s: the verdict is of "%s"',
-    async (kind, told) => {
-      const check = {
-        name: 'it is right',
-        description: '',
-        judge: () => ({ verdict: 'violation', class: kind, message: 'it is wrong' }) as const,
-      };
-      const result = await resultOf(
-        scenarioOf(() => {}, { checks: [check], run: () => new Promise(() => {}) }),
-      );
+  ] as const)('a check that finds a violation of %s is reported as "%s"', async (kind, told) => {
+    const check = {
+      name: 'it is right',
+      description: '',
+      judge: () => ({ verdict: 'violation', class: kind, message: 'it is wrong' }) as const,
+    };
+    const result = await resultOf(
+      scenarioOf(() => {}, { checks: [check], run: () => new Promise(() => {}) }),
+    );
 
-      expect(result).toMatchObject({ verdict: 'violation', check: told });
-    },
-  );
+    expect(result).toMatchObject({ verdict: 'violation', check: told });
+  });
 
   test('too many events at one instant', async () => {
     const again = (env: Env): void => env.spawn('again', () => again(env));
@@ -327,7 +324,7 @@ describe('assertions of a scenario', () => {
   });
 });
 
-test('a pass where a violation was expected is not as expected', async () => {
+test('a pass is unexpected if the scenario expects a violation', async () => {
   const result = await resultOf(scenarioOf(() => {}, { expect: 'violation' }));
 
   expect(result).toMatchObject({ verdict: 'pass', expected: 'violation' });
@@ -348,7 +345,7 @@ test('a probe that no seed hit makes the sweep vacuous', async () => {
   });
 });
 
-test('runs wait for each other: one world at a time, and none leaks into the next', async () => {
+test('concurrent runs execute one at a time and do not affect each other', async () => {
   const log: string[] = [];
   const worldOf = (name: string): Scenario =>
     scenarioOf(async (env) => {

@@ -188,7 +188,7 @@ describe('shrinking network randomness', () => {
     expect(plan.overrides).toEqual([{ link: 'c0>s', type: 'put', n: 17, fate: 'drop' }]);
   });
 
-  test('the one delay that matters is left, in whole ms', async () => {
+  test('keeps only the one delay that matters, rounded to whole ms', async () => {
     const isLate = ({ overrides }: Plan): boolean =>
       overrides.some(({ n, fate }) => n === 20 && typeof fate === 'object' && fate.delayUs > 4321);
     const cause: Cause = (plan) => (isNoisy(plan) || isLate(plan) ? 'late' : undefined);

@@ -34,7 +34,7 @@ test('results come in the order of the items, whatever the timing', () =>
     ),
   ));
 
-test('all workers have something to do', async () => {
+test('all workers receive work', async () => {
   const used = new Set<string>();
   const found = inOrder(['a', 'b', 'c'], [1, 2, 3, 4, 5, 6], async (worker, item) => {
     used.add(worker);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { isJson } from './is-json.ts';
 
 describe('isJson', () => {
-  it('is true of whatever came from JSON', () => {
+  it('is true for every parsed JSON value', () => {
     fc.assert(fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => isJson(value)));
   });
 

@@ -20,7 +20,7 @@ function counted(looks: number, step: Partial<Clocks>): number {
   return ms;
 }
 
-test('a thread that runs all the time: all of it counts', () => {
+test('all time counts for a thread that runs continuously', () => {
   expect(counted(40, { ranMs: LOOK_MS })).toBe(40 * LOOK_MS);
 });
 
@@ -28,11 +28,11 @@ test('time spent waiting for a CPU does not count', () => {
   expect(counted(40, { ranMs: 10, waitedMs: LOOK_MS - 10 })).toBe(400);
 });
 
-test('a thread that blocks: a tenth of the time counts', () => {
+test('a tenth of the time counts for a blocked thread', () => {
   expect(counted(40, {})).toBeCloseTo(4 * LOOK_MS);
 });
 
-test('a process that was stopped for an hour: hardly anything counts', () => {
+test('almost no time counts for a process that was stopped for an hour', () => {
   expect(counted(1, { wallMs: 3_600_000 })).toBeCloseTo(0.2 * LOOK_MS);
 });
 
@@ -43,7 +43,7 @@ test('without per-thread clocks, the CPU time of the process counts', () => {
   expect(counted(40, isStarved)).toBeCloseTo(400 + 4 * (LOOK_MS - 10));
 });
 
-test.runIf(process.platform === 'linux')('Linux says how long a thread has run', () => {
+test.runIf(process.platform === 'linux')('the run time of a thread is read on Linux', () => {
   const id = systemThreadId();
   const before = clocksOf(id);
   let after = before;

@@ -67,7 +67,7 @@ describe('two runs aligned by cause', () => {
     expect(words(long, short)[0]).toBe('only in A, at 5.000 ms: n <- m put #0');
   });
 
-  test('an event with another cause is another event', () => {
+  test('events with different causes do not match', () => {
     const twice = [1, 0, 0, start] as const;
     const other = [2, 0, 0, { ...start, node: 'o' }] as const;
     const a = traceOf(twice, other, [3, 1, 5, message(0)]);
@@ -115,7 +115,7 @@ describe('two runs aligned by cause', () => {
     expect(words(b, a)[0]).toBe('only in A, at 5.000 ms: n <- l put #0');
   });
 
-  test('a program that awaits does the same as one that does not', () => {
+  test('an async program matches an equivalent synchronous one', () => {
     const reply: Draft = { kind: 'send', label: 'put.reply', to: 'm' };
     const a = traceOf([1, 0, 0, message(0)], reply);
     const b = traceOf([1, 0, 0, message(0)], [2, 1, 0, { kind: 'wake' }], reply);

@@ -51,7 +51,7 @@ describe('two runs', () => {
     expect(rows.filter((row) => /^\+ .*<- server put\.reply #1 /.test(row))).toHaveLength(1);
   });
 
-  test('of two seeds have little in common, and fit the page', () => {
+  test('of different seeds share few events, and the output fits the page', () => {
     const comparison = compareRuns(one, other);
     const { counts, operations } = comparison;
     expect(counts.onlyA).toBeGreaterThan(100);
@@ -62,7 +62,7 @@ describe('two runs', () => {
     }
   });
 
-  test('as data have the differences in words and as records', () => {
+  test('are compared in JSON, with each difference as text and as a record', () => {
     const data = JSON.parse(JSON.stringify(comparisonData(compareRuns(one, other)))) as object;
     expect(data).toMatchObject({
       format: 1,
@@ -107,7 +107,7 @@ describe('what differs in two plans', () => {
     ]);
   });
 
-  test('an intent that is left out does not make all later ones differ', () => {
+  test('removing one operation does not make all later ones differ', () => {
     const [first, ...rest] = one.plan.clients;
     const intents = first!.intents.toSpliced(2, 1);
     const without = { ...one.plan, clients: [{ ...first!, intents }, ...rest] };

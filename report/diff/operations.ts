@@ -34,7 +34,7 @@ export function compareOperations(
     const [ofA, ofB] = [byA.get(client) ?? [], byB.get(client) ?? []];
     for (let i = 0; i < Math.max(ofA.length, ofB.length); i++) {
       const change = { client, number: i + 1, a: ofA[i], b: ofB[i] };
-      if (textOf(change.a) === textOf(change.b)) same++;
+      if (formatOperation(change.a) === formatOperation(change.b)) same++;
       else changes.push(change);
     }
   }
@@ -42,7 +42,7 @@ export function compareOperations(
   return { same, first, changed: changes.length };
 }
 
-function textOf(line: HistoryLine | undefined): string {
+function formatOperation(line: HistoryLine | undefined): string {
   return line === undefined ? '' : toJson([line.input, line.status, line.output]);
 }
 

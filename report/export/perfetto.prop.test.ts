@@ -95,7 +95,7 @@ async function recorded(name: string, seed: number): Promise<RecordedRun> {
 }
 
 describe.each(['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'])('of %s', (scenario) => {
-  test('the file keeps to the format and has the whole run', async () => {
+  test('the file is valid and contains the whole run', async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
         const run = await recorded(scenario, seed);
@@ -141,7 +141,7 @@ const odd: fc.Arbitrary<TraceRecord> = fc.record({
   }),
 });
 
-test('of any trace the file is JSON in which spans and arrows have both ends', () => {
+test('any trace gives valid JSON in which spans and arrows have both ends', () => {
   const result = { scenario: 's', seed: '1', digest: '' };
   fc.assert(
     fc.property(fc.array(odd, { maxLength: 40 }), (records) => {
@@ -155,7 +155,7 @@ test('of any trace the file is JSON in which spans and arrows have both ends', (
   );
 });
 
-test('events of one moment share its microsecond', () => {
+test('simultaneous events share one microsecond', () => {
   const trace = new Trace();
   for (const event of [1, 2, 3, 4]) {
     trace.record({ event, cause: 0, timeUs: 7, kind: 'wake', label: '', node: 'a' });

@@ -101,7 +101,7 @@ async function traceOf(scenario: string, seed: number): Promise<Trace> {
 const scenarios = ['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'];
 
 describe.each(scenarios)('of %s', (scenario) => {
-  test('clocks are those of the happened-before relation', async () => {
+  test('the vector clocks match the happened-before relation', async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
         const trace = await traceOf(scenario, seed);
@@ -124,7 +124,7 @@ describe.each(scenarios)('of %s', (scenario) => {
   });
 });
 
-test('a message that was held is received after all that its sender knew', () => {
+test('a held message is received after everything that preceded its sending', () => {
   const trace = new Trace();
   const at = (event: number, cause: number, record: Partial<TraceRecord>): void =>
     trace.record({ event, cause, timeUs: event, kind: 'start', label: 'x', ...record });
@@ -139,7 +139,7 @@ test('a message that was held is received after all that its sender knew', () =>
   expect(parse([...shivizText(trace)].join('')).at(-1)?.clock).toEqual({ a: 1, b: 2 });
 });
 
-test('names of hosts have no white space, and differ as those of the nodes do', () => {
+test('host names have no whitespace, and different nodes get different names', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (a, b) => {
       expect(hostName(a)).not.toMatch(/\s/u);

@@ -5,16 +5,16 @@ import {
   officialKillOf,
   soonest,
   summariseMatrix,
-  type Hunt,
+  type SeedSearch,
   type Kill,
   type MatrixRow,
 } from './kill-matrix.ts';
 
-const hit = (seeds: number, wallMs: number, check = 'agreement'): Hunt => ({
+const hit = (seeds: number, wallMs: number, check = 'agreement'): SeedSearch => ({
   ...{ seeds, wallMs, check },
   falseAlarms: 0,
 });
-const miss = (wallMs: number): Hunt => ({ seeds: undefined, wallMs, falseAlarms: 0 });
+const miss = (wallMs: number): SeedSearch => ({ seeds: undefined, wallMs, falseAlarms: 0 });
 const kill = (...seeds: (number | undefined)[]): Kill =>
   killOf(
     'raft/chaos-5',

@@ -3,7 +3,7 @@ import { ExitCode } from '../exit-code.ts';
 import { median } from '../sweep/summary.ts';
 
 /** The result of searching one range of seeds for a seed that catches a bug. */
-export interface Hunt {
+export interface SeedSearch {
   /**
    * Number of seeds up to the first failure, or undefined if no seed in the range caught the bug.
    */
@@ -90,7 +90,7 @@ export interface MatrixRow {
   readonly course?: CourseCatch | undefined;
 }
 
-export function killOf(scenario: string, view: boolean | null, hunts: readonly Hunt[]): Kill {
+export function killOf(scenario: string, view: boolean | null, hunts: readonly SeedSearch[]): Kill {
   const seeds = hunts.map((hunt) => hunt.seeds ?? Infinity);
   const walls = hunts.map(({ wallMs }) => wallMs);
   const checks = mostOften(hunts.map(({ check }) => check));

@@ -2,7 +2,7 @@ import { PageError } from './page-file.ts';
 import { packNumbers, unpackNumbers } from './packed.ts';
 
 /** The largest timestamp whose differences can still be packed as integers. */
-const WHOLE_MAX = 2 ** 50;
+const MAX_INTEGER = 2 ** 50;
 
 /**
  * The call and return timestamps of operations. A return is undefined if the operation is pending.
@@ -16,7 +16,7 @@ export interface Stamps {
 export function areWhole({ calls, returns }: Stamps): boolean {
   return [calls, returns].every((stamps) =>
     stamps.every(
-      (stamp) => stamp === undefined || (Number.isInteger(stamp) && Math.abs(stamp) <= WHOLE_MAX),
+      (stamp) => stamp === undefined || (Number.isInteger(stamp) && Math.abs(stamp) <= MAX_INTEGER),
     ),
   );
 }

@@ -4,7 +4,7 @@ import { packNumbers, packTexts, Texts, unpackNumbers } from './packed.ts';
 import { PageFile, writePage } from './page-file.ts';
 
 describe('the data of a page', () => {
-  test('give back whole numbers as they were', () => {
+  test('round-trip integers', () => {
     const numbers = fc.array(fc.integer({ min: -(2 ** 50), max: 2 ** 50 }));
     fc.assert(
       fc.property(numbers, (values) => {
@@ -14,7 +14,7 @@ describe('the data of a page', () => {
     );
   });
 
-  test('give back texts', () => {
+  test('round-trip strings', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme' })), (texts) => {
         const read = new Texts(packTexts(texts));
@@ -29,7 +29,7 @@ describe('the data of a page', () => {
     { one: Uint8Array.of(1, 2, 3), none: new Uint8Array(0), two: packTexts(['x', '']) },
   );
 
-  test('give back their parts', () => {
+  test('round-trip their sections', () => {
     const file = new PageFile(page);
     expect([file.kind, file.faultlab, file.about]).toEqual(['run', '1.2.3', { a: ['ö', 1] }]);
     expect([...file.section('one')]).toEqual([1, 2, 3]);
@@ -47,13 +47,13 @@ describe('the data of a page', () => {
     );
   });
 
-  test('with other bytes in a column are refused', () => {
+  test('with a corrupt column are rejected', () => {
     const bytes = packNumbers([1, 2, 3]);
     expect(() => unpackNumbers(bytes, new Uint32Array(4))).toThrow(/too short/);
     expect(() => unpackNumbers(bytes, new Uint32Array(2))).toThrow(/too long/);
   });
 
-  test('of a newer Faultlab say so', () => {
+  test('from a newer Faultlab are rejected with a message that says so', () => {
     const text = new TextDecoder('latin1').decode(page).replace('"format":1', '"format":7');
     const newer = Uint8Array.from(text, (char) => char.charCodeAt(0));
     expect(() => new PageFile(newer)).toThrow(/format 7, written by Faultlab 1\.2\.3/);

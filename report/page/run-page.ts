@@ -27,10 +27,10 @@ export const traceColumns: readonly (keyof NumberColumns)[] = [
 ];
 
 /** Maximum length of a payload in a page, in characters. */
-const PAYLOAD_MAX = 16_384;
+const MAX_PAYLOAD_LENGTH = 16_384;
 
 /** Maximum length of a message label in a page, in characters. */
-const WORDS_MAX = 300;
+const MAX_LABEL_LENGTH = 300;
 
 /** Encodes the data of the page that shows a run. */
 export function runPage(
@@ -96,7 +96,7 @@ function saidSections(
   const columnOf = (name: keyof Said): Uint8Array => {
     const column = new Uint32Array(records);
     for (const [record, { [name]: text = '' }] of said) {
-      const cut = text.length > WORDS_MAX ? `${text.slice(0, WORDS_MAX)}…` : text;
+      const cut = text.length > MAX_LABEL_LENGTH ? `${text.slice(0, MAX_LABEL_LENGTH)}…` : text;
       if (!ids.has(cut)) ids.set(cut, ids.size);
       column[record] = ids.get(cut)!;
     }
@@ -108,6 +108,6 @@ function saidSections(
 
 /** Truncates a long payload. The result is no longer valid JSON, so the viewer shows it as text. */
 function shortened(json: string): string {
-  if (json.length <= PAYLOAD_MAX) return json;
-  return `${json.slice(0, PAYLOAD_MAX)} ... (${json.length} characters in total)`;
+  if (json.length <= MAX_PAYLOAD_LENGTH) return json;
+  return `${json.slice(0, MAX_PAYLOAD_LENGTH)} ... (${json.length} characters in total)`;
 }

@@ -68,7 +68,7 @@ describe('stepping', () => {
     }
   });
 
-  test('many events at once show the last ones', async () => {
+  test('stepping over many events prints only the last ones', async () => {
     const told = (await tell('next 300')).split('\n');
     expect(told[0]).toContain('... 280 events, and then:');
     expect(told.length).toBeLessThan(100);
@@ -124,7 +124,7 @@ describe('breakpoints', () => {
 });
 
 describe('the state of the nodes', () => {
-  test('marks what the last step changed, and what is no more', async () => {
+  test('marks the fields that the last step changed or removed', async () => {
     const told = await tell('goto 12', 'back', 'next', 'state c0');
     expect(told).toMatch(/^-   running get key=k2/m);
     expect(told).toMatch(/^ {4}up, incarnation 1$/m);
@@ -149,19 +149,19 @@ describe('a fork', () => {
     expect(await tellFlat('fork deliver 2')).toContain('only in A: -x c2 put.reply #0 LOST');
   });
 
-  test('delays a message by as much as is said', async () => {
+  test('delays a message by the given time', async () => {
     const told = await tellFlat('goto 13', 'fork delay 7.5ms');
     expect(told).toContain('7.500 ms later in B: c2 <- server put.reply #0');
   });
 
-  test('asks which message where there are several', async () => {
+  test('asks for a message number if the event has several messages', async () => {
     await expect(tell('goto 10', 'fork drop')).rejects.toThrow(
       /add the number of one.*\n +1: server <- c2/,
     );
     await expect(tell('goto end', 'fork drop 1')).rejects.toThrow('no more messages');
   });
 
-  test('without a message in the event takes the next one', async () => {
+  test('uses the next message if the event has none', async () => {
     expect(await tell('goto 2', 'fork drop')).toContain('Event 3, with put #0 from c2 to server');
   });
 });

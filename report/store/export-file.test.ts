@@ -16,7 +16,7 @@ beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-export-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe('an export', () => {
-  test('has all pieces, of any length and in any script', () => {
+  test('contains all chunks, regardless of their length and characters', () => {
     const file = join(folder, 'whole');
     const pieces = Array.from({ length: 5000 }, (_, i) => `${i} ключ 🔑 ${'x'.repeat(i % 100)}\n`);
     writeExport(file, pieces);
@@ -36,7 +36,7 @@ describe('an export', () => {
     expect(readFileSync(file, 'utf8')).toBe('before');
   });
 
-  test('is refused where there is a folder, a device, a link or no folder', () => {
+  test('is rejected if the path is a folder, a device or a link, or its parent is missing', () => {
     const link = join(folder, 'link');
     symlinkSync('elsewhere', link);
     for (const [file, why] of [

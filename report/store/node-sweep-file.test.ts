@@ -53,7 +53,7 @@ test('complete results are read back wherever the file was truncated', () => {
   expect([...whole.results()]).toEqual(RESULTS);
   expect(whole.summary?.seeds).toBe(3);
 
-  // In the middle of a character of the last result.
+  // Truncate the file in the middle of a multi-byte character of the last result.
   const bytes = readFileSync(file);
   writeFileSync(file, bytes.subarray(0, bytes.indexOf('€') + 1));
   const cut = StoredSweep.open(file);
@@ -70,7 +70,7 @@ test.each<[string, (text: string) => string]>([
   ['a byte order mark', (text) => `\uFEFF${text}`],
   ['line ends of Windows', (text) => text.replaceAll('\n', '\r\n')],
   ['blank lines', (text) => `\n${text.replaceAll('\n', '\n \r\n')}`],
-])('a file that an editor has saved with %s holds the same', (_what, save) => {
+])('a file that an editor saved with %s gives the same results', (_what, save) => {
   const file = path.join(root, 'sweep.jsonl');
   const writer = SweepWriter.create(file, HEADER);
   for (const result of RESULTS) writer.add(result);
@@ -108,7 +108,7 @@ test.each([
   [[2], 'line 2: expected seed 1, but found seed 2'],
   [[1, 3], 'line 3: expected seed 2, but found seed 3'],
   [[1, 2, 3], 'line 4: expected no more seeds, but found seed 3'],
-])('the results of seeds %j are refused of a sweep of 1 and 2', (seeds, message) => {
+])('results for the seeds %j are rejected in a sweep of seeds 1 and 2', (seeds, message) => {
   const file = path.join(root, 'sweep.jsonl');
   const writer = SweepWriter.create(file, { ...HEADER, seeds: '1..2' });
   for (const seed of seeds) writer.add(resultOf(seed, {}));
@@ -116,7 +116,7 @@ test.each([
   expect(() => [...StoredSweep.open(file).results()]).toThrow(message);
 });
 
-test('seeds that are no range are refused by name', () => {
+test('an invalid seed range is rejected with the field name', () => {
   const file = path.join(root, 'sweep.jsonl');
   SweepWriter.create(file, { ...HEADER, whole: 'all' }).close();
 
@@ -137,7 +137,7 @@ test.each<[object, string]>([
   [{ ...CRASH, check: {} }, 'check: Invalid input: expected string'],
   [{ ...CRASH, stack: ['at f'] }, 'stack: Invalid input: expected string'],
   [{ ...CRASH, story: [null] }, 'story[0]: Invalid input: expected object'],
-])('a line with %j is refused by its number and the field', (damage, message) => {
+])('a line with %j is rejected with its number and the field name', (damage, message) => {
   const file = path.join(root, 'sweep.jsonl');
   const writer = SweepWriter.create(file, { ...HEADER, seeds: '1..2' });
   writer.add(resultOf(1, {}));

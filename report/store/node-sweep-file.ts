@@ -193,7 +193,7 @@ interface Line {
 }
 
 /** Maximum length of a line in bytes. A normal result has only a few kB. */
-const LINE_MAX = 32 * PIECE;
+const MAX_LINE_BYTES = 32 * PIECE;
 
 const BYTE_ORDER_MARK = Buffer.from('\uFEFF');
 
@@ -225,10 +225,10 @@ function* linesOf(path: string): Generator<Line> {
         from = at + 1;
       }
       rest = bytes.subarray(from);
-      if (rest.length > LINE_MAX) {
+      if (rest.length > MAX_LINE_BYTES) {
         throw new FileError(
           path,
-          `line ${number + 1} is longer than the limit of ${LINE_MAX >> 20} MB`,
+          `line ${number + 1} is longer than the limit of ${MAX_LINE_BYTES >> 20} MB`,
         );
       }
     }

@@ -88,7 +88,7 @@ test('a seed may contain a lone surrogate', () => {
 });
 
 // Root may write anywhere.
-test.skipIf(process.getuid?.() === 0)('a folder that is there, but read-only, is refused', () => {
+test.skipIf(process.getuid?.() === 0)('an existing read-only folder is rejected', () => {
   const folder = runFolder('a/b', '1', root);
   prepareFolder(folder);
   chmodSync(folder, 0o555);

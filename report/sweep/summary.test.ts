@@ -65,7 +65,7 @@ describe('exit codes', () => {
 });
 
 describe('the summary of a sweep', () => {
-  test('names the faults that hit nothing in any of its runs', () => {
+  test('names the faults that had no effect in any run', () => {
     const results = [['a', 'b'], ['b', 'c'], ['b']].map((idleFaults) => resultOf({ idleFaults }));
     const killed = resultOf({ digest: '', verdict: 'crash' });
 
@@ -114,7 +114,7 @@ describe('the summary of a sweep', () => {
     expect(median(values)).toBe(middle);
   });
 
-  test('probes: hit, not yet, never', () => {
+  test('classifies probes as hit, not yet hit, or never hit', () => {
     const results = [resultOf(), resultOf({ probes: { a: 3 } }), resultOf()];
     const probes = [
       { name: 'a', within: 2 },
@@ -140,7 +140,7 @@ describe('the summary of a sweep', () => {
     expect([status(2), status(3)]).toEqual(['never', 'not yet']);
   });
 
-  test('no run at all is vacuous', () => {
+  test('a sweep without runs is vacuous', () => {
     expect(summarise('adhoc', [], [], false)).toMatchObject({ verdict: 'vacuous', exitCode: 2 });
   });
 
@@ -168,14 +168,14 @@ describe('the summary of a sweep', () => {
     });
   });
 
-  test('a violation that was expected is no failure', () => {
+  test('an expected violation is not a failure', () => {
     const wanted = { verdict: 'violation', expected: 'violation' } as const;
     const summary = summarise('adhoc', [resultOf(wanted)], [], false);
 
     expect(summary).toMatchObject({ failures: 0, groups: [], exitCode: 0 });
   });
 
-  test('the worst verdict is that of the sweep', () => {
+  test('the verdict of the sweep is the worst verdict of its runs', () => {
     const worst = (...verdicts: Verdict[]): Verdict =>
       summarise(
         'adhoc',
@@ -191,7 +191,7 @@ describe('the summary of a sweep', () => {
     expect(worst('pass', 'pass')).toBe('pass');
   });
 
-  test('the digest is that of all runs, in their order', () => {
+  test('the digest covers all runs in order', () => {
     const a = resultOf({ digest: 'aaaaaaaaaaaaaaaa' });
     const b = resultOf({ digest: 'bbbbbbbbbbbbbbbb' });
     const digest = (...results: RunResult[]): string =>

@@ -16,7 +16,7 @@ test.each<[string, number, number, string[]]>([
   expect(fold(text, width, maxLines)).toEqual(lines);
 });
 
-test('no limit to the lines keeps all of a long text', () => {
+test('a long string is kept whole if the number of lines is unlimited', () => {
   const text = 'x'.repeat(100_000);
   const lines = fold(text, 50);
   expect(lines.map((line) => line.trimStart()).join('')).toBe(text);

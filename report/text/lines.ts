@@ -22,7 +22,7 @@ export class LineForm implements TraceForm {
 
   constructor(records: Iterable<TraceRecord>, width: number, messages?: Messages) {
     let nameWidth = 'node'.length;
-    for (const record of records) nameWidth = Math.max(nameWidth, widthOf(nameOf(record)));
+    for (const record of records) nameWidth = Math.max(nameWidth, widthOf(formatNode(record)));
     this.nameWidth = Math.min(MAX_NAME, nameWidth);
     this.gutter = new Gutter(records);
     this.width = width;
@@ -44,7 +44,7 @@ export class LineForm implements TraceForm {
     const paint = paintOf(record, messages);
     const lines = fold(words, width - gutter.width - nameWidth - 2, MAX_LINES);
     return lines.map((line, i) => {
-      const name = i === 0 ? cut(nameOf(record), nameWidth) : '';
+      const name = i === 0 ? cut(formatNode(record), nameWidth) : '';
       return `${this.left(record, i)}${padded(name, nameWidth)}  ${paint(line)}`;
     });
   }
@@ -68,7 +68,7 @@ export class LineForm implements TraceForm {
 }
 
 /** Returns a node's name and incarnation, such as `server#3`. */
-function nameOf({ node, incarnation }: TraceRecord): string {
+function formatNode({ node, incarnation }: TraceRecord): string {
   if (node === undefined) return '';
   return clean(incarnation === undefined ? node : `${node}#${incarnation}`);
 }

@@ -27,7 +27,7 @@ const total = ({ measures }: MetricsData, name: string): number =>
     .filter((row) => row.name === name)
     .reduce((sum, { histogram }) => sum + histogram.count, 0);
 
-test('the queues of hardware are a table: each part of each machine', async () => {
+test('the hardware table has one row per component of each machine', async () => {
   const scenario = new Registry(packs).scenario('raft/chaos-3');
   const plan = { ...makePlan(scenario, '3', {}), hardware: 'cluster-2004' };
   const metrics = new RunMetrics();
@@ -92,7 +92,7 @@ describe.each(['kv/chaos', 'raft/chaos-3', 'kvraft/chaos-3'])('the metrics of %s
   });
 });
 
-test('what programs count and measure, and queues, have rows of their own', async () => {
+test('counters, measurements and queues each get their own rows', async () => {
   const { result } = await run('kv/chaos');
   const histogram = new Histogram();
   for (const value of [3, 4, 5]) histogram.record(value);

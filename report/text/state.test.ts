@@ -52,7 +52,7 @@ describe('the state of a node', () => {
     expect(stateAt(trace, 5)?.fields).toEqual({ term: 1 });
   });
 
-  test('operations begun and files written; a crash ends the former only', () => {
+  test('has pending operations and written files, and a crash ends only the operations', () => {
     const trace = traceOf(
       { kind: 'invocation', payload: { op: 'a' } },
       { kind: 'save', label: 'save', payload: 'f2' },
@@ -69,7 +69,7 @@ describe('the state of a node', () => {
     expect(stateAt(trace, 7)?.files).toEqual(['f1']);
   });
 
-  test('files appended, renamed and lost by a crash; errors change none', () => {
+  test('tracks appends, renames and losses in a crash, and ignores failed writes', () => {
     const trace = traceOf(
       { kind: 'save', label: 'append', payload: 'log' },
       { kind: 'save', label: 'write', payload: 'tmp' },
@@ -109,7 +109,7 @@ describe('the state of a node', () => {
   });
 });
 
-test('a page tells of every node by name, and of the faults in force', () => {
+test('lists every node by name, and the active faults', () => {
   const trace = traceOf(
     { kind: 'state', node: 'n10', label: 'state', payload: { role: 'leader' } },
     { kind: 'crash', node: 'n2', incarnation: 4 },

@@ -65,7 +65,7 @@ function screen(rows: readonly SuiteRow[], { width = 100, last = 1, isInterrupte
 }
 
 describe('a row of the suite', () => {
-  test('has medians of all that differs from seed to seed', () => {
+  test('has the median of every value that varies by seed', () => {
     const results = [5, 1, 9].map((n) =>
       resultOf({ simMs: n * 100, calls: n, bytes: n * 10, wallMs: n + 1 }),
     );
@@ -107,7 +107,7 @@ describe('a row of the suite', () => {
     });
   });
 
-  test('says of a test that passes what never happened; of a failing one it does not', () => {
+  test('lists unreached probes for a passing test, but not for a failing one', () => {
     const probes = [{ name: 'a snapshot was installed', within: 1 }];
     const row = (result: RunResult): SuiteRow =>
       suiteRow(testOf('TestX3D', '3D'), summarise('adhoc', [result], probes, false), [result]);
@@ -128,7 +128,7 @@ describe('the summary of a suite', () => {
     rowOf(testOf('TestZ3B', '3B', { seconds: 0.3, calls: 4 }), [resultOf({ simMs: 0.2 })]),
   ];
 
-  test('adds up parts and the whole; of the course what it has', () => {
+  test('adds up each part and the total, and the course figures that exist', () => {
     const summary = summariseSuite(rows, 4321.4, false);
 
     expect(summary).toMatchObject({
@@ -153,12 +153,12 @@ describe('the summary of a suite', () => {
     ]);
   });
 
-  test('of an interrupted suite exits with 130, of an empty one proves nothing', () => {
+  test('exits with 130 if interrupted, and is vacuous if empty', () => {
     expect(summariseSuite(rows, 1, true)).toMatchObject({ exitCode: 130, tests: 3 });
     expect(summariseSuite([], 1, true)).toMatchObject({ exitCode: 130, verdict: 'vacuous' });
   });
 
-  test('has a digest that tells which runs they were', () => {
+  test('has a digest that identifies its runs', () => {
     const other = rowOf(testOf('TestX3A', '3A'), [resultOf({ digest: '00000000000000ab' })]);
 
     expect(summariseSuite([other], 1, false).digest).not.toBe(
@@ -174,7 +174,7 @@ describe('the table of the suite', () => {
     rowOf(testOf('TestAgree3B', '3B', { seconds: 1.3, calls: 18 }), [resultOf()]),
   ];
 
-  test('has our figures beside those of the course, and a total behind each part', () => {
+  test('shows the measurements next to those of the course, with a total after each part', () => {
     expect(screen(rows)).toBe(`\
 Official tests, seed 1. The Go figures are from the course's 2025 sample run.
 
@@ -191,11 +191,11 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
 3 of 3 tests pass: 64 s of virtual time in 4.321 s; the Go suite: 5 s for 2 of them`);
   });
 
-  test('of one part has no total of all', () => {
+  test('omits the overall total if there is only one part', () => {
     expect(screen(rows.slice(0, 1))).not.toContain('all:');
   });
 
-  test('of several seeds says how many passed', () => {
+  test('shows how many seeds passed if there are several', () => {
     const results = [resultOf({ seed: '1' }), resultOf({ seed: '2', ...broken })];
     const shown = screen([rowOf(testOf('TestX3A', '3A', course), results)], { last: 2 });
 
@@ -205,7 +205,7 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     expect(shown).toMatch(/0 of 1 tests pass: 2 runs in 4\.321 s; the Go suite: 4 s$/);
   });
 
-  test('tells below a failing row the seed, the reason and the command', () => {
+  test('prints the seed, the reason and the rerun command below a failing row', () => {
     const shown = screen([rowOf(testOf('TestX3A', '3A'), [resultOf(broken)])]);
 
     expect(shown).toMatch(/^ TestX3A +VIOLATION +VIOLATION +1\.5 /m);
@@ -214,7 +214,7 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     expect(shown).toContain(' 3A: 0 of 1 pass');
   });
 
-  test('a test that breaks stricter rules only passes, with what they found below it', () => {
+  test('passes a test that fails only the stricter rules, and prints that failure below it', () => {
     const test = testOf('TestX3A', '3A');
     const row = besideStricter(rowOf(test, [resultOf()]), rowOf(test, [resultOf(broken)]));
     const shown = screen([row]);
@@ -226,7 +226,7 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     expect(shown).toMatch(/^1 of 1 tests pass \(0 by stricter rules\): /m);
   });
 
-  test('has no figures of a run that did not repeat', () => {
+  test('omits the measurements of a nondeterministic run', () => {
     const row = rowOf(testOf('TestX3A', '3A'), [resultOf(broken)]);
     const shown = screen([{ ...row, verdict: 'nondeterministic', remarks: ['it drifted'] }]);
 
@@ -234,7 +234,7 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     expect(shown).toMatch(/^ {3}it drifted$/m);
   });
 
-  test('of an interrupted suite says so, whatever was done', () => {
+  test('says that the suite was interrupted', () => {
     const interrupted = { isInterrupted: true };
 
     expect(screen(rows.slice(0, 1), interrupted)).toMatch(
@@ -252,7 +252,7 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     [60, 'TestSnapshotInstallUnreliable3D', /virtual s +RPCs +wall s +Go s$/m],
     [100, long, /virtual s +RPCs +wall s +Go s$/m],
     [140, long, / kB .* Go RPCs$/m],
-  ])('at %i columns has no longer line, with %s whole', (width, name, heading) => {
+  ])('fits in %i columns without shortening %s', (width, name, heading) => {
     const lines = screen([rowOf(testOf(name, '3D', course), [resultOf()])], { width }).split('\n');
     const needed = Math.max(width, 3 + 20 + 9 + 11 + 34);
 

@@ -9,7 +9,7 @@ import { failureBlock, runLine, seconds, sweepBlock, wrap } from './run.ts';
 
 /** Strips colours, which depend on the terminal. */
 describe('the rerun command', () => {
-  test('carries every choice, the version and the code', () => {
+  test('includes every option, the version and the code under test', () => {
     const line = reproLine(
       {
         scenario: 'kv/chaos',
@@ -89,8 +89,8 @@ const FAILURE: RunResult = {
   ].join('\n'),
 };
 
-describe('what is printed of a run', () => {
-  test('one that passed', () => {
+describe('the printed result of a run', () => {
+  test('a passing run', () => {
     expect(stripVTControlCharacters(runLine(RESULT))).toBe(
       [
         'pass  kv/chaos  seed 7',
@@ -102,7 +102,7 @@ describe('what is printed of a run', () => {
     );
   });
 
-  test('one that has a table, each column as wide as it must be', () => {
+  test('a run with a table, whose columns are as narrow as possible', () => {
     const table = [
       { node: 's0', 'its end': 'a long one' },
       { node: 'server 10', 'its end': '-' },
@@ -113,7 +113,7 @@ describe('what is printed of a run', () => {
     );
   });
 
-  test('one that failed: check, place, own frames only, event, and how to go on', () => {
+  test('a failing run shows the check, location, user stack frames, event and next steps', () => {
     const text = stripVTControlCharacters(failureBlock(FAILURE, '.faultlab/kv/chaos/7'));
 
     expect(text).toContain('CRASH  kv/chaos  seed 7  uncaught error');
@@ -126,7 +126,7 @@ describe('what is printed of a run', () => {
     expect(text).toContain('npx faultlab run kv/chaos --seed 7');
   });
 
-  test('a warning, if callers gave up before they were answered', () => {
+  test('a warning appears if replies arrived after their RPCs timed out', () => {
     const late = { ...RESULT, activity: { ...RESULT.activity, [ANSWERED_LATE]: 40 } };
     const sweep = summarise('kv/chaos', [late, late], [], false);
 
@@ -136,7 +136,7 @@ describe('what is printed of a run', () => {
     expect(runLine(RESULT)).not.toContain('warning');
   });
 
-  test('one that passed and should not have', () => {
+  test('a run that passed although a failure was expected', () => {
     const text = stripVTControlCharacters(
       failureBlock({ ...RESULT, expected: 'violation' }, undefined),
     );

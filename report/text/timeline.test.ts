@@ -7,7 +7,7 @@ const span = (row: string, mark: string, fromMs: number, toMs: number): Span => 
 };
 
 describe('a timeline', () => {
-  test('has a line for each row, numbers in their order, and a legend', () => {
+  test('has one line per row in natural order, and a legend', () => {
     const spans = [span('w10', 'm', 0, 499), span('w2', 'r', 500, 1000), span('w2', 'm', 0, 99)];
 
     expect(timelineText(spans, 17)).toBe(
@@ -22,13 +22,13 @@ describe('a timeline', () => {
     );
   });
 
-  test('shows what is shorter than a column, and what comes last in one', () => {
+  test('shows spans shorter than a column, and prefers the last span in a column', () => {
     const spans = [span('w', 'a', 0, 0), span('w', 'b', 900, 1000), span('w', 'c', 999, 1000)];
 
     expect(timelineText(spans, 15).split('\n')[0]).toBe('  w  a........c');
   });
 
-  test('writes labels behind their marks where they have room', () => {
+  test('writes labels after their marks if there is room', () => {
     const labelled = (label: string, fromMs: number, toMs: number): Span => {
       return { ...span('w', '|', fromMs, toMs), label };
     };
@@ -56,7 +56,7 @@ describe('a timeline', () => {
     ]);
   });
 
-  test('is no wider than it may be', () => {
+  test('does not exceed the given width', () => {
     const spans = 'abcdefgh'.split('').map((mark, i) => span(`w${i}`, mark, i, i + 1));
 
     for (const width of [40, 80, 120]) {

@@ -84,7 +84,7 @@ test('no line of a trace is wider than its page, and no record is left out', () 
   );
 });
 
-test('nor is one of its other views', () => {
+test('no line of the other trace views is wider than the page', () => {
   fc.assert(
     fc.property(records, width, fc.boolean(), (all, columns, isComplete) => {
       const trace = traceOf(all);
@@ -101,7 +101,7 @@ test('nor is one of its other views', () => {
   );
 });
 
-test('the whole chain of causes has every event of it, in order', () => {
+test('the full causal chain contains every event, in order', () => {
   fc.assert(
     fc.property(records, width, (all, columns) => {
       const trace = traceOf(all);

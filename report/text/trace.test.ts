@@ -25,7 +25,7 @@ describe('a page that is wide enough', () => {
     expect(lines[2]?.indexOf('three')).toBe(at[0]);
   });
 
-  test('has none for a node that has nothing to say', () => {
+  test('has no column for a node without records', () => {
     const records = [log('a', 'x'), log('quiet', 'y')];
     const lines = [...tracePage(records, ({ node }) => node === 'a', { width: 80 })].map(
       stripVTControlCharacters,
@@ -42,7 +42,7 @@ describe('a page that is wide enough', () => {
     expect(second.length).toBeGreaterThan(70);
   });
 
-  test('shows with a lifeline who is up, down or paused', () => {
+  test('has lifelines that show which nodes are up, down or paused', () => {
     const lifeOf = (line: string | undefined): string | undefined =>
       /\.000 {2}(.)/.exec(line ?? '')?.[1];
     const life = (kind: TraceRecord['kind']): TraceRecord[] => [
@@ -57,7 +57,7 @@ describe('a page that is wide enough', () => {
     expect(lines.map(lifeOf)).toEqual(['|', 'x', '|', '=', '|']);
   });
 
-  test('knows of a crash that is not shown', () => {
+  test('accounts for a crash that is filtered out', () => {
     const records = [record('a', { kind: 'crash' }), log('a', 'x'), log('b', 'y')];
     const lines = [...tracePage(records, ({ kind }) => kind === 'log', { width: 80 })].map(
       stripVTControlCharacters,
@@ -65,20 +65,20 @@ describe('a page that is wide enough', () => {
     expect(lines[2]).toMatch(/\.000 {2}x +\| y/);
   });
 
-  test('says number and time of an event once, for all its notes', () => {
+  test('prints the number and time of an event once for all of its notes', () => {
     const first = log('a', 'one');
     const lines = page([first, { ...first, text: 'two' }], 80);
     expect(lines[1]).toMatch(/\d\.000 {2}\| one/);
     expect(lines[2]).toMatch(/^ +\| two/);
   });
 
-  test('breaks what is too long for its column, and stays in it', () => {
+  test('wraps long text within its column', () => {
     const lines = page([log('a', 'word '.repeat(12)), log('b', 'x'), log('c', 'y')], 80);
     expect(lines.length).toBeGreaterThan(4);
     for (const line of lines.slice(1, 4)) expect(line).toMatch(/word +\| +\|/);
   });
 
-  test('can be asked for lines', () => {
+  test('can be switched to one line per record', () => {
     expect(page([log('a', 'x')], 160, true)[1]).toMatch(/a +x$/);
   });
 });

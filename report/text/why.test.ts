@@ -53,13 +53,13 @@ describe('the causes of an event', () => {
     expect(causesOf(trace, 99)).toEqual([]);
   });
 
-  test('come to an end even in a trace that is broken', () => {
+  test('terminate even in a corrupt trace', () => {
     expect(causesOf(traceOf(event(5, 7, { kind: 'wake' })), 5)).toHaveLength(1);
   });
 });
 
 describe('why', () => {
-  test('shows the sending of the message that the chain passes, and no other', () => {
+  test('shows only the send of the message that is part of the chain', () => {
     const trace = traceOf(
       event(1, 0, { kind: 'timer', node: 'c', label: 'sleep' }),
       { kind: 'send', node: 'c', ...put },
@@ -75,7 +75,7 @@ describe('why', () => {
     ]);
   });
 
-  test('shows what became of a call that was given up', () => {
+  test('shows the fate of an RPC that timed out', () => {
     const call = [
       event(1, 0, { kind: 'start', node: 'c', label: 'start' }),
       { kind: 'send', node: 'c', ...put },
@@ -108,7 +108,7 @@ describe('why', () => {
     ]);
   });
 
-  test('shows where a message was sent that was held up', () => {
+  test('shows where a held message was sent', () => {
     const trace = traceOf(
       event(1, 0, { kind: 'start', node: 'c', label: 'start' }),
       { kind: 'send', node: 'c', ...put },
@@ -164,7 +164,7 @@ describe('why', () => {
     expect(why(trace, 6, true)).toHaveLength(6);
   });
 
-  test('does not fold a wake-up that says something', () => {
+  test('does not fold a wake-up that has notes', () => {
     const trace = traceOf(
       event(1, 0, { kind: 'wake', node: 'c' }),
       event(2, 1, { kind: 'wake', node: 'c' }),
@@ -201,7 +201,7 @@ test('a fault lasts from its start to its end, and names nodes of the trace', ()
   ]);
 });
 
-test('an event by itself has its cause, its notes and its payloads in full', () => {
+test('a single event is shown with its cause, its notes and its full payloads', () => {
   const value = 'v'.repeat(200);
   const trace = traceOf(
     event(1, 0, { kind: 'start', node: 'c' }),

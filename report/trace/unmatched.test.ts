@@ -17,7 +17,7 @@ test('overrides and faults without effect are counted', () => {
   ]);
 });
 
-test('of very many fault actions the first are named', () => {
+test('only the first faults are named if there are many', () => {
   const idleFaults = Array.from({ length: 200 }, (_, i) => `f${i}`);
   const many = { ...plan, faults: idleFaults } as unknown as Plan;
   expect(unmatchedTexts({ plan: many, result, unmatchedOverrides: 0, idleFaults })).toEqual([

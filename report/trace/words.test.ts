@@ -18,7 +18,7 @@ const record = (change: Partial<TraceRecord>): TraceRecord => ({
   ...change,
 });
 
-describe('a record in words', () => {
+describe('describing a trace record', () => {
   test.each<[Partial<TraceRecord>, string]>([
     [{ kind: 'send', to: 'server', n: 4 }, '-> server get #4'],
     [{ kind: 'message', from: 'c1', n: 0, payload: { key: 'k' } }, '<- c1 get #0 key=k'],
@@ -64,7 +64,7 @@ describe('a record in words', () => {
     [{ big: 5n, bytes: new Uint8Array(12), yes: true }, 'big=5n bytes=<12 bytes> yes=true'],
     [['', 'true', 'v1'], '["", "true", v1]'],
     [new Uint8Array(3), '<3 bytes>'],
-  ])('a payload is compact, and text is told from numbers', (payload, words) => {
+  ])('a payload is compact, and strings are distinguishable from numbers', (payload, words) => {
     expect(wordsOf(record({ kind: 'state', payload }))).toBe(`* ${words}`);
   });
 
@@ -128,14 +128,14 @@ describe('a message that arrives', () => {
   });
 });
 
-describe('a line by itself', () => {
+describe('a single trace line', () => {
   test('starts with the event, time, node and incarnation', () => {
     expect(stripVTControlCharacters(traceLine(record({ kind: 'crash' })))).toBe(
       '   12 1234.567  c0#1  CRASH',
     );
   });
 
-  test('of the world itself is a rule', () => {
+  test('for a world event is a horizontal rule', () => {
     const fault = record({ kind: 'fault', label: 'f0', text: 'crash server', node: undefined });
     expect(stripVTControlCharacters(traceLine(fault))).toMatch(
       /^ {3}12 1234\.567 {2}-- f0: crash server -{60,}$/,
@@ -143,7 +143,7 @@ describe('a line by itself', () => {
   });
 });
 
-describe('what of a trace is shown', () => {
+describe('filtering a trace', () => {
   const toServer = { kind: 'send', from: 'c0', to: 's', n: 0 } as const;
   test.each<[string, Partial<TraceRecord>, TraceFilter, boolean]>([
     ['a wake-up, by default', { kind: 'wake' }, {}, false],
@@ -167,7 +167,7 @@ describe('what of a trace is shown', () => {
     expect(matches(record(change), filter)).toBe(isShown);
   });
 
-  test('also of a trace that was recorded', () => {
+  test('also works on a recorded trace', () => {
     const trace = new Trace();
     trace.record(record({ kind: 'message', from: 's', to: 'c0', n: 0 }));
     expect(matches(trace.at(0), { nodes: ['c0', 's'] })).toBe(true);

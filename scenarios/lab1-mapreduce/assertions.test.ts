@@ -19,7 +19,7 @@ import { encode } from '../../mapreduce/pairs.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { firstFailure } from '../../testing/first-failure.ts';
-import { objections, titled, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
 import { bulkPorts } from './bulk.ts';
 
 const registry = new Registry(packs);
@@ -33,14 +33,14 @@ const ports = (port: Partial<WorkerPorts>): Layers => ({
   makeWorker: workerOf({ ...workerPorts, ...port }),
 });
 
-/** Map tasks have nothing for the first reduce task. */
+/** Workers whose map tasks drop the pairs for the first reduce task. */
 const forgetful = ports({
   keep: (env, output, buckets) =>
     workerPorts.keep(env, output, new Map([...buckets].filter(([reduce]) => reduce !== 0))),
 });
-/** The job is done as soon as nothing is left to hand out. */
+/** A coordinator that reports the job as done once all tasks have been assigned. */
 const early = rules({ isDone: (_maps, { idle }) => idle === 0 });
-/** Every output is there from the start, with nothing in it. */
+/** An implementation in which every output file exists, empty, from the start. */
 const premature: Layers = {
   ...early,
   async makeWorker(env, host, app) {
@@ -55,7 +55,7 @@ const premature: Layers = {
   },
 };
 
-/** Whoever asks for a task waits, unless this worker may have one now. */
+/** Returns a coordinator that tells a worker to wait unless the predicate allows it a task. */
 const only = (
   may: (worker: string, busy: ReadonlySet<string>, last: string) => boolean,
 ): MakeCoordinator => {
@@ -86,7 +86,7 @@ const patient = rules({ hasExpired: () => false });
 const eager = rules({
   wantsBackup: () => true,
 });
-/** Whoever has done one task is gone. */
+/** Workers that exit after completing one task. */
 const lazy: Layers = {
   makeWorker: (env, host, app) =>
     makeWorker(
@@ -98,18 +98,18 @@ const lazy: Layers = {
       app,
     ),
 };
-/** Makes outputs with nothing in them. */
+/** Workers that commit empty output files. */
 const hollow = ports({ commit: ({ files }, _temporary, final) => files.write(final, '') });
-/** Has a line of its own at the end of an output. */
+/** Workers that append an extra line to each output file. */
 const talkative = ports({
   commit: (host, temporary, final, content) =>
     workerPorts.commit(host, temporary, final, content + (final === outputName(3) ? '~ 1\n' : '')),
 });
-/** Leaves a piece of the input out. */
+/** An implementation that skips part of the input. */
 const careless: Layers = {
   makeCoordinator: (env, job) => makeCoordinator(env, { ...job, splits: job.splits.slice(1) }),
 };
-/** Makes outputs bit by bit. */
+/** Workers that write each output file in place, in several steps. */
 const inPlace = ports({
   async commit({ files }, _temporary, final, content) {
     await files.write(final, content.slice(0, content.length >> 1));
@@ -237,7 +237,7 @@ const cases: Guard[] = [
   }),
 ];
 
-/** A map task leaves nothing. */
+/** Workers whose map tasks store no output. */
 const emptied: Layers = {
   makeWorker: workerOf({
     ...workerPorts,
@@ -246,7 +246,7 @@ const emptied: Layers = {
       bulkPorts.keep(env, output, output.task === 3 ? new Map() : buckets),
   }),
 };
-/** A sort whose lines go anywhere. */
+/** A sort that does not partition its lines by range. */
 const scattered: object = {
   application: { ...sort([]), partition: partitionOf },
 };
@@ -274,13 +274,13 @@ cases.push(
   },
 );
 
-test.each(titled(cases))('%s', async (_title, guard) => {
-  expect(await objections(registry.scenario(guard.scenario), guard)).toEqual([]);
+test.each(withTitles(cases))('%s', async (_title, guard) => {
+  expect(await findDiscrepancies(registry.scenario(guard.scenario), guard)).toEqual([]);
 });
 
 test('a worker does not use map output that a crash has torn', async () => {
   const layers = ports({
-    // Without any fsync.
+    // Store the map output without calling fsync.
     keep: ({ disk }, { task, attempt, reduces }, buckets) => {
       for (let reduce = 0; reduce < reduces; reduce++) {
         const name = intermediateName(task, attempt, reduce);

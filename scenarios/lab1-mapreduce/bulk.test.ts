@@ -1,4 +1,4 @@
-/** Sizes take as long as bytes would: on disks of 40 MB/s, and network cards of 125 MB/s. */
+/** Tests that simulated data takes as long as real bytes on 40 MB/s disks and 125 MB/s networks. */
 import { expect, test } from 'vitest';
 import { World, type Env } from '../../sim/index.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -11,7 +11,7 @@ const plan = { hardware: 'cluster-2004' };
 const split = { task: 0, attempt: 1, reduces: 2 };
 const buckets = new Map([[0, new Map([['records', [String(MB64)]]])]]);
 
-/** How long some work takes on a machine with others beside it, in virtual ms. */
+/** Returns how long some work takes on one machine of a small cluster, in virtual ms. */
 async function msOf(
   work: (env: Env) => unknown,
   others: (world: World) => void = () => undefined,
@@ -55,7 +55,7 @@ test('an output is written to the local disk and to that of another running mach
   const both = 2 * ON_DISK_MS + ON_WIRE_MS;
 
   expect(await msOf(write('w1'), storer)).toBeCloseTo(both, -3);
-  // Nobody answers there: the next one is asked.
+  // w9 does not reply, so the worker tries the next machine.
   expect(await msOf(write('w9', 'w1'), storer)).toBeGreaterThan(both);
   expect(written).toEqual(['out', 'out']);
 });

@@ -54,7 +54,7 @@ export function bulkOutput(bytes: number): string {
 }
 
 /** Each map attempt writes one file that holds its size. Every reduce task gets an equal share. */
-const nameOf = ({ map, attempt }: Pick<MapOutput, 'map' | 'attempt'>): string =>
+const outputKey = ({ map, attempt }: Pick<MapOutput, 'map' | 'attempt'>): string =>
   `mr-${map}.${attempt}`;
 
 /**
@@ -67,7 +67,7 @@ export const bulkPorts: Pick<WorkerPorts, 'keep' | 'waitMs'> = {
     const sizes = [...buckets.values()].flatMap((groups) => [...groups.values()].flat());
     const bytes = sizes.reduce((sum, size) => sum + Number(size), 0);
     await env.disk.transfer(bytes);
-    env.disk.save(nameOf({ map: task, attempt }), String(bytes));
+    env.disk.save(outputKey({ map: task, attempt }), String(bytes));
   },
 };
 
@@ -85,7 +85,7 @@ export function rack(
   const sizeOf = (output: MapOutput): string | undefined => {
     const { worker } = output;
     if (world.machine(worker).life === undefined) return undefined;
-    return world.disk(worker).files.get(nameOf(output))?.content as string | undefined;
+    return world.disk(worker).files.get(outputKey(output))?.content as string | undefined;
   };
   let known: { readonly asOf: number; readonly crashes: number; readonly sum: number } | undefined;
   return {

@@ -1,4 +1,4 @@
-/** The sort of the paper, small: what it shows must not depend on its size. */
+/** Runs a small version of the paper's sort. Its effects must not depend on the cluster's size. */
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
@@ -22,7 +22,7 @@ describe('machines with a bad disk', () => {
 
     expect(held.activity).toMatchObject({ backups: 0 });
     expect(helped.activity['backups']).toBeGreaterThan(0);
-    // Of the time that they cost, backups win half back at least.
+    // Backup tasks must recover at least half of the time that the slow machines cost.
     const costs = seconds(held) - seconds(alone);
     expect(costs / seconds(alone)).toBeGreaterThan(0.5);
     expect((seconds(held) - seconds(helped)) / costs).toBeGreaterThan(0.5);

@@ -4,16 +4,16 @@ import { packs } from '../catalogue.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../testing/index.ts';
-import { drawing, eachKind, passing, Seen } from '../../testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const shared = registry.scenario('mapreduce/chaos-shared');
 const WORKERS = ['w0', 'w1', 'w2', 'w3', 'w4'];
 
-/** Of the coordinator and the files only the way there may be disturbed, and their speed. */
+/** Only workers may crash. The coordinator and the file server may only be slow or unreachable. */
 const only = { crash: WORKERS, 'crash-point': WORKERS };
 
-/** Disks that refuse to work end the worker that meets it; nobody starts it again in this lab. */
+/** Exclude disk failures, because they end a worker and nothing restarts it in this lab. */
 const kinds = bearableKinds.filter((kind) => !kind.startsWith('disk-') && kind !== 'bit-rot');
 
 function plansOf(name: string, nodes: readonly string[]): fc.Arbitrary<Plan> {
@@ -35,8 +35,8 @@ function plansOf(name: string, nodes: readonly string[]): fc.Arbitrary<Plan> {
 test.each([
   ['mapreduce/chaos-shared', [...WORKERS, 'coordinator']],
   ['mapreduce/chaos-local', [...WORKERS, 'coordinator', 'files']],
-] as const)('ours passes every plan of %s, and much has happened', async (name, nodes) => {
-  const seen = new Seen();
+] as const)('the reference passes every plan of %s with enough activity', async (name, nodes) => {
+  const seen = new ActivityTotals();
   await fc.assert(passing(registry.scenario(name), plansOf(name, nodes), { seen }), drawing(100));
   const least = {
     ...eachKind(kinds),
@@ -49,7 +49,7 @@ test.each([
   expect(seen.below(least)).toEqual([]);
 });
 
-test('the same property finds a wrong variant, and shrinks its plan', async () => {
+test('the property finds a buggy variant and shrinks its plan', async () => {
   const code = { layers: registry.specimen('MR13').layers, code: { specimen: 'MR13' } };
   const all = plansOf(shared.name, WORKERS);
   const details = await fc.check(passing(shared, all, { code }), { seed: 2 });

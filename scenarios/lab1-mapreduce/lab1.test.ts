@@ -8,7 +8,7 @@ import { expectPass, results, type Least } from '../testing/passing.ts';
 const five = (name: string, impl?: string, params?: JsonObject): Promise<RunResult[]> =>
   results(name, { seeds: 5, impl, params });
 
-/** What the sweep must at least have seen, in total: without it a pass means little. */
+/** The minimum total activity of each scenario's sweep. A pass with less would prove little. */
 const ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/wc': { 'map attempts': 40, outputs: 50 },
   'mapreduce/indexer': { 'map attempts': 40, outputs: 50 },
@@ -24,7 +24,7 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/chaos-local': { crashes: 15, 'maps done again': 20, 'outputs refused': 2, lost: 100 },
   'mapreduce/power-cuts': { crashes: 6, 'maps done again': 3, outputs: 23 },
   'mapreduce/moved-outputs': { crashes: 15, 'maps done again': 30, outputs: 145 },
-  // One who dies between a commit and its answer is not counted.
+  // An output is not counted if its worker crashes between the commit and the reply.
   'mapreduce/word-count': { crashes: 7, 'map attempts': 125, outputs: 47 },
   'mapreduce/inverted-index': { crashes: 7, 'map attempts': 125, outputs: 47 },
   'mapreduce/grep': { crashes: 7, 'map attempts': 125, outputs: 47, lines: 250 },
@@ -32,7 +32,7 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/cluster-sort': { crashes: 20, 'map attempts': 1550, outputs: 500 },
 };
 
-/** The same of what only our coordinator tells. */
+/** The minimum totals of the counters that only the reference coordinator reports. */
 const OURS: Readonly<Record<string, Least>> = {
   'mapreduce/crash': { 'done again': 15 },
   'mapreduce/chaos-shared': { 'done again': 10, backups: 10, 'late completions': 3 },
@@ -88,7 +88,7 @@ test.each<{ what: string; name: string; params: JsonObject }>([
 test.each([
   { what: 'two workers may die in one instant', name: 'mapreduce/crash', seed: '1582' },
   {
-    // Two limps meet on one worker: a map of its takes 323 times as long.
+    // Two limp faults overlap on one worker, so its map task takes 323 times as long.
     what: 'nobody waits for a worker that limps long after its task was done by others',
     name: 'mapreduce/chaos-shared',
     seed: '1237',

@@ -19,7 +19,7 @@ test('a timeline shows every output once, and marks repeated tasks', async () =>
     const spans = await spansOf(seed);
     const count = (mark: string): number => spans.filter((span) => span.mark === mark).length;
 
-    // A worker that dies between a commit and its answer has lost the task, for all it knows.
+    // If a worker crashes between a commit and its reply, the timeline shows the task as lost.
     expect(count('r')).toBeLessThanOrEqual(10);
     expect(count('r')).toBeGreaterThanOrEqual(8);
     for (const { mark } of spans) marks.set(mark, (marks.get(mark) ?? 0) + 1);
@@ -29,7 +29,7 @@ test('a timeline shows every output once, and marks repeated tasks', async () =>
     }
   }
 
-  // Maps, maps again and beside others, reduces, reduces again, and what crashes have cost.
+  // The marks stand for first, repeated and backup maps, first and repeated reduces, and crashes.
   expect([...marks.keys()].toSorted()).toEqual(['M', 'R', 'b', 'm', 'r', 'x']);
 });
 

@@ -9,7 +9,7 @@ import type { ReadInput } from '../../harness/run/scenario-tester.ts';
 
 const registry = new Registry(packs);
 
-/** A file in memory, of ASCII. */
+/** Returns an in-memory input file with the given ASCII content. */
 function fileOf(text: string): { bytes: number; readInput: ReadInput } {
   const readInput: ReadInput = (_file, from, to) => {
     const lineAt = (at: number): number => (at === 0 ? 0 : text.indexOf('\n', at - 1) + 1);
@@ -31,7 +31,7 @@ async function sorted(text: string, application?: Partial<Application>): Promise
 }
 
 test('an error in an application is reported with its line and byte offset', async () => {
-  // The second one goes over three pieces, of which two have no line.
+  // The second line spans three splits, and no line starts in two of them.
   const text = `a\n${'b'.repeat(2500)}\n${'c\n'.repeat(600)}bad\n`;
   const application: Application = {
     map(_file, content) {
@@ -57,7 +57,7 @@ test('a sort samples the whole input and gets ranges of similar size', async () 
 });
 
 test.each(['map', 'reduce', 'combine', 'partition'])(
-  'an application whose %s is no function is refused',
+  'an application whose %s is not a function is rejected',
   async (part) => {
     const application = { map: () => [], reduce: () => '', [part]: 5 };
 

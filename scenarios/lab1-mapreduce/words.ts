@@ -1,7 +1,7 @@
 import type { MessagesView, Said, Sent } from '../../harness/define/view.ts';
 import type { AssignReply, Attempt, CompleteArgs, CompleteReply } from '../../mapreduce/index.ts';
 
-const nameOf = ({ kind, task }: Pick<Attempt, 'kind' | 'task'>): string => `${kind} ${task}`;
+const formatTask = ({ kind, task }: Pick<Attempt, 'kind' | 'task'>): string => `${kind} ${task}`;
 
 /** Labels for the messages between the workers and the coordinator. */
 export const mapReduceWords: MessagesView = {
@@ -11,13 +11,13 @@ export const mapReduceWords: MessagesView = {
     'assign.reply': (reply: AssignReply, { to }: Sent): Said => {
       if (reply.kind === 'wait' || reply.kind === 'exit') return { short: reply.kind };
       const output = reply.kind === 'reduce' ? `, which writes mr-out-${reply.task}` : '';
-      return { short: nameOf(reply), told: `gives ${nameOf(reply)} to ${to}${output}` };
+      return { short: formatTask(reply), told: `gives ${formatTask(reply)} to ${to}${output}` };
     },
-    complete: (attempt: CompleteArgs) => `${nameOf(attempt)} done`,
+    complete: (attempt: CompleteArgs) => `${formatTask(attempt)} done`,
     'complete.reply': ({ isFirst }: CompleteReply, { to, request }: Sent<CompleteArgs>): Said => {
       if (isFirst) return { short: 'it counts' };
       const told =
-        `ignores the completion of ${nameOf(request)} by ${to}, because another attempt ` +
+        `ignores the completion of ${formatTask(request)} by ${to}, because another attempt ` +
         'finished first';
       return { short: 'too late', told };
     },

@@ -5,7 +5,7 @@ import { ZipfText } from './zipf-text.ts';
 const words = (seed: string, count: number): string[] =>
   new ZipfText(500).text(new Streams(seed).stream('text'), count).trim().split(/\s+/);
 
-describe('a generated text', () => {
+describe('generated text', () => {
   test('is the same for the same seed, and differs between seeds', () => {
     expect(words('1', 200)).toEqual(words('1', 200));
     expect(words('1', 200)).not.toEqual(words('2', 200));

@@ -18,7 +18,7 @@ import {
 } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { objections, titled, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
 
 const registry = new Registry(packs);
 
@@ -32,7 +32,7 @@ const locks = (rules: Partial<LockRules>): Partial<KvLayers> => ({
   makeLock: lock({ ...lockRules, ...rules }, lockPorts),
 });
 
-/** Our server, its answers to gets changed; `n` counts them. */
+/** Returns the reference server with its replies to gets altered. `n` is the number of the get. */
 function gets(change: (reply: GetReply, key: string, n: number) => GetReply): Partial<KvLayers> {
   return {
     makeKvServer(env): KvServer {
@@ -45,7 +45,7 @@ function gets(change: (reply: GetReply, key: string, n: number) => GetReply): Pa
   };
 }
 
-/** Writes entries, but never sees to it that they are durable. */
+/** A server that writes its entries without syncing them. */
 const unsynced: Partial<KvLayers> = {
   makeKvServer: kvServer(serverRules, {
     ...serverPorts,
@@ -54,7 +54,7 @@ const unsynced: Partial<KvLayers> = {
       try {
         return serverPorts.recover(env);
       } catch {
-        // A file was cut off in the middle.
+        // A crash truncated a file.
         return new Map();
       }
     },
@@ -64,18 +64,18 @@ const never = new Promise<never>(() => {});
 const noLock: Partial<KvLayers> = {
   makeLock: () => ({ acquire: async () => {}, release: async () => {} }),
 };
-/** The same, but not all clients enter at once: some find another one inside. */
+/** A lock that only sleeps for a random time, so that some clients find another one inside. */
 const lateNoLock: Partial<KvLayers> = {
   makeLock: (env) => ({
     acquire: () => env.sleep(env.random.below(100)),
     release: async () => {},
   }),
 };
-/** Gives up at the first failed attempt, whatever patience it was told to have. */
+/** A clerk that gives up after the first failed attempt, regardless of its timeout. */
 const hasty: Partial<KvLayers> = {
   makeKvClerk: (env, peer) => kvClerk(clerkRules, clerkPorts)(env, peer, { patienceMs: 0 }),
 };
-/** Waits for ever if its first request fails. */
+/** A clerk that waits forever if its first request fails. */
 const patient: Partial<KvLayers> = {
   makeKvClerk: kvClerk(clerkRules, { ...clerkPorts, pause: () => never }),
 };
@@ -409,9 +409,9 @@ const lockCases: readonly Guard<Partial<KvLayers>>[] = [
 describe.each([
   { part: 'key/value', cases: kvCases },
   { part: 'lock', cases: lockCases },
-])('what the assertions guard: $part', ({ cases }) => {
-  test.each(titled(cases))('%s', async (_title, guard) => {
-    expect(await objections(registry.scenario(guard.scenario), guard)).toEqual([]);
+])('each assertion catches a bug: $part', ({ cases }) => {
+  test.each(withTitles(cases))('%s', async (_title, guard) => {
+    expect(await findDiscrepancies(registry.scenario(guard.scenario), guard)).toEqual([]);
   });
 });
 
@@ -419,6 +419,6 @@ test('every scenario of lab 2 has a failing case here', () => {
   const guarded = new Set([...kvCases, ...lockCases].map(({ scenario }) => scenario));
   const lab2 = registry.scenarios.filter(({ lab }) => lab === 2).map(({ name }) => name);
 
-  // The two tests of memory differ in their figures only.
+  // The two memory scenarios differ only in their limits, so one case covers both.
   expect(lab2.filter((name) => !guarded.has(name))).toEqual(['kv/memory-many-clerks-2025']);
 });

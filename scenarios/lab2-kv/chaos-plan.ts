@@ -76,7 +76,7 @@ export function drawWithoutCrashes(
  * The number of server crashes, and the maximum number of steps that the server runs before each.
  */
 const LIVES = 12;
-const MOST_STEPS = 60;
+const MAX_STEPS = 60;
 
 /** Draws a plan whose only faults are crash points, one after each start of the server. */
 export function drawCrashPoints(
@@ -86,7 +86,7 @@ export function drawCrashPoints(
 ): Partial<Decisions> {
   const random = stream('crash points');
   const faults = Array.from({ length: LIVES }, (_, i): FaultAction => {
-    const call = random.between(1, MOST_STEPS);
+    const call = random.between(1, MAX_STEPS);
     const when = random.pick(['before', 'after'] as const);
     const downMs = random.between(1, 40);
     const at = { atMs: 0, node: SERVER, life: i + 1, call, when, downMs };

@@ -10,7 +10,7 @@ import { kvChaos } from './kv-chaos.ts';
 
 const params = { clients: 2, keys: 2, operations: 6, thinkMs: 5, chaosMs: 500 };
 
-/** A server that saves in a task of its own: its reply may leave before. */
+/** A server that saves in a separate task, so it can reply before the write is durable. */
 const hasty: Implementation = {
   name: 'saves later',
   evaluate: () => ({
@@ -39,7 +39,7 @@ test('a server that saves after it replies fails only at some crash points', asy
     const { result } = await run([point], { implementation });
     if (result.verdict === 'violation') failed.push(point.id);
   }
-  // Of each put that was answered two places: behind its reply, and before its write.
+  // Each acknowledged put has two failing crash points: after its reply and before its write.
   expect(failed.length).toBeGreaterThanOrEqual(4);
   for (const id of failed) expect(id).toMatch(/after reply|before disk/);
 });
@@ -56,9 +56,9 @@ test('the server of lab 2 passes a crash at every one of its env calls', async (
     expect([point.id, result.verdict, result.reason]).toEqual([point.id, 'pass', undefined]);
     expect(result.activity['crashes']).toBe(1 - idleFaults.length);
   }
-  // In the end the world is healed, and each key is read once more.
+  // The last crash points are never reached, because the final reads happen after faults end.
   expect(missed).toEqual(points.slice(-4).map(({ id }) => id));
-  // A reply for each of 12 operations, before and after, and some writes.
+  // There are crash points before and after the replies to 12 operations, and at some writes.
   expect(points.length).toBeGreaterThan(30);
   expect(new Set(points.map(({ id }) => id)).size).toBe(points.length);
 });

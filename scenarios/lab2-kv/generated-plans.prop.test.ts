@@ -10,7 +10,7 @@ import {
   plans,
   type CodeUnderTest,
 } from '../../testing/index.ts';
-import { drawing, eachKind, passing, Seen } from '../../testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const kv = registry.scenario('kv/chaos');
@@ -21,12 +21,12 @@ const nodes = ['server', ...CLIENTS];
 const untilMs = 1500;
 const profile = fc.constantFrom('lab-unreliable', 'lan');
 const ties = fc.constantFrom('fifo', 'random');
-/** A clerk that never gives a put up, or one that does at once, or soon. */
+/** A clerk either retries a put forever, gives up immediately, or gives up after a short time. */
 const settings = fc.constantFrom({}, { patienceMs: 1 }, { patienceMs: 30 });
 
 /**
- * The labs' network duplicates no request. If one did, the refusal of the copy could overtake the
- * answer to the original, and the clerk would take ErrVersion for the truth.
+ * Exclude duplication, which the labs' network does not have. The rejection of a duplicate could
+ * overtake the reply to the original, and the clerk would wrongly return ErrVersion.
  */
 const kinds = bearableKinds.filter((kind) => kind !== 'duplicate');
 
@@ -45,7 +45,7 @@ const kvPlans: fc.Arbitrary<Plan> = plans(kv, {
 });
 
 const lockPlans: fc.Arbitrary<Plan> = plans(lock, {
-  // A client that crashes while it holds a lock leaves it locked, and rightly so.
+  // Clients never crash, because a crashed client would legitimately keep its lock.
   faults: faultActions({
     nodes,
     untilMs,
@@ -55,7 +55,7 @@ const lockPlans: fc.Arbitrary<Plan> = plans(lock, {
   clients: clientIntents(
     fc.record({
       op: fc.constant('hold'),
-      // Nested locks in any order may deadlock, and rightly so.
+      // Take locks in a fixed order, because other orders could legitimately deadlock.
       locks: fc.subarray(['l0', 'l1'], { minLength: 1 }),
       holdMs: fc.nat(60),
     }),
@@ -70,7 +70,7 @@ describe('the reference implementation passes every plan with enough activity', 
     ['kv/chaos', kv, kvPlans],
     ['lock/chaos', lock, lockPlans],
   ] as const)('%s', async (_name, scenario, all) => {
-    const seen = new Seen();
+    const seen = new ActivityTotals();
     await fc.assert(passing(scenario, all, { seen }), drawing(200));
     const least = {
       ...eachKind(kinds),
@@ -91,7 +91,7 @@ const sizeOf = ({ faults, clients }: Plan): { faults: number; intents: number } 
   intents: clients.flatMap(({ intents }) => intents).length,
 });
 
-describe('the same property finds a wrong variant, and shrinks its plan', () => {
+describe('the property finds a buggy variant and shrinks its plan', () => {
   const specimen = (id: string): CodeUnderTest => ({
     layers: registry.specimen(id).layers,
     code: { specimen: id },

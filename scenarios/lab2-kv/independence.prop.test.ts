@@ -22,7 +22,7 @@ async function traceOf(name: string, plan: Plan): Promise<readonly TraceRecord[]
 
 const without = <T>(list: readonly T[], at: number): T[] => list.filter((_, i) => i !== at);
 
-test('fewer clients draw the same intents and settings for those that are left', () => {
+test('removing clients does not change the operations and settings of the others', () => {
   fc.assert(
     fc.property(chaos, seeds, fc.integer({ min: 2, max: 6 }), (name, seed, clients) => {
       const scenario = registry.scenario(name);
@@ -31,7 +31,7 @@ test('fewer clients draw the same intents and settings for those that are left',
 
       expect(fewer.clients).toEqual(more.clients.slice(0, -1));
       expect([fewer.profile, fewer.ties]).toEqual([more.profile, more.ties]);
-      // A swizzle-clog takes half of the nodes, one after the other: how many, there are fewer.
+      // Compare only the fault times. The number of swizzle-clog faults depends on the node count.
       const times = ({ faults }: Plan): unknown[] =>
         faults.filter(({ id }) => !id.startsWith('swizzle')).map(({ id, atMs }) => [id, atMs]);
       expect(times(fewer)).toEqual(times(more));
@@ -47,8 +47,8 @@ test('removing a fault leaves the run unchanged until the fault would have start
       const at = pick % plan.faults.length;
       const gone = plan.faults[at]!;
       const fewer = { ...plan, faults: without(plan.faults, at) };
-      // Event numbers and tie-breaks shift by the actions that are not scheduled any more; what the
-      // nodes do must not.
+      // Removing a fault shifts event numbers and random tie-breaks, so use only plans with FIFO
+      // ties.
       fc.pre(plan.ties === 'fifo');
       const before = (records: readonly TraceRecord[]): object[] =>
         records
@@ -62,7 +62,7 @@ test('removing a fault leaves the run unchanged until the fault would have start
   );
 });
 
-/** The n-th message of a type on a link: what the network decided about it. */
+/** Returns the network's decision for each message, keyed by its link, type and sequence number. */
 function fatesOf(records: readonly TraceRecord[], link: (from: string) => boolean): object {
   const fates: Record<string, string> = {};
   for (const { kind, from, to, label, n } of records) {
@@ -88,7 +88,7 @@ test('removing a client does not change the random draws of other links', async 
       const known = left.filter(([key]) => key in all);
 
       expect(Object.keys(rest).some((key) => key.includes(id))).toBe(false);
-      // Which messages are sent may differ, since answers do; the fate of one that is sent may not.
+      // The runs may send different messages, but a message that both send must have the same fate.
       expect(same.filter(([key]) => key.startsWith('c'))).toEqual(
         known.filter(([key]) => key.startsWith('c')),
       );
@@ -102,8 +102,8 @@ test('removing a fault does not change the links that it did not affect', async 
   await fc.assert(
     fc.asyncProperty(seeds, fc.nat(), async (seed, pick) => {
       const drawn = makePlan(registry.scenario('kv/chaos'), seed, { profile: 'lab-unreliable' });
-      // What hits the server itself, or all that it gets, touches all links; and on a slow link the
-      // answers of others matter, because a longer one takes longer.
+      // Exclude faults that target the server or all of its traffic, because they affect every
+      // link. Also exclude slow links, where a longer reply takes longer to arrive.
       const faults = drawn.faults.filter(
         (fault) =>
           !('node' in fault && fault.node === SERVER) &&

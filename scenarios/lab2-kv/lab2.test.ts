@@ -4,10 +4,10 @@ import { packageFile } from '../../harness/user-code/node-user-code.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 
-/** The last one is one of few in which requests come late in `lock/chaos`. */
+/** Seed 19 is one of the few in which requests arrive late in `lock/chaos`. */
 const SEEDS = ['1', '2', '3', '4', '19'];
 
-/** What the sweep must at least have seen, in total: without it a pass means little. */
+/** The minimum total activity of each scenario's sweep. A pass with less would prove little. */
 const ACTIVITY: Readonly<Record<string, Least>> = {
   'kv/reliable-put': { operations: 12, OK: 2, ErrVersion: 2, ErrNoKey: 2 },
   'kv/put-concurrent-reliable': { operations: 1250, OK: 125, ErrVersion: 125 },
@@ -36,7 +36,7 @@ test('every scenario of lab 2 has a bound on its activity here', () => {
   expect(Object.keys(ACTIVITY).toSorted()).toEqual(names.toSorted());
 });
 
-// The memory of 100,000 clerks is for the deep tests, and that of as many as the official test has.
+// The memory scenarios are slow at their full size, so only the deep tests run them that way.
 const quick = names.filter((name) => name !== 'kv/memory-many-clerks-2025');
 const FEWER: Readonly<Record<string, JsonObject>> = { 'kv/memory-many-clerks': { clerks: 3000 } };
 

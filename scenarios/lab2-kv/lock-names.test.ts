@@ -7,7 +7,7 @@ import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);
 
-/** A lock that is right but for the key and the version that it writes. */
+/** Returns a lock that is correct except for the key and the version that it writes. */
 function lockOn(
   keyOf: (name: string, use: 'acquire' | 'release') => string,
   versionOf: (key: string, version: number) => number = (_key, version) => version,
@@ -27,7 +27,7 @@ function lockOn(
   return { makeLock };
 }
 
-/** Whatever locks of different names should not share. */
+/** Buggy locks, keyed by the state that locks with different names wrongly share. */
 const SHARED: Readonly<Record<string, () => Partial<KvLayers>>> = {
   'the name of the lock that was taken last'() {
     let last = '';
@@ -43,7 +43,7 @@ const SHARED: Readonly<Record<string, () => Partial<KvLayers>>> = {
   },
 };
 
-describe('locks that share', () => {
+describe('locks with different names that share', () => {
   test.each(Object.keys(SHARED))('%s do not pass the tests of 2026', async (what) => {
     for (const name of ['lock/nested', 'lock/one-client-reliable']) {
       const { result } = await runScenario(registry.scenario(name), 1, { layers: SHARED[what]!() });
@@ -53,7 +53,7 @@ describe('locks that share', () => {
     }
   });
 
-  test('nothing do', async () => {
+  test('no state pass them', async () => {
     for (const name of ['lock/nested', 'lock/one-client-reliable']) {
       const layers = lockOn((key) => key);
       const { result } = await runScenario(registry.scenario(name), 1, { layers });

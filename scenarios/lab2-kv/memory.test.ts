@@ -15,7 +15,7 @@ import { runPlan } from '../../harness/run/run-plan.ts';
 const registry = new Registry(packs);
 const NAME = 'kv/memory-many-clerks';
 
-/** A server that remembers who asked what, to answer a retransmission with the same words. */
+/** A server that stores each client's last reply, in order to repeat it for a retransmission. */
 const REMEMBERS_CLERKS = `
 import { kvServer, serverPorts, serverRules } from 'faultlab/kvsrv';
 import { kvClerk, clerkPorts, clerkRules } from 'faultlab/kvsrv';
@@ -53,7 +53,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function runWith(code: string): Promise<RunResult> {
   const impl = join(folder, 'server.ts');
   writeFileSync(impl, code);
-  // What a server keeps of each clerk shows in every round, and with half of them.
+  // Per-client state grows in every round, so half as many clerks are enough to detect it.
   const spec = { scenario: NAME, impl, overrides: { params: { clerks: 10_000, rounds: 1 } } };
   const target = await Target.open(registry, spec, userModules);
   return (await target.run({ from: { seed: '1' }, isTraced: false })).result;
@@ -62,7 +62,7 @@ async function runWith(code: string): Promise<RunResult> {
 test.each([
   { server: 'an entry for each clerk', code: REMEMBERS_CLERKS },
   { server: 'an entry for each put', code: KEEPS_VERSIONS },
-])('a server that keeps $server breaks the bound on memory', async ({ code }) => {
+])('a server that stores $server exceeds the memory limit', async ({ code }) => {
   const result = await runWith(code);
 
   expect(result).toMatchObject({
@@ -73,7 +73,7 @@ test.each([
   });
 });
 
-/** The bound itself, on a heap that says what it is told. */
+/** Runs the scenario with a fake heap that grows by `bytes`, to test the limit itself. */
 async function growBy(bytes: number): Promise<RunResult> {
   const scenario = registry.scenario(NAME);
   const heap = [1_000_000, 1_000_000 + bytes];
@@ -92,11 +92,11 @@ test('at most ten bytes per clerk are allowed', async () => {
   expect((await growBy(1000)).verdict).toBe('pass');
   expect(await growBy(1100)).toMatchObject({
     check: 'no state per client',
-    reason: 'the heap grew by 11.0 bytes per clerk',
+    reason: 'the heap grew by 11.0 bytes per clerk, but the limit is 10',
   });
 });
 
-test('without a measure of the heap the run is vacuous, not a pass', async () => {
+test('the run is vacuous if the heap cannot be measured', async () => {
   const scenario = registry.scenario(NAME);
   const plan = makePlan(scenario, '1', { params: { clerks: 10 } });
   const { result } = await runPlan(scenario, plan, { host: nodeHost() });

@@ -19,7 +19,8 @@ const digestOf = async (name: string, seed: string): Promise<string> => {
 };
 
 describe('a plan is complete', () => {
-  // Elections and the first changes are over by then; plans.deep.test.ts goes on to the end.
+  // Run only the start of each plan, which covers elections and the first changes.
+  // plans.deep.test.ts runs the plans to the end.
   test.each(planned)('%s runs from its saved plan without the generator', async (name) => {
     await expectCompletePlan(name, 400);
   });
@@ -131,7 +132,7 @@ describe('healing after the chaos phase ends permanent faults', () => {
   });
 });
 
-/** If one of these changes, seeds mean something else than they did: say so in the changelog. */
+/** If one of these digests changes, seeds produce different runs. Record that in the changelog. */
 describe('known seeds keep their digests', () => {
   test('official tests', async () => {
     expect({

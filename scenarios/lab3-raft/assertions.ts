@@ -40,7 +40,7 @@ export class Official {
           typeof found === 'string' ? { kind: found, message: found } : found;
         return {
           kind: `${kind}; a right Raft may do so with ${this.also}`,
-          message: `${message}. A correct Raft can also do this under the extra fault ${this.also}`,
+          message: `${message}. A correct Raft can also do this with also=${this.also}`,
         };
       });
     }

@@ -20,8 +20,8 @@ async function independent(): Promise<Implementation> {
   };
 }
 
-describe('an implementation that shows no view', () => {
-  test.each([3, 5])('passes chaos on %i servers, and as much happens', SLOW, async (servers) => {
+describe('an implementation without a view', () => {
+  test.each([3, 5])('passes chaos on %i servers with enough activity', SLOW, async (servers) => {
     const implementation = await independent();
     const atLeast = { operations: 100, crashes: 2, leaders: 3, lost: 100 };
     const summary = await overSeeds(raftChaos(servers), { seeds: 5, implementation, atLeast });
@@ -29,7 +29,7 @@ describe('an implementation that shows no view', () => {
     expect(summary.verdict).toBe('pass');
   });
 
-  test('is run as one whose view is withheld', SLOW, async () => {
+  test('runs like an implementation whose view is disabled', SLOW, async () => {
     const layers = { makeRaft: closedRaft(makeRaft) };
     const [shown, ...others] = await Promise.all([
       runScenario(raftChaos(5), 7),
@@ -86,7 +86,7 @@ function inWords(make: MakeRaft, ours: readonly string[], theirs: readonly strin
   return Object.assign(makeRenamed, { isSynchronous: make.isSynchronous === true });
 }
 
-describe('servers that say the same in other words are right', () => {
+describe('servers whose messages use other field names pass', () => {
   test.each([
     { what: 'all fields', ours: ['term', 'candidateId', 'voteGranted', 'success'] },
     { what: 'the answer to a candidate', ours: ['voteGranted'] },
@@ -101,9 +101,9 @@ describe('servers that say the same in other words are right', () => {
   });
 });
 
-describe('seen from outside', () => {
+describe('black-box checks', () => {
   test.each([false, true])(
-    'a leader is found by every fault that wants it (view %s)',
+    'every fault that targets the leader finds it (view %s)',
     SLOW,
     async (view) => {
       const run = await runScenario(raftChaos(5), 1, { faults: pauses, params: { view } });
@@ -114,7 +114,7 @@ describe('seen from outside', () => {
     },
   );
 
-  test('a term has one leader', SLOW, async () => {
+  test('two leaders in one term are detected', SLOW, async () => {
     const makeBoastful = closedRaft(makeRaft, (raft) => ({
       getState: () => ({ ...raft.getState(), isLeader: true }),
     }));

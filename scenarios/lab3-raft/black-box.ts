@@ -1,6 +1,6 @@
 import type { Command, Raft } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import type { Spoken } from './invariants/spoken.ts';
+import type { ObservedMessage } from './invariants/observed-message.ts';
 import type { Chosen, Judge } from './service.ts';
 import { Wire } from './wire.ts';
 
@@ -43,7 +43,7 @@ export class BlackBoxJudge {
   }
 
   /** Checks a message that a server sent or received. For a reply, `to` is the recipient. */
-  spoke(id: string, message: Spoken, to?: string): void {
+  onMessage(id: string, message: ObservedMessage, to?: string): void {
     if (this.servers.has(id)) this.wire.said(id, message, to);
   }
 

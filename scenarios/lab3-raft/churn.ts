@@ -7,7 +7,7 @@ const ROUNDS = 20;
 const ROUND_MS = 700;
 const CLIENTS = 3;
 /** The successive waits of a client that polls for its command to commit, in ms. */
-const PATIENCE_MS = [10, 20, 50, 100, 200] as const;
+const TIMEOUT_MS = [10, 20, 50, 100, 200] as const;
 
 /**
  * Crashes, restarts and disconnects servers while clients submit commands. Every command that a
@@ -72,7 +72,7 @@ async function isCommitted(
   index: number,
   command: number,
 ): Promise<boolean> {
-  for (const ms of PATIENCE_MS) {
+  for (const ms of TIMEOUT_MS) {
     if (official.committed(index) > 0) return official.isChosen(index, command);
     await t.sleep(ms);
   }

@@ -35,7 +35,7 @@ describe('whether servers are synchronous', () => {
     { who: 'a file without this layer', layers: { makeKvServer: 1 }, isSynchronous: true },
   ];
 
-  test.each(whose)('is for $who to say', async ({ layers, isSynchronous }) => {
+  test.each(whose)('is determined by $who', async ({ layers, isSynchronous }) => {
     const seen: unknown[] = [];
     const scenario = lookingAt((t, { ids }) => {
       for (const id of ids) seen.push(t.world.machine(id).life?.synchronous);
@@ -47,7 +47,7 @@ describe('whether servers are synchronous', () => {
   });
 });
 
-test('what an implementation declares is evaluated once, beside those of its nodes', async () => {
+test('an implementation is evaluated once for its flags, and once per incarnation', async () => {
   let evaluated = 0;
   const evaluate = (): RaftLayers => {
     evaluated++;
@@ -69,7 +69,7 @@ test('what an implementation declares is evaluated once, beside those of its nod
   expect(evaluated).toBe(5);
 });
 
-describe('an implementation that is no Raft is told what it lacks', () => {
+describe('an invalid Raft implementation gets an error that names the missing part', () => {
   const ofRaft = (change: (own: Raft) => unknown): RaftLayers => ({
     makeRaft: ((...args) => change(makeRaft(...args))) as MakeRaft,
   });

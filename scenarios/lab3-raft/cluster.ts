@@ -21,7 +21,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { beyondCourse } from '../stricter.ts';
 import { Watch, type Promises } from './invariants/watch.ts';
 import { BlackBoxJudge } from './black-box.ts';
-import type { Spoken } from './invariants/spoken.ts';
+import type { ObservedMessage } from './invariants/observed-message.ts';
 import { Chosen, Service } from './service.ts';
 import type { Supervisor } from './supervisor.ts';
 import { watchedRaft, type Watchers } from './watched-raft.ts';
@@ -81,7 +81,7 @@ export class Cluster {
   readonly ids: readonly string[];
   readonly chosen: Chosen = new Chosen();
   /** Hook for test scripts. Called with each message that a server sends or receives. */
-  whenSpoken: (id: string, message: Spoken) => void = () => {};
+  whenSpoken: (id: string, message: ObservedMessage) => void = () => {};
   private readonly snapshotEvery: number;
   private readonly applyMs: number;
   private readonly snapshotMs: number;
@@ -115,7 +115,7 @@ export class Cluster {
     this.ids = serverIds(servers);
     this.outside = new BlackBoxJudge(beyondCourse(t), this.chosen);
     const watch = new Watch(t, this.ids, options.promises);
-    const heard = (id: string, message: Spoken): void => this.whenSpoken(id, message);
+    const heard = (id: string, message: ObservedMessage): void => this.whenSpoken(id, message);
     this.watchers = { watch, outside: this.outside, heard, looksInside: view };
     const { isSynchronous = false } = this.makeOf(t.declaredLayers());
     for (const [i, id] of this.ids.entries()) {

@@ -40,7 +40,7 @@ describe.each(['persister', 'disk'])('a damaged state (%s)', (storage) => {
   test.each([
     ['some files rot', { kind: 'bit-rot', ppm: 150_000 }],
     ['some writes land in other files', { kind: 'misdirected-write', ppm: 100_000 }],
-  ])('%s: a server that reads one does not start, and names it', async (_, fault) => {
+  ])('%s: a server that reads it refuses to start, and names the file', async (_, fault) => {
     const named = new Set<unknown>();
     // With disk storage, a misdirected write hits an incremental log file in only one run of ten.
     for (let seed = 1; seed <= 50; seed++) {
@@ -66,7 +66,7 @@ describe.each(['persister', 'disk'])('a damaged state (%s)', (storage) => {
 });
 
 test.each(['persister', 'disk'])(
-  'a whole state from before, which no checksum tells, is found when it is read back (%s)',
+  'a stale state with a valid checksum is detected when it is read back (%s)',
   async (storage) => {
     for (let seed = 1; seed <= 8; seed++) {
       const outcome = await harm(storage, { kind: 'stale-read', ppm: 1_000_000 }, seed);

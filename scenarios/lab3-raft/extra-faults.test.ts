@@ -45,7 +45,7 @@ const total = (results: readonly RunResult[], name: string): number =>
   results.reduce((sum, { activity }) => sum + (activity[name] ?? 0), 0);
 
 describe('a plan', () => {
-  test.each(official.map(({ name }) => name))('of %s is its own with none', (name) => {
+  test.each(official.map(({ name }) => name))('of %s is unchanged without extra faults', (name) => {
     const scenario = registry.scenario(name);
     const plan = makePlan(scenario, '1');
 
@@ -53,19 +53,22 @@ describe('a plan', () => {
     expect(makePlan(scenario, '1', { params: { also: 'none' } })).toEqual(plan);
   });
 
-  test.each(troubles)('with %s has faults all over the test, and nothing else is new', (also) => {
-    for (const { name } of official) {
-      const scenario = registry.scenario(name);
-      const { params: _, faults: __, disk: ___, ...before } = makePlan(scenario, '1');
-      const { params, faults, disk, ...rest } = makePlan(scenario, '1', { params: { also } });
+  test.each(troubles)(
+    'with %s has faults throughout the test, and is otherwise unchanged',
+    (also) => {
+      for (const { name } of official) {
+        const scenario = registry.scenario(name);
+        const { params: _, faults: __, disk: ___, ...before } = makePlan(scenario, '1');
+        const { params, faults, disk, ...rest } = makePlan(scenario, '1', { params: { also } });
 
-      expect(rest).toEqual(before);
-      expect(params).toEqual({ also, rules: 'all', view: true });
-      expect(faults.length).toBeGreaterThan(0);
-      expect(disk === 'perfect').toBe(also !== 'unsynced');
-      expect(faults).toEqual(faults.toSorted((a, b) => a.atMs - b.atMs));
-    }
-  });
+        expect(rest).toEqual(before);
+        expect(params).toEqual({ also, rules: 'all', view: true });
+        expect(faults.length).toBeGreaterThan(0);
+        expect(disk === 'perfect').toBe(also !== 'unsynced');
+        expect(faults).toEqual(faults.toSorted((a, b) => a.atMs - b.atMs));
+      }
+    },
+  );
 });
 
 /** Runs with a lot of activity, and the minimum counts that they must reach. */
@@ -78,12 +81,12 @@ const RUNS: readonly (Choice & { readonly atLeast: Readonly<Record<string, numbe
   { name: 'raft/snapshot-all-crash', also: 'drift', atLeast: { faults: 20, crashes: 45 } },
 ];
 
-test('every trouble is among the runs', () => {
+test('every kind of extra fault is covered by a run', () => {
   expect(RUNS.map(({ also }) => also)).toEqual(troubles);
 });
 
 test.each(RUNS)(
-  '$name is safe with $also, and much has happened',
+  '$name is safe with $also and has enough activity',
   SLOW,
   async ({ atLeast, ...run }) => {
     const results = await resultsOf(run, upTo(3));
@@ -95,14 +98,14 @@ test.each(RUNS)(
 );
 
 describe('a premise of a test', () => {
-  test('breaks no guarantee if more goes wrong than the test says', SLOW, async () => {
+  test('is not a safety violation if it fails under extra faults', SLOW, async () => {
     const results = await resultsOf({ name: 'raft/initial-election', also: 'pauses' }, upTo(10));
     const broken = results.filter(({ check }) => check?.startsWith('premise: ') === true);
 
     expect(unsafe(results)).toEqual([]);
     expect(broken.length).toBeGreaterThan(0);
     expect(broken.map(({ class: kind }) => kind)).toEqual(broken.map(() => 'liveness'));
-    expect(broken[0]?.reason).toMatch(/; a right Raft may do so with pauses$/);
+    expect(broken[0]?.reason).toMatch(/A correct Raft can also do this with also=pauses$/);
   });
 });
 
@@ -119,22 +122,18 @@ describe('a bug that the official test does not find', () => {
   });
 });
 
-test(
-  'what is unsynced is lost: R65, which does not sync names, is found with unsynced',
-  SLOW,
-  async () => {
-    const { layers } = registry.specimen('R65');
-    const run = { name: 'raft/persist-1', layers: layers as Layers };
-    const found = unsafe(await resultsOf({ ...run, also: 'unsynced' }, upTo(3)));
+test('R65, which does not sync directory entries, is found with also=unsynced', SLOW, async () => {
+  const { layers } = registry.specimen('R65');
+  const run = { name: 'raft/persist-1', layers: layers as Layers };
+  const found = unsafe(await resultsOf({ ...run, also: 'unsynced' }, upTo(3)));
 
-    expect(found.map(({ check }) => check)).toContain('Durable Promises');
-    // In the other modes, servers use the lab's persister, which bypasses this bug.
-    const crashes = await resultsOf({ ...run, also: 'crash-points' }, upTo(3));
-    expect(crashes.filter((result) => !isAsExpected(result))).toEqual([]);
-  },
-);
+  expect(found.map(({ check }) => check)).toContain('Durable Promises');
+  // In the other modes, servers use the lab's persister, which bypasses this bug.
+  const crashes = await resultsOf({ ...run, also: 'crash-points' }, upTo(3));
+  expect(crashes.filter((result) => !isAsExpected(result))).toEqual([]);
+});
 
-test('what servers keep on their disks is bounded, too', SLOW, async () => {
+test('the size limit also applies to state that is stored on disk', SLOW, async () => {
   const rules = { ...raftRules, mayCompact: () => false };
   const { result } = await runScenario(registry.scenario('raft/snapshot-install'), 1, {
     params: { also: 'unsynced' },
@@ -146,27 +145,31 @@ test('what servers keep on their disks is bounded, too', SLOW, async () => {
   expect(result).toMatchObject({ class: 'performance', check: 'size of the persisted state' });
 });
 
-describe('a server that crashes right after some step of its', () => {
+describe('a server that crashes right after one of its steps', () => {
   // A server is not inspected after the event in which it crashes. The invariants must still
   // account for what it did in that event.
   test.each([
     { what: 'vote counts', name: 'raft/rejoin', node: 's1', calls: [1, 60] },
     { what: 'entries may have given way', name: 'raft/backup', node: 's0', calls: [140, 190] },
-  ] as const)('is no alarm: its $what', SLOW, async ({ name, node, calls: [from, to] }) => {
-    const alarms: RunResult[] = [];
-    let crashes = 0;
-    for (let call = from; call <= to; call++) {
-      const point = { id: 'p', kind: 'crash-point', atMs: 0, life: 1, downMs: 100 } as const;
-      const { result } = await runScenario(registry.scenario(name), 1, {
-        params: { also: 'crash-points' },
-        faults: [{ ...point, node, call, when: 'after' }],
-      });
-      alarms.push(...unsafe([result]));
-      crashes += total([result], 'crashes');
-    }
+  ] as const)(
+    'causes no false alarm: its $what',
+    SLOW,
+    async ({ name, node, calls: [from, to] }) => {
+      const alarms: RunResult[] = [];
+      let crashes = 0;
+      for (let call = from; call <= to; call++) {
+        const point = { id: 'p', kind: 'crash-point', atMs: 0, life: 1, downMs: 100 } as const;
+        const { result } = await runScenario(registry.scenario(name), 1, {
+          params: { also: 'crash-points' },
+          faults: [{ ...point, node, call, when: 'after' }],
+        });
+        alarms.push(...unsafe([result]));
+        crashes += total([result], 'crashes');
+      }
 
-    expect(alarms).toEqual([]);
-    // Not every `Env` call has a separate completion at which a crash can occur.
-    expect(crashes).toBeGreaterThan((to - from) / 2);
-  });
+      expect(alarms).toEqual([]);
+      // Not every `Env` call has a separate completion at which a crash can occur.
+      expect(crashes).toBeGreaterThan((to - from) / 2);
+    },
+  );
 });

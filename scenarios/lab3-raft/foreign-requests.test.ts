@@ -65,13 +65,13 @@ const trusting: MakeRaft = (...args) => {
   return { ...raft, handlers: { ...raft.handlers, Obey: () => 'yes' } };
 };
 
-describe('what a server is sent by one that is none', () => {
+describe('a request from a node that is not a Raft server', () => {
   test.each([
     { what: 'a request of a peer', method: 'RequestVote', args: tempting },
     { what: 'commands', method: 'AppendEntries', args: commands },
     { what: 'a request without a record', method: 'InstallSnapshot', args: undefined },
     { what: 'a request that Raft does not have', method: 'Obey', args: {} },
-  ])('$what is counted, dropped, and noted; the call fails', async ({ method, args }) => {
+  ])('$what is dropped, counted and traced, and the RPC fails', async ({ method, args }) => {
     const { scenario, said } = besides((env) => env.call('s0', method, args));
     const { result, noted } = await outcomeOf(scenario, raftLayers);
 
@@ -80,7 +80,7 @@ describe('what a server is sent by one that is none', () => {
     expect(noted).toEqual([`s0: <? x ${method} #0 UNKNOWN`]);
   });
 
-  test('a message that wants no answer, too', async () => {
+  test('is also dropped if it is a one-way message', async () => {
     const { scenario } = besides((env) =>
       Promise.resolve(env.send('s1', 'AppendEntries', commands)),
     );
@@ -90,7 +90,7 @@ describe('what a server is sent by one that is none', () => {
     expect(noted).toEqual(['s1: <? x AppendEntries #0 UNKNOWN']);
   });
 
-  test('reaches no implementation, however trusting', async () => {
+  test('never reaches the implementation, even one that would accept it', async () => {
     const { scenario, said } = besides((env) => env.call('s0', 'Obey', {}));
     await outcomeOf(scenario, { makeRaft: trusting });
 
@@ -98,7 +98,7 @@ describe('what a server is sent by one that is none', () => {
   });
 });
 
-describe('a peer that sends no record is dropped in the same way', () => {
+describe('is treated like a request from a peer whose arguments are not an object', () => {
   test.each([
     ['AppendEntries', 'nonsense'],
     ['AppendEntries', undefined],
@@ -119,7 +119,7 @@ describe('a peer that sends no record is dropped in the same way', () => {
   });
 });
 
-test('a run without strangers counts none', async () => {
+test('is not counted in a run without such nodes', async () => {
   const { scenario } = besides((env) => env.sleep(1));
   const { result, noted } = await outcomeOf(scenario, raftLayers);
 

@@ -8,7 +8,7 @@ import { raftPlans } from './testing/raft-plans.ts';
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-3');
 
-test('ours passes thousands of plans', { timeout: 1_800_000 }, async () => {
+test('the reference passes thousands of plans', { timeout: 1_800_000 }, async () => {
   await fc.assert(passing(chaos, raftPlans(chaos)), { numRuns: 5000 });
 });
 

@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { bearableKinds } from '../../testing/index.ts';
-import { drawing, eachKind, passing, Seen } from '../../testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
 import { raftPlans } from './testing/raft-plans.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-3');
 
-test('ours passes every plan, and much has happened', async () => {
-  const seen = new Seen();
+test('the reference passes every plan with enough activity', async () => {
+  const seen = new ActivityTotals();
   await fc.assert(passing(chaos, raftPlans(chaos), { seen }), drawing(150));
 
   // Truncations are too rare in two seconds for a bound. Finding R8 below shows that some occur.
@@ -27,7 +27,7 @@ test('ours passes every plan, and much has happened', async () => {
   ).toEqual([]);
 });
 
-describe('the same property finds a wrong variant, and shrinks its plan', () => {
+describe('the property finds a buggy variant and shrinks its plan', () => {
   test.each([
     ['R2', /Durable Promises/, { faults: 1, intents: 1 }],
     ['R8', /Match Index|State Machine Safety/, { faults: 1, intents: 3 }],

@@ -50,12 +50,12 @@ describe.each([
   { whose: 'our own Raft', impl: undefined },
   { whose: 'the independent implementation', impl: packageFile('examples/raft-async.ts') },
 ])('$whose', ({ impl }) => {
-  test.each(Object.entries(OFFICIAL))('passes %s, and much has happened', async (name, atLeast) => {
+  test.each(Object.entries(OFFICIAL))('passes %s with enough activity', async (name, atLeast) => {
     expectPass(name, await results(name, { seeds: 1, impl }), atLeast);
   });
 });
 
-test('each official test of lab 3 answers to its own name', () => {
+test('each official test of lab 3 can be found by its name in the course', () => {
   const names = official.map(({ test: own }) => own!);
 
   expect(names.toSorted()).toEqual([

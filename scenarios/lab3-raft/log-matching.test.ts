@@ -3,7 +3,7 @@ import { raftOf, raftPorts, raftRules } from '../../raft/index.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
-test('a snapshot that is kept with another term than its last entry has is found out', async () => {
+test('a snapshot stored with the wrong term for its last entry is detected', async () => {
   // With this wrong snapshot term, a log would look more up to date in elections than it is.
   const makeRaft = raftOf({
     rules: raftRules,

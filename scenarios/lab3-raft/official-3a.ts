@@ -22,7 +22,7 @@ export const tests3A: readonly OfficialTest[] = [
       // The course's test only warns here, but a leader should not change when nothing fails.
       official.presume('a leader stays without failures', later === term, () => ({
         kind: `the term changed from ${term} to ${later}`,
-        message: `the term changed from ${term} to ${later}, although no server or link failed`,
+        message: `the term changed from ${term} to ${later}, although all servers were connected`,
       }));
       await official.checkOneLeader();
     },

@@ -38,7 +38,7 @@ const STRICTER = [
 test.each([
   ['raft/count', [STRICTER[0], 'commands get consecutive indices', APPEARS]],
   ['raft/concurrent-starts', [APPEARS, STRICTER[1], APPEARS]],
-])('%s fails where the test of the course does, and by stricter rules', async (name, expected) => {
+])('%s fails the course test, and also fails with the stricter rules', async (name, expected) => {
   for (const [i, layers] of [rejecting, skipping, swapping].entries()) {
     const check = expected[i]!;
     const verdicts = { all: 'violation', course: isStricter(check) ? 'pass' : 'violation' };

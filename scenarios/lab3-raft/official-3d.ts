@@ -5,7 +5,7 @@ import type { Cluster } from './cluster.ts';
 import { SNAPSHOT_EVERY, type OfficialTest } from './official.ts';
 
 /** Maximum size of the persisted state with a snapshot every ten entries, in bytes. */
-const STATE_MAX_BYTES = 2000;
+const MAX_STATE_BYTES = 2000;
 
 type Trouble = 'none' | 'disconnect' | 'crash';
 
@@ -127,10 +127,10 @@ async function throughSnapshots(
     for (let i = 0; i < commands; i++) await cluster.start(sender, official.command());
     await official.agree(healthy);
     const bytes = cluster.stateSize();
-    t.expectWithin('size of the persisted state', bytes < STATE_MAX_BYTES, () => ({
-      kind: `a server has persisted ${bytes} bytes, at most ${STATE_MAX_BYTES} are allowed`,
+    t.expectWithin('size of the persisted state', bytes < MAX_STATE_BYTES, () => ({
+      kind: `a server has persisted ${bytes} bytes, at most ${MAX_STATE_BYTES} are allowed`,
       message:
-        `a server persisted ${bytes} bytes of Raft state, but the limit is ${STATE_MAX_BYTES}`,
+        `a server persisted ${bytes} bytes of Raft state, but the limit is ${MAX_STATE_BYTES}`,
     }));
     if (trouble === 'none') continue;
     if (trouble === 'disconnect') cluster.connect(victim);

@@ -16,7 +16,7 @@ export class Chosen {
   }
 
   is(index: number, command: Command): boolean {
-    return this.commands[index] === textOf(command);
+    return this.commands[index] === commandText(command);
   }
 
   /**
@@ -24,7 +24,7 @@ export class Chosen {
    * the mismatch, or undefined if there is none.
    */
   disagreement(server: string, index: number, command: Command): Problem | undefined {
-    const text = textOf(command);
+    const text = commandText(command);
     if (this.isChosen(index)) {
       const chosen = this.commands[index]!;
       if (chosen === text) return undefined;
@@ -44,7 +44,7 @@ export class Chosen {
 }
 
 /** Serializes a command to JSON for comparison. */
-export function textOf(command: Command): string {
+export function commandText(command: Command): string {
   return JSON.stringify(command) ?? 'nothing';
 }
 
@@ -141,7 +141,7 @@ export class Service {
       snapshot === ''
         ? `${id} ${source} an empty snapshot`
         : `${id} ${source} a snapshot that is not what a service passed to Snapshot: ` +
-          shorten(textOf(snapshot)),
+          shorten(commandText(snapshot)),
     );
     const [index, hash] = [Number(match?.[1]), match?.[2]];
     t.expect('agreement', chosen.hashes[index] === hash, () => ({

@@ -35,7 +35,7 @@ test.each(SCENARIOS)('a server may deliver its own snapshot once more: %s', asyn
   expect(result.activity['snapshots installed']).toBeGreaterThan(3);
 });
 
-test.each(SCENARIOS)('an older one takes the service back: %s', async (name) => {
+test.each(SCENARIOS)('delivering an older snapshot is a violation: %s', async (name) => {
   const layers = { makeRaft: whenUp((index, give) => give(index - 1)) };
   const { result } = await runScenario(registry.scenario(name), 1, { layers });
 

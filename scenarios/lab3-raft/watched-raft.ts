@@ -1,6 +1,6 @@
 import type { Command, MakeRaft, Raft, StartResult } from '../../raft/index.ts';
 import { LaterReply, UNKNOWN, type Peer } from '../../sim/index.ts';
-import type { Spoken } from './invariants/spoken.ts';
+import type { ObservedMessage } from './invariants/observed-message.ts';
 import type { Watch } from './invariants/watch.ts';
 import type { BlackBoxJudge } from './black-box.ts';
 
@@ -10,7 +10,7 @@ export interface Watchers {
   /** Checks servers that expose no view. If unset, those servers are not checked. */
   readonly outside?: BlackBoxJudge | undefined;
   /** Called with every message that a server sends or receives. */
-  readonly heard?: ((id: string, message: Spoken) => void) | undefined;
+  readonly heard?: ((id: string, message: ObservedMessage) => void) | undefined;
   /** Whether to use the servers' views. If false, all servers are black boxes. Default: true. */
   readonly looksInside?: boolean | undefined;
 }
@@ -24,8 +24,8 @@ export function watchedRaft(
 ): MakeRaft {
   const watched: MakeRaft = (env, peers, me, persister, apply) => {
     const hear: Hear = (message, to) => {
-      watch.spoke(env.id, message);
-      outside?.spoke(env.id, message, to);
+      watch.onMessage(env.id, message);
+      outside?.onMessage(env.id, message, to);
       heard?.(env.id, message);
     };
     const overheard = peers.map((peer) => overheardPeer(hear, peer));
@@ -87,7 +87,7 @@ function complete(raft: Raft): Raft {
 }
 
 /** Callback for each message that a server sends or receives. `to` is the recipient of a reply. */
-type Hear = (message: Spoken, to?: string) => void;
+type Hear = (message: ObservedMessage, to?: string) => void;
 
 function overheardPeer(hear: Hear, peer: Peer): Peer {
   const sent = (method: string, args: unknown): void => {

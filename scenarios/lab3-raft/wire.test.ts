@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Spoken } from './invariants/spoken.ts';
+import type { ObservedMessage } from './invariants/observed-message.ts';
 import { Wire } from './wire.ts';
 
 /** Feeds messages to a `Wire`, and returns the names of the checks that fail. */
@@ -16,15 +16,15 @@ function judged(happens: (wire: Wire) => void): string[] {
   return failed;
 }
 
-const entries = (term: number): Spoken => {
+const entries = (term: number): ObservedMessage => {
   return { method: 'AppendEntries', args: { term }, reply: undefined, isOwn: true };
 };
 
-const vote = (term: number, voteGranted: boolean = true): Spoken => {
+const vote = (term: number, voteGranted: boolean = true): ObservedMessage => {
   return { method: 'RequestVote', args: { term }, reply: { term, voteGranted }, isOwn: true };
 };
 
-test('entries of a term have one sender', () => {
+test('only one server may send entries in a term', () => {
   const said = (second: string, term: number) => (wire: Wire) => {
     wire.said('s0', entries(3), undefined);
     wire.said(second, entries(term), undefined);
@@ -35,8 +35,8 @@ test('entries of a term have one sender', () => {
   expect(judged(said('s0', 3))).toEqual([]);
 });
 
-test('a server votes for one candidate a term, also after a crash', () => {
-  const votes = (second: Spoken, candidate: string) => (wire: Wire) => {
+test('a server may vote for only one candidate per term, even across a crash', () => {
+  const votes = (second: ObservedMessage, candidate: string) => (wire: Wire) => {
     wire.said('s0', vote(3), 's1');
     wire.isBack('s0', 3);
     wire.said('s0', second, candidate);
@@ -48,7 +48,7 @@ test('a server votes for one candidate a term, also after a crash', () => {
   expect(judged(votes(vote(4), 's2'))).toEqual([]);
 });
 
-test('a server that has answered in a term is not back in an earlier one', () => {
+test('a server must not restart in a term older than one in which it replied', () => {
   const back = (term: number) => (wire: Wire) => {
     wire.said('s0', vote(3, false), 's1');
     wire.isBack('s0', term);
@@ -58,7 +58,7 @@ test('a server that has answered in a term is not back in an earlier one', () =>
   expect(judged(back(3))).toEqual([]);
 });
 
-test('messages in other words are not understood, and break nothing', () => {
+test('messages with unknown field names are ignored', () => {
   const other = { method: 'RequestVote', args: { Term: 3 }, reply: { Granted: true }, isOwn: true };
   const said = (wire: Wire): void => {
     wire.said('s0', other, 's1');

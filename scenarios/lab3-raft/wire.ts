@@ -1,4 +1,4 @@
-import { isPositive, termOf, type Spoken } from './invariants/spoken.ts';
+import { isPositive, termOf, type ObservedMessage } from './invariants/observed-message.ts';
 import type { Judge } from './service.ts';
 
 /** The highest term in a server's replies, and its vote in that term, across all restarts. */
@@ -24,7 +24,7 @@ export class Wire {
   }
 
   /** Checks a message of server `id`. For a reply, `to` is the recipient. */
-  said(id: string, message: Spoken, to: string | undefined): void {
+  said(id: string, message: ObservedMessage, to: string | undefined): void {
     const { method, reply, isOwn } = message;
     const term = termOf(message);
     if (!isOwn || term === undefined) return;

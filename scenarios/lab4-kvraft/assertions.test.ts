@@ -35,7 +35,7 @@ import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
-import { objections, titled, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 
 const registry = new Registry(packs);
@@ -491,13 +491,13 @@ const kvCases: readonly Guard[] = [
 describe.each([
   { part: 'the replicated state machine', cases: rsmCases },
   { part: 'key/value', cases: kvCases },
-])('what the assertions guard: $part', ({ cases }) => {
-  test.each(titled(cases))('%s', async (_title, guard) => {
-    expect(await objections(registry.scenario(guard.scenario), guard)).toEqual([]);
+])('each assertion catches a bug: $part', ({ cases }) => {
+  test.each(withTitles(cases))('%s', async (_title, guard) => {
+    expect(await findDiscrepancies(registry.scenario(guard.scenario), guard)).toEqual([]);
   });
 });
 
-describe('a state machine that is wrong is named, with node, index and request:', () => {
+describe('a faulty state machine is reported with its node, index and request:', () => {
   const cases: readonly {
     readonly wrong: string;
     readonly layers: Layers;

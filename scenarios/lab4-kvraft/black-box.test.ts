@@ -15,7 +15,7 @@ const closed = closedRaft(makeRaft);
 
 describe('a Raft without a view under the service', () => {
   test.each(['kvraft/chaos-3', 'kvraft/lock-chaos'])(
-    'passes %s, and as much happens',
+    'passes %s with enough activity',
     SLOW,
     async (name) => {
       const implementation = { name: 'a closed box', evaluate: () => ({ makeRaft: closed }) };
@@ -28,7 +28,7 @@ describe('a Raft without a view under the service', () => {
     },
   );
 
-  test('is found by every fault that wants the leader', SLOW, async () => {
+  test('is found by every fault that targets the leader', SLOW, async () => {
     const faults = Array.from({ length: 10 }, (_, i) => {
       const atMs = 2000 + 200 * i;
       const node = { select: 'leader' };
@@ -51,7 +51,7 @@ function handing(change: (id: string, message: ApplyMessage) => readonly ApplyMe
   return closedRaft(Object.assign(changed, { isSynchronous: true }));
 }
 
-describe('seen from outside', () => {
+describe('black-box checks', () => {
   test.each([
     {
       what: 'leads a term that another one leads',

@@ -51,14 +51,17 @@ const overTheLastRead = defineScenario({
 test.each([
   { whose: 'our service', file: undefined },
   { whose: 'the independent service', file: 'examples/kvraft-async.ts' },
-])('a leader that changes over the last read is no disagreement: $whose', async ({ file }) => {
-  const layers =
-    file === undefined ? {} : (await loadUserCode(packageFile(file), userModules)).evaluate();
-  for (let seed = 1; seed <= 5; seed++) {
-    const { result, history } = await runScenario(overTheLastRead, seed, { layers });
+])(
+  'a leader change during the final read is not reported as a disagreement: $whose',
+  async ({ file }) => {
+    const layers =
+      file === undefined ? {} : (await loadUserCode(packageFile(file), userModules)).evaluate();
+    for (let seed = 1; seed <= 5; seed++) {
+      const { result, history } = await runScenario(overTheLastRead, seed, { layers });
 
-    expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
-    // The servers can only converge after a second reader has run.
-    expect(new Set(history.map(({ client }) => client)).size).toBeGreaterThan(1);
-  }
-});
+      expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
+      // The servers can only converge after a second reader has run.
+      expect(new Set(history.map(({ client }) => client)).size).toBeGreaterThan(1);
+    }
+  },
+);

@@ -46,7 +46,7 @@ async function outcomeOf(layers: ReplicatedKvLayers): Promise<Outcome> {
 
 const READ = expect.objectContaining({ value: 'v' }) as unknown;
 
-test("a client is served by the service, and unknown to a server's Raft", async () => {
+test('a client can call the service, but not the Raft handlers of a server', async () => {
   const outcome = await outcomeOf(replicatedKvLayers);
 
   expect(outcome).toEqual({
@@ -56,7 +56,7 @@ test("a client is served by the service, and unknown to a server's Raft", async 
   });
 });
 
-test('a service may hand on requests between servers without their sender', async () => {
+test('a service may forward Raft requests without passing on their sender', async () => {
   const { makeReplicatedKvServer: make } = replicatedKvLayers;
   const forgetful: MakeReplicatedKvServer = (...args) => {
     const { handlers, getState } = make(...args);

@@ -94,12 +94,12 @@ test('every official test of lab 4 has a bound on its activity here', () => {
   expect(Object.keys(OFFICIAL).toSorted()).toEqual(official.map(({ name }) => name).toSorted());
 });
 
-test('each official test of lab 4 answers to its own name', () => {
+test('each official test of lab 4 can be found by its name in the course', () => {
   for (const { test: own } of official) expect(registry.scenario(own!).test).toBe(own);
 });
 
 test.each(Object.entries(OFFICIAL))(
-  'our own implementation passes %s, and much has happened',
+  'the reference passes %s with enough activity',
   async (name, atLeast) => {
     expectPass(name, await results(name, { seeds: 1 }), atLeast);
   },
@@ -120,7 +120,7 @@ test.each<JsonObject>([
   { partitions: false, crashes: true, unreliable: false },
   { partitions: false, crashes: false, unreliable: true },
   { partitions: true, crashes: true, unreliable: true, maxRaftState: 1000 },
-])('appends are all there, once and in order: %o', async (params) => {
+])('every append appears exactly once and in order: %o', async (params) => {
   // Lossy runs complete far fewer appends, so they need more seeds.
   const seeds = params['unreliable'] === true ? 5 : 1;
   const done = await results('kvraft/appends', { seeds, params });

@@ -86,7 +86,7 @@ async function layersOf(files: readonly string[]): Promise<object> {
   return Object.assign({}, ...codes.map((code) => code.evaluate())) as object;
 }
 
-describe('under crashes, partitions, pauses and loss, linearizable and alive', () => {
+describe('stays linearizable and live under crashes, partitions, pauses and loss', () => {
   test.each([
     { whose: 'the independent service on our Raft', files: [KVRAFT] },
     { whose: 'the independent service on an independent Raft', files: [KVRAFT, RAFT] },
@@ -111,9 +111,9 @@ describe('under crashes, partitions, pauses and loss, linearizable and alive', (
   });
 });
 
-describe('one edit of the independent service', () => {
+describe('a bug inserted into the independent service', () => {
   test.each(edits.map((specimen) => ({ id: specimen.id, specimen })))(
-    '$id is caught, and the service as it is passes the same plan',
+    '$id is caught, and the unmodified service passes the same plan',
     async ({ specimen: { edit, class: kind } }) => {
       expect(readFileSync(packageFile(edit!.file), 'utf8').split(edit!.find)).toHaveLength(2);
       const wrong = await loadUserCode(packageFile(edit!.file), userModules, edit);

@@ -42,22 +42,25 @@ function threeGroups(script: (t: Run, groups: readonly KvReplicas[]) => Promise<
 test.each([
   { what: 'which shows its state', layers: { makeRaft } },
   { what: 'which is a closed box', layers: { makeRaft: closedRaft(makeRaft) } },
-])('a group with a Raft $what knows its own leader, not that of others', async ({ layers }) => {
-  const asked: (number | undefined)[] = [];
-  const { scenario, known } = threeGroups(async (t, groups) => {
-    // Raise the third group's term, so that its leader has the highest term of all groups.
-    for (let round = 0; round < 3; round++) {
-      groups[2]!.shutDown([(await groups[2]!.leader())!]);
-      await t.sleep(ELECTED_MS);
-    }
-    for (const group of groups) asked.push(await group.leader());
-  });
-  await runScenario(scenario, 1, { layers });
+])(
+  'a group with a Raft $what reports its own leader, not that of another group',
+  async ({ layers }) => {
+    const asked: (number | undefined)[] = [];
+    const { scenario, known } = threeGroups(async (t, groups) => {
+      // Raise the third group's term, so that its leader has the highest term of all groups.
+      for (let round = 0; round < 3; round++) {
+        groups[2]!.shutDown([(await groups[2]!.leader())!]);
+        await t.sleep(ELECTED_MS);
+      }
+      for (const group of groups) asked.push(await group.leader());
+    });
+    await runScenario(scenario, 1, { layers });
 
-  expect(known).toEqual(GROUPS.map((group, i) => `${group}.s${asked[i]}`));
-});
+    expect(known).toEqual(GROUPS.map((group, i) => `${group}.s${asked[i]}`));
+  },
+);
 
-test('a group that is down has no leader, whoever leads the others', async () => {
+test('a group that is down has no leader, even if other groups have one', async () => {
   const { scenario, known } = threeGroups(async (t, groups) => {
     groups[0]!.shutDown();
     await t.sleep(ELECTED_MS);

@@ -3,7 +3,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { beyondCourse } from '../stricter.ts';
 import { Watch } from '../lab3-raft/invariants/watch.ts';
 import { BlackBoxJudge } from '../lab3-raft/black-box.ts';
-import { shorten, textOf } from '../lab3-raft/service.ts';
+import { shorten, commandText } from '../lab3-raft/service.ts';
 import { watchedRaft, type Watchers } from '../lab3-raft/watched-raft.ts';
 
 type Judge = Pick<
@@ -70,12 +70,13 @@ export class RaftJudge {
       if (kind === 'snapshot') return;
       const { command } = message;
       const first = handedOver.add(index, command);
-      t.expect('agreement', first === textOf(command), () => {
-        const mine = `${id} applies ${shorten(textOf(command))} at index ${index}`;
+      t.expect('agreement', first === commandText(command), () => {
+        const mine = `${id} applies ${shorten(commandText(command))} at index ${index}`;
         return {
           kind: `${mine}, where another server applied ${shorten(first)}`,
           message:
-            `${id} applied ${shorten(textOf(command))} at index ${index}, but another server ` +
+            `${id} applied ${shorten(commandText(command))} at ` +
+            `index ${index}, but another server ` +
             `applied ${shorten(first)} at that index`,
         };
       });
@@ -97,12 +98,12 @@ class HandedOver {
   }
 
   is(index: number, command: Command): boolean {
-    return this.commands.get(index) === textOf(command);
+    return this.commands.get(index) === commandText(command);
   }
 
   /** Records `command` if it is the first at `index`. Returns the first command there, as JSON. */
   add(index: number, command: Command): string {
-    const first = this.commands.get(index) ?? textOf(command);
+    const first = this.commands.get(index) ?? commandText(command);
     this.commands.set(index, first);
     return first;
   }

@@ -16,14 +16,14 @@ type Judge = Pick<
 >;
 
 /** The first server that applied the request at an index, with the request and result as JSON. */
-interface First {
+interface FirstApplication {
   readonly node: string;
   readonly request: string;
   readonly answer: string;
 }
 
 /** The state machine of a server's current incarnation. */
-interface Present {
+interface RunningMachine {
   readonly machine: StateMachine;
   /**
    * Index of the last applied request, initially 0. Undefined right after a snapshot is restored.
@@ -37,8 +37,8 @@ const EARLY = 4;
 /** Checks that all replicas apply the same request and return the same result at each index. */
 export class StateMachineJudge {
   private readonly t: Judge;
-  private readonly firsts: First[] = [];
-  private readonly present = new Map<string, Present>();
+  private readonly firsts: FirstApplication[] = [];
+  private readonly present = new Map<string, RunningMachine>();
 
   constructor(t: Judge) {
     this.t = t;
@@ -71,7 +71,7 @@ export class StateMachineJudge {
     const judge = (request: unknown, result: SubmitResult): SubmitResult => {
       if (result.err !== 'OK') return result;
       const { index } = result;
-      const [asked, done] = [textOf(request), this.firsts[index]?.request ?? 'nothing'];
+      const [asked, done] = [toJsonText(request), this.firsts[index]?.request ?? 'nothing'];
       this.t.expect('a request is answered when it is carried out', asked === done, () => {
         const what = `${node} answers OK to ${brief(asked)} at index ${index}`;
         return {
@@ -104,7 +104,7 @@ export class StateMachineJudge {
     life: { readonly isUp: boolean },
   ): StateMachine {
     let last = 0;
-    const present: Present = { machine, last: 0 };
+    const present: RunningMachine = { machine, last: 0 };
     this.present.set(node, present);
     this.t.reveal('keys', node, () => []);
     const { read } = machine;
@@ -126,10 +126,10 @@ export class StateMachineJudge {
           answer !== undefined,
           () => ({
             kind:
-              `${node} carries out ${brief(textOf(request))} at ` +
+              `${node} carries out ${brief(toJsonText(request))} at ` +
               `index ${index} and answers nothing`,
             message:
-              `${node} applied ${brief(textOf(request))} at index ${index}, but its state ` +
+              `${node} applied ${brief(toJsonText(request))} at index ${index}, but its state ` +
               'machine returned no result',
           }),
         );
@@ -176,7 +176,7 @@ export class StateMachineJudge {
   }
 
   /** After a snapshot is restored, rebuilds the viewer's key table from all earlier requests. */
-  private catchUp(node: string, { last }: Present, index: number): void {
+  private catchUp(node: string, { last }: RunningMachine, index: number): void {
     if (last !== undefined) return;
     this.t.reveal('keys', node, () => {
       const rows = new Map<string, RowChange>();
@@ -193,7 +193,11 @@ export class StateMachineJudge {
   private compare(node: string, index: number, request: unknown, answer: unknown): void {
     // Only report writes, because an empty list of rows would clear the viewer's key table.
     if (isWrite(request, answer)) this.t.reveal('keys', node, () => rowsOf(request, answer));
-    const mine: First = { node, request: textOf(request), answer: textOf(answer) };
+    const mine: FirstApplication = {
+      node,
+      request: toJsonText(request),
+      answer: toJsonText(answer),
+    };
     const first = (this.firsts[index] ??= mine);
     const isAlike = first.request === mine.request && first.answer === mine.answer;
     this.t.expect('replicas answer alike', isAlike, () => {
@@ -233,7 +237,7 @@ function travelling(machine: StateMachine): StateMachine {
   return { ...machine, doOp };
 }
 
-function textOf(value: unknown): string {
+function toJsonText(value: unknown): string {
   return JSON.stringify(value) ?? 'nothing';
 }
 

@@ -10,7 +10,7 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Ownership } from './ownership.ts';
 
-const KEPT = 'what is acknowledged is kept';
+const KEPT = 'acknowledged puts are never lost';
 
 /** Returns a shard view that holds key `a` at the given version, or no keys for version 0. */
 const having = (status: ShardView['status'], num: number, versions: number): ShardView => ({
@@ -68,7 +68,7 @@ class ByHand {
   }
 }
 
-describe('what is acknowledged is kept', () => {
+describe('acknowledged puts are never lost', () => {
   /** Returns a fixture in which group 1 serves the key and version 2 has been acknowledged. */
   const begun = (): ByHand => {
     const groups = new ByHand()
@@ -79,7 +79,7 @@ describe('what is acknowledged is kept', () => {
     return groups;
   };
 
-  test('on its way from group to group: nothing is said', () => {
+  test('a correct move between groups passes', () => {
     const { said } = begun()
       .carriesOut('g1.s0', 2, having('frozen', 2, 2))
       .carriesOut('g2.s0', 2, having('serving', 2, 2))
@@ -88,7 +88,7 @@ describe('what is acknowledged is kept', () => {
     expect(said).toEqual([]);
   });
 
-  test('a freeze must keep it', () => {
+  test('a freeze that loses a put is reported', () => {
     const { said } = begun().carriesOut('g1.s0', 2, having('frozen', 2, 0));
 
     expect(said).toEqual([
@@ -97,7 +97,7 @@ describe('what is acknowledged is kept', () => {
     ]);
   });
 
-  test('an install must have it, though it is still where it was', () => {
+  test('an install that lacks a put is reported, even if the source still has it', () => {
     const { said } = begun()
       .carriesOut('g1.s0', 2, having('frozen', 2, 2))
       .carriesOut('g2.s0', 2, having('serving', 2, 1));
@@ -105,7 +105,7 @@ describe('what is acknowledged is kept', () => {
     expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g2\.s0: shard 0 is serving/)]);
   });
 
-  test('a deletion must leave it elsewhere: leftovers of a deleted shard do not count', () => {
+  test('a deletion is reported unless another group has the put', () => {
     const { said } = begun()
       .carriesOut('g1.s0', 2, having('frozen', 2, 2))
       .carriesOut('g2.s0', 2, having('frozen', 2, 1))
@@ -114,7 +114,7 @@ describe('what is acknowledged is kept', () => {
     expect(said).toEqual([expect.stringMatching(/\(g1\.s0: shard 0 is absent at configuration 2/)]);
   });
 
-  test('what a server restores must have it, once that is what its group has', () => {
+  test('a restored snapshot must contain the put once its server is the most up-to-date', () => {
     const frozen = begun().carriesOut('g1.s0', 2, having('frozen', 2, 2));
 
     expect(frozen.restores('g1.s1', 2, having('frozen', 2, 0)).said).toEqual([]);
@@ -123,14 +123,14 @@ describe('what is acknowledged is kept', () => {
     ]);
   });
 
-  test('nothing is said of groups that show their shards, and not what is in them', () => {
+  test('groups that expose their shards but not the keys are not checked', () => {
     const { said } = begun().carriesOut('g1.s0', 2, { status: 'frozen', num: 2 });
 
     expect(said).toEqual([]);
   });
 });
 
-describe('a group that shows nothing', () => {
+describe('a group without a view', () => {
   const scenario = new Registry(packs).scenario('shardkv/chaos-3');
   const forgetful = shardGroup(
     {
@@ -140,7 +140,7 @@ describe('a group that shows nothing', () => {
     groupPorts,
   );
 
-  test('is run as one whose view is withheld, and its moves are counted all the same', async () => {
+  test('runs like a group whose view is disabled, and its moves are still counted', async () => {
     const layers = { makeShardGroup: closedGroup(makeShardGroup) };
     const [shown, ...others] = await Promise.all([
       runScenario(scenario, 7),
@@ -155,7 +155,7 @@ describe('a group that shows nothing', () => {
     }
   });
 
-  test('is judged by its answers alone', async () => {
+  test('is checked by its replies alone', async () => {
     const params = { chaosMs: 2000 };
     const layers = { makeShardGroup: forgetful };
     const [shown, hidden] = await Promise.all([

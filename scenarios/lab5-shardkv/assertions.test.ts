@@ -28,7 +28,7 @@ import { replicatedClerkRules } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { objections, titled, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
 import type { Lab5Layers } from './cluster.ts';
 
 const registry = new Registry(packs);
@@ -638,13 +638,13 @@ describe.each([
   { part: 'keys and values', cases: data },
   { part: 'who owns what', cases: owners },
   { part: 'the whole history', cases: histories },
-])('what the assertions guard: $part', ({ cases }) => {
-  test.each(titled(cases))('%s', async (_title, guard) => {
-    expect(await objections(registry.scenario(guard.scenario), guard)).toEqual([]);
+])('each assertion catches a bug: $part', ({ cases }) => {
+  test.each(withTitles(cases))('%s', async (_title, guard) => {
+    expect(await findDiscrepancies(registry.scenario(guard.scenario), guard)).toEqual([]);
   });
 });
 
-test('every check of these scenarios is among them, or tripped by a specimen', () => {
+test('every check of these scenarios has a case here or catches a known bug', () => {
   const names = FILES.flatMap((file) => {
     const source = readFileSync(join(import.meta.dirname, file), 'utf8');
     return [...source.matchAll(/\bt\.expect\w*\(\s*'(?<name>[^']+)'/g)].map(

@@ -8,7 +8,7 @@ import { keysOf } from '../../harness/workload/keyed.ts';
 import { addKvClient } from '../../harness/workload/versioned-kv.ts';
 import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos.ts';
 import { chaosFields, maxRaftStateOf } from '../lab4-kvraft/chaos/chaos-run.ts';
-import { comeToRest } from './convergence.ts';
+import { waitForConvergence } from './convergence.ts';
 import {
   type ChaosParams,
   drawShardChaos,
@@ -150,7 +150,7 @@ function prepare(t: Run): Stage {
 /** Runs the fault phase, in which only safety is checked, and then requires convergence. */
 async function finish(t: Run, { cluster, changes }: Stage): Promise<void> {
   const progress = { lacks: '' };
-  const isDone = await throughPhases(t, () => comeToRest(cluster, changes, progress));
+  const isDone = await throughPhases(t, () => waitForConvergence(cluster, changes, progress));
   t.expectInTime('all is as it should be once the world has healed', isDone, () => ({
     kind: `${progress.lacks}, ${t.params.convergeMs} ms after healing`,
     message:

@@ -13,7 +13,7 @@ const LOOKS = 20;
  * Also reads all keys again.
  * @param progress updated with the unmet condition, for the timeout message
  */
-export async function comeToRest(
+export async function waitForConvergence(
   cluster: ShardCluster,
   changes: Changes,
   progress: { lacks: string },

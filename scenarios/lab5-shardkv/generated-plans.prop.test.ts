@@ -4,7 +4,7 @@ import { packs } from '../catalogue.ts';
 import type { ClientPlan, Plan } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../testing/index.ts';
-import { drawing, eachKind, passing, Seen } from '../../testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('shardkv/chaos-3');
@@ -77,9 +77,9 @@ function plansOn(store: Store): fc.Arbitrary<Plan> {
   });
 }
 
-describe('ours passes every plan, and much has happened', () => {
+describe('the reference passes every plan with enough activity', () => {
   test.each(['single', 'replicated'] as const)('with a %s store', async (store) => {
-    const seen = new Seen();
+    const seen = new ActivityTotals();
     await fc.assert(passing(chaos, plansOn(store), { seen }), drawing(100));
     const least = {
       ...eachKind(bearableKinds),
@@ -100,7 +100,7 @@ describe('ours passes every plan, and much has happened', () => {
   });
 });
 
-describe('the same property finds a wrong variant, and shrinks its plan', () => {
+describe('the property finds a buggy variant and shrinks its plan', () => {
   test.each([
     ['S3', /what is acknowledged is kept|numbers never go back/, 8],
     ['S5', /numbers never go back/, 1],

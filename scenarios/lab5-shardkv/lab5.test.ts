@@ -59,11 +59,11 @@ test('every official test of lab 5 has a bound on its activity here', () => {
   expect(Object.keys(OFFICIAL)).toEqual(official.map(({ name }) => name));
 });
 
-test('each official test of lab 5 answers to its own name', () => {
+test('each official test of lab 5 can be found by its name in the course', () => {
   for (const { test: own } of official) expect(registry.scenario(own!).test).toBe(own);
 });
 
-test('so has every experiment without bounds of its own', () => {
+test('every extra scenario without its own activity bounds has a bound here', () => {
   const unbounded = experiments.filter(({ atLeast }) => atLeast === undefined);
   expect(Object.keys(RARE)).toEqual(unbounded.map(({ name }) => name));
 });
@@ -75,7 +75,7 @@ test('so has every experiment without bounds of its own', () => {
 const LONG = ['shardkv/many-clerks', 'shardkv/partition-recovery-clerks'];
 
 test.each(Object.entries({ ...OFFICIAL, ...RARE }).filter(([name]) => !LONG.includes(name)))(
-  'our own implementation passes %s, and much has happened',
+  'the reference passes %s with enough activity',
   async (name, atLeast) => {
     expectPass(name, await results(name, { seeds: 1 }), atLeast);
   },

@@ -30,7 +30,7 @@ describe.each([
   { whose: 'its groups under our controllers and clerks', names: GROUPS },
   { whose: 'our groups under its controllers and clerks', names: CLIENTS },
 ])('$whose', ({ names }) => {
-  test('passes under chaos, and much has happened', async () => {
+  test('passes under chaos with enough activity', async () => {
     const implementation = await only(names);
     const { result } = await runScenario(registry.scenario('shardkv/chaos-3'), 3, {
       implementation,

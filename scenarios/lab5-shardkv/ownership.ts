@@ -6,7 +6,12 @@ import type { Acknowledged } from './acknowledged-puts.ts';
 type Judge = Pick<Tester<unknown, unknown>, 'expect'>;
 
 /** Callback that is called once whenever a shard's state changes in a group. */
-type Told = (gid: Gid, shard: number, now: ShardView, before: ShardView | undefined) => void;
+type ShardChangeListener = (
+  gid: Gid,
+  shard: number,
+  now: ShardView,
+  before: ShardView | undefined,
+) => void;
 
 /** The state of a group, taken from the server that has applied the most entries. */
 interface Group {
@@ -23,12 +28,12 @@ interface Group {
 export class Ownership {
   private readonly t: Judge;
   private readonly acknowledged: Acknowledged;
-  private readonly told: Told;
+  private readonly told: ShardChangeListener;
   private readonly groups = new Map<Gid, Group>();
   /** The group that served each shard in each configuration, keyed by `<shard>@<num>`. */
   private readonly owners = new Map<string, Gid>();
 
-  constructor(t: Judge, acknowledged: Acknowledged, told: Told = () => {}) {
+  constructor(t: Judge, acknowledged: Acknowledged, told: ShardChangeListener = () => {}) {
     this.t = t;
     this.acknowledged = acknowledged;
     this.told = told;

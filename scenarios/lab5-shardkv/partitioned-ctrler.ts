@@ -5,7 +5,7 @@ import {
   addGroup,
   hasSameMembers,
   leaveInTurn,
-  patience,
+  timeLimitMs,
   ScriptedCtrler,
   type ScriptRun,
   tryJoinAndLeave,
@@ -74,7 +74,7 @@ async function recover(
   const stuck = await ctrler.query();
   const outcome = { hadWork: false };
   const work = ctrler.recover().then((hadWork) => void (outcome.hadWork = hadWork));
-  const ms = patience(t, RECOVERY_MS);
+  const ms = timeLimitMs(t, RECOVERY_MS);
   await t.expectDone('a new controller finishes the change', ms, work, () => ({
     kind: `it has not, ${ms} ms after the group is back`,
     message: `InitController did not return within ${ms} ms after the group restarted`,

@@ -27,7 +27,7 @@ export const changeIntent: z.ZodType<Change> = z.discriminatedUnion('op', [
 /**
  * Number of consecutive rejections after which a controller finishes another controller's change.
  */
-const PATIENCE = 5;
+const MAX_ATTEMPTS = 5;
 /** Pause after a rejected change, in ms. */
 const REFUSED_MS = 40;
 
@@ -143,7 +143,7 @@ export async function runCtrler(
     const { err } = result;
     if (err === 'OK') cluster.moves.inForce(config);
     refused = err === 'OK' ? 0 : refused + 1;
-    if (refused >= PATIENCE) await recover();
+    if (refused >= MAX_ATTEMPTS) await recover();
     await env.sleep(err === 'OK' ? intent.thinkMs : REFUSED_MS);
   }
   changes.ended(env.id);

@@ -9,7 +9,7 @@ import { drawClients } from '../../harness/workload/clients.ts';
 import { runKeyed } from '../../harness/workload/keyed.ts';
 import { drawGetsAndPuts, getAndPut, kvIntent } from '../../harness/workload/versioned-kv.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
-import { comeToRest } from './convergence.ts';
+import { waitForConvergence } from './convergence.ts';
 import { isCtrler } from './chaos-plan.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
@@ -80,7 +80,7 @@ export const scale: Scenario = defineScenario({
     await t.sleep(t.params.forMs);
     stage.isOver = true;
     const progress = { lacks: '' };
-    const rest = comeToRest(stage.cluster, stage.changes, progress);
+    const rest = waitForConvergence(stage.cluster, stage.changes, progress);
     await t.expectDone('all comes to rest', REST_MS, rest, () => ({
       kind: `${progress.lacks}, ${REST_MS} ms after the last change`,
       message:

@@ -93,7 +93,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   async change(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
     const { t } = this.run;
     const work = this.tryTo(change);
-    const ms = patience(t, CHANGE_MS);
+    const ms = timeLimitMs(t, CHANGE_MS);
     await t.expectDone('a change comes to its end', ms, work, () => ({
       kind: `${this.id} has not changed the configuration within ${ms} ms`,
       message: `${this.id} did not complete its configuration change within ${ms} ms`,
@@ -200,7 +200,7 @@ export function hasSameMembers(one: ShardConfig, other: ShardConfig): boolean {
 }
 
 /** Returns the timeout for a step: `ms`, or the limit for a whole test with `rules=course`. */
-export function patience({ params }: Pick<Run, 'params'>, ms: number): number {
+export function timeLimitMs({ params }: Pick<Run, 'params'>, ms: number): number {
   return hasCourseRules(params) ? TEST_MS : ms;
 }
 
@@ -264,7 +264,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
 /**
  * A run whose first configuration and keys exist, with the controller and client that made them.
  */
-export interface Begun extends ScriptRun {
+export interface StartedRun extends ScriptRun {
   readonly ctrler: ScriptedCtrler;
   readonly client: ScriptedClient;
 }
@@ -273,7 +273,7 @@ export interface Begun extends ScriptRun {
  * Performs the setup that most tests share: stores the first configuration and creates all keys.
  * @param length minimum length of each value
  */
-export async function begin(run: ScriptRun, length = 1): Promise<Begun> {
+export async function begin(run: ScriptRun, length = 1): Promise<StartedRun> {
   const ctrler = new ScriptedCtrler(run, 'ctrler');
   const client = new ScriptedClient(run, 'client');
   await ctrler.initConfig(run.cluster.firstConfig());

@@ -42,7 +42,7 @@ class Ours implements GroupClerk {
 
 const MOVE = ['shards moved', 'a shard moved'];
 
-test('a move is counted once, whoever tells of it; the first configuration is none', async () => {
+test('a move is counted only once, and initial shards are not moves', async () => {
   const { moves, seen } = counted();
   const install = { shard: 3, num: 2, state: '' };
   moves.add(1, 3, 1);
@@ -57,7 +57,7 @@ test('a move is counted once, whoever tells of it; the first configuration is no
   expect(moves.shards).toBe(1);
 });
 
-test('what is refused, and all pieces but the last, are no moves', async () => {
+test('rejected requests and non-final pieces are not counted as moves', async () => {
   const { moves, seen } = counted();
   const install = { shard: 3, num: 2, state: '' };
   await moves.heard(2, new Ours({ err: 'ErrOldConfig', num: 3 })).installShard(install);
@@ -68,7 +68,7 @@ test('what is refused, and all pieces but the last, are no moves', async () => {
   expect(seen).toEqual(MOVE);
 });
 
-test('a way to a group may be a class, and its errors are those of whoever asked', async () => {
+test('a group clerk may be a class, and its errors reach the caller', async () => {
   const heard = counted().moves.heard(2, new Ours());
   const args = { shard: 0, num: 101, state: '' };
   for (const way of [heard, new StepsUnderWay().watched(heard)]) {
@@ -80,7 +80,7 @@ test('a way to a group may be a class, and its errors are those of whoever asked
   }
 });
 
-test('configurations in force say what has moved as long as nobody else does', () => {
+test('moves are inferred from configurations if no clerk or group reports them', () => {
   const { moves, seen } = counted();
   moves.add(1, 0, 1);
   moves.add(1, 1, 1);

@@ -49,7 +49,7 @@ const frozen = (num: number): ShardView => ({ status: 'frozen', num });
 const absent = (num: number): ShardView => ({ status: 'absent', num });
 
 describe('a move', () => {
-  test('is a line with the group before, the time on the way, and the group after', () => {
+  test('is drawn as the old owner, the time in transit and the new owner', () => {
     const told = new ByHand(1)
       .tell(1, 0, served(1))
       .tell(1, 0, frozen(2), served(1))
@@ -67,7 +67,7 @@ describe('a move', () => {
     ]);
   });
 
-  test('that loses the shard leaves the line empty', () => {
+  test('that loses the shard leaves the row empty', () => {
     const told = new ByHand(1)
       .tell(1, 0, served(1))
       .tell(1, 0, frozen(2), served(1))
@@ -79,7 +79,7 @@ describe('a move', () => {
     ]);
   });
 
-  test('of one of many shards is seen in the lines of its groups', () => {
+  test('appears in the rows of its groups if there are many shards', () => {
     const told = new ByHand(1000)
       .tell(1, 0, served(1))
       .tell(1, 1, served(1))
@@ -99,7 +99,7 @@ describe('a move', () => {
   });
 });
 
-test('in a run each shard has one owner after the other, on its way in between', async () => {
+test('each shard has one owner at a time, and is in transit between owners', async () => {
   const { spans, result } = await runOf('shardkv/chaos-3');
   const shards = [...new Set(spans.map(({ row }) => row))].filter((row) => row !== 'config');
   expect(shards.toSorted()).toEqual(Array.from({ length: 12 }, (_, i) => `shard ${i}`).toSorted());
@@ -120,7 +120,7 @@ test('in a run each shard has one owner after the other, on its way in between',
   expect(nums.length).toBeGreaterThan(10);
 });
 
-test('the terminal shows who owns which shard, and the configurations above', () => {
+test('the text timeline shows the owner of each shard below the configurations', () => {
   const { spans } = new ByHand(2)
     .tell(1, 0, served(1))
     .tell(1, 1, served(1))
@@ -135,7 +135,7 @@ test('the terminal shows who owns which shard, and the configurations above', ()
       shard 0  1111111111111111~~~~2222
       shard 1  ....1111~~~~222222222222
       1 group 1   2 group 2
-      | configuration   ~ on its way
+      | configuration   ~ in transit
       . idle   (6.000 s in 24 columns)"
   `);
 });

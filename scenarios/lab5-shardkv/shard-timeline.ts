@@ -2,12 +2,12 @@ import type { Gid, ShardView } from '../../shardkv/index.ts';
 import type { Span } from '../../harness/define/span.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-type Telling = Pick<Tester<unknown, unknown>, 'beginSpan'>;
+type SpanRecorder = Pick<Tester<unknown, unknown>, 'beginSpan'>;
 
 /** The maximum number of shards for which the timeline has one row per shard. */
-export const MOST_LINES = 32;
+export const MAX_ROWS = 32;
 
-const MOVING = { what: 'shard is moving', mark: '~' };
+const MOVING = { what: 'in transit', mark: '~' };
 const SERVING = { what: 'serves shards', mark: 's' };
 const LEAVING = { what: 'has frozen shards', mark: '~' };
 
@@ -26,7 +26,7 @@ interface Line {
  * if there are many shards, below a row for the latest configuration number.
  */
 export class ShardTimeline {
-  private readonly t: Telling;
+  private readonly t: SpanRecorder;
   private readonly isByShard: boolean;
   private readonly lines = new Map<string, Line>();
   /** The group under which each shard is currently displayed. */
@@ -35,9 +35,9 @@ export class ShardTimeline {
   private num = 0;
 
   /** @param shards number of shards */
-  constructor(t: Telling, shards: number) {
+  constructor(t: SpanRecorder, shards: number) {
     this.t = t;
-    this.isByShard = shards <= MOST_LINES;
+    this.isByShard = shards <= MAX_ROWS;
   }
 
   /** Records a change of a shard in a group. `before` is undefined for its first observed state. */

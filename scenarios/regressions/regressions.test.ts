@@ -26,7 +26,7 @@ async function run(plan: Plan, specimen?: string): Promise<JobReport> {
 }
 
 describe('the stored regressions', () => {
-  test.each(stored)('$name fails as it did, with the code that it is of', async (regression) => {
+  test.each(stored)('$name still fails in the same way with its bug', async (regression) => {
     const { plan, expected } = regression;
     const { result, unmatchedOverrides } = await run(plan, plan.code?.specimen);
 
@@ -36,7 +36,7 @@ describe('the stored regressions', () => {
     expect(unmatchedOverrides).toBe(0);
   });
 
-  test.each(stored)('$name passes with our code', async ({ plan }) => {
+  test.each(stored)('$name passes with the reference implementation', async ({ plan }) => {
     expect((await run(plan)).result.verdict).toBe('pass');
   });
 
@@ -45,7 +45,7 @@ describe('the stored regressions', () => {
     expect(plan.overrides.length).toBeLessThanOrEqual(20);
   });
 
-  test('there is one for each specimen of the labs', () => {
+  test('every known bug of the labs has one', () => {
     const ids = new Set(stored.map(({ plan }) => plan.code?.specimen));
     const specimens = registry.specimens.filter(({ lab }) => lab !== undefined);
 

@@ -4,7 +4,7 @@ import { packs } from '../catalogue.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Specimen } from '../../harness/define/specimen.ts';
-import { resultOfOurs } from '../../testing/first-failure.ts';
+import { runReference } from '../../testing/first-failure.ts';
 import { userModules } from '../node-catalogue.ts';
 import { Target } from '../../harness/run/node-target.ts';
 
@@ -292,7 +292,7 @@ export async function expectCaught({ id, specimen, scenario }: Row): Promise<voi
     if (result.verdict === 'pass') continue;
     expect(result).toMatchObject({ verdict: 'violation', class: specimen.class });
     expect(result.check).toMatch(check);
-    expect((await resultOfOurs(registry.scenario(scenario), plan)).verdict).toBe('pass');
+    expect((await runReference(registry.scenario(scenario), plan)).verdict).toBe('pass');
     return;
   }
   expect.fail(`${id} passes ${within} seeds of ${scenario}`);

@@ -6,7 +6,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { Target } from '../../harness/run/node-target.ts';
 import type { SweepSummary } from '../../report/sweep/summary.ts';
 import { summarise } from '../../report/sweep/tally.ts';
-import { resultOfOurs } from '../../testing/first-failure.ts';
+import { runReference } from '../../testing/first-failure.ts';
 import { userModules } from '../node-catalogue.ts';
 import { registry } from './caught.ts';
 
@@ -41,7 +41,7 @@ async function run(name: string, { seeds, impl, params = {} }: Runs): Promise<Ru
   const done: RunResult[] = [];
   if (impl === undefined && scenario.once !== true) {
     for (const seed of all) {
-      done.push(await resultOfOurs(scenario, makePlan(scenario, seed, { params })));
+      done.push(await runReference(scenario, makePlan(scenario, seed, { params })));
     }
     return done;
   }

@@ -1,10 +1,10 @@
-import type { Hunt } from '../../../report/matrix/kill-matrix.ts';
+import type { SeedSearch } from '../../../report/matrix/kill-matrix.ts';
 
 /** The distance between the first seeds of two ranges, so that ranges are independent trials. */
 const RANGE_SEEDS = 100_000;
 
 /** Limits of the search for a failing seed. */
-export interface HuntLimits {
+export interface SearchLimits {
   /** Maximum number of seeds per range. */
   readonly most: number;
   readonly ranges: number;
@@ -33,8 +33,8 @@ interface RangeSearch {
 /** Searches each seed range for its first seed that catches the bug. Undefined if interrupted. */
 export async function hunt(
   trial: BugTrial,
-  { most, ranges }: HuntLimits,
-): Promise<readonly Hunt[] | undefined> {
+  { most, ranges }: SearchLimits,
+): Promise<readonly SeedSearch[] | undefined> {
   const searches = Array.from({ length: ranges }, (_, range): RangeSearch => {
     return { range, seeds: 0, wallMs: 0, falseAlarms: 0, check: null, isOver: false };
   });

@@ -1,12 +1,12 @@
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import type { Specimen } from '../../../harness/define/specimen.ts';
-import type { Hunt, OfficialPass } from '../../../report/matrix/kill-matrix.ts';
+import type { SeedSearch, OfficialPass } from '../../../report/matrix/kill-matrix.ts';
 import { packageFile } from '../../../harness/user-code/node-user-code.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { Runs } from '../../runs.ts';
 import type { CodeOptions, PackOptions, TargetOptions } from '../../options/target-options.ts';
 import type { KillCell, OfficialCell } from './cells.ts';
-import { hunt, type HuntLimits, type BugTrial } from './hunt.ts';
+import { hunt, type SearchLimits, type BugTrial } from './hunt.ts';
 
 /** A scenario, and whether its checks may inspect the servers' state. */
 interface Place {
@@ -43,7 +43,7 @@ export class MatrixWorker {
   }
 
   /** Searches each seed range of a cell for a failure. Returns undefined if interrupted. */
-  kill(cell: KillCell, limits: HuntLimits): Promise<readonly Hunt[] | undefined> {
+  kill(cell: KillCell, limits: SearchLimits): Promise<readonly SeedSearch[] | undefined> {
     const { specimen } = cell;
     const code = { specimen: specimen.id };
     const trial: BugTrial = {

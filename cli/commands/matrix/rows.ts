@@ -11,11 +11,11 @@ import {
 import { inOrder } from '../../../harness/workers/in-order.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import type { Cell } from './cells.ts';
-import type { HuntLimits } from './hunt.ts';
+import type { SearchLimits } from './hunt.ts';
 import { MatrixWorker, BaselineCache } from './matrix-worker.ts';
 
 /** A matrix to compute. */
-export interface MatrixJob extends HuntLimits, PackOptions {
+export interface MatrixJob extends SearchLimits, PackOptions {
   readonly packs: readonly Pack[];
   /** The cells, grouped by bug. */
   readonly cells: readonly Cell[];
@@ -65,7 +65,7 @@ export async function* matrixRows(
 async function outcomeOf(
   worker: MatrixWorker,
   cell: Cell,
-  limits: HuntLimits,
+  limits: SearchLimits,
 ): Promise<Outcome | undefined> {
   if (cell.kind === 'official') {
     const pass = await worker.pass(cell);

@@ -10,7 +10,7 @@ import { UsageError } from '../../terminal/errors.ts';
  * @throws UsageError if the name is invalid or the file exists
  */
 export function regressionName(name: string | true, plan: Plan): string {
-  const file = regressionFile(name === true ? nameOf(plan) : name);
+  const file = regressionFile(name === true ? defaultName(plan) : name);
   if (typeof name === 'string' && !/^\w[\w.-]*$/.test(name)) {
     throw new UsageError(
       `--save: "${name}" is not a valid name; use only letters, digits, "-", "." and "_"`,
@@ -28,7 +28,7 @@ export function saveRegression(file: string, { plan, result }: JobReport): void 
   writeRegression(file, { format: 1, kind: 'regression', plan, expected: { verdict, signature } });
 }
 
-function nameOf({ scenario, seed, code }: Plan): string {
+function defaultName({ scenario, seed, code }: Plan): string {
   const parts = [...scenario.split('/'), code?.specimen ?? `seed-${seed}`];
   return parts.join('-').replaceAll(/[^\w.-]/g, '_');
 }

@@ -30,7 +30,7 @@ const total = (done: readonly RunResult[], what: string): number =>
   done.reduce((sum, { activity }) => sum + (activity[what] ?? 0), 0);
 
 describe.each(both)('$name', ({ scenario }) => {
-  test('is passed by ours, while disks fail and servers refuse to start', async () => {
+  test('the reference passes while disks fail and servers refuse to start', async () => {
     const done = await results(scenario, 6, {});
 
     expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
@@ -39,13 +39,16 @@ describe.each(both)('$name', ({ scenario }) => {
     expect(total(done, 'under faults')).toBeGreaterThan(150);
   });
 
-  test.each(['jepsen', 'vopr'])('is passed under faults as %s draws them', async (faults) => {
-    const done = await results(scenario, 2, { faults });
-    expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
-  });
+  test.each(['jepsen', 'vopr'])(
+    'the reference passes under faults from the %s generator',
+    async (faults) => {
+      const done = await results(scenario, 2, { faults });
+      expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+    },
+  );
 
   test.each(['persister', 'disk'])(
-    'with two of five disks damaged (%s) the others go on',
+    'the cluster makes progress with two of five disks damaged (%s)',
     async (storage) => {
       const done = await results(scenario, 2, { faults: 'damage', storage });
 
@@ -54,7 +57,7 @@ describe.each(both)('$name', ({ scenario }) => {
     },
   );
 
-  test('beyond the budget, with three of five damaged, there is no progress', async () => {
+  test('the cluster makes no progress with three of five disks damaged', async () => {
     const done = await results(scenario, 1, { faults: 'damage', damaged: 3 });
 
     for (const result of done) {
@@ -64,18 +67,18 @@ describe.each(both)('$name', ({ scenario }) => {
     }
   });
 
-  test('a disk that keeps old states is found out before anything is lost', async () => {
+  test('a disk that returns old states is detected before any data is lost', async () => {
     const done = await results(scenario, 5, { faults: 'stale' });
     expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
     expect(total(done, 'refused to start')).toBeGreaterThan(2);
   });
 
-  test('clocks that are wrong without bound break nothing', async () => {
+  test('unbounded clock errors cause no violation', async () => {
     const done = await results(scenario, 2, { faults: 'clocks' });
     expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
   });
 
-  test('a plan that damages more disks than the budget allows is refused', async () => {
+  test('a plan that damages more disks than the budget allows is rejected', async () => {
     const faults: FaultAction[] = [
       { id: 'r', kind: 'bit-rot', atMs: 900, node: ['s0', 's1', 's2'], ppm: 1 },
     ];
@@ -87,7 +90,7 @@ describe.each(both)('$name', ({ scenario }) => {
   });
 });
 
-test('a server that refuses to start though its disk is sound is a violation', async () => {
+test('a server that refuses to start with an intact disk is a violation', async () => {
   const onDisk: MakeRaft = (env, ...host) => {
     if (env.incarnation > 1) throw new DamagedState('its file', 'so it says');
     return makeRaft.onDisk!(env, ...host);
@@ -106,7 +109,7 @@ test('a server that refuses to start though its disk is sound is a violation', a
   expect(await verdictOf([rot, crash])).toEqual(['pass', undefined, 1]);
 });
 
-test('plans have faults of the kind that is asked for, and of no other, but for crashes', () => {
+test('plans contain only crashes and faults of the requested kind', () => {
   for (const only of ['bit-rot', 'disk-error', 'partition', 'crash-point', 'priorities']) {
     const kinds = new Set<string>();
     for (let seed = 1; seed <= 10; seed++) {

@@ -16,7 +16,7 @@ async function firstToApply(cluster: Cluster, index: number): Promise<number> {
   return applied(cluster).findIndex((each) => each >= index);
 }
 
-test('another command follows if the leader goes before all have the last one', async () => {
+test('a new command is sent if the leader crashes before all apply the last one', async () => {
   const ends: { readonly took: number; readonly commands: readonly string[] }[] = [];
   const scenario = defineScenario({
     name: 'test/agree-on-all',
@@ -56,7 +56,7 @@ describe('clients of a chaos scenario', () => {
     { params: { thinkMs: 5000 } },
     { params: { thinkMs: 3_600_000, operations: 3 } },
     { params: { operations: 300 } },
-  ])('clients are done in time, however much they mean to do: $params', async ({ params }) => {
+  ])('clients finish in time regardless of their workload: $params', async ({ params }) => {
     for (const seed of [1, 2, 3]) {
       const { verdict, reason } = (await runScenario(scenario, seed, { params })).result;
 
@@ -64,7 +64,7 @@ describe('clients of a chaos scenario', () => {
     }
   });
 
-  test('who has no time to agree is told who is not done', async () => {
+  test('a convergence timeout names the clients that have not finished', async () => {
     const { result } = await runScenario(scenario, 1, {
       params: { chaosMs: 1000, convergeMs: 10 },
     });

@@ -33,7 +33,7 @@ export const snapshotInstalled: Probe = {
 
 /** Polling interval and timeout of a client that waits for its command to be applied, in ms. */
 const POLL_MS = 10;
-const PATIENCE_MS = 4000;
+const TIMEOUT_MS = 4000;
 const LOOK_FOR_LEADER_MS = 50;
 
 export const logIsLinearizable: Check = linearizable(logModel, {
@@ -108,7 +108,7 @@ export async function throughChaos(
   const busy = new Set(workers.map(({ id }) => id));
   const clients = Promise.all(
     workers.map(async (client) => {
-      await carryOut(t, cluster, client);
+      await runClient(t, cluster, client);
       busy.delete(client.id);
     }),
   );
@@ -134,7 +134,7 @@ export function appliedText(cluster: Cluster): string {
 }
 
 /** Submits a client's commands, and stops halfway through the recovery phase at the latest. */
-async function carryOut(t: Run, cluster: Cluster, client: ClientPlan): Promise<void> {
+async function runClient(t: Run, cluster: Cluster, client: ClientPlan): Promise<void> {
   const { warmUpMs, chaosMs, convergeMs } = t.params;
   const endMs = warmUpMs + chaosMs + convergeMs / 2;
   for (const [i, { thinkMs }] of t.intentsOf(client, intent).entries()) {
@@ -190,7 +190,7 @@ async function append(
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader !== true) continue;
       const { index } = started;
-      for (let waited = 0; waited < PATIENCE_MS; waited += POLL_MS) {
+      for (let waited = 0; waited < TIMEOUT_MS; waited += POLL_MS) {
         const chosen = cluster.chosen.commands[index];
         if (chosen !== undefined) return chosen === JSON.stringify(value) ? { index } : NO_EFFECT;
         await t.sleep(POLL_MS);
@@ -213,7 +213,7 @@ export async function agreeOnAll(
   for (;;) {
     const result = await append(cluster, 'the end');
     if (typeof result === 'symbol') continue;
-    for (let waited = 0; waited < PATIENCE_MS; waited += POLL_MS) {
+    for (let waited = 0; waited < TIMEOUT_MS; waited += POLL_MS) {
       const places = remaining().map((id) => ids.indexOf(id));
       const applied = places.map((i) => cluster.server(i)?.service.lastApplied ?? 0);
       if (Math.min(...applied) >= result.index) return;

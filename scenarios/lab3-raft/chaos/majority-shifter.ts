@@ -5,7 +5,7 @@ import { ADVERSARY, type Round } from './shifting-majority-plan.ts';
 
 /** Polling interval and timeout when looking for the leader, in ms. */
 const ASK_MS = 5;
-const PATIENCE_MS = 2000;
+const TIMEOUT_MS = 2000;
 
 /** Downtime of a crashed server, in ms. It is short enough that no election starts meanwhile. */
 const DOWN_MS = 1;
@@ -120,7 +120,7 @@ export class MajorityShifter {
 
   /** Waits for a leader in the current majority, and returns the one with the highest term. */
   private async findLeader(): Promise<number | undefined> {
-    for (let waited = 0; waited < PATIENCE_MS && !this.isOver; waited += ASK_MS) {
+    for (let waited = 0; waited < TIMEOUT_MS && !this.isOver; waited += ASK_MS) {
       let latest: { readonly i: number; readonly term: number } | undefined;
       for (const i of this.majority) {
         const state = await this.cluster.state(i);

@@ -23,31 +23,34 @@ const HIDDEN = [
 ] as const;
 
 describe('raft/hunt-5', () => {
-  test('awaits no snapshot where none is taken, as in a grade of part 3C', async () => {
+  test('does not wait for a snapshot if they are disabled, as in part 3C', async () => {
     const params = { snapshotEvery: 0, chaosMs: 1000 };
     const { result } = await runScenario(scenario, 1, { params });
 
     expect(result.awaited).toEqual(['a server crashed', 'an entry was overwritten']);
   });
 
-  test.each(HIDDEN)('kills %s from outside within %d seeds', async (specimen, within) => {
-    const overrides = { params: { view: false } };
-    const target = await Target.open(
-      registry,
-      { scenario: scenario.name, specimen, overrides },
-      userModules,
-    );
-    const checks: (string | undefined)[] = [];
-    for (let seed = 1; seed <= within && checks.length === 0; seed++) {
-      const { result } = await target.run({ from: { seed: String(seed) }, isTraced: false });
-      if (result.verdict !== 'pass') checks.push(result.check);
-    }
+  test.each(HIDDEN)(
+    'catches %s with black-box checks within %d seeds',
+    async (specimen, within) => {
+      const overrides = { params: { view: false } };
+      const target = await Target.open(
+        registry,
+        { scenario: scenario.name, specimen, overrides },
+        userModules,
+      );
+      const checks: (string | undefined)[] = [];
+      for (let seed = 1; seed <= within && checks.length === 0; seed++) {
+        const { result } = await target.run({ from: { seed: String(seed) }, isTraced: false });
+        if (result.verdict !== 'pass') checks.push(result.check);
+      }
 
-    expect(checks).toHaveLength(1);
-    expect(checks[0]).toMatch(/^(one vote a term|agreement|apply order)$/);
-  });
+      expect(checks).toHaveLength(1);
+      expect(checks[0]).toMatch(/^(one vote a term|agreement|apply order)$/);
+    },
+  );
 
-  test('each round is a decision of its own: without one the others are as they were', () => {
+  test('removing one round leaves the other rounds unchanged', () => {
     const plan = makePlan(scenario, '1');
     const longer = makePlan(scenario, '1', { params: { chaosMs: 40_000 } });
     const rounds = roundsOf(plan);
@@ -59,7 +62,7 @@ describe('raft/hunt-5', () => {
     );
   });
 
-  test('seeds differ in what their rounds are like', () => {
+  test('different seeds generate different kinds of rounds', () => {
     const moves = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
       const drawn = roundsOf(makePlan(scenario, String(seed)));
       return [...new Set(drawn.map(({ move }) => move))].toSorted().join(' ');
@@ -68,14 +71,21 @@ describe('raft/hunt-5', () => {
     expect(new Set(moves).size).toBeGreaterThan(2);
   });
 
-  test.each([3, 4, 7])('a right Raft of %d servers passes, and is led about', async (servers) => {
-    const overrides = { params: { servers } };
-    const target = await Target.open(registry, { scenario: scenario.name, overrides }, userModules);
-    for (const seed of ['1', '2', '3']) {
-      const { result } = await target.run({ from: { seed }, isTraced: false });
+  test.each([3, 4, 7])(
+    'a correct Raft with %d servers passes despite many leader changes',
+    async (servers) => {
+      const overrides = { params: { servers } };
+      const target = await Target.open(
+        registry,
+        { scenario: scenario.name, overrides },
+        userModules,
+      );
+      for (const seed of ['1', '2', '3']) {
+        const { result } = await target.run({ from: { seed }, isTraced: false });
 
-      expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
-      expect(result.activity['rounds']).toBeGreaterThan(5);
-    }
-  });
+        expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+        expect(result.activity['rounds']).toBeGreaterThan(5);
+      }
+    },
+  );
 });

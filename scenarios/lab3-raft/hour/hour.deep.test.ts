@@ -38,7 +38,7 @@ test.each(['1', '2', '3', '4', '5', '6'])(
   },
 );
 
-test('a Raft that keeps what it has applied is found out by the heap', async () => {
+test('the heap check catches a Raft that retains applied entries', async () => {
   const kept: unknown[] = [];
   const apply: RaftPorts['apply'] = (env, hand, message) => {
     // Leak enough on the five servers to exceed twice the allowed heap growth.

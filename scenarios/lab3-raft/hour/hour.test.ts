@@ -14,7 +14,7 @@ const params = { minutes: 1 };
 
 // One seed uses a perfect disk, and the other a disk that tears unsynced writes.
 test.each(['1', '5'])(
-  'in a minute of seed %s everything stays within its bounds, and much has happened',
+  'one minute of seed %s stays within all resource limits and has enough activity',
   async (seed) => {
     const { result } = await runScenario(hour, seed, { params });
     const { operations, activity } = result;
@@ -36,7 +36,7 @@ const withRule = (rule: Partial<RaftRules>): object => ({
   makeRaft: raftOf({ rules: { ...raftRules, ...rule }, ports: raftPorts }),
 });
 
-describe('a Raft is found out that lets grow', () => {
+describe('unbounded growth is detected in', () => {
   test.each([
     ['log entries', 'its log, whatever snapshots there are', withRule({ mayCompact: () => false })],
     [

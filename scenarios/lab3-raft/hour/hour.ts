@@ -20,7 +20,7 @@ const LOOK_MS = 730;
 /** Heap growth is measured after the first 1/n of the run, when all code has been compiled. */
 const WARM_UP_PARTS = 4;
 /** Minimum run length for the heap check. Shorter runs give no meaningful measurement. */
-const LEAST_MINUTES_OF_HEAP = 10;
+const MIN_MINUTES_FOR_HEAP_CHECK = 10;
 /**
  * Heap allowed per operation, in bytes. It covers the history line, the applied command, and the
  * data that the invariants store for its index.
@@ -110,7 +110,7 @@ interface Heap {
 
 function heapOf(t: Run): Heap {
   // The heap measurement must not affect the course of the run.
-  const bytes = t.params.minutes < LEAST_MINUTES_OF_HEAP ? undefined : t.heapBytes();
+  const bytes = t.params.minutes < MIN_MINUTES_FOR_HEAP_CHECK ? undefined : t.heapBytes();
   return { bytes, operations: t.history.lines.length };
 }
 

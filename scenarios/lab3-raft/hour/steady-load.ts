@@ -16,7 +16,7 @@ interface Waiting {
 }
 
 /** Time that a client waits before it tries another server, in ms. */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 
 /**
  * Submits commands at a steady rate, without waiting for earlier ones. Pending commands are checked
@@ -67,7 +67,7 @@ export class SteadyLoad {
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader === true) {
         const { index } = started;
-        const untilMs = t.world.now() + PATIENCE_MS;
+        const untilMs = t.world.now() + TIMEOUT_MS;
         return new Promise((settle) => {
           this.waiting.push({ server, index, text: JSON.stringify(value), untilMs, settle });
         });

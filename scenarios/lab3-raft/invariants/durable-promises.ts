@@ -2,7 +2,7 @@ import type { Problem } from '../../../sim/index.ts';
 import type { AppendEntriesArgs, RequestVoteArgs } from '../../../raft/index.ts';
 import type { ObservedServer } from './observed-server.ts';
 import type { MessageInvariant } from './message-invariant.ts';
-import { isPositive, termOf, type Spoken } from './spoken.ts';
+import { isPositive, termOf, type ObservedMessage } from './observed-message.ts';
 
 /** State that a server has sent to its peers and must therefore recover after a crash. */
 interface Promised {
@@ -30,7 +30,7 @@ export class DurablePromises implements MessageInvariant {
    * Records what a message promises. Only its content counts, since the server may be further
    * ahead.
    */
-  spoke(server: ObservedServer, message: Spoken): undefined {
+  onMessage(server: ObservedServer, message: ObservedMessage): undefined {
     const { method, args, reply, isOwn } = message;
     if (method === 'AppendEntries') this.acknowledged(server, message);
     if (!isOwn) return;
@@ -80,7 +80,7 @@ export class DurablePromises implements MessageInvariant {
     return undefined;
   }
 
-  private acknowledged(server: ObservedServer, { args, reply, isOwn }: Spoken): void {
+  private acknowledged(server: ObservedServer, { args, reply, isOwn }: ObservedMessage): void {
     const { prevLogIndex, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
     // A user's Raft may use different message fields.
     if (typeof prevLogIndex !== 'number' || !Array.isArray(entries)) return;

@@ -1,7 +1,7 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { RequestVoteArgs, RequestVoteReply } from '../../../raft/index.ts';
 import type { RaftInvariant } from './invariant.ts';
-import type { Spoken } from './spoken.ts';
+import type { ObservedMessage } from './observed-message.ts';
 
 /**
  * Checks that a leader got a majority of the votes in its own term: "A candidate wins an election
@@ -24,7 +24,7 @@ export class ElectedByMajority implements RaftInvariant {
   }
 
   /** Records the vote in a message. Must be called before the message is sent. */
-  spoke(id: string, { method, args, reply, isOwn }: Spoken): void {
+  onMessage(id: string, { method, args, reply, isOwn }: ObservedMessage): void {
     if (method !== 'RequestVote' || !isOwn) return;
     const { term, candidateId = -1 } = (args ?? {}) as Partial<RequestVoteArgs>;
     const isRequest = reply === undefined;

@@ -1,5 +1,5 @@
 import type { Problem } from '../../../sim/index.ts';
-import type { Look, ObservedServer } from './observed-server.ts';
+import type { Observation, ObservedServer } from './observed-server.ts';
 
 /**
  * A cluster-wide property that is checked throughout a run, such as those in Figure 3 of the paper.
@@ -11,5 +11,5 @@ export interface RaftInvariant {
    * @param servers the latest incarnation of every server, including those that are down
    * @returns a description of the violation, or undefined if the invariant holds
    */
-  look(look: Look, servers: ReadonlyMap<string, ObservedServer>): Problem | undefined;
+  look(look: Observation, servers: ReadonlyMap<string, ObservedServer>): Problem | undefined;
 }

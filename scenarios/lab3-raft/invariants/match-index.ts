@@ -2,7 +2,7 @@ import type { Problem } from '../../../sim/index.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
 import type { MessageInvariant } from './message-invariant.ts';
-import type { Spoken } from './spoken.ts';
+import type { ObservedMessage } from './observed-message.ts';
 
 /**
  * Checks that a leader's matchIndex never exceeds what the follower has stored: "for each server,
@@ -23,7 +23,7 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
     if (before === undefined) this.all[this.ids.indexOf(server.id)] = server;
   }
 
-  spoke(leader: ObservedServer, { reply, isOwn }: Spoken): Problem | undefined {
+  onMessage(leader: ObservedServer, { reply, isOwn }: ObservedMessage): Problem | undefined {
     if (isOwn || reply === undefined) return undefined;
     const { matchIndex, role, currentTerm } = leader.view;
     if (role !== 'leader' || matchIndex === undefined) return undefined;

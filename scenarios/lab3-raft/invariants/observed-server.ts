@@ -1,9 +1,9 @@
 import type { Command, LogView, RaftView } from '../../../raft/index.ts';
 import { pack } from '../../../sim/index.ts';
-import type { Spoken } from './spoken.ts';
+import type { ObservedMessage } from './observed-message.ts';
 
 /** A copy of a server's state at its last inspection. */
-export type Seen = Readonly<
+export type ServerSnapshot = Readonly<
   Pick<RaftView, 'role' | 'currentTerm' | 'votedFor' | 'commitIndex' | 'lastApplied'> &
     Pick<LogView, 'snapshotIndex' | 'lastIndex' | 'truncations'>
 >;
@@ -14,11 +14,11 @@ interface KnownHashes {
 }
 
 /** An observed change in a server's state. */
-export interface Look {
+export interface Observation {
   readonly server: ObservedServer;
   readonly view: RaftView;
   /** The previous state. Undefined if the server has just started. */
-  readonly before: Seen | undefined;
+  readonly before: ServerSnapshot | undefined;
   /** The first index whose entry may be new. Greater than `lastIndex` if no entry is new. */
   readonly newFrom: number;
 }
@@ -38,8 +38,8 @@ export class ObservedServer {
   /** Returns false after a crash. Changes made in the event that crashed are not observed. */
   readonly isUp: () => boolean;
   /** The messages that the server has sent and received since its last inspection. */
-  readonly spoken: Spoken[] = [];
-  private seen: Seen | undefined = undefined;
+  readonly spoken: ObservedMessage[] = [];
+  private seen: ServerSnapshot | undefined = undefined;
   private readonly hashes = new Map<number, number>();
 
   constructor({ id, view, hashOfSnapshot, isUp }: Start) {
@@ -58,7 +58,7 @@ export class ObservedServer {
    * Inspects the server and returns the change, or undefined if nothing has changed.
    * @param committed supplies the hash for a snapshot that was received from another server
    */
-  look(committed: KnownHashes): Look | undefined {
+  look(committed: KnownHashes): Observation | undefined {
     const { seen: before, view } = this;
     if (before !== undefined && isUnchanged(before, view)) return undefined;
     const newFrom = this.firstNew(before, committed);
@@ -77,7 +77,7 @@ export class ObservedServer {
     return this.firstUnstable(seen);
   }
 
-  private firstNew(before: Seen | undefined, committed: KnownHashes): number {
+  private firstNew(before: ServerSnapshot | undefined, committed: KnownHashes): number {
     const { log } = this.view;
     const { snapshotIndex } = log;
     if (before === undefined) return snapshotIndex + 1;
@@ -96,7 +96,7 @@ export class ObservedServer {
   /**
    * Returns the first index to recheck. Committed entries are skipped if the last one is intact.
    */
-  private firstUnstable(before: Seen): number {
+  private firstUnstable(before: ServerSnapshot): number {
     const { log, commitIndex } = this.view;
     const stable = Math.min(before.commitIndex, commitIndex);
     return (this.isKept(stable) ? Math.max(stable, log.snapshotIndex) : log.snapshotIndex) + 1;
@@ -135,7 +135,7 @@ function chained(before: number, term: number, command: Command): number {
   return hash ^ (hash >>> 13);
 }
 
-export function isUnchanged(before: Seen, view: RaftView): boolean {
+export function isUnchanged(before: ServerSnapshot, view: RaftView): boolean {
   const { log } = view;
   return (
     before.role === view.role &&
@@ -149,7 +149,7 @@ export function isUnchanged(before: Seen, view: RaftView): boolean {
   );
 }
 
-export function takeDown(view: RaftView): Seen {
+export function takeDown(view: RaftView): ServerSnapshot {
   const { role, currentTerm, votedFor, commitIndex, lastApplied, log } = view;
   const { snapshotIndex, lastIndex, truncations } = log;
   return {

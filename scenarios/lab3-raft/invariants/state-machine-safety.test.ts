@@ -64,7 +64,7 @@ function problemOf(course: readonly [server: string, terms: number[], commit: nu
   return typeof last === 'object' ? last.message : last;
 }
 
-test('servers that commit the same, one further than the other, are right', () => {
+test('servers that commit the same entries up to different indices pass', () => {
   expect(
     problemOf([
       ['s0', [1, 1, 2], 2],
@@ -74,7 +74,7 @@ test('servers that commit the same, one further than the other, are right', () =
   ).toBeUndefined();
 });
 
-test('two entries at an index are told, whoever has committed more', () => {
+test('different entries at one index are reported, whichever server has committed more', () => {
   expect(
     problemOf([
       ['s0', [1, 1], 2],
@@ -96,7 +96,7 @@ test('two entries at an index are told, whoever has committed more', () => {
   ).toBe('s1 and s0 committed different entries at or before index 2');
 });
 
-test('a commit past the end of the log is told', () => {
+test('a commit index past the end of the log is reported', () => {
   expect(problemOf([['s0', [1, 1], 3]])).toBe('s0 committed index 3, but its log ends at index 2');
   expect(
     problemOf([
@@ -106,7 +106,7 @@ test('a commit past the end of the log is told', () => {
   ).toBe('s1 committed index 3, but its log ends at index 2');
 });
 
-test('a server that gives up what it has committed is told, though it commits no more', () => {
+test('a server that replaces committed entries is reported, even if it commits nothing new', () => {
   const before: [string, number[], number] = ['s0', [1, 1, 1, 1], 3];
   expect(problemOf([before, ['s0', [1, 1, 1, 2], 3]])).toBeUndefined();
   expect(problemOf([before, ['s0', [1, 1, 2], 3]])).toBe(
@@ -120,7 +120,7 @@ test('a server that gives up what it has committed is told, though it commits no
   );
 });
 
-test('a snapshot of what was cut off, and is committed after all, is no other log', () => {
+test('a snapshot may cover entries that were truncated earlier and committed later', () => {
   const committed = new Committed();
   const matching = logMatching();
   const follower = new ShownServer();

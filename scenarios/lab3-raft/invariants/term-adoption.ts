@@ -1,5 +1,5 @@
 import type { MessageInvariant } from './message-invariant.ts';
-import { termOf } from './spoken.ts';
+import { termOf } from './observed-message.ts';
 
 /**
  * "If RPC request or response contains term T > currentTerm: set currentTerm = T" (Figure 2, all
@@ -7,7 +7,7 @@ import { termOf } from './spoken.ts';
  */
 export const termAdoption: MessageInvariant = {
   name: 'Term Adoption',
-  spoke({ id, view }, message) {
+  onMessage({ id, view }, message) {
     const term = termOf(message);
     if (message.isOwn || term === undefined || term <= view.currentTerm) return undefined;
     return {

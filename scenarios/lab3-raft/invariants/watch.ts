@@ -14,9 +14,9 @@ import { leaderCompleteness } from './leader-completeness.ts';
 import { logMatching } from './log-matching.ts';
 import { MatchIndex } from './match-index.ts';
 import { monotone } from './monotone.ts';
-import { type Look, ObservedServer, type Seen } from './observed-server.ts';
+import { type Observation, ObservedServer, type ServerSnapshot } from './observed-server.ts';
 import type { MessageInvariant } from './message-invariant.ts';
-import type { Spoken } from './spoken.ts';
+import type { ObservedMessage } from './observed-message.ts';
 import { stateMachineSafety } from './state-machine-safety.ts';
 import { termAdoption } from './term-adoption.ts';
 
@@ -107,12 +107,12 @@ export class Watch {
   }
 
   /** Records a message that a server sent or received in the current event. */
-  spoke(id: string, message: Spoken): void {
+  onMessage(id: string, message: ObservedMessage): void {
     const server = this.servers.get(id);
     if (server === undefined) return;
     // Count votes immediately, because the sender may crash in this event and not be inspected
     // again.
-    this.elected.spoke(id, message);
+    this.elected.onMessage(id, message);
     server.spoken.push(message);
   }
 
@@ -128,7 +128,7 @@ export class Watch {
     const { spoken } = server;
     for (const message of spoken) {
       for (const invariant of this.ofMessages) {
-        const problem = invariant.spoke(server, message);
+        const problem = invariant.onMessage(server, message);
         if (problem !== undefined) this.broken(invariant.name, problem);
       }
     }
@@ -139,7 +139,7 @@ export class Watch {
   }
 
   /** Returns true if the log was truncated since `before`, and counts the truncations. */
-  private isOverwritten({ log }: RaftView, before: Seen | undefined): boolean {
+  private isOverwritten({ log }: RaftView, before: ServerSnapshot | undefined): boolean {
     if (before === undefined || log.truncations === before.truncations) return false;
     this.t.probe('an entry was overwritten');
     this.t.count('truncations', log.truncations - before.truncations);
@@ -157,7 +157,7 @@ export class Watch {
     if (isSent) this.t.probe('a snapshot was installed');
   }
 
-  private judge(look: Look): void {
+  private judge(look: Observation): void {
     const { server, view, before, newFrom } = look;
     if (this.isOverwritten(view, before)) this.promises.truncated(server, newFrom);
     if (view.role === 'leader' && before?.role !== 'leader') this.t.count('leaders');
@@ -178,7 +178,7 @@ export class Watch {
   }
 
   /** Publishes a server's state for replays and the viewer. */
-  private show({ server, view, before, newFrom }: Look): void {
+  private show({ server, view, before, newFrom }: Observation): void {
     const { role, currentTerm: term, votedFor, commitIndex, lastApplied, log } = view;
     const { lastIndex, snapshotIndex } = log;
     const { id } = server;

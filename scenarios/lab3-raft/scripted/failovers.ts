@@ -1,6 +1,6 @@
 import type { AppendEntriesArgs } from '../../../raft/index.ts';
 import type { Cluster } from '../cluster.ts';
-import { isPositive, termOf, type Spoken } from '../invariants/spoken.ts';
+import { isPositive, termOf, type ObservedMessage } from '../invariants/observed-message.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const CRASHES = 20;
@@ -9,7 +9,7 @@ const CRASHES = 20;
  * Maximum average number of terms per leader crash. A correct Raft needs one, or two after a split
  * vote.
  */
-const TERMS_MAX = 5;
+const MAX_TERMS = 5;
 
 /**
  * A vote request this soon after voting is premature, in ms. Any valid election timeout is longer,
@@ -36,7 +36,7 @@ export const failovers: ScriptedTest = {
   async script(official, cluster, t) {
     const voters = new Voters(cluster);
     cluster.whenSpoken = (id, message) => {
-      voters.spoke(id, message);
+      voters.onMessage(id, message);
       expectFollower(cluster, id, message);
     };
     let leader = await official.checkOneLeader();
@@ -50,17 +50,21 @@ export const failovers: ScriptedTest = {
     const { hasty } = voters;
     t.expectWithin('who has voted waits', hasty.length <= CHANCE, () => hasty.join('; '));
     const terms = (await cluster.state(leader))!.term - first;
-    t.expectWithin('elections are few', terms <= TERMS_MAX * CRASHES, () => ({
+    t.expectWithin('elections are few', terms <= MAX_TERMS * CRASHES, () => ({
       kind: `${terms} terms began after ${CRASHES} crashes of leaders`,
       message:
         `${CRASHES} leader crashes caused ${terms} new terms, but the limit ` +
-        `is ${TERMS_MAX * CRASHES}`,
+        `is ${MAX_TERMS * CRASHES}`,
     }));
   },
 };
 
 /** "If AppendEntries RPC received from new leader: convert to follower" (Figure 2, candidates). */
-function expectFollower(cluster: Cluster, id: string, { args, reply, isOwn }: Spoken): void {
+function expectFollower(
+  cluster: Cluster,
+  id: string,
+  { args, reply, isOwn }: ObservedMessage,
+): void {
   if (!isOwn || !isPositive(reply, 'success')) return;
   const view = cluster.viewOf(id);
   const { term, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
@@ -85,7 +89,7 @@ class Voters {
     this.cluster = cluster;
   }
 
-  spoke(id: string, message: Spoken): void {
+  onMessage(id: string, message: ObservedMessage): void {
     if (message.method !== 'RequestVote' || !message.isOwn) return;
     const { cluster, votes } = this;
     const now = cluster.t.world.now();
@@ -107,7 +111,7 @@ class Voters {
   /**
    * Returns true if the server has voted for a peer. Also uses the view, since reply formats vary.
    */
-  private hasVoted(id: string, { reply }: Spoken): boolean {
+  private hasVoted(id: string, { reply }: ObservedMessage): boolean {
     const vote = this.cluster.viewOf(id)?.votedFor;
     return isPositive(reply, 'voteGranted') || (vote !== undefined && `s${vote}` !== id);
   }

@@ -1,6 +1,6 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-const IN_VAIN = 3;
+const UNCOMMITTED_COMMANDS = 3;
 
 /**
  * A follower overwrites entries with one that commits only thanks to its acknowledgement, and then
@@ -16,7 +16,7 @@ export const forgottenEntry: ScriptedTest = {
     await official.agree();
     const old = await official.checkOneLeader();
     cluster.disconnect(old);
-    for (let i = 0; i < IN_VAIN; i++) await cluster.start(old, official.command());
+    for (let i = 0; i < UNCOMMITTED_COMMANDS; i++) await cluster.start(old, official.command());
     const leader = await official.checkOneLeader();
     const third = 3 - old - leader;
     cluster.disconnect(third);

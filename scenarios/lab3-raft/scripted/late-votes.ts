@@ -5,7 +5,7 @@ import type { ScriptedTest } from '../scripted.ts';
 const DRIFT_PPM = 500_000;
 
 const POLL_MS = 5;
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 
 /**
  * A candidate receives votes from one election during the next, which another server has won. It
@@ -55,6 +55,6 @@ export const lateVotes: ScriptedTest = {
 };
 
 async function until({ t }: Cluster, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = t.world.now() + PATIENCE_MS;
+  const deadline = t.world.now() + TIMEOUT_MS;
   while (t.world.now() < deadline && !(await isSo())) await t.sleep(POLL_MS);
 }

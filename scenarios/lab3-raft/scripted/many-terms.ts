@@ -1,6 +1,6 @@
 import type { Official } from '../assertions.ts';
 import type { Cluster } from '../cluster.ts';
-import { isPositive, termOf } from '../invariants/spoken.ts';
+import { isPositive, termOf } from '../invariants/observed-message.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const TERMS = 12;

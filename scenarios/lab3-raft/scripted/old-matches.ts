@@ -1,9 +1,9 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-const IN_VAIN = 10;
+const UNCOMMITTED_COMMANDS = 10;
 const SPAN_MS = 1000;
 const POLL_MS = 5;
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 const DRIFT_PPM = 500_000;
 
 /**
@@ -19,7 +19,7 @@ export const oldMatches: ScriptedTest = {
   async script(official, cluster, t) {
     const { ids } = cluster;
     const until = async (leads: readonly number[]): Promise<number | undefined> => {
-      for (let ms = 0; ms < PATIENCE_MS; ms += POLL_MS) {
+      for (let ms = 0; ms < TIMEOUT_MS; ms += POLL_MS) {
         for (const i of leads) if ((await cluster.state(i))?.isLeader === true) return i;
         await t.sleep(POLL_MS);
       }
@@ -30,7 +30,7 @@ export const oldMatches: ScriptedTest = {
     const [follower, ...others] = [...ids.keys()].filter((i) => i !== old);
     const groups = [[old, follower!], others].map((group) => group.map((i) => ids[i]!));
     t.world.begin({ id: 'split', kind: 'partition', groups });
-    for (let i = 0; i < IN_VAIN; i++) await cluster.start(old, official.command());
+    for (let i = 0; i < UNCOMMITTED_COMMANDS; i++) await cluster.start(old, official.command());
     const next = await until(others);
     if (next !== undefined) await cluster.start(next, official.command());
     t.world.lift('split');

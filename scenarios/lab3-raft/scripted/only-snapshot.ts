@@ -4,7 +4,7 @@ const SNAPSHOT_EVERY = 5;
 /**
  * Time allowed to catch up, in ms. It exceeds the time that an RPC to a dead server takes to fail.
  */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 const POLL_MS = 50;
 
 /**
@@ -25,12 +25,12 @@ export const onlySnapshot: ScriptedTest = {
       for (let i = 0; i <= SNAPSHOT_EVERY; i++) index = await official.agree(2);
       cluster.restart(follower);
       const applied = (): number => cluster.server(follower)?.service.lastApplied ?? 0;
-      const deadline = t.world.now() + PATIENCE_MS;
+      const deadline = t.world.now() + TIMEOUT_MS;
       while (applied() < index && t.world.now() < deadline) await t.sleep(POLL_MS);
       t.expectInTime('a follower catches up without a new command', applied() >= index, () => ({
-        kind: `s${follower} has applied ${applied()} of ${index}, ${PATIENCE_MS} ms later`,
+        kind: `s${follower} has applied ${applied()} of ${index}, ${TIMEOUT_MS} ms later`,
         message:
-          `s${follower} applied entries only up to index ${applied()} within ${PATIENCE_MS} ` +
+          `s${follower} applied entries only up to index ${applied()} within ${TIMEOUT_MS} ` +
           `ms; expected index ${index}`,
       }));
     }

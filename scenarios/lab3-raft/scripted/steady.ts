@@ -8,7 +8,7 @@ const COMMANDS = 20;
 const POLL_MS = 1;
 /** Timeout for one command to commit. It allows for waiting until the next heartbeat. */
 const SPAN_S = SPAN_MS / 1000;
-const PATIENCE_MS = 2000;
+const TIMEOUT_MS = 2000;
 
 /**
  * Checks that the leader, the heartbeat rate and the commit latency stay stable over time. A
@@ -34,7 +34,7 @@ export const steady: ScriptedTest = {
       const startedAt = t.world.now();
       const index = (await cluster.start(leader, official.command()))?.index ?? Infinity;
       const isApplied = (): boolean => cluster.server(leader)!.service.lastApplied >= index;
-      while (!isApplied() && t.world.now() < startedAt + PATIENCE_MS) await t.sleep(POLL_MS);
+      while (!isApplied() && t.world.now() < startedAt + TIMEOUT_MS) await t.sleep(POLL_MS);
       if (isApplied()) t.count('commands');
       return t.world.now() - startedAt;
     };

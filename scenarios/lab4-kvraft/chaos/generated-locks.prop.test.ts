@@ -4,7 +4,7 @@ import { packs } from '../../catalogue.ts';
 import type { Plan } from '../../../harness/define/plan.ts';
 import { Registry } from '../../../harness/define/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../testing/index.ts';
-import { drawing, eachKind, passing, Seen } from '../../../testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const locks = registry.scenario('kvraft/lock-chaos');
@@ -46,8 +46,8 @@ const generated: fc.Arbitrary<Plan> = plans(locks, {
   ties: fc.constantFrom('fifo', 'random'),
 });
 
-test('ours passes every plan, and much has happened', async () => {
-  const seen = new Seen();
+test('the reference passes every plan with enough activity', async () => {
+  const seen = new ActivityTotals();
   await fc.assert(passing(locks, generated, { seen }), drawing(60));
   const least = {
     ...eachKind(bearableKinds),
@@ -62,7 +62,7 @@ test('ours passes every plan, and much has happened', async () => {
   expect(seen.below(least)).toEqual([]);
 });
 
-test('the property finds locks that all clients share, and needs two holders for it', async () => {
+test('the property finds that all clients share an ID, and shrinks to two clients', async () => {
   const code = { layers: registry.specimen('LK5').layers, code: { specimen: 'LK5' } };
   const details = await fc.check(passing(locks, generated, { code }), { seed: 2, numRuns: 100 });
   const [smallest] = details.counterexample ?? [];

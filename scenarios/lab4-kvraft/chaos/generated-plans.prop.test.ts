@@ -4,7 +4,7 @@ import { packs } from '../../catalogue.ts';
 import type { Plan } from '../../../harness/define/plan.ts';
 import { Registry } from '../../../harness/define/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../testing/index.ts';
-import { drawing, eachKind, passing, Seen } from '../../../testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('kvraft/chaos-3');
@@ -44,8 +44,8 @@ const generated: fc.Arbitrary<Plan> = plans(chaos, {
   ties: fc.constantFrom('fifo', 'random'),
 });
 
-test('ours passes every plan, and much has happened', async () => {
-  const seen = new Seen();
+test('the reference passes every plan with enough activity', async () => {
+  const seen = new ActivityTotals();
   await fc.assert(passing(chaos, generated, { seen }), drawing(100));
   const least = {
     ...eachKind(bearableKinds),
@@ -62,7 +62,7 @@ test('ours passes every plan, and much has happened', async () => {
   expect(seen.below(least)).toEqual([]);
 });
 
-describe('the same property finds a wrong variant, and shrinks its plan', () => {
+describe('the property finds a buggy variant and shrinks its plan', () => {
   test.each([
     ['K33', 'linearizable', 2],
     ['K39', 'linearizable', 2],

@@ -19,7 +19,7 @@ const LONG_VALUE = 200;
 const LAGGING_KEYS = 50;
 
 const SIZE_ROUNDS = 200;
-const SNAPSHOT_MAX_BYTES = 500;
+const MAX_SNAPSHOT_BYTES = 500;
 
 export const speed4B: ScriptedTest = {
   name: 'kvraft/speed',
@@ -65,9 +65,9 @@ export const snapshotSize4C: ScriptedTest = {
     }
     checkSizes(t, replicas, SMALL_STATE);
     const bytes = replicas.snapshotSize();
-    t.expectWithin('size of a snapshot', bytes > 0 && bytes <= SNAPSHOT_MAX_BYTES, () => ({
-      kind: `the largest snapshot has ${bytes} bytes, at most ${SNAPSHOT_MAX_BYTES} are allowed`,
-      message: `the largest snapshot has ${bytes} bytes; expected 1 to ${SNAPSHOT_MAX_BYTES}`,
+    t.expectWithin('size of a snapshot', bytes > 0 && bytes <= MAX_SNAPSHOT_BYTES, () => ({
+      kind: `the largest snapshot has ${bytes} bytes, at most ${MAX_SNAPSHOT_BYTES} are allowed`,
+      message: `the largest snapshot has ${bytes} bytes; expected 1 to ${MAX_SNAPSHOT_BYTES}`,
     }));
   },
 };

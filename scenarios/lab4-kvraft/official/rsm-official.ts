@@ -19,7 +19,7 @@ const SHUTDOWN_MS = 11_000;
 
 /** The threshold of the snapshot test, and the maximum size of the persisted state, in bytes. */
 const MAX_RAFT_STATE = 1000;
-const STATE_MAX_BYTES = 2 * MAX_RAFT_STATE;
+const MAX_STATE_BYTES = 2 * MAX_RAFT_STATE;
 
 /**
  * Builds a course test of the replicated state machine, on three servers and a reliable network.
@@ -170,9 +170,9 @@ function othersThan({ replicas }: RsmCluster, i: number): number[] {
 
 function expectSmallState({ t, replicas }: RsmCluster): void {
   const bytes = replicas.stateSize();
-  t.expectWithin('size of the persisted state', bytes <= STATE_MAX_BYTES, () => ({
-    kind: `a server has persisted ${bytes} bytes, at most ${STATE_MAX_BYTES} are allowed`,
-    message: `a server persisted ${bytes} bytes of Raft state, but the limit is ${STATE_MAX_BYTES}`,
+  t.expectWithin('size of the persisted state', bytes <= MAX_STATE_BYTES, () => ({
+    kind: `a server has persisted ${bytes} bytes, at most ${MAX_STATE_BYTES} are allowed`,
+    message: `a server persisted ${bytes} bytes of Raft state, but the limit is ${MAX_STATE_BYTES}`,
   }));
 }
 

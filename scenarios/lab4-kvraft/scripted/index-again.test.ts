@@ -18,7 +18,7 @@ const ONE_AN_INDEX = [
 /**
  * A source edit that slows down polling. Otherwise the old requests return before new ones arrive.
  */
-const SELDOM = ['const LOOK_MS = 40;', 'const LOOK_MS = 900;'] as const;
+const SELDOM = ['const LEADER_CHECK_MS = 40;', 'const LEADER_CHECK_MS = 900;'] as const;
 
 async function checkWith(edits: readonly (readonly [string, string])[]): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-index-'));
@@ -35,7 +35,7 @@ async function checkWith(edits: readonly (readonly [string, string])[]): Promise
   return result.check ?? result.verdict;
 }
 
-test('a request that took the place of another one is found out', async () => {
+test('a request that evicts another one waiting for the same index is detected', async () => {
   expect(await checkWith([SELDOM, ONE_AN_INDEX])).toBe('a deposed leader answers');
   expect(await checkWith([SELDOM])).toBe('pass');
 });

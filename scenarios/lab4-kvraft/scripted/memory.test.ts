@@ -7,7 +7,7 @@ import { runPlan } from '../../../harness/run/run-plan.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { kvMemory } from './memory.ts';
 
-test('a server that keeps requests that were answered is found out by the heap', async () => {
+test('the heap check catches a server that retains completed requests', async () => {
   const file = 'examples/kvraft-async.ts';
   const bug = { file, find: '    this.operations.delete(ticket);\n', replace: '' };
   const { result } = await runPlan(kvMemory, makePlan(kvMemory, '1'), {

@@ -14,7 +14,7 @@ const ROUNDS = 3;
  * Heap growth allowed per put. The checks themselves retain about 100 bytes per request, while a
  * leaked map entry on a server takes several hundred.
  */
-const MOST_BYTES = 250;
+const MAX_BYTES_PER_PUT = 250;
 
 /**
  * Detects per-request memory leaks on the servers, for example in a map of waiting requests.
@@ -55,8 +55,10 @@ async function put(clerk: KvClerk, version: number): Promise<void> {
 
 function judge(t: Tester<unknown, ReplicatedKvLayers>, bytes: number): void {
   t.count('heap bytes per put', Math.round(bytes));
-  t.expectWithin('a request leaves no memory behind', bytes <= MOST_BYTES, () => ({
+  t.expectWithin('a request leaves no memory behind', bytes <= MAX_BYTES_PER_PUT, () => ({
     kind: `the heap grew by ${bytes.toFixed(0)} bytes per put`,
-    message: `the heap grew by ${bytes.toFixed(0)} bytes per put, but the limit is ${MOST_BYTES}`,
+    message:
+      `the heap grew by ${bytes.toFixed(0)} bytes per put, ` +
+      `but the limit is ${MAX_BYTES_PER_PUT}`,
   }));
 }

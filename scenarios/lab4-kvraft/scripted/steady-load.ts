@@ -18,7 +18,7 @@ const MEASURED = 100;
 const BETWEEN_MS = 500;
 const POLL_MS = 5;
 /** Maximum ratio of events per put in the second measurement to those in the first. */
-const MOST_GROWTH = 1.5;
+const MAX_GROWTH = 1.5;
 
 /**
  * Detects work that outlives its request, such as a task that keeps polling for leadership. Such a
@@ -56,7 +56,7 @@ export const kvSteadyLoad: Scenario = scriptedScenario({
     stage.isOver = true;
     await t.clientsDone();
     t.count('puts', stage.puts);
-    t.expectWithin('a request leaves no work behind', last <= MOST_GROWTH * first, () => ({
+    t.expectWithin('a request leaves no work behind', last <= MAX_GROWTH * first, () => ({
       kind: `a put caused ${first.toFixed(1)} events at first, and ${last.toFixed(1)} later`,
       message:
         `a put caused ${first.toFixed(1)} simulator events at the start and ` +

@@ -35,7 +35,7 @@ async function outcomes(
   return { failed, recoveries, crashes };
 }
 
-test('whatever step a controller crashes at, another one finishes what it has begun', async () => {
+test('another controller completes the change after a crash at any step', async () => {
   const points = await allPoints();
   const { failed, recoveries, crashes } = await outcomes(points);
 
@@ -47,7 +47,7 @@ test('whatever step a controller crashes at, another one finishes what it has be
   expect(recoveries).toBeGreaterThan(30);
 });
 
-test('a controller that deletes before it installs is found out without any crash', async () => {
+test('a controller that deletes before it installs is caught even without a crash', async () => {
   const implementation: Implementation = {
     name: 'deletes first',
     evaluate: () => ({

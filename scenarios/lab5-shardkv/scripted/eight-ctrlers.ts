@@ -27,11 +27,13 @@ export const eightCtrlers: ScriptedTest = {
     const staying = gids.filter((gid) => gid % 2 === 0);
     const work = gids.map(async (gid) => {
       const own = new ScriptedCtrler(run, `ctrler${gid}`);
-      await insist(run, own, (now) =>
+      await retryUntilChanged(run, own, (now) =>
         gid in now.groups ? undefined : joined(now, cluster.serversOf(gid)),
       );
       if (staying.includes(gid)) return;
-      await insist(run, own, (now) => (gid in now.groups ? left(now, [gid]) : undefined));
+      await retryUntilChanged(run, own, (now) =>
+        gid in now.groups ? left(now, [gid]) : undefined,
+      );
     });
     const all = Promise.all(work);
     await t.expectDone('every controller gets its changes in', ALL_MADE_MS, all, () => ({
@@ -53,7 +55,7 @@ export const eightCtrlers: ScriptedTest = {
 };
 
 /** Retries `change` on the latest configuration until it returns undefined. */
-async function insist(
+async function retryUntilChanged(
   { t }: ScriptRun,
   ctrler: ScriptedCtrler,
   change: (now: ShardConfig) => ShardConfig | undefined,

@@ -29,7 +29,7 @@ import { experiments } from './experiments.ts';
 const registry = new Registry(packs);
 
 test.each(experiments.filter(({ atLeast }) => atLeast !== undefined))(
-  'ours passes $name, and much has happened',
+  'the reference passes $name with enough activity',
   async ({ name, atLeast }) => {
     const summary = expectPass(name, await results(name, { seeds: 1 }), atLeast);
 
@@ -247,9 +247,12 @@ const WRONG: readonly Row[] = [
   ],
 ];
 
-test.each(WRONG)('%s says (%s) "%s" of %s', async (name, kind, check, _what, layers) => {
-  const { broken, ours } = await firstFailure(registry.scenario(name), { layers, seeds: 5 });
+test.each(WRONG)(
+  '%s reports a %s violation of "%s" for %s',
+  async (name, kind, check, _what, layers) => {
+    const { broken, ours } = await firstFailure(registry.scenario(name), { layers, seeds: 5 });
 
-  expect([broken?.verdict, broken?.class, broken?.check]).toEqual(['violation', kind, check]);
-  expect([ours?.verdict, ours?.reason]).toEqual(['pass', undefined]);
-});
+    expect([broken?.verdict, broken?.class, broken?.check]).toEqual(['violation', kind, check]);
+    expect([ours?.verdict, ours?.reason]).toEqual(['pass', undefined]);
+  },
+);

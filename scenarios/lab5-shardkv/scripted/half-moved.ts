@@ -4,7 +4,7 @@ import { FIRST_GID } from '../cluster.ts';
 import {
   addGroups,
   begin,
-  type Begun,
+  type StartedRun,
   keys,
   ScriptedClient,
   type ScriptedTest,
@@ -61,7 +61,7 @@ function given(now: ShardConfig, some: readonly number[], gid: Gid): ShardConfig
 
 /** Changes the configuration while a group is down, and checks that only its shards are blocked. */
 async function changeWithout(
-  run: Begun,
+  run: StartedRun,
   dead: Gid,
   change: (now: ShardConfig) => ShardConfig,
 ): Promise<void> {
@@ -112,7 +112,7 @@ async function changeWithout(
 }
 
 /** Gets all keys and puts as many other keys, using a separate client for each. */
-async function askAll(run: Begun, round: number, answered: Set<string>): Promise<void> {
+async function askAll(run: StartedRun, round: number, answered: Set<string>): Promise<void> {
   const gets = keys.map(async (key) => {
     await new ScriptedClient(run, `get ${key} #${round}`).check(key);
     answered.add(key);

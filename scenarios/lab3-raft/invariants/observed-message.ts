@@ -1,5 +1,5 @@
 /** A message that a server has sent or received. */
-export interface Spoken {
+export interface ObservedMessage {
   readonly method: string;
   readonly args: unknown;
   /** The reply, or undefined if the message is a request. */
@@ -8,7 +8,7 @@ export interface Spoken {
   readonly isOwn: boolean;
 }
 
-export function termOf({ args, reply }: Spoken): number | undefined {
+export function termOf({ args, reply }: ObservedMessage): number | undefined {
   const { term } = (reply ?? args ?? {}) as { readonly term?: unknown };
   return typeof term === 'number' ? term : undefined;
 }
