@@ -1,15 +1,40 @@
 import type { Bug } from '../../harness/index.ts';
-import type { PaxosLayers } from './cluster.ts';
+import { LaterReply } from '../../sim/index.ts';
+import { type AcceptorState, Instance, type InstanceHost, type Round } from './consensus.ts';
+import { Paxos } from './paxos.ts';
+import type { PaxosLayers } from './reference.ts';
+import { type Command, type Reply, Store } from './store.ts';
 
-/** Known mistakes of Paxos, each one decision replaced. */
+class LocalReadStore extends Store {
+  override ask(command: Command): LaterReply<Reply> {
+    if (command.text !== undefined) return super.ask(command);
+    const reply = new LaterReply<Reply>();
+    reply.answer({ number: command.number, value: this.machine.state.values[command.key] ?? '' });
+    return reply;
+  }
+}
+
+class PrepareSkippingInstance extends Instance {
+  protected override sendPrepares(round: Round): void {
+    if (round.n[0] === 1) this.sendAccepts(round);
+    else super.sendPrepares(round);
+  }
+}
+
+class PrepareSkippingPeer extends Paxos {
+  protected override createInstance(host: InstanceHost, state: AcceptorState): Instance {
+    return new PrepareSkippingInstance(host, this.rules, state);
+  }
+}
+
 export const bugs: readonly Bug<PaxosLayers>[] = [
   {
     id: 'PX1',
-    title: 'An acceptor responds, and saves afterwards',
-    guarantee: 'an acceptor remembers all that it has responded to',
+    title: 'An acceptor replies before it saves its state',
+    guarantee: 'an acceptor remembers every promise and acceptance that it has sent',
     lesson:
-      'A majority counts only while its members remember. What an acceptor has told a proposer ' +
-      'and forgets in a crash, it may tell another one differently.',
+      'Two majorities overlap in some acceptor, but that helps only if the acceptor remembers. ' +
+      'After a crash, it can tell a second proposer that it has accepted nothing.',
     scenarios: ['paxos/crash-points'],
     layers: {
       rules: {
@@ -22,56 +47,64 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
   },
   {
     id: 'PX2',
-    title: 'A proposer takes the value of the first promise',
-    guarantee: 'a proposal has the value of the highest-numbered one that was accepted before',
+    title: 'A proposer adopts the first accepted value that it hears of',
+    guarantee: 'a proposal has the value of the highest-numbered proposal in its promises',
     lesson:
-      'Acceptors may have accepted different values in different rounds. Only that of the ' +
-      'highest number can have been chosen: whoever proposed it had looked for all before.',
+      'Acceptors may have accepted different values in different rounds. If one of them is ' +
+      'chosen, it is the highest-numbered one, because its proposer followed the same rule.',
     scenarios: ['paxos/values'],
     layers: { rules: { choose: ([first], own) => (first === undefined ? own : first.value) } },
   },
   {
     id: 'PX3',
-    title: 'Promises of an earlier round count',
-    guarantee: 'a majority has promised to accept nothing below the present number',
+    title: 'A proposer counts promises from an earlier round',
+    guarantee: 'a majority has promised to accept nothing below the current number',
     lesson:
-      'A promise holds for its number. Between two rounds its acceptor may have accepted another ' +
-      'proposal, which the old promise says nothing of.',
+      'A promise covers only its own number. The acceptor may since have accepted another ' +
+      'proposal, which the old promise does not mention.',
     scenarios: ['paxos/values', 'paxos/rivals'],
     layers: { rules: { countsPromise: () => true } },
   },
   {
     id: 'PX4',
-    title: 'A value is announced together with its proposal',
-    guarantee: 'what is learned was accepted by a majority',
+    title: 'A proposer announces its value after the first acceptance',
+    guarantee: 'a value is learned only after a majority has accepted it',
     lesson:
-      'That a majority has promised makes a proposal safe to make, and no more. If the requests ' +
-      'to accept it are lost, the next proposer finds nothing, and proposes its own value.',
+      'Promises make a value safe to propose, but they do not choose it. If the other accept ' +
+      'requests are lost, the next proposer may find nothing and propose its own value.',
     scenarios: ['paxos/values'],
     layers: { rules: { isChosen: () => true } },
   },
   {
     id: 'PX5',
-    title: 'Servers that were never heard of are left out of min()',
-    guarantee: 'only what every server is done with is forgotten',
+    title: 'min() ignores servers that have not been heard from',
+    guarantee: 'an instance is forgotten only after every server is done with it',
     lesson:
-      'A server that is silent from the beginning needs everything. If the others forget the ' +
-      'first values, it can never learn them.',
+      'A server that has been silent from the start still needs every instance. If the others ' +
+      'forget the first values, it can never catch up.',
     scenarios: ['paxos/chaos'],
-    layers: {
-      rules: {
-        min: (done) => 1 + Math.min(...done.filter((seq) => seq !== undefined)),
-      },
-    },
+    layers: { rules: { min: (done) => 1 + Math.min(...done.filter((seq) => seq !== undefined)) } },
   },
   {
     id: 'PX6',
-    title: 'Reads are answered from the local state',
-    guarantee: 'a read sees all that was written before',
+    title: 'A server replies to reads from its local state',
+    guarantee: 'a read sees every write that completed before it started',
     lesson:
-      'A server cannot tell whether it is behind. Only a place in the sequence says what came ' +
-      'before a read, so it must be agreed on like a write.',
+      'A server cannot tell whether it is behind. A read needs its own instance, because only ' +
+      'that orders it after all completed writes.',
     scenarios: ['paxos/chaos'],
-    layers: { rules: { proposesReads: () => false } },
+    seam: 'contract',
+    layers: { makeStore: (...args) => new LocalReadStore(...args) },
+  },
+  {
+    id: 'PX7',
+    title: 'A proposer skips phase 1 in round 1',
+    guarantee: 'a proposer asks a majority for earlier proposals before it makes its own',
+    lesson:
+      'Every server has its own round 1, and a value may already be chosen in a lower-numbered ' +
+      'one. Only the single lowest proposal number can safely skip phase 1.',
+    scenarios: ['paxos/rivals'],
+    seam: 'contract',
+    layers: { makePaxosPeer: (...args) => new PrepareSkippingPeer(...args) },
   },
 ];

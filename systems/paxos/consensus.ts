@@ -1,65 +1,54 @@
 /**
- * How servers choose a single value: Lamport, *Paxos Made Simple*, 2001, §2. Every server plays all
- * three parts: it proposes, accepts and learns.
- *
- * "Ours" marks what the paper leaves open.
+ * The choice of a single value: Lamport, *Paxos Made Simple*, 2001, §2. Every server plays all three
+ * roles: proposer, acceptor and learner.
  */
 import type { Env, Timer } from '../../sim/index.ts';
+import {
+  compareProposalNumbers as compare,
+  type PaxosConfig,
+  type Proposal,
+  type ProposalNumber,
+} from './contract.ts';
 
-/**
- * The number of a proposal, compared in this order. No two proposals share one, not even those of a
- * server before and after a crash (§2.5).
- */
-export type ProposalNumber = readonly [round: number, server: number, life: number];
-
-export interface Proposal {
-  readonly n: ProposalNumber;
-  readonly value: unknown;
-}
-
-/** What an acceptor must remember, whatever happens to it (§2.5). */
+/** The state that an acceptor keeps on disk (§2.5). */
 export interface AcceptorState {
-  /** The highest prepare request that it has responded to: `n_p`. */
+  /** The number of the highest prepare request to which it has responded. */
   readonly promised: ProposalNumber;
-  /** The highest-numbered proposal that it has accepted: `n_a` and `v_a`. */
+  /** The highest-numbered proposal that it has accepted. */
   readonly accepted?: Proposal | undefined;
 }
 
-export const NEW: AcceptorState = { promised: [0, 0, 0] };
+export const INITIAL_STATE: AcceptorState = { promised: [0, 0, 0] };
 
-export function compare(a: ProposalNumber, b: ProposalNumber): number {
-  return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
-}
-
-/** Any two majorities have a server in common: all else follows from that. */
+/** Returns true if `count` servers are a majority. Any two majorities have a server in common. */
 export function isMajority(count: number, servers: number): boolean {
   return count > servers / 2;
 }
 
-/** The decisions of the algorithm. A known mistake is one of them replaced. */
+/** The decisions that the paper states. A known bug may replace one of them. */
 export const consensusRules = {
-  /** Phase 1(b): does an acceptor promise to accept nothing below `n` any more? */
+  /** Phase 1(b): returns true if the acceptor may promise to accept no proposal below `n`. */
   promises: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) > 0,
-  /** Phase 2(b): does it accept a proposal, or has it promised not to? */
+  /** Phase 2(b): returns true unless the acceptor has promised not to accept `n`. */
   accepts: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) >= 0,
-  /** An acceptor remembers its response before it sends it (§2.5). */
+  /** Saves an acceptor's response before sending it (§2.5). */
   respond(save: () => void, send: () => void): void {
     save();
     send();
   },
-  /** Is a promise one for the present proposal? */
-  countsPromise: (n: ProposalNumber, present: ProposalNumber): boolean => compare(n, present) === 0,
-  /** Phase 2(a): what acceptors have accepted before a proposer may propose a value of its own. */
+  /** Returns true if a promise for `n` counts toward the current round. */
+  countsPromise: (n: ProposalNumber, current: ProposalNumber): boolean => compare(n, current) === 0,
+  /** Phase 2(a): returns the value of the highest-numbered accepted proposal, or else `own`. */
   choose(accepted: readonly Proposal[], own: unknown): unknown {
     const [highest] = accepted.toSorted((a, b) => compare(b.n, a.n));
     return highest === undefined ? own : highest.value;
   },
-  /** Is a proposal chosen that so many servers have accepted? */
+  /** Returns true if a proposal that this many acceptors have accepted is chosen (§2.3). */
   isChosen: (acceptors: number, servers: number): boolean => isMajority(acceptors, servers),
 };
 export type ConsensusRules = typeof consensusRules;
 
-/** The messages of an instance, handled by its methods of the same names. */
+/** The messages of an instance. {@link Instance} has a method with the name of each. */
 export interface Messages {
   prepare: { readonly n: ProposalNumber };
   promise: { readonly n: ProposalNumber; readonly accepted?: Proposal | undefined };
@@ -70,154 +59,171 @@ export interface Messages {
 }
 export type MessageType = keyof Messages;
 
-/** What an instance needs of the server that it is on. */
-export interface Site {
+/** What an instance needs from the peer that hosts it. */
+export interface InstanceHost {
   readonly env: Env;
-  readonly servers: readonly string[];
-  /** The mean time until the second round, in ms. It doubles with every round. */
-  readonly waitMs: number;
-  tell<T extends MessageType>(to: string, type: T, content: Messages[T]): void;
+  readonly config: PaxosConfig;
+  /** The number of the instance. */
+  readonly seq: number;
+  send<T extends MessageType>(to: string, type: T, content: Messages[T]): void;
   save(state: AcceptorState): void;
-  /** The value is known here. */
-  learned(): void;
 }
 
 /** One attempt of a proposer. */
-interface Round {
+export interface Round {
   readonly n: ProposalNumber;
-  /** What it would like to be chosen. */
+  /** The value to propose if no acceptor reports an accepted one. */
   readonly own: unknown;
-  /** By acceptor: the proposal that it had accepted before, if any. */
+  /** The acceptors that have promised, each with the last proposal that it had accepted. */
   readonly promises: Map<string, Proposal | undefined>;
+  /** The acceptors that have accepted this round's proposal. */
   readonly acceptors: Set<string>;
   phase: 1 | 2;
 }
 
-/** The wait between rounds doubles so many times at most. */
-const MOST_DOUBLINGS = 6;
+/** The number of times that the wait between two rounds can double. */
+const MAX_DOUBLINGS = 6;
 
-/** The choice of one value, as one server takes part in it. */
+/** One server's part in the choice of one value. */
 export class Instance {
-  /** The value, once this server has learned it. */
+  /** The chosen value, once this server has learned it. */
   chosen: { readonly value: unknown } | undefined;
-  private readonly site: Site;
+  private readonly host: InstanceHost;
   private readonly rules: ConsensusRules;
   private state: AcceptorState;
   private round: Round | undefined;
   private retry: Timer | undefined;
-  /** The highest round that a refusal has told of. */
-  private highest = 0;
+  /** The highest round that an acceptor has mentioned in a rejection. */
+  private highestRound = 0;
 
-  /** @param state what the acceptor has saved in an earlier life, or {@link NEW} */
-  constructor(site: Site, rules: ConsensusRules, state: AcceptorState) {
-    this.site = site;
+  /** @param state what the acceptor saved before a restart, or {@link INITIAL_STATE} */
+  constructor(host: InstanceHost, rules: ConsensusRules, state: AcceptorState) {
+    this.host = host;
     this.rules = rules;
     this.state = state;
   }
 
   // --- the proposer -----------------------------------------------------------------------------
 
-  /** Propose a value until one is chosen: this one, or another. */
+  /** Runs rounds until some value is chosen, which need not be `value`. */
   propose(value: unknown): void {
-    if (this.round === undefined && this.chosen === undefined) this.begin(value, 0);
+    if (this.round === undefined && this.chosen === undefined) this.startRound(value, 0);
   }
 
-  /** Phase 1(a): ask for promises, under a number that is higher than any seen. */
-  private begin(own: unknown, failed: number): void {
-    const { env, servers, waitMs } = this.site;
-    const highest = Math.max(this.highest, this.state.promised[0]);
-    const n = [highest + 1, servers.indexOf(env.id), env.incarnation] as const;
+  private startRound(own: unknown, failedRounds: number): void {
+    const { env, config } = this.host;
+    const highest = Math.max(this.highestRound, this.state.promised[0]!);
+    // The server and its incarnation make the number unique, even across restarts (§2.5).
+    const n = [highest + 1, config.servers.indexOf(env.id), env.incarnation];
     this.round = { n, own, promises: new Map(), acceptors: new Set(), phase: 1 };
-    env.show({ proposer: 'prepares' });
-    // Proposers could stop each other for ever (§2.4). A random wait lets one of them finish.
-    const meanMs = waitMs * 2 ** Math.min(failed, MOST_DOUBLINGS);
+    // Two proposers can preempt each other forever (§2.4). A random wait lets one of them finish.
+    const meanMs = config.waitMs * 2 ** Math.min(failedRounds, MAX_DOUBLINGS);
     const ms = env.random.between(Math.ceil(meanMs / 2), Math.floor(1.5 * meanMs));
-    this.retry = env.setTimer(ms, () => this.begin(own, failed + 1));
-    for (const server of servers) this.site.tell(server, 'prepare', { n });
+    this.retry = env.setTimer(ms, () => this.startRound(own, failedRounds + 1));
+    this.sendPrepares(this.round);
   }
 
-  /** Phase 2(a): with the promises of a majority, ask to accept the value that is safe. */
+  /** Phase 1(a): asks all acceptors for a promise. */
+  protected sendPrepares({ n }: Round): void {
+    const { host } = this;
+    host.env.show({ proposer: 'phase 1' });
+    for (const server of host.config.servers) host.send(server, 'prepare', { n });
+  }
+
+  /** Counts a promise, and starts phase 2 once a majority has promised. */
   promise({ n, accepted }: Messages['promise'], from: string): void {
-    const { round, rules } = this;
-    const { env, servers } = this.site;
-    if (round?.phase !== 1 || !rules.countsPromise(n, round.n)) return;
+    const { round } = this;
+    if (round?.phase !== 1 || !this.rules.countsPromise(n, round.n)) return;
     round.promises.set(from, accepted);
-    if (!isMajority(round.promises.size, servers.length)) return;
+    if (isMajority(round.promises.size, this.host.config.servers.length)) this.sendAccepts(round);
+  }
+
+  /** Phase 2(a): asks all acceptors to accept a value that the promises show to be safe. */
+  protected sendAccepts(round: Round): void {
+    const { env, config, seq } = this.host;
     round.phase = 2;
-    env.show({ proposer: 'asks to accept' });
+    env.show({ proposer: 'phase 2' });
     const earlier = [...round.promises.values()].filter((proposal) => proposal !== undefined);
-    const proposal = { n: round.n, value: rules.choose(earlier, round.own) };
+    const proposal = { n: round.n, value: this.rules.choose(earlier, round.own) };
     env.point('proposer:before-accept');
-    for (const [i, server] of servers.entries()) {
-      this.site.tell(server, 'accept', proposal);
+    config.report({ type: 'proposed', seq, ...proposal });
+    for (const [i, server] of config.servers.entries()) {
+      this.host.send(server, 'accept', proposal);
       if (i === 0) env.point('proposer:after-first-accept');
     }
   }
 
-  /** An acceptor has accepted the proposal. With a majority of them its value is chosen. */
+  /** Counts an acceptance. The proposer is the distinguished learner, which notifies the others. */
   accepted({ n, value }: Proposal, from: string): void {
-    const { round, site } = this;
+    const { round, host } = this;
+    const { servers } = host.config;
     if (round === undefined || this.chosen !== undefined || compare(n, round.n) !== 0) return;
     round.acceptors.add(from);
-    if (!this.rules.isChosen(round.acceptors.size, site.servers.length)) return;
-    site.env.point('proposer:before-decided');
-    for (const server of site.servers) site.tell(server, 'decided', { value });
+    if (!this.rules.isChosen(round.acceptors.size, servers.length)) return;
+    host.env.point('proposer:before-decided');
+    for (const server of servers) host.send(server, 'decided', { value });
   }
 
-  /** An acceptor has promised something higher: the next round must be higher still. */
+  /** Notes an acceptor's higher promise, so that the next round's number exceeds it. */
   refused({ promised }: Messages['refused']): void {
-    this.highest = Math.max(this.highest, promised[0]);
+    this.highestRound = Math.max(this.highestRound, promised[0]!);
+  }
+
+  /** Cancels the next round. */
+  stopProposing(): void {
+    this.retry?.cancel();
   }
 
   // --- the acceptor -----------------------------------------------------------------------------
 
-  /** Phase 1(b). */
+  /** Phase 1(b): promises to accept no proposal below `n`. */
   prepare({ n }: Messages['prepare'], from: string): void {
-    if (!this.rules.promises(n, this.state)) return this.refuse(from);
+    if (!this.rules.promises(n, this.state)) return this.reject(from);
+    const { host } = this;
     const { accepted } = this.state;
-    this.respond({ promised: n, accepted }, from, 'promise', { n, accepted });
-  }
-
-  /** Phase 2(b). */
-  accept({ n, value }: Proposal, from: string): void {
-    if (!this.rules.accepts(n, this.state)) return this.refuse(from);
-    this.respond({ promised: n, accepted: { n, value } }, from, 'accepted', { n, value });
-  }
-
-  private respond<T extends MessageType>(
-    state: AcceptorState,
-    proposer: string,
-    type: T,
-    response: Messages[T],
-  ): void {
-    const { site } = this;
-    this.state = state;
-    const save = (): void => {
-      site.env.point('acceptor:before-save');
-      site.save(state);
-    };
-    this.rules.respond(save, () => {
-      site.env.point('acceptor:before-reply');
-      site.tell(proposer, type, response);
+    this.respond({ promised: n, accepted }, () => {
+      host.config.report({ type: 'promised', seq: host.seq, n, accepted });
+      host.send(from, 'promise', { n, accepted });
     });
   }
 
-  private refuse(proposer: string): void {
-    this.site.tell(proposer, 'refused', { promised: this.state.promised });
+  /** Phase 2(b): accepts a proposal. */
+  accept({ n, value }: Proposal, from: string): void {
+    if (!this.rules.accepts(n, this.state)) return this.reject(from);
+    const { host } = this;
+    this.respond({ promised: n, accepted: { n, value } }, () => {
+      host.config.report({ type: 'accepted', seq: host.seq, n, value });
+      host.send(from, 'accepted', { n, value });
+    });
+  }
+
+  private respond(state: AcceptorState, sendReply: () => void): void {
+    const { host } = this;
+    this.state = state;
+    const save = (): void => {
+      host.env.point('acceptor:before-save');
+      host.save(state);
+    };
+    this.rules.respond(save, () => {
+      host.env.point('acceptor:before-reply');
+      sendReply();
+    });
+  }
+
+  private reject(proposer: string): void {
+    this.host.send(proposer, 'refused', { promised: this.state.promised });
   }
 
   // --- the learner ------------------------------------------------------------------------------
 
+  /** Learns the chosen value (§2.3). */
   decided({ value }: Messages['decided']): void {
     if (this.chosen !== undefined) return;
+    const { env, config, seq } = this.host;
     this.chosen = { value };
-    this.stop();
-    this.site.env.show({ proposer: 'idle' });
-    this.site.learned();
-  }
-
-  /** Propose no more. */
-  stop(): void {
-    this.retry?.cancel();
+    this.stopProposing();
+    env.show({ proposer: 'idle', learned: seq });
+    config.report({ type: 'learned', seq, value });
+    config.onLearned();
   }
 }

@@ -1,25 +1,41 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario, settableMs } from '../../harness/index.ts';
-import { addPeers, type Cluster, type PaxosLayers } from './cluster.ts';
-import { storeRules } from './store.ts';
+import {
+  addFleet,
+  defineScenario,
+  type Figure,
+  fleet,
+  type Scenario,
+  settableMs,
+} from '../../harness/index.ts';
+import type { PaxosPeer } from './contract.ts';
+import { PaxosObserver } from './invariants.ts';
+import { paxosLayers } from './reference.ts';
 
-const params = z.object({
-  servers: z.int().min(2).max(9).default(3).describe('number of servers'),
-  proposers: z.int().min(1).max(9).default(1).describe('how many of them propose at once'),
-  instances: z.int().min(1).default(20).describe('values that are chosen, one after the other'),
-  waitMs: settableMs(1, 40, 'mean wait of a proposer before its second round'),
-});
-
-/** What it costs to agree on a value, while nothing fails. */
-export const agreement: Scenario = defineScenario<typeof params, PaxosLayers, Cluster>({
+/** The cost of agreeing on a value when nothing fails. */
+export const agreement: Scenario = defineScenario({
   name: 'paxos/agreement',
-  description: 'messages and rounds until all servers know a value',
-  params,
-  layers: { rules: storeRules },
+  description: 'counts the requests and rounds until all servers know a value',
+  params: z.object({
+    servers: z.int().min(2).max(9).default(3).describe('number of servers'),
+    proposers: z.int().min(1).max(9).default(1).describe('number of servers that propose at once'),
+    instances: z.int().min(1).default(20).describe('number of values, chosen one after the other'),
+    waitMs: settableMs(1, 40, "mean wait before a proposer's second round"),
+  }),
+  layers: paxosLayers,
   sizes: ['servers'],
-  // A round takes some 20 ms.
+  // With this latency, the two phases of a round take about 20 ms.
   plan: () => ({ profile: 'steady', network: { latencyUs: [4000, 6000] } }),
-  setup: addPeers,
+  setup(t) {
+    const observer = new PaxosObserver(t, fleet('s', t.params.servers));
+    const { servers, peers } = observer;
+    addFleet(t, servers, peers, (env): PaxosPeer => {
+      const { makePaxosPeer, rules } = t.layers(env);
+      const source = { node: env.id, incarnation: env.incarnation };
+      const settings = { servers, waitMs: t.params.waitMs, onLearned: () => {} };
+      return makePaxosPeer(env, { ...settings, report: (e) => observer.onEvent(e, source) }, rules);
+    });
+    return observer;
+  },
   async run(t, { servers, peers }) {
     const { instances, proposers } = t.params;
     for (let seq = 0; seq < instances; seq++) {
@@ -32,16 +48,18 @@ export const agreement: Scenario = defineScenario<typeof params, PaxosLayers, Cl
     }
     const sent = (type: string): number => t.world.network.counters.byType.get(type) ?? 0;
     t.count('calls', (sent('prepare') + sent('accept') + sent('decided')) / instances);
-    // Each round begins with a prepare request to all others.
+    // Each round starts with one prepare request to every other server.
     t.count('rounds', sent('prepare') / (servers.length - 1) / instances);
   },
 });
 
-/** Requests alone, as the lab counts RPCs; what a server asks itself is none. */
+/** Like the lab, this counts only requests, and not those that a server sends to itself. */
 export const calls: Figure = {
   name: 'calls',
-  title: 'Requests for each agreement',
-  source: 'follows from the protocol; the bound is that of TestRPCCount in lab 3 of 6.824, 2015',
+  title: 'Requests per agreement',
+  source: 'three requests per other server; the limit of 45 is from TestRPCCount of 6.824, 2015',
+  kind: 'formula',
+  brokenBy: 'PX7',
   scenario: agreement.name,
   measure: 'calls',
   axes: { x: 'servers', y: 'requests' },
@@ -58,11 +76,13 @@ export const calls: Figure = {
   ],
 };
 
-/** Not from any paper: why the wait of §2.4 must not be short. */
+/** Shows why the random wait of §2.4 must be longer than a round. The paper has no such figure. */
 export const duel: Figure = {
   name: 'duel',
   title: 'Rounds that two proposers need until one of them succeeds',
-  source: 'no paper: beside each point stands the least, one round each',
+  source: 'not from the paper: the minimum is one round each, reached if the wait exceeds a round',
+  kind: 'bound',
+  brokenBy: 'PX7',
   scenario: agreement.name,
   measure: 'rounds',
   axes: { x: 'mean wait, in ms', y: 'rounds' },
@@ -73,7 +93,8 @@ export const duel: Figure = {
       name: 'two proposers',
       set: { proposers: 2 },
       tolerance: 0,
-      judged: [],
+      // Only these waits are always longer than the 30 ms in which the loser learns the value.
+      judged: [80, 160],
       points: [2, 5, 10, 20, 40, 80, 160].map((waitMs) => [waitMs, 2] as const),
     },
   ],

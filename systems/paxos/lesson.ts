@@ -1,73 +1,132 @@
-import type { Lesson } from '../../harness/index.ts';
-import type { FaultAction } from '../../sim/index.ts';
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** Both other acceptors crash before they save what s1 has proposed; then s1 is cut off. */
-const crashes: readonly FaultAction[] = [
-  { id: 'mine-1', kind: 'crash-point', node: 's0', ...beforeSave(3) },
-  { id: 'mine-2', kind: 'crash-point', node: 's2', ...beforeSave(2) },
-  { id: 'mine-3', kind: 'cut', between: ['s1', ['s0', 's2']], atMs: 2.6, untilMs: 1000 },
-];
+/** Three servers. The client c0 proposes the value c0.0 at s0, and every message takes 0.5 ms. */
+const run: RunSpec = { scenario: 'paxos/quiet', seed: '1', params: { waitMs: 50 } };
 
-function beforeSave(nth: number): { point: string; nth: number; atMs: number; downMs: number } {
-  return { point: 'acceptor:before-save', nth, atMs: 0, downMs: 5 };
-}
+const dropAcceptTo = (to: string): Move => ({ do: 'drop', from: 's0', to, type: 'accept', n: 0 });
 
-/** §2.2, P2c and §2.5: what makes a second value impossible, and what it rests on. */
-export const chosenForGood: Lesson = {
+const proposeAtS2 = (atMs: number): Move => ({
+  do: 'request',
+  intent: { op: 'propose', seq: 0, server: 's2', thinkMs: 0 },
+  atMs,
+});
+
+const crashS0: Move = { do: 'crash', node: 's0', atMs: 2.2 };
+
+const challenge: Challenge = {
+  title: 'Propose a value that contradicts the chosen one',
+  text:
+    'This proposer adopts the first accepted value that it hears of, not the highest-numbered ' +
+    'one. Make a server propose one value after a different value has been chosen.',
+  run,
+  bug: 'PX2',
+  goal: { check: 'a majority allows each proposal' },
+  maxMoves: 6,
+  hints: [
+    'The bug matters only if two acceptors have accepted different values.',
+    'A proposer gets its own promise first. Let only s0 accept c0.0.',
+    'While s0 is down, let s1 and s2 choose another value. Then restart s0.',
+  ],
+  diff: {
+    file: 'systems/paxos/consensus.ts',
+    correct: 'const [highest] = accepted.toSorted((a, b) => compare(b.n, a.n));',
+    buggy: 'const [highest] = accepted;',
+  },
+  solution: [
+    dropAcceptTo('s1'),
+    dropAcceptTo('s2'),
+    { do: 'crash', node: 's0', atMs: 10 },
+    proposeAtS2(20),
+    { do: 'restart', node: 's0', atMs: 100 },
+  ],
+  debrief:
+    'The promises reported two values: c0.0, which only s0 had accepted, and the chosen c1.0, ' +
+    'with a higher number. Only the highest-numbered one can have been chosen.',
+};
+
+export const chosenValue: Lesson = {
   name: 'chosen-for-good',
-  title: 'A value that nobody knows to be chosen',
+  title: 'A value can be chosen before any server knows it',
   source: 'Paxos Made Simple §2.2, §2.5',
   text:
-    'Two clients want two values. A value is chosen as soon as a majority has accepted it, ' +
-    'even if nobody has found out yet. How can the next proposer, which has never heard of it, ' +
-    'not choose another one?',
-  run: {
-    scenario: 'paxos/rivals',
-    seed: '2',
-    params: { servers: 3, clients: 2, operations: 1 },
-    world: { profile: 'steady' },
-  },
+    'A value is chosen as soon as a majority has accepted it, even if no server has found out ' +
+    'yet. This lesson shows what keeps the next proposer from choosing a different value.',
+  run,
   steps: [
     {
-      act: 'Let two servers propose at once',
+      act: 'Let s0 propose a value',
+      ask: {
+        question: 's0 proposes c0.0 to three acceptors. When is that value chosen?',
+        options: ['When two have promised', 'When two have accepted', 'When s0 announces it'],
+        answer: 'When two have accepted',
+      },
+      windowMs: [0, 2.2],
       say:
-        's1 proposes for c0, and s0 for c1. Both begin with round 1, and numbers of the same ' +
-        'round are ordered by server: s1 gets its promises, s0 is refused. c0.0 is chosen at 2 ' +
-        'ms, when s0 and s2 accept it. s1 learns that half a millisecond later.',
-      windowMs: [0, 4],
-      shows: [{ node: 's0', fields: { learned: 0 }, byMs: 3 }],
+        'All three acceptors have accepted proposal 1.0, so c0.0 is chosen. Their replies are ' +
+        'still on their way, so no server knows that yet.',
+      highlight: [{ panel: 'Proposals', note: 'chosen, but not yet learned' }],
     },
     {
-      act: 'Crash s1 before it learns that',
+      act: 'Crash s0 before it learns the result',
+      change: { moves: [dropAcceptTo('s2'), crashS0, proposeAtS2(3)] },
+      ask: {
+        question: 'Only s0 and s1 accepted c0.0. Now s2 wants c1.0. Which value does it propose?',
+        options: ['c0.0', 'c1.0', 'None, until s0 restarts'],
+        answer: 'c0.0',
+      },
+      windowMs: [2.1, 5.7],
+      say:
+        'Any majority includes an acceptor of the chosen value. Here s1 reports c0.0 in its ' +
+        'promise, so s2 must propose c0.0 instead of its own value.',
+      highlight: [{ message: 'promise', from: 's1', to: 's2' }, { panel: 'Proposals' }],
+      shows: [{ node: 's2', fields: { learned: 0 }, byMs: 5.7 }],
+    },
+    {
+      act: 'Lose both accept requests',
+      change: { moves: [dropAcceptTo('s1'), dropAcceptTo('s2'), crashS0, proposeAtS2(3)] },
+      ask: {
+        question: 'This time only s0 accepted c0.0 before it crashed. Which value is chosen?',
+        options: ['c0.0', 'c1.0', 'None, until s0 restarts'],
+        answer: 'c1.0',
+      },
+      windowMs: [2.1, 5.7],
+      say:
+        's1 and s2 have accepted nothing, which proves that no value is chosen. Their promises ' +
+        'also keep proposal 1.0 from ever reaching a majority, so s2 may propose its own value.',
+      highlight: [{ panel: 'Acceptors', ids: ['s0'], note: 'accepted, but never chosen' }],
+      shows: [{ node: 's2', fields: { learned: 0 }, byMs: 5.7 }],
+    },
+    {
+      act: 'Let acceptors reply before they save',
       change: {
+        specimen: 'PX1',
+        moves: [dropAcceptTo('s2'), crashS0, proposeAtS2(3)],
         edits: {
-          faults: [{ id: 'mine-1', kind: 'crash', node: 's1', atMs: 2.2, untilMs: 1000 }],
+          faults: [
+            {
+              id: 'forget',
+              kind: 'crash-point',
+              node: 's1',
+              point: 'acceptor:before-save',
+              nth: 2,
+              atMs: 0,
+              downMs: 1,
+            },
+          ],
         },
       },
+      ask: {
+        question: 's1 accepts c0.0, but restarts before saving that. What does s2 propose now?',
+        options: ['c0.0', 'c1.0'],
+        answer: 'c1.0',
+      },
+      windowMs: [1.9, 5.2],
       say:
-        'Nobody alive knows that c0.0 is chosen. s0 tries again for c1, with a higher number. ' +
-        'But the promises tell what was accepted before, and any majority has met the earlier ' +
-        'one. So s0 must propose c0.0, not its own value.',
-      windowMs: [0, 10],
-      shows: [{ node: 's0', fields: { learned: 0 }, byMs: 9 }],
-    },
-    {
-      act: 'Crash both acceptors before they write it down',
-      change: { edits: { faults: crashes } },
-      say:
-        's0 and s2 have received c0.0, but neither saved nor answered. So nothing is chosen, ' +
-        'and nobody was told anything. Any value may still win.',
-      windowMs: [0, 15],
-    },
-    {
-      act: 'Let acceptors answer first, and write afterwards',
-      change: { specimen: 'PX1', edits: { faults: crashes } },
-      say:
-        'The same crashes, but s1 has had both answers, and tells c0 that c0.0 is chosen. s0 ' +
-        'and s2 have forgotten it. They are a majority, and choose c1.0. Everything in the ' +
-        'proof rests on acceptors that remember.',
-      windowMs: [0, 445],
+        's0 and s1 chose c0.0, but s1 has forgotten its part. Its promise reports nothing, so s1 ' +
+        'and s2 choose a second value. Majorities help only if acceptors remember.',
+      highlight: [{ panel: 'Proposals', note: 'two values are chosen' }],
       reason: '"c0.0" was chosen, then "c1.0"',
     },
   ],
+  challenge,
 };

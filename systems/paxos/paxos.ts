@@ -1,23 +1,23 @@
 /**
- * Paxos for a sequence of values, one instance of the algorithm each (§3), with the interface of
- * lab 3 of 6.824, 2015, without `Max`. Nothing here says what the values are for.
+ * Paxos for a sequence of values, with one instance of the algorithm per value (§3). The interface
+ * follows lab 3 of MIT 6.824, 2015, which also adds the forgetting of old instances.
  */
 import type { Env } from '../../sim/index.ts';
 import {
   type AcceptorState,
   consensusRules,
   type ConsensusRules,
+  INITIAL_STATE,
   Instance,
-  type Messages,
+  type InstanceHost,
   type MessageType,
-  NEW,
-  type Site,
 } from './consensus.ts';
+import type { PaxosConfig, PaxosPeer, Status } from './contract.ts';
 
 export interface PaxosRules extends ConsensusRules {
   /**
-   * The first instance that some server may still need, by how far each of them is done; undefined:
-   * not heard yet.
+   * Returns the first instance that some server may still need.
+   * @param done the last instance that each server is done with, or undefined if that is unknown
    */
   min(done: readonly (number | undefined)[]): number;
 }
@@ -26,127 +26,111 @@ export const paxosRules: PaxosRules = {
   min: (done) => 1 + Math.min(...done.map((seq = -1) => seq)),
 };
 
-/** What a server can say of an instance. */
-export type Status =
-  { readonly is: 'pending' | 'forgotten' } | { readonly is: 'decided'; readonly value: unknown };
-
-/** A message between servers. Each says how far its sender is done. */
-interface Message {
+/** A message of instance `seq`. It also carries the last instance that its sender is done with. */
+interface Envelope {
   readonly seq: number;
   readonly done: number | undefined;
   readonly content: never;
 }
 
-const MIN = 'min';
+const MIN_FILE = 'min';
 const fileOf = (seq: number): string => `instance ${seq}`;
 const seqOf = (file: string): number => Number(file.split(' ')[1]);
 const TYPES = ['prepare', 'promise', 'accept', 'accepted', 'refused', 'decided'] as const;
 
-/** A peer of Paxos. */
-export class Paxos {
-  /** The first instance that is not forgotten. */
-  min: number;
+/** A peer that routes messages to its instances, and forgets those that no server needs. */
+export class Paxos implements PaxosPeer {
+  protected readonly rules: PaxosRules;
   private readonly env: Env;
-  private readonly servers: readonly string[];
-  private readonly waitMs: number;
-  private readonly rules: PaxosRules;
+  private readonly config: PaxosConfig;
   private readonly instances = new Map<number, Instance>();
-  /** By server: it needs nothing up to this instance any more. */
-  private readonly finished = new Map<string, number>();
-  private readonly learned: () => void;
+  /** The last instance that each server is known to be done with. */
+  private readonly doneBy = new Map<string, number>();
+  /** The first instance that has not been forgotten. */
+  private min = 0;
 
-  /**
-   * @param waitMs the mean wait of a proposer before its second round
-   * @param learned called whenever a value becomes known here
-   */
-  constructor(
-    env: Env,
-    servers: readonly string[],
-    waitMs: number,
-    rules: PaxosRules,
-    learned: () => void = () => {},
-  ) {
+  constructor(env: Env, config: PaxosConfig, rules: PaxosRules) {
     this.env = env;
-    this.servers = servers;
-    this.waitMs = waitMs;
+    this.config = config;
     this.rules = rules;
-    this.learned = learned;
-    this.min = env.disk.load(MIN, 0);
-    env.show({ min: this.min });
+    this.forgetBelow(env.disk.load(MIN_FILE, 0));
     for (const file of env.disk.list()) {
       const seq = seqOf(file);
-      if (seq >= this.min) this.instance(seq, env.disk.load<AcceptorState>(file, NEW));
+      if (seq >= this.min) this.instance(seq, env.disk.load<AcceptorState>(file, INITIAL_STATE));
     }
     for (const type of TYPES) {
-      env.receive({ [type]: (message: Message, from) => this.take(type, message, from) });
+      env.receive({ [type]: (message: Envelope, from) => this.onMessage(type, message, from) });
     }
   }
 
-  /** Begin to agree on the value of an instance, and return at once. */
   start(seq: number, value: unknown): void {
     if (seq >= this.min) this.instance(seq).propose(value);
   }
 
-  /** What this server knows by itself: it asks no other one. */
   status(seq: number): Status {
     if (seq < this.min) return { is: 'forgotten' };
     const chosen = this.instances.get(seq)?.chosen;
     return chosen === undefined ? { is: 'pending' } : { is: 'decided', value: chosen.value };
   }
 
-  /** This server needs nothing up to this instance any more. */
   done(seq: number): void {
     this.env.show({ done: seq });
-    this.hear(this.env.id, seq);
+    this.noteDone(this.env.id, seq);
   }
 
-  private take(type: MessageType, { seq, done, content }: Message, from: string): void {
-    if (done !== undefined) this.hear(from, done);
+  protected createInstance(host: InstanceHost, state: AcceptorState): Instance {
+    return new Instance(host, this.rules, state);
+  }
+
+  private onMessage(type: MessageType, { seq, done, content }: Envelope, from: string): void {
+    if (done !== undefined) this.noteDone(from, done);
     if (seq >= this.min) this.instance(seq)[type](content, from);
   }
 
-  private hear(server: string, done: number): void {
-    const { env, finished, instances } = this;
-    if (done <= (finished.get(server) ?? -1)) return;
-    finished.set(server, done);
-    const min = this.rules.min(this.servers.map((id) => finished.get(id)));
+  private noteDone(server: string, done: number): void {
+    const { doneBy } = this;
+    if (done <= (doneBy.get(server) ?? -1)) return;
+    doneBy.set(server, done);
+    const min = this.rules.min(this.config.servers.map((id) => doneBy.get(id)));
     if (min <= this.min) return;
-    // An acceptor that began anew with an old instance would accept another value.
-    env.disk.save(MIN, JSON.stringify(min));
+    // Without this record, a restarted acceptor would treat a forgotten instance as a new one.
+    this.env.disk.save(MIN_FILE, JSON.stringify(min));
+    this.forgetBelow(min);
+  }
+
+  private forgetBelow(min: number): void {
+    const { env, instances } = this;
     this.min = min;
     env.show({ min });
+    this.config.report({ type: 'forgot', min });
     for (const [seq, instance] of instances) {
       if (seq >= min) continue;
-      instance.stop();
+      instance.stopProposing();
       instances.delete(seq);
       env.disk.remove(fileOf(seq));
     }
   }
 
-  private instance(seq: number, saved: AcceptorState = NEW): Instance {
+  /** Returns the instance `seq`, and creates it if necessary. */
+  private instance(seq: number, saved: AcceptorState = INITIAL_STATE): Instance {
     let instance = this.instances.get(seq);
     if (instance === undefined) {
-      instance = new Instance(this.siteOf(seq), this.rules, saved);
+      instance = this.createInstance(this.hostOf(seq), saved);
       this.instances.set(seq, instance);
     }
     return instance;
   }
 
-  private siteOf(seq: number): Site {
-    const { env, servers, waitMs, learned } = this;
+  private hostOf(seq: number): InstanceHost {
+    const { env, config } = this;
     return {
       env,
-      servers,
-      waitMs,
-      learned: () => {
-        env.show({ learned: seq });
-        learned();
-      },
+      config,
+      seq,
       save: (state) => env.disk.save(fileOf(seq), JSON.stringify(state)),
-      tell: <T extends MessageType>(to: string, type: T, content: Messages[T]) => {
-        const message = { seq, done: this.finished.get(env.id), content };
-        env.show({ [type]: { seq, ...content } });
-        if (to === env.id) this.take(type, message as Message, to);
+      send: (to, type, content) => {
+        const message = { seq, done: this.doneBy.get(env.id), content };
+        if (to === env.id) this.onMessage(type, message as Envelope, to);
         else env.send(to, type, message);
       },
     };

@@ -1,118 +1,130 @@
 /**
- * A key/value store on Paxos: §3, "Implementing a State Machine". Servers agree on one command
- * after the other, and each of them executes them all in this order.
+ * A key/value store on Paxos (§3, "Implementing a State Machine"). The value of instance i is the
+ * ith command, and every server executes the commands in that order.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { Paxos, paxosRules, type PaxosRules } from './paxos.ts';
+import { JsonMachine } from '../parts/json-machine.ts';
+import type { PaxosPeer } from './contract.ts';
 
-/** What a client asks for. It keeps its number when it is sent again (ours). */
+/** A client's request. It keeps its number when the client sends it again. */
 export interface Command {
   readonly client: string;
   readonly number: number;
   readonly key: string;
-  /** Added to the end of the value; absent in reads. */
+  /** The string to append. Undefined for a read. */
   readonly text?: string | undefined;
 }
 
-/** The value of the key; to an append, the value before it. */
+/** The result of a command: the key's value before the command. */
 export interface Reply {
   readonly number: number;
   readonly value: string;
 }
 
-export interface StoreRules extends PaxosRules {
-  /** Is a read agreed on like any other command? */
-  proposesReads(): boolean;
-}
-export const storeRules: StoreRules = { ...paxosRules, proposesReads: () => true };
-
-/** What a server does for clients. */
+/** The RPC that a server offers to clients. */
 export interface StoreService {
   ask(command: Command): LaterReply<Reply>;
 }
 
-/** The state after so many commands: the same on every server. */
+/** The events that the store reports, whichever implementation of Paxos it runs on. */
+export type StoreEvent =
+  /** The server has executed `count` commands, which resulted in the snapshot `state`. */
+  | { readonly type: 'executed'; readonly count: number; readonly state: string }
+  /** The server is about to call `done(seq)`. */
+  | { readonly type: 'done'; readonly seq: number };
+
+export interface StoreConfig {
+  readonly createPeer: (onLearned: () => void) => PaxosPeer;
+  readonly report: (event: StoreEvent) => void;
+}
+
+/** The crash point between saving the state and calling `done`. */
+export const BEFORE_DONE = 'service:before-done';
+const STATE_FILE = 'state';
+
 interface State {
-  /** The first instance whose command is not executed yet. */
+  /** The first instance whose command has not been executed. */
   next: number;
   readonly values: Record<string, string>;
-  /** The last reply to each client: a command that is chosen twice is executed once (ours). */
+  /** The last reply to each client, so that a command that is chosen twice takes effect once. */
   readonly replies: Record<string, Reply>;
 }
 
-interface Waiting {
-  readonly command: Command;
-  readonly reply: LaterReply<Reply>;
-}
-
-export class Store implements StoreService {
-  readonly paxos: Paxos;
-  readonly state: State;
-  private readonly env: Env;
-  private readonly rules: StoreRules;
-  /** By client. */
-  private readonly waiting = new Map<string, Waiting>();
-
-  constructor(env: Env, servers: readonly string[], waitMs: number, rules: StoreRules) {
-    this.env = env;
-    this.rules = rules;
-    this.state = env.disk.load<State>('state', { next: 0, values: {}, replies: {} });
-    this.paxos = new Paxos(env, servers, waitMs, rules, () => this.executeAll());
-    this.paxos.done(this.state.next - 1);
-    env.serve({ ask: (command: Command) => this.ask(command) });
-  }
-
-  ask(command: Command): LaterReply<Reply> {
-    const reply = new LaterReply<Reply>();
-    if (command.text === undefined && !this.rules.proposesReads()) {
-      reply.answer({ number: command.number, value: this.read(command.key) });
-    } else {
-      this.waiting.set(command.client, { command, reply });
-      this.propose();
-    }
-    return reply;
-  }
-
-  /** Propose a command for the next place, whatever else may be chosen there. */
-  private propose(): void {
-    const [first] = this.waiting.values();
-    if (first !== undefined) this.paxos.start(this.state.next, first.command);
-  }
-
-  /** Execute what is known, in order, and reply to the clients that have asked here. */
-  private executeAll(): void {
-    const { env, state, paxos, waiting } = this;
-    const before = state.next;
-    for (;;) {
-      const status = paxos.status(state.next);
-      if (status.is !== 'decided') break;
-      const { client, number } = status.value as Command;
-      const reply = this.execute(status.value as Command);
-      state.next++;
-      env.show({ executed: state.next });
-      const asked = waiting.get(client);
-      if (asked?.command.number !== number) continue;
-      waiting.delete(client);
-      asked.reply.answer(reply);
-    }
-    if (state.next === before) return;
-    // What is done may be forgotten by all: by then it must be in the state.
-    env.disk.save('state', JSON.stringify(state));
-    env.point('service:before-done');
-    paxos.done(state.next - 1);
-    this.propose();
-  }
-
-  private execute({ client, number, key, text }: Command): Reply {
+class KeyValueMachine extends JsonMachine<State> {
+  doOp({ client, number, key, text }: Command): Reply {
     const { values, replies } = this.state;
+    this.state.next++;
     const last = replies[client];
     if (last !== undefined && number <= last.number) return last;
-    const value = this.read(key);
+    const value = values[key] ?? '';
     if (text !== undefined) values[key] = value + text;
     return (replies[client] = { number, value });
   }
+}
 
-  private read(key: string): string {
-    return this.state.values[key] ?? '';
+/** One server of the store. */
+export class Store implements StoreService {
+  protected readonly machine: JsonMachine<State> & { doOp(command: Command): Reply };
+  private readonly env: Env;
+  private readonly config: StoreConfig;
+  private readonly peer: PaxosPeer;
+  /** The pending request of each client that is waiting for this server. */
+  private readonly waiting = new Map<string, { command: Command; reply: LaterReply<Reply> }>();
+
+  constructor(env: Env, config: StoreConfig) {
+    this.env = env;
+    this.config = config;
+    const saved = env.disk.load<State>(STATE_FILE, { next: 0, values: {}, replies: {} });
+    this.machine = new KeyValueMachine(saved);
+    this.peer = config.createPeer(() => {
+      // A peer may already learn values while it is being created. No client is waiting then.
+      if (this.peer !== undefined) this.advance();
+    });
+    this.releaseExecuted();
+    env.serve({ ask: (command: Command) => this.ask(command) });
+  }
+
+  /** Replies once the command has been chosen and executed. Reads go through Paxos too. */
+  ask(command: Command): LaterReply<Reply> {
+    const reply = new LaterReply<Reply>();
+    this.waiting.set(command.client, { command, reply });
+    this.advance();
+    return reply;
+  }
+
+  /** Executes the decided commands, and proposes a waiting command for the next instance. */
+  private advance(): void {
+    this.executeDecided();
+    const [first] = this.waiting.values();
+    if (first !== undefined) this.peer.start(this.machine.state.next, first.command);
+  }
+
+  private executeDecided(): void {
+    const { env, machine, waiting } = this;
+    let state: string | undefined;
+    for (;;) {
+      const status = this.peer.status(machine.state.next);
+      if (status.is !== 'decided') break;
+      const command = status.value as Command;
+      const reply = machine.doOp(command);
+      state = machine.snapshot();
+      env.show({ executed: machine.state.next });
+      this.config.report({ type: 'executed', count: machine.state.next, state });
+      const request = waiting.get(command.client);
+      if (request?.command.number !== command.number) continue;
+      waiting.delete(command.client);
+      request.reply.answer(reply);
+    }
+    if (state === undefined) return;
+    // After `done`, all peers may forget these commands, so their effects must be on disk first.
+    env.disk.save(STATE_FILE, state);
+    env.point(BEFORE_DONE);
+    this.releaseExecuted();
+  }
+
+  private releaseExecuted(): void {
+    const seq = this.machine.state.next - 1;
+    this.config.report({ type: 'done', seq });
+    this.peer.done(seq);
   }
 }

@@ -1,42 +1,122 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import { defineSystem, fleet, type Pack, stringWorkload } from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import { CLIENT_TIMEOUT_MS, connectToStore, servePeer } from './clients.ts';
+import type { PaxosPeer } from './contract.ts';
 import { agreement, calls, duel } from './figure.ts';
-import { chosenForGood } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import {
+  choiceInvariants,
+  PaxosObserver,
+  promiseInvariants,
+  storeInvariants,
+} from './invariants.ts';
+import { chosenValue } from './lesson.ts';
+import { paxosLayers } from './reference.ts';
+import { scenarios, serverCrashPoints } from './scenarios.ts';
+import { views } from './view.ts';
+import { readAtEveryServer } from './workload.ts';
 
-export const paxos: Pack = definePack({
+export const paxos: Pack = defineSystem({
   name: 'paxos',
   file: 'systems/paxos/system.ts',
   title: 'Paxos',
-  scenarios: [...scenarios, agreement],
-  bugs,
-  lessons: [chosenForGood],
-  figures: [calls, duel],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Servers',
-      fields: [
-        { name: 'proposer' },
-        { name: 'learned', title: 'last value' },
-        { name: 'executed', title: 'commands' },
-        { name: 'done', title: 'done with' },
-        { name: 'min', title: 'remembers from' },
-      ],
-      strip: {
-        field: 'proposer',
-        tones: { idle: 'quiet', prepares: 'warn', 'asks to accept': 'strong' },
+  params: {
+    servers: z.int().min(1).max(9).default(3).describe('number of servers'),
+    waitMs: z
+      .int()
+      .min(1)
+      .max(100)
+      .default(10)
+      .describe("mean wait before a proposer's second round, in ms; it doubles up to six times"),
+  },
+  defaults: { operations: 30 },
+  sizes: ['servers'],
+  layers: paxosLayers,
+  contract: { makePaxosPeer: ['start', 'status', 'done'] },
+  workload: stringWorkload(),
+  observer: (t) => new PaxosObserver(t, fleet('s', t.params.servers)),
+  invariants: [...choiceInvariants, ...promiseInvariants, ...storeInvariants],
+  roles: {
+    server: {
+      nodes: ({ servers }) => fleet('s', servers),
+      start(env, { observer: { servers, peers }, params: { waitMs }, layers, report }) {
+        const createPeer = (onLearned: () => void = () => {}): PaxosPeer => {
+          const config = { servers, waitMs, onLearned, report };
+          const peer = layers.makePaxosPeer(env, config, layers.rules);
+          peers.set(env.id, peer);
+          return peer;
+        };
+        if (layers.service === 'store') layers.makeStore(env, { createPeer, report });
+        else servePeer(env, createPeer());
       },
-      story: [{ field: 'learned', words: 'learns the value of instance' }],
+      crashPoints: serverCrashPoints,
+      isSynchronous: true,
+    },
+  },
+  client: (env, { observer }) => connectToStore(env, observer.servers),
+  timeouts: ({ waitMs }) => ({ round: waitMs, client: CLIENT_TIMEOUT_MS }),
+  afterHealing: (t) => readAtEveryServer(t),
+  scenarios,
+  measurements: [agreement],
+  bugs,
+  hints: [
+    {
+      checks: choiceInvariants.map(({ name }) => name),
+      guarantee: 'once a value is chosen, every higher-numbered proposal has that value',
+      source: 'Paxos Made Simple §2.2, §2.3',
+      tests: [],
+      questions: [
+        'Does the proposer adopt the value of the highest-numbered proposal in the promises?',
+        'Can a duplicated reply, or a reply from an earlier round, count toward a majority?',
+        'Can two proposals have the same number, for example before and after a restart?',
+        'Is an acceptance on disk before the acceptor replies?',
+      ],
     },
     {
-      kind: 'table',
-      name: 'instances',
-      title: 'Acceptors',
-      key: 'instance',
-      columns: [{ name: 'promised' }, { name: 'accepted' }, { name: 'value' }],
+      checks: promiseInvariants.map(({ name }) => name),
+      guarantee: 'an acceptor never responds to a number below one that it has responded to',
+      source: 'Paxos Made Simple §2.2, §2.5',
+      tests: [],
+      questions: [
+        'Is a promise on disk before the acceptor replies, and is it loaded after a restart?',
+        'Does accepting a proposal also raise the promised number?',
+        'What does the acceptor do with a late request for an instance that it has forgotten?',
+      ],
     },
-    words,
+    {
+      checks: ['servers agree on their state'],
+      guarantee: 'status() returns the same decided value on every peer',
+      source: 'Paxos Made Simple §2.3',
+      tests: [],
+      questions: [
+        'Does the proposer announce the value that was accepted, or the one passed to start()?',
+        'Do you report events? The invariants would then find the first wrong step.',
+      ],
+    },
+    {
+      checks: ['every server learns what was chosen'],
+      guarantee: 'after start(seq), a peer that can reach a majority learns the value of seq',
+      source: 'Paxos Made Simple §2.3, §2.4',
+      tests: [],
+      questions: [
+        'Does a peer that already knows the value still reply to prepare and accept requests?',
+        'Can a peer forget an instance that a slow server has not executed yet?',
+        'Does a proposer wait before its first round, or wait for more than a majority?',
+      ],
+    },
+    {
+      checks: ['only what all are done with is forgotten', 'old instances are forgotten'],
+      guarantee: 'a peer permanently forgets exactly the instances that all servers are done with',
+      source: 'the handout, "Forgetting"',
+      tests: [],
+      questions: [
+        "How does a peer learn the other servers' done values?",
+        'Which done value do you assume for a server that you have not heard from?',
+        'Does a restarted peer know which instances it has forgotten?',
+      ],
+    },
   ],
+  figures: [calls, duel],
+  lessons: [chosenValue],
+  views,
 });

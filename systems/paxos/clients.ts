@@ -1,0 +1,60 @@
+/** The two kinds of client: those of the store, and those that propose single values. */
+import type { Env } from '../../sim/index.ts';
+import type { PaxosPeer, Status } from './contract.ts';
+import type { Command, StoreService } from './store.ts';
+
+/** A client tries another server after this many ms. */
+export const CLIENT_TIMEOUT_MS = 400;
+const POLL_MS = 10;
+
+/** A client of the store. Both methods return the key's value before the command. */
+export interface StoreClient {
+  get(key: string): Promise<string>;
+  append(key: string, text: string): Promise<string>;
+}
+
+/** Creates a client that sends each command to random servers until one replies. */
+export function connectToStore(env: Env, servers: readonly string[]): StoreClient {
+  let number = 0;
+  const ask = async (key: string, text?: string): Promise<string> => {
+    const command: Command = { client: env.id, number: number++, key, text };
+    for (;;) {
+      const server = env.peer<StoreService>(env.random.pick(servers));
+      const reply = await server.call('ask', command, { timeoutMs: CLIENT_TIMEOUT_MS });
+      if (reply !== undefined) return reply.value;
+    }
+  };
+  return { get: (key) => ask(key), append: ask };
+}
+
+interface PeerService {
+  start(proposal: { readonly seq: number; readonly value: string }): void;
+  status(instance: { readonly seq: number }): Status;
+}
+
+/** Lets clients call a peer's `start` and `status` directly. */
+export function servePeer(env: Env, peer: PaxosPeer): void {
+  const service: PeerService = {
+    start: ({ seq, value }) => void peer.start(seq, value),
+    status: ({ seq }) => peer.status(seq),
+  };
+  env.serve({ ...service });
+}
+
+/** Proposes a value at random servers until one of them knows the chosen value, and returns that. */
+export async function proposeValue(
+  env: Env,
+  servers: readonly string[],
+  seq: number,
+  value: string,
+): Promise<unknown> {
+  for (;;) {
+    const server = env.peer<PeerService>(env.random.pick(servers));
+    await server.call('start', { seq, value });
+    for (let waitedMs = 0; waitedMs < CLIENT_TIMEOUT_MS; waitedMs += POLL_MS) {
+      const status = await server.call('status', { seq });
+      if (status?.is === 'decided') return status.value;
+      await env.sleep(POLL_MS);
+    }
+  }
+}

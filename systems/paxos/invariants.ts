@@ -1,0 +1,219 @@
+/** The conditions of §2.2 and §2.3, checked on the events that peers report. */
+import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts';
+import { isMajority } from './consensus.ts';
+import {
+  compareProposalNumbers as compare,
+  type PaxosEvent,
+  type PaxosPeer,
+  type Proposal,
+  type ProposalNumber,
+} from './contract.ts';
+import type { StoreEvent } from './store.ts';
+
+/** An event of a peer, or of the store that runs on it. */
+export type ServerEvent = PaxosEvent | StoreEvent;
+
+type Invariant = EventInvariant<ServerEvent, PaxosObserver>;
+
+/** The peers of a run, and the values that are chosen, even if no server knows it yet. */
+export class PaxosObserver {
+  readonly servers: readonly string[];
+  /** The current peer of each server. */
+  readonly peers: Map<string, PaxosPeer> = new Map();
+  /** The JSON of the first value that a majority accepted, by instance. */
+  readonly chosen: Map<number, string> = new Map();
+  private readonly t: Pick<Tester<unknown, unknown>, 'reveal'>;
+
+  constructor(t: Pick<Tester<unknown, unknown>, 'reveal'>, servers: readonly string[]) {
+    this.t = t;
+    this.servers = servers;
+  }
+
+  /** Validates an acceptor's or proposer's event, and passes it to the views. */
+  onEvent(event: ServerEvent, { node }: EventSource): void {
+    if (event.type !== 'promised' && event.type !== 'proposed' && event.type !== 'accepted') return;
+    if (!Array.isArray(event.n)) {
+      const found = JSON.stringify(event.n);
+      throw new TypeError(`"n" of a "${event.type}" event must be an array, not ${found}`);
+    }
+    this.t.reveal('events', node, () => event);
+    if (event.type === 'proposed') return;
+    this.t.reveal('instances', node, () => {
+      const promised = event.n.join('.');
+      const isAccepted = event.type === 'accepted';
+      const accepted = isAccepted && { accepted: promised, value: JSON.stringify(event.value) };
+      return [{ row: String(event.seq), cells: { promised, ...accepted } }];
+    });
+  }
+}
+
+const keyOf = (seq: number, n: ProposalNumber): string => `${seq} ${n.join('.')}`;
+
+/**
+ * Condition P2c. Some majority that has promised `n` has accepted nothing, or its highest-numbered
+ * accepted proposal has the proposed value. This finds a bug before a second value is chosen.
+ */
+const safeProposals: Invariant = {
+  name: 'a majority allows each proposal',
+  needs: ['promised', 'proposed'],
+  start({ servers }) {
+    /** By instance and number: the proposal that each acceptor had accepted when it promised. */
+    const promises = new Map<string, Map<string, Proposal | undefined>>();
+    return (event, { node }) => {
+      if (event.type !== 'promised' && event.type !== 'proposed') return undefined;
+      const { seq, n } = event;
+      const key = keyOf(seq, n);
+      const responses = promises.get(key) ?? new Map<string, Proposal | undefined>();
+      if (event.type === 'promised') {
+        promises.set(key, responses.set(node, event.accepted ?? undefined));
+        return undefined;
+      }
+      const value = JSON.stringify(event.value);
+      if (isAllowed(value, [...responses.values()], servers.length)) return undefined;
+      return `no majority allows ${node} to propose ${value} as ${n.join('.')} in instance ${seq}`;
+    };
+  },
+};
+
+function isAllowed(
+  value: string,
+  responses: readonly (Proposal | undefined)[],
+  servers: number,
+): boolean {
+  return [undefined, ...responses].some((highest) => {
+    if (highest !== undefined && JSON.stringify(highest.value) !== value) return false;
+    const notHigher = responses.filter(
+      (other) => other === undefined || (highest !== undefined && compare(other.n, highest.n) <= 0),
+    );
+    return isMajority(notHigher.length, servers);
+  });
+}
+
+/** Condition P2. It also fills {@link PaxosObserver.chosen}. */
+const oneValueChosen: Invariant = {
+  name: 'one value is chosen',
+  needs: ['accepted'],
+  start({ servers, chosen }) {
+    const proposals = new Map<string, { value: string; acceptors: Set<string> }>();
+    return (event, { node }) => {
+      if (event.type !== 'accepted' && event.type !== 'promised') return undefined;
+      // A promise can reveal an acceptance that was saved just before a crash, and never reported.
+      const accepted = event.type === 'accepted' ? event : event.accepted;
+      if (!accepted) return undefined;
+      const { seq } = event;
+      const value = JSON.stringify(accepted.value);
+      const key = keyOf(seq, accepted.n);
+      const proposal = proposals.get(key) ?? { value, acceptors: new Set() };
+      proposals.set(key, proposal);
+      if (proposal.value !== value) {
+        const subject = `proposal ${accepted.n.join('.')} of instance ${seq}`;
+        const message = `${subject} has two values, ${proposal.value} and ${value}`;
+        return { message, kind: `${subject} is ${proposal.value}, and ${value}` };
+      }
+      if (!isMajority(proposal.acceptors.add(node).size, servers.length)) return undefined;
+      const first = chosen.get(seq) ?? value;
+      chosen.set(seq, first);
+      return first === value ? undefined : `in instance ${seq} ${first} was chosen, then ${value}`;
+    };
+  },
+};
+
+const onlyChosenLearned: Invariant = {
+  name: 'only a chosen value is learned',
+  needs: ['accepted', 'learned'],
+  start:
+    ({ chosen }) =>
+    (event, { node }) => {
+      if (event.type !== 'learned') return undefined;
+      const value = JSON.stringify(event.value);
+      const actual = chosen.get(event.seq) ?? 'nothing';
+      if (actual === value) return undefined;
+      const detail = `${value} in instance ${event.seq}, where ${actual} is chosen`;
+      return { message: `${node} learned ${detail}`, kind: `${node} announces ${detail}` };
+    },
+};
+
+/** Condition P1a. A promise binds its acceptor across restarts too (§2.5). */
+function promisesBind(name: string, type: 'promised' | 'accepted'): Invariant {
+  return {
+    name,
+    needs: [type],
+    start() {
+      const highest = new Map<string, ProposalNumber>();
+      return (event, { node }) => {
+        if (event.type !== 'promised' && event.type !== 'accepted') return undefined;
+        const { seq, n } = event;
+        const key = `${node} ${seq}`;
+        const promised = highest.get(key) ?? n;
+        if (compare(n, promised) >= 0) highest.set(key, n);
+        else if (event.type === type) {
+          const earlier = `${node} has promised ${promised.join('.')} in instance ${seq}`;
+          return `${earlier}, and responds to ${n.join('.')}`;
+        }
+        return undefined;
+      };
+    },
+  };
+}
+
+const onlyDoneForgotten: Invariant = {
+  name: 'only what all are done with is forgotten',
+  needs: ['forgot'],
+  start({ servers }) {
+    const done = new Map<string, number>();
+    const mins = new Map<string, number>();
+    return (event, { node }) => {
+      if (event.type === 'done') done.set(node, event.seq);
+      if (event.type !== 'forgot') return undefined;
+      const { min } = event;
+      const before = mins.get(node) ?? 0;
+      mins.set(node, min);
+      if (min < before) {
+        const message = `${node} had forgotten the instances below ${before}, but now only below ${min}`;
+        return { message, kind: `${node} had forgotten all below ${before}, then below ${min}` };
+      }
+      const behind = servers.find((id) => (done.get(id) ?? -1) < min - 1);
+      if (behind === undefined) return undefined;
+      return {
+        message: `${node} forgot the instances below ${min}, but ${behind} still needs some of them`,
+        kind: `${node} has forgotten all below ${min}, and ${behind} is not done with that`,
+      };
+    };
+  },
+};
+
+/** Two servers that have executed the same number of commands have the same state (§3). */
+const sameState: Invariant = {
+  name: 'servers agree on their state',
+  needs: [],
+  start() {
+    const states = new Map<number, string>();
+    return (event, { node }) => {
+      if (event.type !== 'executed') return undefined;
+      const { count, state } = event;
+      const first = states.get(count) ?? state;
+      states.set(count, first);
+      if (first === state) return undefined;
+      return {
+        message: `after ${count} commands, ${node} has ${state}, but an earlier server had ${first}`,
+        kind: `${node} after ${count} commands: ${state}; before: ${first}`,
+      };
+    };
+  },
+};
+
+/** The invariants on which values are proposed, chosen and learned. */
+export const choiceInvariants: readonly Invariant[] = [
+  safeProposals,
+  oneValueChosen,
+  onlyChosenLearned,
+];
+
+/** The invariants on what an acceptor remembers. */
+export const promiseInvariants: readonly Invariant[] = [
+  promisesBind('acceptors keep their promises', 'promised'),
+  promisesBind('acceptors accept nothing below their promises', 'accepted'),
+];
+
+/** The invariants that apply only if the store runs on the peers. */
+export const storeInvariants: readonly Invariant[] = [onlyDoneForgotten, sameState];

@@ -1,0 +1,21 @@
+import type { Env } from '../../sim/index.ts';
+import type { PaxosConfig, PaxosPeer } from './contract.ts';
+import { Paxos, type PaxosRules, paxosRules } from './paxos.ts';
+import { Store, type StoreConfig } from './store.ts';
+
+/** The replaceable parts of Paxos. */
+export interface PaxosLayers {
+  /** The contract's export. Only the reference implementation uses `rules`. */
+  readonly makePaxosPeer: (env: Env, config: PaxosConfig, rules: PaxosRules) => PaxosPeer;
+  readonly rules: PaxosRules;
+  readonly makeStore: (env: Env, config: StoreConfig) => Store;
+  /** What a server offers to clients: the key/value store, or agreement on single values. */
+  readonly service: 'store' | 'values';
+}
+
+export const paxosLayers: PaxosLayers = {
+  makePaxosPeer: (env, config, rules) => new Paxos(env, config, rules),
+  rules: paxosRules,
+  makeStore: (env, config) => new Store(env, config),
+  service: 'store',
+};

@@ -1,0 +1,148 @@
+/** The scenarios that Paxos has in addition to the standard ones. */
+import {
+  type ClientLoad,
+  drawClients,
+  drawTextClients,
+  fleet,
+  healToLan,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { crashPoints } from './contract.ts';
+import {
+  choiceInvariants,
+  type PaxosObserver,
+  promiseInvariants,
+  type ServerEvent,
+} from './invariants.ts';
+import type { PaxosLayers } from './reference.ts';
+import { BEFORE_DONE } from './store.ts';
+import { connectProposer, proposalWorkload, propose, readAtEveryServer } from './workload.ts';
+
+type PaxosParams = SystemParams<{ readonly servers: number; readonly waitMs: number }, ClientLoad>;
+type PaxosScenario = SystemScenario<PaxosParams, PaxosLayers, PaxosObserver, ServerEvent>;
+
+/** The crash points of the peer and of the store. */
+export const serverCrashPoints: readonly string[] = [...crashPoints, BEFORE_DONE];
+
+/** The fields of a scenario in which clients propose single values, without the store. */
+const singleValues = {
+  layers: { service: 'values' },
+  isGraded: true,
+  clientSide: {
+    workload: proposalWorkload,
+    client: (env, { observer }) => connectProposer(env, observer.servers),
+  },
+  invariants: [...choiceInvariants, ...promiseInvariants],
+  run: healToLan,
+} satisfies Partial<PaxosScenario>;
+
+/** The time that a peer gets to forget an instance that all servers are done with, in ms. */
+const FORGET_MS = 2000;
+
+export const scenarios: readonly PaxosScenario[] = [
+  { name: 'paxos/chaos', run: healToLan },
+  {
+    ...singleValues,
+    name: 'paxos/values',
+    basedOn: 'paxos/chaos',
+    description:
+      'clients propose different values under random faults, and all learn the same ones',
+  },
+  {
+    ...singleValues,
+    name: 'paxos/quiet',
+    description: 'one client proposes one value at s0, without any faults',
+    defaults: { clients: 1, operations: 1 },
+    plan(stream, { clients, operations }) {
+      const intents = Array.from({ length: operations }, (_, seq) => {
+        return { ...propose(seq), server: 's0' };
+      });
+      return { profile: 'steady', clients: drawClients(stream, clients, () => intents) };
+    },
+  },
+  {
+    ...singleValues,
+    name: 'paxos/rivals',
+    description: 'four servers propose at once, on a network so slow that their rounds overlap',
+    // An even number of servers also tests that half of them are not a majority.
+    defaults: { servers: 4 },
+    atLeast: { operations: 100 },
+    plan: (stream, params) => ({
+      profile: 'vopr',
+      clients: proposalWorkload.drawClients(stream, { ...params, thinkMs: 0 }),
+    }),
+  },
+  {
+    name: 'paxos/crash-points',
+    description: 'every server crashes at every named crash point, and restarts quickly',
+    atLeast: { operations: 100, crashes: 3 },
+    plan(stream, params) {
+      const faults = serverCrashPoints.flatMap((point) =>
+        fleet('s', params.servers).map((node): FaultAction => {
+          const random = stream(`${point} of ${node}`);
+          const nth = random.between(1, 40);
+          const downMs = random.between(1, 30);
+          return { id: `${node} ${point}`, kind: 'crash-point', node, point, nth, atMs: 0, downMs };
+        }),
+      );
+      const clients = drawTextClients(stream, { ...params, thinkMs: 10 });
+      return { profile: 'madsim', clients, faults };
+    },
+    run: healToLan,
+  },
+  {
+    name: 'paxos/late',
+    description: 'many messages arrive a second time, long after their round has ended',
+    atLeast: { operations: 100 },
+    plan: (stream, params) => ({
+      clients: drawTextClients(stream, { ...params, thinkMs: 10 }),
+      faults: [{ id: 'twice', kind: 'duplicate', atMs: 0, ppm: 300_000, laterMs: [1, 300] }],
+    }),
+    run: healToLan,
+  },
+  {
+    name: 'paxos/forgetting',
+    description: 'peers must forget the instances that all servers are done with',
+    defaults: { operations: 5 },
+    atLeast: { operations: 20 },
+    async run(t, cluster) {
+      await cluster.healAndFinish(0);
+      // Every server now proposes again, so its `done` value can travel on its own requests.
+      await readAtEveryServer(t, 'second reader');
+      await t.sleep(FORGET_MS);
+      for (const [id, peer] of cluster.observer.peers) {
+        const status = await t.enter(id, () => peer.status(0).is);
+        t.expectInTime(
+          'old instances are forgotten',
+          (status ?? 'forgotten') === 'forgotten',
+          () => {
+            return `all servers are done with instance 0, but its status on ${id} is still "${status}"`;
+          },
+        );
+      }
+    },
+  },
+  {
+    ...singleValues,
+    name: 'paxos/wipe',
+    description: 'acceptors lose their disks one after the other, so a second value is chosen',
+    expect: 'violation',
+    isGraded: false,
+    invariants: choiceInvariants,
+    plan(stream, params) {
+      const clients = drawClients(stream, params.clients, (random) =>
+        Array.from({ length: 10 }, () => propose(0, random.between(0, params.thinkMs))),
+      );
+      const faults = [100, 300, 500].flatMap((fromMs) =>
+        fleet('s', params.servers).map((node, i): FaultAction => {
+          const atMs = fromMs + 2 * i;
+          const id = `wipe ${node} at ${atMs}`;
+          return { id, kind: 'crash', wipe: true, node, atMs, untilMs: atMs + 1 };
+        }),
+      );
+      return { clients, faults };
+    },
+  },
+];

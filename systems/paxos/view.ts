@@ -1,0 +1,187 @@
+import {
+  type ClusterState,
+  type ClusterView,
+  clusterView,
+  type FieldsView,
+  type MessagesView,
+  type NodeState,
+  type PackView,
+  type Sent,
+  type Tone,
+} from '../../harness/index.ts';
+import type { Messages, MessageType } from './consensus.ts';
+import {
+  compareProposalNumbers as compare,
+  type PaxosEvent,
+  type ProposalNumber,
+} from './contract.ts';
+import type { Command } from './store.ts';
+
+/** The fields that a server shows. */
+interface ShownServer {
+  readonly proposer: 'idle' | 'phase 1' | 'phase 2';
+  readonly learned: number;
+}
+
+/** The events that the observer reveals. */
+type NumberedEvent = Extract<PaxosEvent, { n: ProposalNumber }>;
+
+const TONES: Readonly<Record<ShownServer['proposer'], Tone>> = {
+  idle: 'quiet',
+  'phase 1': 'warn',
+  'phase 2': 'strong',
+};
+
+/** Formats a proposal number as round and server. The incarnation rarely matters to a reader. */
+const formatNumber = (n: ProposalNumber): string => n.slice(0, 2).join('.');
+
+function formatValue(value: unknown): string {
+  if (typeof value === 'string') return value;
+  const { client, key, text } = value as Command;
+  return `${client}: ${text === undefined ? 'get' : 'append to'} ${key}`;
+}
+
+/** Returns one colour per client, whose number a formatted value starts with. Colour 0 is grey. */
+const colorOf = (value: string): number => 1 + Number(/\d+/.exec(value)?.[0] ?? 0);
+
+/** Returns the highest instance for which any server has reported an event. */
+function latestInstance({ servers }: ClusterState<ShownServer>): number {
+  const lastOf = (server: NodeState<ShownServer>): number =>
+    server.revealed<NumberedEvent>('events').at(-1)?.seq ?? 0;
+  return Math.max(0, ...servers.map(lastOf));
+}
+
+function eventsOf(server: NodeState<ShownServer>, instance: number): NumberedEvent[] {
+  return server.revealed<NumberedEvent>('events').filter(({ seq }) => seq === instance);
+}
+
+const peers: ClusterView = clusterView<ShownServer>({
+  layout: 'ring',
+  background: ['status'],
+  isHidden: (id) => id === 'auditor' || id.includes('reader of'),
+  node({ isClient, fields: { proposer = 'idle', learned } }) {
+    if (isClient) return {};
+    return {
+      role: proposer === 'idle' ? 'acceptor' : `proposer, ${proposer}`,
+      tone: TONES[proposer],
+      detail: learned === undefined ? undefined : `knows #${learned}`,
+    };
+  },
+  narrate({ id, fields: { proposer, learned } }, before) {
+    if (learned !== before.learned) return `${id} learns the value of instance ${learned}.`;
+    if (proposer === before.proposer) return undefined;
+    if (proposer === 'phase 1') return `${id} starts phase 1, and asks all acceptors for promises.`;
+    return `${id} has promises from a majority, and asks all acceptors to accept its proposal.`;
+  },
+  panels: [
+    {
+      kind: 'table',
+      title: 'Acceptors',
+      caption: 'the latest instance; a proposal number is round.server',
+      read(state) {
+        const seq = latestInstance(state);
+        const rows = state.servers.map((server) => {
+          const responses = eventsOf(server, seq).filter(({ type }) => type !== 'proposed');
+          const promised = responses.at(-1);
+          const accepted = responses.findLast((event) => event.type === 'accepted');
+          const value = accepted && formatValue(accepted.value);
+          const cells = [
+            promised === undefined ? '-' : formatNumber(promised.n),
+            accepted === undefined ? '-' : formatNumber(accepted.n),
+            value === undefined ? '-' : { text: value, color: colorOf(value) },
+          ];
+          return { id: server.id, cells };
+        });
+        return { columns: [`instance ${seq}`, 'promised', 'accepted', 'value'], rows };
+      },
+    },
+    {
+      kind: 'quorum',
+      title: 'Proposals',
+      caption: 'a value is chosen as soon as a majority has accepted one proposal',
+      read(state) {
+        const seq = latestInstance(state);
+        const members = state.servers.map(({ id }) => id);
+        const events = state.servers.map((server) => eventsOf(server, seq));
+        const proposals = events.flat().filter((event) => event.type === 'proposed');
+        const latest = proposals.toSorted((a, b) => compare(a.n, b.n)).slice(-3);
+        const counters = latest.map(({ n, value }) => ({
+          label: `${formatNumber(n)} with value ${formatValue(value)}`,
+          members,
+          yes: members.filter((_, i) =>
+            events[i]!.some((event) => event.type === 'accepted' && compare(event.n, n) === 0),
+          ),
+          needed: Math.floor(members.length / 2) + 1,
+        }));
+        return { counters };
+      },
+    },
+  ],
+});
+
+/** The same view for `paxos/quiet`, where the user chooses the server that proposes. */
+const peersWithRequests: ClusterView = {
+  ...peers,
+  scenarios: ['paxos/quiet'],
+  requests: ['s0', 's1', 's2'].map((server) => ({
+    label: `Propose a value at ${server}`,
+    intent: { op: 'propose', seq: 0, server, thinkMs: 0 },
+  })),
+};
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Servers',
+  fields: [
+    { name: 'proposer' },
+    { name: 'learned', title: 'last learned instance' },
+    { name: 'executed', title: 'commands' },
+    { name: 'done', title: 'done up to' },
+    { name: 'min', title: 'first remembered instance' },
+  ],
+  strip: { field: 'proposer', tones: TONES },
+  story: [{ field: 'learned', words: 'learns the value of instance' }],
+};
+
+const acceptors: PackView = {
+  kind: 'table',
+  name: 'instances',
+  title: 'Acceptors',
+  key: 'instance',
+  columns: [{ name: 'promised' }, { name: 'accepted' }, { name: 'value' }],
+};
+
+interface Envelope<T extends MessageType> {
+  readonly seq: number;
+  readonly content: Messages[T];
+}
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    prepare: ({ content }: Envelope<'prepare'>) => `prepare ${formatNumber(content.n)}`,
+    promise({ seq, content: { n, accepted } }: Envelope<'promise'>, { to }: Sent) {
+      const promise = `promises ${to} to accept nothing below ${formatNumber(n)} in instance ${seq}`;
+      if (accepted === undefined) return { short: 'promise', told: promise };
+      const earlier = formatNumber(accepted.n);
+      const told = `${promise}, and reports that it has accepted ${earlier}`;
+      return { short: `promise, had ${earlier}`, told };
+    },
+    accept: ({ content }: Envelope<'accept'>) => `accept ${formatNumber(content.n)}?`,
+    accepted: ({ content }: Envelope<'accepted'>) => `accepted ${formatNumber(content.n)}`,
+    refused({ seq, content }: Envelope<'refused'>, { to }: Sent) {
+      const promised = formatNumber(content.promised);
+      const told = `rejects a request of ${to} in instance ${seq}, because it promised ${promised}`;
+      return { short: `no, promised ${promised}`, told };
+    },
+    decided: ({ seq }: Envelope<'decided'>) => `#${seq} is chosen`,
+  },
+};
+
+export const views: readonly PackView[] = [
+  peersWithRequests,
+  peers,
+  timeline,
+  acceptors,
+  messageLabels,
+];

@@ -1,0 +1,102 @@
+/** A workload in which clients propose single values, and all must learn the same ones. */
+import { z } from 'zod';
+import {
+  addTextClient,
+  type ClientLoad,
+  drawClients,
+  fleet,
+  type Intent,
+  linearizable,
+  type Tester,
+  workFields,
+  type Workload,
+} from '../../harness/index.ts';
+import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { connectToStore, proposeValue } from './clients.ts';
+import type { PaxosLayers } from './reference.ts';
+
+/** The first proposal of an instance wins, and every proposal returns the winner's value. */
+const consensusModel: Model<string, { seq: number; value: string }, string> = {
+  name: 'consensus',
+  partitionKey: ({ seq }) => String(seq),
+  init: () => '',
+  step(chosen, { value }, result) {
+    const next = chosen === '' ? value : chosen;
+    return result === undefined || result === next ? next : ILLEGAL;
+  },
+  describeOperation: ({ seq, value }, result) => `propose(${seq}, ${value}) -> ${result ?? '?'}`,
+};
+
+/** Returns the planned operation that proposes a value for instance `seq`, and then pauses. */
+export function propose(seq: number, thinkMs: number = 0): Intent {
+  return { op: 'propose', seq, thinkMs };
+}
+
+const proposeIntent = z.strictObject({
+  op: z.literal('propose'),
+  seq: z.int().min(0),
+  server: z.string().optional(),
+  thinkMs: z.number().min(0).max(3_600_000),
+});
+
+/** Proposes a value, at `server` if one is given, and returns the chosen value. */
+export type Proposer = (seq: number, value: string, server?: string) => Promise<unknown>;
+
+/** Creates a client that proposes at random servers. */
+export function connectProposer(env: Env, servers: readonly string[]): Proposer {
+  return (seq, value, server) =>
+    proposeValue(env, server === undefined ? servers : [server], seq, value);
+}
+
+/** Every client proposes its own value for every instance, at about the same time. */
+export const proposalWorkload: Workload<ClientLoad, Proposer> = {
+  params: workFields,
+  checks: [linearizable(consensusModel)],
+  drawClients(stream, { clients, operations, thinkMs }) {
+    const pauses = stream('pauses');
+    const intents = Array.from({ length: operations }, (_, seq) =>
+      propose(seq, pauses.between(0, thinkMs)),
+    );
+    return drawClients(stream, clients, () => intents);
+  },
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, proposeIntent);
+    t.addClient(client.id, async (env) => {
+      const proposer = connect(env);
+      for (const [i, { seq, server, thinkMs }] of intents.entries()) {
+        const value = `${env.id}.${i}`;
+        await t.record(env, { seq, value }, () => proposer(seq, value, server));
+        await env.sleep(thinkMs);
+      }
+    });
+  },
+  // `readAtEveryServer` reads the final state, from each server separately.
+  audit: async () => {},
+  minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
+};
+
+/** Asserts that every server catches up, by reading the whole state from each one. */
+export async function readAtEveryServer(
+  t: Tester<ClientLoad & { servers: number; waitMs: number }, PaxosLayers>,
+  prefix: string = 'reader',
+): Promise<void> {
+  const { servers, keys, operations, waitMs } = t.params;
+  const gets = fleet('k', keys).map((key) => ({ op: 'get', key, thinkMs: 0 }));
+  const proposals = Array.from({ length: operations }, (_, seq) => propose(seq));
+  for (const server of fleet('s', servers)) {
+    const reader = { id: `${prefix} of ${server}`, settings: {} };
+    if (t.declaredLayers().service === 'store') {
+      addTextClient(t, { ...reader, intents: gets }, (env) => connectToStore(env, [server]));
+    } else {
+      const connect = (env: Env): Proposer => connectProposer(env, [server]);
+      proposalWorkload.addClient(t, { ...reader, intents: proposals }, connect);
+    }
+  }
+  // A proposer may just have started its longest wait, and a server may have missed every instance.
+  const ms = Math.max(2000, 100 * waitMs);
+  await t.expectDone('every server learns what was chosen', ms, t.clientsDone(), () => ({
+    message: `a server has not caught up ${ms} ms after the clients finished`,
+    kind: `a server still misses something, ${ms} ms after the others`,
+  }));
+}
