@@ -35,7 +35,7 @@ interface PeerService {
 /** Lets clients call a peer's `start` and `status` directly. */
 export function servePeer(env: Env, peer: PaxosPeer): void {
   const service: PeerService = {
-    start: ({ seq, value }) => void peer.start(seq, value),
+    start: ({ seq, value }) => peer.start(seq, value),
     status: ({ seq }) => peer.status(seq),
   };
   env.serve({ ...service });
