@@ -6,7 +6,7 @@ import {
   type PackView,
   type Tone,
 } from '../../harness/index.ts';
-import type { Reply, Request } from '../parts/group-client.ts';
+import { lastAppend, type Reply, type Request } from '../parts/group-client.ts';
 import type { MembershipRequest, View } from '../parts/membership.ts';
 import type { HistoryPrefix } from './chain.ts';
 
@@ -46,6 +46,11 @@ const chain: ClusterView = clusterView<ShownServer>({
     const position = role === 'middle' ? 'in the middle' : `the ${role}`;
     return `${id} learns that it is ${position} in epoch ${epoch}.`;
   },
+  playground: {
+    scenario: 'chain/quiet',
+    seed: '1',
+    params: { clients: 2, operations: 6, keys: 1, thinkMs: 400, chaosMs: 5000 },
+  },
   requests: [
     { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
     { label: 'Query k0', intent: { op: 'get', key: 'k0', thinkMs: 0 } },
@@ -82,7 +87,7 @@ const messageLabels: MessagesView = {
   words: {
     query: ({ key }: Request) => `get ${key}`,
     update: ({ key }: Request) => `append to ${key}`,
-    reply: ({ value }: Reply) => `reply (${value.split(' ').length - 1} items)`,
+    reply: ({ value }: Reply) => `reply "${lastAppend(value)}"`,
     forward: ({ sn }: HistoryPrefix) => `update ${sn}`,
     ack: ({ sn }: HistoryPrefix) => `ack ${sn}`,
     join: ({ sn }: HistoryPrefix) => `join, have ${sn}`,

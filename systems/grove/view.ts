@@ -7,7 +7,7 @@ import {
   type Sent,
   type Tone,
 } from '../../harness/index.ts';
-import type { Reply, Request } from '../parts/group-client.ts';
+import { lastAppend, type Reply, type Request } from '../parts/group-client.ts';
 import type { InEpoch } from '../parts/member.ts';
 import type { Configuration, WriteResult } from './configuration.ts';
 import type { LogPrefix, Operation } from './replica.ts';
@@ -36,6 +36,7 @@ const cluster: ClusterView = clusterView<ShownFields>({
   isHidden: (id) => id === 'auditor',
   background: ['committed', 'lease', 'ask', 'epoch'],
   node({ id, isClient, fields: { role, epoch = 0 } }) {
+    if (id.startsWith('a')) return { role: 'administrator' };
     if (id === 'watch') return { role: 'monitor' };
     if (id === 'config') return { role: 'configuration', detail: `epoch ${epoch}`, color: epoch };
     if (isClient || role === undefined) return {};
@@ -45,6 +46,11 @@ const cluster: ClusterView = clusterView<ShownFields>({
     if (role === before.role) return undefined;
     if (role === 'sealed') return `${id} is sealed, so epoch ${epoch} can commit no more writes.`;
     return role === 'primary' ? `${id} becomes the primary of epoch ${epoch}.` : undefined;
+  },
+  playground: {
+    scenario: 'grove/quiet',
+    seed: '1',
+    params: { clients: 2, operations: 6, keys: 1, thinkMs: 600, chaosMs: 4000 },
   },
   requests: [
     { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
@@ -93,7 +99,7 @@ const messageLabels: MessagesView = {
   words: {
     read: ({ key }: Request) => `get ${key}`,
     write: ({ key }: Request) => `append to ${key}`,
-    reply: ({ value }: Reply) => `reply (${value.split(' ').length - 1} items)`,
+    reply: ({ value }: Reply) => `reply "${lastAppend(value)}"`,
     apply: ({ sn }: Operation) => `operation ${sn}`,
     durable: ({ next }: LogPrefix) => `${next} on disk`,
     committed: ({ next }: LogPrefix) => `${next} committed`,

@@ -2,7 +2,7 @@ import type { Env, Random } from '../../sim/index.ts';
 import { type Group, nodeOf, type View } from './membership.ts';
 import { ServiceClient } from './service.ts';
 
-/** To which of the members' nodes a request goes. */
+/** Chooses the node to which a request is sent. Returns undefined if there are no members. */
 export type Choose = (members: readonly string[], random: Random) => string | undefined;
 
 export const firstMember: Choose = (members) => members[0];
@@ -10,34 +10,41 @@ export const lastMember: Choose = (members) => members.at(-1);
 export const anyMember: Choose = (members, random) =>
   members.length === 0 ? undefined : random.pick(members);
 
-/** What a client asks of a store of texts. */
+/** A client's request to a store of strings. */
 export interface Request {
-  /** Stays the same when it is sent again, so that members can tell it from a new one. */
+  /** The request's number. A retry keeps it, so that servers can detect duplicates. */
   number: number;
   readonly key: string;
-  /** Added to the end of the value; absent in reads. */
+  /** The string to append. Undefined for a read. */
   readonly text?: string;
 }
 
-/** The value of the key; to a write, the value before it. */
+/** The reply to a {@link Request}. For an append, `value` is the value before the append. */
 export interface Reply {
   readonly number: number;
   readonly value: string;
 }
 
+/** Abbreviates a value of the string workload to its last append, for a message label. */
+export function lastAppend(value: string): string {
+  const appends = value.trim().split(' ');
+  return `${appends.length > 1 ? '... ' : ''}${appends.at(-1)}`;
+}
+
+/** The operations of a store of strings. */
 export interface Texts {
   get(key: string): Promise<string>;
   append(key: string, text: string): Promise<string>;
 }
 
-/** A request may pass many members before it is answered. */
-const PATIENCE = 3;
-/** More requests than a client makes in one life. */
+/** A request may pass several members, so clients wait longer than members do. */
+const TIMEOUT_FACTOR = 3;
+/** More requests than any incarnation of a client makes. */
 const REQUESTS = 1_000_000_000;
 
 /**
- * A client of a group that keeps texts: one request at a time, sent again until it is answered. Any
- * member may do that, by a message `reply`.
+ * A client of a group that stores strings. It has one request in progress at a time, and repeats it
+ * until any member sends a `reply` message.
  */
 export class GroupClient {
   private readonly env: Env;
@@ -47,18 +54,18 @@ export class GroupClient {
   /** The nodes of the members. */
   private members: readonly string[] = [];
   private number: number;
-  /** Takes the answer to the present request; absent = there is none. */
+  /** Receives the result of the current request. Undefined if no request is in progress. */
   private done: ((value: string) => void) | undefined;
-  /** Sends the present request, as the group is by then. */
+  /** Sends the current request to a member of the newest known view. */
   private send: () => void = () => {};
   private sentAt = 0;
   private isWatched = false;
 
   constructor(env: Env, { masters, repeatMs }: Group) {
     this.env = env;
-    this.master = new ServiceClient(env, masters, PATIENCE * repeatMs);
-    this.repeatMs = PATIENCE * repeatMs;
-    // Members still know the numbers of earlier lives, and take a request with such a one for old.
+    this.master = new ServiceClient(env, masters, TIMEOUT_FACTOR * repeatMs);
+    this.repeatMs = TIMEOUT_FACTOR * repeatMs;
+    // Members remember the numbers of earlier incarnations, and would ignore a reused number.
     this.number = (env.incarnation - 1) * REQUESTS;
     env.receive({
       reply: ({ number, value }: Reply) => {
@@ -72,9 +79,10 @@ export class GroupClient {
   }
 
   /**
-   * @param type of the message to the member
-   * @param text undefined: it only reads
-   * @param done given the value that is answered
+   * Starts a request.
+   * @param type the type of the message to the member
+   * @param text the string to append, or undefined for a read
+   * @param done receives the value from the reply
    */
   ask(
     choose: Choose,
@@ -85,7 +93,7 @@ export class GroupClient {
   ): void {
     const { env, number } = this;
     const request: Partial<Request> = text === undefined ? { key } : { key, text };
-    // By itself, since this runs for every request: within the braces all takes a twentieth longer.
+    // A separate assignment makes whole runs 5% faster than setting the field in the literal.
     request.number = number;
     this.done = done;
     this.send = () => {
@@ -98,7 +106,7 @@ export class GroupClient {
     if (!this.isWatched) this.watch(this.repeatMs);
   }
 
-  /** The same for nodes in `async` code: texts of which the first member appends to one. */
+  /** Returns an `async` interface. Reads go to the member that `asked` chooses, appends to the first. */
   texts(asked: Choose, read: string, append: string): Texts {
     const call =
       (choose: Choose, type: string) =>
@@ -107,7 +115,7 @@ export class GroupClient {
     return { get: call(asked, read), append: call(firstMember, append) };
   }
 
-  /** One timer at a time; it looks how long the request has waited that is there when it fires. */
+  /** Keeps one timer running, which retries whichever request is overdue when it fires. */
   private watch(ms: number): void {
     const { env, repeatMs } = this;
     this.isWatched = true;
@@ -115,7 +123,7 @@ export class GroupClient {
       this.isWatched = this.done !== undefined;
       if (!this.isWatched) return;
       const left = this.sentAt + repeatMs - env.monotonic();
-      // What is less than a tick of the clock would never pass.
+      // A timer shorter than one tick of the clock would fire again without time passing.
       if (left >= 1) return this.watch(left);
       this.sentAt = env.monotonic();
       this.send();
@@ -124,7 +132,7 @@ export class GroupClient {
     });
   }
 
-  /** Perhaps the group is another one by now: then send again at once. */
+  /** Fetches the current view, and resends the request at once if the view has changed. */
   private lookUp(): void {
     this.master.ask<View>({ op: 'look' }, ({ epoch, members }) => {
       if (epoch <= this.epoch) return;

@@ -1,19 +1,19 @@
 import type { Env } from '../../sim/index.ts';
 
 /**
- * How much longer than the lease a granter waits, as a factor: the holder's clock may run 10 % slow
- * while the granter's runs 10 % fast.
+ * The granter waits this many times the length of a lease, because the holder's clock may run 10%
+ * slow while the granter's runs 10% fast.
  */
 const DRIFT = 1.25;
 
 /**
- * A right that ends by itself. Its holder counts from when it sent the request that was granted, so
- * that it never relies on the lease for longer than the granter does. Ask {@link isHeld} at the
- * moment of acting: a node may have stood still since the request came.
+ * The holder's side of a lease. The holder counts from when it sent the request, so that it never
+ * relies on the lease for longer than the granter does. Check {@link isHeld} just before acting,
+ * because the node may have been paused since it last checked.
  */
 export class Lease {
   private readonly env: Env;
-  /** How long it lasts. */
+  /** The length of the lease. */
   readonly ms: number;
   private endsAt = -Infinity;
 
@@ -22,7 +22,7 @@ export class Lease {
     this.ms = ms;
   }
 
-  /** @param sentAt when the request was sent, by {@link Env.monotonic} */
+  /** Extends the lease. `sentAt` is the {@link Env.monotonic} time at which it was requested. */
   granted(sentAt: number): void {
     this.endsAt = Math.max(this.endsAt, sentAt + this.ms);
   }
@@ -33,8 +33,8 @@ export class Lease {
 }
 
 /**
- * Whether a lease is over for its holder, too, as its granter sees it.
- * @param grantedAt when it was granted last, by the granter's clock, in ms
+ * The granter's side of a lease. Returns true if the lease has certainly expired for its holder.
+ * @param grantedAt the time of the last grant on the granter's clock, in ms
  */
 export function isOver(ms: number, grantedAt: number, now: number): boolean {
   return now >= grantedAt + ms * DRIFT;

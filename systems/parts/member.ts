@@ -11,20 +11,23 @@ import {
 import { ServiceClient } from './service.ts';
 import { type Numbered, Stream } from './stream.ts';
 
-/** A message between members. Those of another epoch do not take it. */
+/** A message between members. A member in another epoch ignores it. */
 export interface InEpoch {
   readonly epoch: number;
 }
 
-/** A node as a member of a group, from when it asks to join until it crashes or is removed. */
+/** A node's membership in a group, from its request to join until it crashes or is removed. */
 export class Member {
   readonly env: Env;
+  /** The member's name in views. It is unique, unlike the name of its node. */
   readonly name: string;
+  /** The master does not remove the member while this lease is held. */
   readonly lease: Lease;
+  /** The newest view that the member knows. */
   view: View = NO_VIEW;
-  /** Its place in the order of members, from 0; negative while it is new. */
+  /** The member's position in the view, from 0. It is negative for a newcomer. */
   place = -1;
-  /** The nodes before and after it in that order; whoever is new comes last. */
+  /** The nodes of the neighbouring members. A newcomer is the successor of the last member. */
   predecessor: string | undefined;
   successor: string | undefined;
   private readonly repeatMs: number;
@@ -37,7 +40,7 @@ export class Member {
     this.repeatMs = repeatMs;
   }
 
-  /** The group has changed. */
+  /** Switches to a new view, and redirects the streams to the new successor. */
   follow(view: View): void {
     const { members, newcomer } = view;
     const all = newcomer === undefined ? members : [...members, newcomer];
@@ -54,8 +57,8 @@ export class Member {
   }
 
   /**
-   * Messages to the successor that keep their order, and are sent again until they are
-   * acknowledged. A new successor is sent all that no one has acknowledged: it ignores what it has.
+   * Creates a stream to the successor, which retransmits messages until they are acknowledged. A new
+   * successor receives all unacknowledged messages, so it must ignore those that it already has.
    */
   stream<Message extends InEpoch & Numbered>(type: string): Stream<Message> {
     const stream = new Stream<Message>(this.env, this.repeatMs, (message) => {
@@ -65,41 +68,41 @@ export class Member {
     return stream;
   }
 
-  /** Send a message to the node of another member, if there is one. */
+  /** Sends a message in the current epoch. Does nothing if `node` is undefined. */
   tell<Message extends InEpoch>(node: string | undefined, type: string, message: Message): void {
     if (node === undefined) return;
     const { epoch } = this.view;
-    // Only what is sent again is of an earlier epoch: to copy each would take half of the time.
+    // Only a retransmission can be from an earlier epoch. Copying every message would be slow.
     this.env.send(node, type, message.epoch === epoch ? message : { ...message, epoch });
   }
 
-  /** Take messages of its neighbours. Others may take it for an earlier member on its node. */
+  /** Registers handlers for messages from the neighbours in this epoch, and drops all others. */
   receive(handlers: Readonly<Record<string, (message: never) => void>>): void {
-    for (const [type, take] of Object.entries(handlers)) {
+    for (const [type, handle] of Object.entries(handlers)) {
       this.env.receive({
         [type]: (message: InEpoch, from: string) => {
           const isNeighbour = from === this.predecessor || from === this.successor;
-          if (isNeighbour && message.epoch === this.view.epoch) take(message as never);
+          if (isNeighbour && message.epoch === this.view.epoch) handle(message as never);
         },
       });
     }
   }
 }
 
-/** What runs on a member. If that is removed, another one begins without any state. */
+/** The protocol code of a member. If the member is removed, a new participant replaces it. */
 export interface Participant {
   readonly member: Member;
-  /** The group has changed; it is a member now, or the newcomer. */
+  /** Called for each new view in which the participant is a member or the newcomer. */
   adopt(view: View, before: View): void;
-  /** Has it got the whole state? A newcomer becomes a member by that. */
+  /** True if the participant has the whole state. The master then makes a newcomer a member. */
   readonly isReady: boolean;
 }
 
 /**
- * Join a group, renew the lease, and learn of new views by that. Who was removed has missed
- * something: it forgets everything, and joins as a new member.
- * @param make begins without any state; called again after each removal
- * @returns the present participant
+ * Joins a group and keeps renewing the lease. The replies announce new views. A member that has been
+ * removed may have missed updates, so the node discards its state and joins as a new member.
+ * @param make creates a participant without any state. It is called again after each removal
+ * @returns a function that returns the current participant
  */
 export function participate<P extends Participant>(
   env: Env,
@@ -113,7 +116,7 @@ export function participate<P extends Participant>(
     new Member(env, nameOf(env.id, env.incarnation, memberships++), group);
   let member = enrol();
   let participant = make(member);
-  const take = (asking: Member, view: View, sentAt: number): void => {
+  const onView = (asking: Member, view: View, sentAt: number): void => {
     const { view: before, name, lease } = member;
     if (asking !== member) return;
     const isIn = view.members.includes(name) || view.newcomer === name;
@@ -123,7 +126,7 @@ export function participate<P extends Participant>(
       member.follow(view);
       participant.adopt(view, before);
     } else if (before.epoch > 0 || view.newcomer === undefined) {
-      // Nobody else is joining: so it was removed before it heard that it had joined.
+      // If no other node is joining, this one was removed before it learned that it had joined.
       member.follow(NO_VIEW);
       member = enrol();
       participant = make(member);
@@ -138,7 +141,7 @@ export function participate<P extends Participant>(
       view.epoch === 0
         ? { op: 'join', member: name }
         : { op: 'renew', member: name, epoch: view.epoch, isReady };
-    service.ask<View>(request, (answer) => take(asking, answer, sentAt));
+    service.ask<View>(request, (reply) => onView(asking, reply, sentAt));
     env.setTimer(leaseMs / 4, renew);
   };
   renew();

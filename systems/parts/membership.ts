@@ -1,49 +1,51 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { JsonMachine } from './json-machine.ts';
 import { isOver } from './lease.ts';
 import { serveMachine } from './service.ts';
 
-/** A group of nodes with a membership that changes. */
+/** The settings of a group whose membership changes. */
 export interface Group {
-  /** The nodes that keep the membership. */
+  /** The nodes that store the membership. */
   readonly masters: readonly string[];
-  /** How long a member may act without hearing from them, in ms. */
+  /** How long a member may act without hearing from the masters, in ms. */
   readonly leaseMs: number;
-  /** What a member sends another one is sent again unless it is acknowledged by then, in ms. */
+  /** The time after which a member retransmits an unacknowledged message, in ms. */
   readonly repeatMs: number;
 }
 
-/** Who belongs to a group; every change has an epoch of its own. */
+/** The members of a group. Every change starts a new epoch. */
 export interface View {
   readonly epoch: number;
-  /** In the order in which they joined. */
+  /** The members' names, in the order in which they joined. */
   readonly members: readonly string[];
-  /** Is being given a copy of the state; then it becomes the last member. */
+  /** A member that is still receiving the state. Afterwards it becomes the last member. */
   readonly newcomer?: string | undefined;
 }
 
 export const NO_VIEW: View = { epoch: 0, members: [] };
 
 /**
- * The node of a member. A name is used once: who starts again, or was removed and comes back, has
- * a new one, so that no late message of its past can speak for it. Members that keep their state on
- * disk are called by their nodes.
+ * Returns the node of a member. A node gets a new member name each time it joins, so that late
+ * messages of an earlier member cannot be mistaken for its own. A member that keeps its state on
+ * disk may simply have its node's name.
  */
 export function nodeOf(member: string): string {
   const end = member.indexOf('#');
   return end === -1 ? member : member.slice(0, end);
 }
 
-/** Which life of its node it is. */
+/** Returns the incarnation of the node that created a member. */
 export function lifeOf(member: string): number {
   return Number.parseInt(member.slice(member.indexOf('#') + 1), 10);
 }
 
-export function nameOf(node: string, life: number, ordinal: number): string {
-  return `${node}#${life}.${ordinal}`;
+/** Returns the name of the `ordinal`-th member that an incarnation of a node has created. */
+export function nameOf(node: string, incarnation: number, ordinal: number): string {
+  return `${node}#${incarnation}.${ordinal}`;
 }
 
-/** What the masters are asked. They answer with the view. */
+/** A request to the masters. The reply is always the current view. */
 export type MembershipRequest =
   | { readonly op: 'look' }
   | { readonly op: 'join'; readonly member: string }
@@ -55,29 +57,28 @@ export type MembershipRequest =
     }
   | { readonly op: 'remove'; readonly member: string; readonly renewals: number };
 
-/** All that the replicas of a membership agree on. */
+/** The replicated state of the masters. */
 interface State {
   view: View;
   /** Members that have the whole state. The last of them is never removed. */
   ready: readonly string[];
-  /** By member, how many of its requests were granted. */
+  /** The number of leases that each member has been granted. */
   renewals: Readonly<Record<string, number>>;
-  /** Members of the past: a late request to join must not bring one back with what it had. */
+  /** Former members. A late request to join must not bring one back with its stale state. */
   removed: readonly string[];
 }
 
-/** The machine behind {@link serveMembership}. It answers every request with the view. */
-export class Membership implements StateMachine {
-  private state: State;
-  /** When this replica carried out the last request of a member: its clock, not the state's. */
+/** The state machine of {@link serveMembership}. */
+export class Membership extends JsonMachine<State> {
+  /** The local time of each member's last request. It is not part of the replicated state. */
   private readonly heardAt = new Map<string, number>();
   private readonly now: () => number;
 
-  /** @param first the members at the beginning: they all have the whole state, which is none */
+  /** @param first the members of epoch 1. They are ready, because the initial state is empty */
   constructor(first: readonly string[], now: () => number) {
-    this.now = now;
     const renewals = Object.fromEntries(first.map((member) => [member, 0]));
-    this.state = { view: { epoch: 1, members: first }, ready: first, renewals, removed: [] };
+    super({ view: { epoch: 1, members: first }, ready: first, renewals, removed: [] });
+    this.now = now;
     this.hearAll();
   }
 
@@ -91,19 +92,14 @@ export class Membership implements StateMachine {
     return this.state.view;
   }
 
-  snapshot(): string {
-    return JSON.stringify(this.state);
-  }
-
-  restore(snapshot: string): void {
-    this.state = JSON.parse(snapshot) as State;
+  protected override onRestore(): void {
     this.hearAll();
   }
 
   /**
-   * Requests to remove the silent: a member that has the whole state was heard when their lease was
-   * over. If all are silent, there is no one to go on without them. Who was heard last comes last:
-   * a group that cannot do without all of them keeps that one.
+   * Returns requests that remove the members whose leases have expired. A lease counts as expired
+   * only if a ready member has been heard from since then, because otherwise no member could take
+   * over. The longest silence comes first, so the group keeps the member that was heard last.
    */
   silent(leaseMs: number): MembershipRequest[] {
     const { ready, renewals } = this.state;
@@ -115,12 +111,12 @@ export class Membership implements StateMachine {
       .map((member) => ({ op: 'remove', member, renewals: renewals[member]! }));
   }
 
-  /** The present view. */
+  /** The current view. */
   get view(): View {
     return this.state.view;
   }
 
-  /** Members with the whole state whose lease was not over at this time of the node's clock. */
+  /** Returns the ready members whose leases have not expired at the local time `now`. */
   alive(leaseMs: number, now: number): readonly string[] {
     return this.state.ready.filter((member) => !isOver(leaseMs, this.heard(member), now));
   }
@@ -134,7 +130,7 @@ export class Membership implements StateMachine {
     return newcomer === undefined ? members : [...members, newcomer];
   }
 
-  /** Each may have been granted a lease just before. */
+  /** Assumes that every member has just been granted a lease, which is the safe guess. */
   private hearAll(): void {
     for (const member of this.all()) this.heardAt.set(member, this.now());
   }
@@ -166,7 +162,7 @@ export class Membership implements StateMachine {
     }
   }
 
-  /** Not if it was granted another lease since: `renewals` says which one was the last. */
+  /** Removes a member, unless it has renewed its lease since the request was made. */
   private remove(member: string, renewals: number): void {
     const { view, ready } = this.state;
     if (this.state.renewals[member] !== renewals) return;
@@ -182,10 +178,9 @@ export class Membership implements StateMachine {
 }
 
 /**
- * Keep the membership of a group: members renew a lease, and who is silent until it is over is
- * removed.
- * @param first the nodes that are members from the beginning, with their first lives
- * @param machineOf what answers the requests, by means of the membership; default: that alone
+ * Runs a master, which grants leases and removes the members whose leases expire.
+ * @param first the nodes whose first incarnations are the members of epoch 1
+ * @param machineOf wraps the membership in a larger state machine. Default: the membership itself
  */
 export function serveMembership(
   env: Env,

@@ -1,50 +1,50 @@
 import { diskPersister, makeRaft, makeRsm, type StateMachine } from '../../raft/index.ts';
 import { type Env, LaterReply } from '../../sim/index.ts';
 
-/** Raft's log is cut when it has grown to so many bytes. */
+/** Raft takes a snapshot when its log reaches this many bytes. */
 const MAX_RAFT_STATE = 20_000;
 const STATE = 'state';
 
-/** One replica of a state machine that is a service. */
+/** One replica of a service that {@link serveMachine} runs. */
 export interface ServiceReplica {
-  /** Does it carry requests out, as far as it can tell? */
+  /** Returns true if this replica believes that it is the leader. */
   isLeader(): boolean;
-  /** Who does, as far as it can tell. */
+  /** Returns the node that this replica believes to be the leader, if any. */
   leader(): string | undefined;
-  /** @param done given the answer; undefined if another node leads */
-  submit(request: unknown, done: (answer: unknown) => void): void;
+  /** Executes a request. `done` receives the result, or undefined if this is not the leader. */
+  submit(request: unknown, done: (result: unknown) => void): void;
 }
 
 /**
- * Let a state machine answer requests: alone, saving its state before each answer, or on our Raft
- * if it has several nodes. It survives crashes either way.
- * @param nodes all that run it; a single one is much faster to simulate
- * @param carriedOut told of each request on every replica, once no crash can undo it; perhaps again
- *   after a restart
+ * Serves a state machine through the RPC `ask`. A single node saves the state before each reply, and
+ * several nodes replicate it with Raft. It survives crashes either way.
+ * @param nodes all nodes of the service. A single node is much faster to simulate
+ * @param onApplied called on every replica for each request once it is durable. It may be called
+ *   again for the same request after a restart
  */
 export function serveMachine(
   env: Env,
   nodes: readonly string[],
   machine: StateMachine,
-  carriedOut: (request: unknown, answer: unknown) => void = () => {},
+  onApplied: (request: unknown, result: unknown) => void = () => {},
 ): ServiceReplica {
-  const serve = nodes.length === 1 ? alone : replicated;
-  const replica = serve(env, nodes, machine, carriedOut);
+  const serve = nodes.length === 1 ? serveAlone : serveOnRaft;
+  const replica = serve(env, nodes, machine, onApplied);
   env.serve({
     ask(request: unknown) {
       const reply = new LaterReply();
-      replica.submit(request, (answer) => reply.answer(answer));
+      replica.submit(request, (result) => reply.answer(result));
       return reply;
     },
   });
   return replica;
 }
 
-function alone(
+function serveAlone(
   env: Env,
   _nodes: readonly string[],
   machine: StateMachine,
-  carriedOut: (request: unknown, answer: unknown) => void,
+  onApplied: (request: unknown, result: unknown) => void,
 ): ServiceReplica {
   const { disk } = env;
   let saved = disk.read(STATE);
@@ -53,26 +53,26 @@ function alone(
     isLeader: () => true,
     leader: () => env.id,
     submit(request, done) {
-      const answer = machine.doOp(request);
+      const result = machine.doOp(request);
       const state = machine.snapshot();
       if (state !== saved) disk.save(STATE, (saved = state));
-      carriedOut(request, answer);
-      done(answer);
+      onApplied(request, result);
+      done(result);
     },
   };
 }
 
-function replicated(
+function serveOnRaft(
   env: Env,
   nodes: readonly string[],
   machine: StateMachine,
-  carriedOut: (request: unknown, answer: unknown) => void,
+  onApplied: (request: unknown, result: unknown) => void,
 ): ServiceReplica {
-  const told: StateMachine = {
+  const observed: StateMachine = {
     doOp(request, index) {
-      const answer = machine.doOp(request, index);
-      carriedOut(request, answer);
-      return answer;
+      const result = machine.doOp(request, index);
+      onApplied(request, result);
+      return result;
     },
     snapshot: () => machine.snapshot(),
     restore: (snapshot) => machine.restore(snapshot),
@@ -84,7 +84,7 @@ function replicated(
     maxRaftState: MAX_RAFT_STATE,
     makeRaft,
   };
-  const rsm = makeRsm(env, host, told);
+  const rsm = makeRsm(env, host, observed);
   env.serve(rsm.handlers);
   return {
     isLeader: () => rsm.getState().isLeader,
@@ -94,27 +94,27 @@ function replicated(
   };
 }
 
-/** What a node needs to ask such a service. */
+/** A client of a service that {@link serveMachine} runs. */
 export class ServiceClient {
   private readonly env: Env;
   private readonly nodes: readonly string[];
   private readonly timeoutMs: number;
   private asked = 0;
 
-  /** @param timeoutMs after which an answer is of no use */
+  /** @param timeoutMs the timeout of each call */
   constructor(env: Env, nodes: readonly string[], timeoutMs: number) {
     this.env = env;
     this.nodes = nodes;
     this.timeoutMs = timeoutMs;
   }
 
-  /** Ask once. Without an answer `done` is not called, and the next request tries another node. */
-  ask<Answer>(request: unknown, done: (answer: Answer) => void): void {
+  /** Sends a request once. If it fails, `done` is not called, and the next request tries another node. */
+  ask<Result>(request: unknown, done: (result: Result) => void): void {
     const { env, nodes, asked, timeoutMs } = this;
-    const take = (answer: unknown): void => {
-      if (answer !== undefined) done(answer as Answer);
+    const onReply = (result: unknown): void => {
+      if (result !== undefined) done(result as Result);
       else if (asked === this.asked) this.asked = (asked + 1) % nodes.length;
     };
-    env.request(nodes[asked]!, 'ask', request, take, { timeoutMs });
+    env.request(nodes[asked]!, 'ask', request, onReply, { timeoutMs });
   }
 }

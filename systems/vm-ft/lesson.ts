@@ -86,7 +86,8 @@ export const twoAlive: Lesson = {
       say:
         'Both hosts try a test-and-set on the shared disk. The winner goes live and serves the ' +
         'request. The loser stops its guest, although it has not failed.',
-      highlight: [{ node: 'h0' }, { node: 'h1' }, { message: 'reply' }],
+      highlight: [{ node: 'h0', note: 'won' }, { node: 'h1', note: 'lost' }, { message: 'reply' }],
+      shows: [{ node: 'h0', fields: { live: 1 }, byMs: 250 }],
     },
   ],
   challenge,

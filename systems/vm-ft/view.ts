@@ -31,7 +31,8 @@ const TONES: Readonly<Record<HostRole, Tone>> = {
 
 /** Returns the interrupt's kind for an interrupt entry, and otherwise the entry's own kind. */
 function subjectOf({ kind, data }: Entry): string {
-  return kind === 'interrupt' ? (data as Interrupt).kind : kind;
+  const subject = kind === 'interrupt' ? (data as Interrupt).kind : kind;
+  return subject === 'written' ? 'disk' : subject;
 }
 
 const cluster: ClusterView = clusterView<ShownHost>({
@@ -40,7 +41,7 @@ const cluster: ClusterView = clusterView<ShownHost>({
   node({ isClient, fields: { role = 'spare', generation, isAlone } }) {
     if (isClient) return {};
     if (role === 'spare') return { role, tone: TONES.spare };
-    const caption = isAlone === true ? 'live, no backup' : role;
+    const caption = isAlone === true ? 'live alone' : role;
     return { role: caption, tone: TONES[role], detail: `pair ${generation}`, color: generation };
   },
   narrate({ id, fields: { role, isAlone, held = 0 } }, before) {
@@ -53,6 +54,11 @@ const cluster: ClusterView = clusterView<ShownHost>({
     return held > (before.held ?? 0)
       ? `${id} holds an output until the backup has acknowledged its log entry.`
       : undefined;
+  },
+  playground: {
+    scenario: 'vm-ft/quiet',
+    seed: '1',
+    params: { clients: 1, operations: 8, keys: 1, thinkMs: 200 },
   },
   requests: [
     { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
@@ -76,7 +82,7 @@ const cluster: ClusterView = clusterView<ShownHost>({
             id,
             cells: [...new Map(entries).values()].map((entry) => ({
               index: entry.sn,
-              text: subjectOf(entry).slice(0, 6),
+              text: subjectOf(entry),
               tone: entry.kind === 'output' ? 'warn' : 'quiet',
               isFinal: entry.sn <= (fields.entries ?? 0),
               detail: `${subjectOf(entry)} at step ${entry.ic}`,
