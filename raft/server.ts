@@ -161,14 +161,18 @@ export interface Parts {
  * Builds a Raft from the given rules and ports. It uses the labs' persister, and has an `onDisk`
  * variant.
  */
-export function raftOf({ rules, ports }: Parts): MakeRaft {
+export function raftOf({ rules, ports }: Parts): MakeRaft & Pick<Parts, 'rules'> {
   const make: MakeRaft = (env, peers, me, persister, apply) =>
     new Server(env, peers, me, apply, { rules, ports, storage: ports.storage(persister) }).raft;
   const onDisk: MakeRaft = (env, peers, me, _persister, apply) =>
     new Server(env, peers, me, apply, { rules, ports, storage: ports.storageOnDisk(env) }).raft;
   const isSynchronous = true;
-  return Object.assign(make, { isSynchronous, onDisk: Object.assign(onDisk, { isSynchronous }) });
+  const onDiskVariant = Object.assign(onDisk, { isSynchronous });
+  return Object.assign(make, { isSynchronous, rules, onDisk: onDiskVariant });
 }
 
 /** The reference Raft. */
-export const makeRaft: MakeRaft = raftOf({ rules: correctRules, ports: correctPorts });
+export const makeRaft: MakeRaft & Pick<Parts, 'rules'> = raftOf({
+  rules: correctRules,
+  ports: correctPorts,
+});

@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
+import { packs } from '../scenarios/catalogue.ts';
 import { proveBug } from '../testing/index.ts';
-import { chardonnay } from './chardonnay/system.ts';
-import { farm } from './farm/system.ts';
 
-/** Known mistakes that need many seeds, or long runs. */
-test.each([
-  { id: 'FA3', pack: farm },
-  { id: 'CD4', pack: chardonnay },
-])('$id is caught', async ({ id, pack }) => {
-  const bug = pack.specimens.find((one) => one.id === id)!;
-  expect(await proveBug(pack, bug, 60)).toHaveLength(bug.scenarios.length);
+/** Each system's own tests leave out slow bugs, and start some at a seed that is known to fail. */
+const MAX_SEEDS = 500;
+
+const bugs = packs
+  .filter(({ lab }) => lab === undefined)
+  .flatMap((pack) => pack.specimens.map((bug) => [bug.id, bug, pack] as const));
+
+test.each(bugs)('%s is caught by each of its scenarios', async (_, bug, pack) => {
+  expect(await proveBug(pack, bug, MAX_SEEDS)).toHaveLength(bug.scenarios.length);
 });

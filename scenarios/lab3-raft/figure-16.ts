@@ -5,10 +5,10 @@ import { settableMs } from '../../harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import {
   type AppendEntriesArgs,
+  makeRaft,
   type Persister,
   raftOf,
   raftPorts,
-  raftRules,
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 
@@ -42,11 +42,12 @@ function raftFor(
   entries: number,
   [from, to]: readonly [number, number],
   isCalm: boolean[],
+  rules: typeof makeRaft.rules,
 ) {
   let writtenAt = 0;
   const logged = Array.from({ length: entries }, () => ({ term: 1, command: '' }));
   return raftOf({
-    rules: raftRules,
+    rules,
     ports: {
       ...raftPorts,
       storage: () => ({
@@ -89,18 +90,21 @@ export const leaderless: Scenario = defineScenario({
     to: z.int().min(2).default(300).describe('maximum election timeout, in ms'),
     limitMs: settableMs(1, 600_000, 'a trial ends after this long without a leader'),
   }),
+  layers: { makeRaft },
+  onlyOurs: 'it replaces the timers and the storage of the reference implementation',
   maxSimMs: 3_600_000,
   plan: () => ({ profile: 'steady', network: { latencyUs: ONE_WAY_US } }),
   setup(t) {
     const { from, to } = t.params;
     const heard = new Map<number, Heard>();
     const isCalm = [true];
+    const { rules } = t.declaredLayers().makeRaft;
     t.addNodes(
       SERVERS,
       (env) => {
         const me = SERVERS.indexOf(env.id);
         const peers = SERVERS.map((id) => env.peer(id));
-        const make = raftFor(env, SERVERS.length - me, [from, to], isCalm);
+        const make = raftFor(env, SERVERS.length - me, [from, to], isCalm, rules);
         const { handlers } = make(env, peers, me, NO_PERSISTER, () => {});
         const { AppendEntries } = handlers;
         env.serve({
@@ -174,6 +178,9 @@ export const figure16: Figure = {
   name: '16',
   title: 'Time without a leader after a crash, by election timeout range',
   source: 'Ongaro and Ousterhout 2014, Figure 16 (values extracted from the vector graphics)',
+  kind: 'calibrated',
+  calibratedOn: 'all curves: the network latency and the disk write time were fitted to them',
+  brokenBy: 'R11',
   scenario: leaderless.name,
   measure: 'ms',
   axes: { x: '% of the trials', y: 'ms without a leader' },

@@ -1,6 +1,6 @@
 import type { Env, MessageHandler } from '../../sim/index.ts';
 
-/** One processor: what it is given to do is done first come, first served. */
+/** Returns a function that queues work on one CPU, and calls `done` when the work has finished. */
 export function processor(env: Env): (ms: number, done: () => void | Promise<void>) => void {
   let freeAt = 0;
   return (ms, done) => {
@@ -11,22 +11,21 @@ export function processor(env: Env): (ms: number, done: () => void | Promise<voi
 }
 
 /**
- * The same node with one processor: a message of a type that costs time is taken when the work for
- * it is done.
- * @param costMs by type; types that are not named cost nothing, and wait for nothing
+ * Returns an `env` whose message handlers share one CPU. A handler runs once its cost has elapsed.
+ * @param costMs the cost by message type. Messages of other types are handled at once
  */
 export function busy(env: Env, costMs: Readonly<Record<string, number>>): Env {
   const work = processor(env);
-  const costly = (take: MessageHandler, ms: number): MessageHandler => {
-    return (message, from) => work(ms, () => take(message, from));
+  const costly = (handler: MessageHandler, ms: number): MessageHandler => {
+    return (message, from) => work(ms, () => handler(message, from));
   };
   const receive: Env['receive'] = (handlers) => {
     const types = Object.entries(handlers);
     env.receive(
       Object.fromEntries(
-        types.map(([type, take]) => {
+        types.map(([type, handler]) => {
           const ms = costMs[type];
-          return [type, ms === undefined ? take : costly(take, ms)];
+          return [type, ms === undefined ? handler : costly(handler, ms)];
         }),
       ),
     );

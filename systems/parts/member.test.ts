@@ -4,7 +4,7 @@ import { type Env, World } from '../../sim/index.ts';
 import { type Member, participate } from './member.ts';
 import { serveMembership } from './membership.ts';
 
-test('a lease begins when it is asked for, and not when the answer comes', async () => {
+test('a lease counts from the request, not from the arrival of the reply', async () => {
   const lateMs = 100;
   const group = { masters: ['m'], leaseMs: 300, repeatMs: 100 };
   const world = new World('lease', {
@@ -20,11 +20,11 @@ test('a lease begins when it is asked for, and not when the answer comes', async
   const held: number[] = [];
   const program = (env: Env): void => {
     participate(env, group, (member: Member) => {
-      const look = (): void => {
+      const sample = (): void => {
         if (member.lease.isHeld) held.push(env.monotonic());
-        env.setTimer(1, look);
+        env.setTimer(1, sample);
       };
-      look();
+      sample();
       return { member, isReady: true, adopt() {} };
     });
   };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Membership } from './membership.ts';
 
-test('a member that was removed does not come back by a late request to join', () => {
+test('a late request to join does not bring back a removed member', () => {
   const membership = new Membership(['s0#1.0', 's1#1.0'], () => 0);
   membership.doOp({ op: 'remove', member: 's0#1.0', renewals: 0 });
   membership.doOp({ op: 'join', member: 's0#1.0' });
