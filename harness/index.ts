@@ -82,6 +82,7 @@ export type { Specimen } from './define/specimen.ts';
 export type { FieldsView, View as PackView } from './define/view.ts';
 export type { Tester } from './define/tester.ts';
 export type { LastEntry, MessageLabel, MessagesView, Said, Sent } from './define/view.ts';
+export { consistent, isolated } from './judge/levels.ts';
 export { linearizable } from './judge/linearizable.ts';
 export { judgedOn } from './judge/part-of-history.ts';
 export { chaosProbes, seen, withFault } from './judge/probes.ts';

@@ -1,4 +1,4 @@
-import type { OperationList } from './history/operation.ts';
+import type { Operation, OperationList } from './history/operation.ts';
 import { NEVER, type Timeline } from './history/timeline.ts';
 import { ModelError } from './model/model-error.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
@@ -22,7 +22,10 @@ export function certify<S, I, O>(
   if (problem !== undefined) {
     throw new ModelError(model.name, `decide answered an order that ${problem}`);
   }
-  replay(model, part.operations, order);
+  // If the fast verification fails, `replay` finds the illegal step and reports it.
+  const sequence = (): Operation<I, O>[] =>
+    Array.from(order, (index) => part.operations.at(index)!);
+  if (model.isLegalSequence?.(sequence()) !== true) replay(model, part.operations, order);
 }
 
 /**

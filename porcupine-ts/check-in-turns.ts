@@ -12,8 +12,15 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
 
-/** A check that yields between turns. Pass a reason to `next` to stop it early. */
-export type CheckInTurns<I, O> = Generator<undefined, CheckResult<I, O>, UnknownReason | undefined>;
+/**
+ * A check that yields between turns, with its step count if it is searching. Pass a reason to
+ * `next` to stop it early.
+ */
+export type CheckInTurns<I, O> = Generator<
+  number | undefined,
+  CheckResult<I, O>,
+  UnknownReason | undefined
+>;
 
 /** Checks a history in turns of a bounded number of steps, and yields after each turn. */
 export function* checkInTurns<S, I, O>(

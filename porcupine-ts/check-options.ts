@@ -1,3 +1,6 @@
+import type { UnknownReason } from './check-result.ts';
+import { now } from './host.ts';
+
 /** A cancellation flag. An `AbortSignal` satisfies this interface. */
 export interface CancelSignal {
   readonly aborted: boolean;
@@ -22,6 +25,8 @@ export interface CheckOptions {
    * Only the asynchronous checks can see an abort from the same thread.
    */
   readonly signal?: CancelSignal | undefined;
+  /** Called every few thousand search steps, with the number of steps taken so far. */
+  readonly onProgress?: ((steps: number) => void) | undefined;
   /**
    * `auto` uses an exact algorithm where the model has one that applies, and the general search
    * otherwise. `search` always uses the general search, which is useful as an oracle. Default:
@@ -33,6 +38,25 @@ export interface CheckOptions {
    * far each could be linearized. Default: false.
    */
   readonly verbose?: boolean | undefined;
+}
+
+/**
+ * Returns a function for a check to call regularly, with its step count if it is searching. The
+ * function reports the progress, and returns a reason if the check has timed out or been aborted.
+ *
+ * @throws RangeError if `maxSteps` or `timeoutMs` is negative or NaN
+ */
+export function interruptionOf(
+  options: CheckOptions,
+): (steps: number | undefined) => UnknownReason | undefined {
+  validateOptions(options);
+  const { signal, timeoutMs, onProgress } = options;
+  const end = timeoutMs === undefined ? undefined : now() + timeoutMs;
+  return (steps) => {
+    if (steps !== undefined) onProgress?.(steps);
+    if (signal?.aborted === true) return 'aborted';
+    return end !== undefined && now() >= end ? 'time' : undefined;
+  };
 }
 
 /** Throws a RangeError if `maxSteps` or `timeoutMs` is negative or NaN. */

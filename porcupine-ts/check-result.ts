@@ -25,6 +25,8 @@ export interface CheckResult<I, O> {
   readonly operations: number;
   /** Why the check did not finish. Set if and only if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
+  /** Describes a part that the search did not finish. Set only if the verdict is `unknown`. */
+  readonly bottleneck?: Bottleneck;
   /** The first violation found. Set if and only if the verdict is `illegal`. */
   readonly violation?: Violation<I, O>;
   /**
@@ -35,6 +37,23 @@ export interface CheckResult<I, O> {
   readonly linearization?: readonly (readonly number[])[];
   /** The result for each part, in order of first appearance. Only set with the `verbose` option. */
   readonly parts?: readonly PartResult<I, O>[];
+}
+
+/** The properties of a part that determine how expensive its search is. */
+export interface Bottleneck {
+  /** The partition key. Undefined if the model does not partition. */
+  readonly partition: string | undefined;
+  readonly operations: number;
+  /** The maximum number of completed operations that were in progress at once. */
+  readonly concurrency: number;
+  /** Number of operations that never returned. */
+  readonly pending: number;
+  /** Number of distinct states that the search reached. */
+  readonly states: number;
+  /** True if the model's states filled more than half of the search's memory limit. */
+  readonly hasLargeStates: boolean;
+  /** The indices of two operations with the same `Model.writtenValue`, if there are any. */
+  readonly duplicate: readonly [number, number] | undefined;
 }
 
 /** The result of a verbose check for one part. */

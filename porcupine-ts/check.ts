@@ -1,5 +1,5 @@
-import { type CheckOptions, validateOptions } from './check-options.ts';
-import type { CheckResult, UnknownReason } from './check-result.ts';
+import { type CheckOptions, interruptionOf } from './check-options.ts';
+import type { CheckResult } from './check-result.ts';
 import { checkInTurns } from './check-in-turns.ts';
 import type { Operation } from './history/operation.ts';
 import { nextTurn, now } from './host.ts';
@@ -33,7 +33,7 @@ export function checkOperations<S, I, O>(
   const interruption = interruptionOf(options);
   const check = checkInTurns(model, history, options);
   let turn = check.next();
-  while (turn.done !== true) turn = check.next(interruption());
+  while (turn.done !== true) turn = check.next(interruption(turn.value));
   return turn.value;
 }
 
@@ -58,18 +58,7 @@ export async function checkOperationsAsync<S, I, O>(
       await nextTurn();
       since = now();
     }
-    turn = check.next(interruption());
+    turn = check.next(interruption(turn.value));
   }
   return turn.value;
-}
-
-/** Returns a function that reports whether the check has timed out or been aborted. */
-function interruptionOf(options: CheckOptions): () => UnknownReason | undefined {
-  validateOptions(options);
-  const { signal, timeoutMs } = options;
-  const end = timeoutMs === undefined ? undefined : now() + timeoutMs;
-  return () => {
-    if (signal?.aborted === true) return 'aborted';
-    return end !== undefined && now() >= end ? 'time' : undefined;
-  };
 }

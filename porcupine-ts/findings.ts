@@ -1,6 +1,13 @@
 import { certify } from './certify.ts';
-import type { CheckResult, PartResult, UnknownReason, Violation } from './check-result.ts';
+import type {
+  Bottleneck,
+  CheckResult,
+  PartResult,
+  UnknownReason,
+  Violation,
+} from './check-result.ts';
 import type { Evidence } from './model/decision.ts';
+import { bottleneckOf } from './explain/bottleneck.ts';
 import { provenViolation, searchedViolation } from './explain/violation.ts';
 import type { Part } from './history/partition.ts';
 import { ModelError } from './model/model-error.ts';
@@ -27,6 +34,7 @@ export class Findings<S, I, O> {
   private readonly proved: number[] = [];
   private violation: Violation<I, O> | undefined;
   private isOutOfMemory = false;
+  private bottleneck: Bottleneck | undefined;
 
   constructor(model: Model<S, I, O>, parts: readonly Part<I, O>[], verbose: boolean) {
     this.model = model;
@@ -68,6 +76,7 @@ export class Findings<S, I, O> {
       return;
     }
     if (outcome === 'exhausted') this.isOutOfMemory = true;
+    this.bottleneck ??= bottleneckOf(this.model, this.parts[number]!, search.states);
     this.found[number] = { verdict: 'unknown', partialLinearizations: partials };
   }
 
@@ -92,12 +101,12 @@ export class Findings<S, I, O> {
     size: Pick<CheckResult<I, O>, 'steps' | 'partitions' | 'operations'>,
     stopped: UnknownReason | undefined,
   ): CheckResult<I, O> {
-    const { found, verbose, violation } = this;
+    const { found, verbose, violation, bottleneck } = this;
     const parts = verbose ? { parts: this.partResults() } : {};
     if (violation !== undefined) return { verdict: 'illegal', ...size, violation, ...parts };
     if (found.some(({ verdict }) => verdict !== 'ok')) {
       const reason = stopped ?? (this.isOutOfMemory ? 'memory' : 'steps');
-      return { verdict: 'unknown', ...size, reason, ...parts };
+      return { verdict: 'unknown', ...size, reason, ...(bottleneck && { bottleneck }), ...parts };
     }
     const linearization = found.map(({ partialLinearizations: [only] }) => only!);
     return { verdict: 'ok', ...size, linearization, ...parts };

@@ -1,5 +1,6 @@
 /**
- * A linearizability checker that can be used on its own with any history.
+ * A checker for linearizability, weaker consistency levels and transaction isolation, which can be
+ * used on its own with any history.
  *
  * @module
  */
@@ -9,6 +10,7 @@ export { checkEvents, checkEventsAsync } from './check-events.ts';
 export type { CancelSignal, CheckOptions } from './check-options.ts';
 export type {
   Attempt,
+  Bottleneck,
   CheckResult,
   CheckVerdict,
   PartResult,
@@ -42,13 +44,38 @@ export { ModelError } from './model/model-error.ts';
 export { isPending, type Operation } from './history/operation.ts';
 export { validateHistory } from './history/validate-history.ts';
 
+export { consistencyLevels, type ConsistencyLevel } from './levels/consistency/anomalies.ts';
+export {
+  checkConsistency,
+  hasConsistencyLevels,
+  type ConsistencyOptions,
+} from './levels/consistency/check-consistency.ts';
+export { describeAnomaly, describeLevel } from './levels/describe-levels.ts';
+export type {
+  Anomaly,
+  Dependency,
+  DuplicateWrite,
+  LevelLimits,
+  LevelResult,
+} from './levels/level-result.ts';
+export {
+  checkTransactions,
+  type TransactionOptions,
+} from './levels/transactions/check-transactions.ts';
+export {
+  isolationLevels,
+  type IsolationLevel,
+  type TransactionOperation,
+} from './levels/transactions/isolation-level.ts';
+
 export { OnlineChecker, type OnlineOptions } from './online/online-checker.ts';
 export type { OnlineOperation, OperationId } from './model/online-operation.ts';
 export type { OnlineEvidence, OnlineOutcome, OnlinePart } from './model/online-part.ts';
 export type { OnlineResult, OnlineVerdict, OnlineViolation } from './online/online-result.ts';
 
-export type { AnnotatedHistory } from './formats/annotated-history.ts';
-export { formatOf } from './formats/format-of.ts';
+export type { AnnotatedHistory, HistoryWarning } from './formats/annotated-history.ts';
+export { parseJsonExactly } from './formats/exact-numbers.ts';
+export { formatOf, transactionModelOf } from './formats/format-of.ts';
 export { parseJepsenLog } from './formats/jepsen.ts';
 export type { HistoryLineMetadata } from './formats/history-line.ts';
 export { HISTORY_FORMAT_VERSION, parseJsonl } from './formats/jsonl.ts';
@@ -84,6 +111,7 @@ export {
   type LogOptions,
   type LogOutput,
 } from './models/log.ts';
+export { mutexModel, type MutexInput } from './models/mutex.ts';
 export { openMaybe } from './models/open-maybe.ts';
 export { queueModel, type QueueInput, type QueueOutput } from './models/queue.ts';
 export {
@@ -94,6 +122,14 @@ export {
 } from './models/register.ts';
 export type { Element, Sequence } from './models/sequence.ts';
 export { setModel, type SetInput, type SetOutput } from './models/set.ts';
+export {
+  listAppendModel,
+  rwRegisterModel,
+  transactionModels,
+  type MicroOperation,
+  type TransactionInput,
+  type TransactionOutput,
+} from './models/transactions.ts';
 export { versionedKvLabModel } from './models/versioned-kv-lab.ts';
 export type {
   VersionedGet,

@@ -12,6 +12,7 @@ Models:
   versioned-kv         get and versioned put, exactly as lab 2 specifies them
   versioned-kv-lab     get and versioned put, as the official tests check them
   lock                 acquire, and release by the owner
+  mutex                acquire, and release by any client
   register             read, write
   cas-register         read, write, compare-and-set
   write-once-register  read, write; only the first write takes effect
@@ -21,20 +22,28 @@ Models:
   set                  add, remove, contains, read
   queue                enqueue, dequeue; first in, first out
   counter              add, read
+  list-append          transactions that read lists and append to them
+  rw-register          transactions that read and write registers
   ./bank.ts            your own model, exported by that file
 
-Exit codes: 0 linearizable, 1 not linearizable, 2 inconclusive or empty history,
+Levels, from the strongest (the default) to the weakest:
+  register, cas-register, versioned-kv, append-list:
+    linearizable, sequential, causal+, causal
+  list-append, rw-register:
+    strict-serializable, serializable, snapshot-isolation, read-committed
+
+Exit codes: 0 the level holds, 1 it is violated, 2 inconclusive or empty history,
 64 bad input. docs/checker.md describes the file formats and the output.`;
 
 export function addCheck(root: Command): void {
   root
     .command('check')
-    .description('check whether a recorded history is linearizable')
+    .description('check a recorded history for linearizability or another level')
     .argument('<file>', 'the history file, optionally gzipped, or - for standard input')
     .option(
       '--model <name>',
       'the specification to check against: a model listed below, or a file that exports one ' +
-        '(default: the model of the run that recorded the history, or else versioned-kv)',
+        '(default: the model of the run that recorded the history, or else a detected one)',
     )
     .addOption(
       new Option('--format <format>', 'file format; detected from the content by default').choices([
@@ -43,8 +52,13 @@ export function addCheck(root: Command): void {
         'porcupine-kv',
       ]),
     )
+    .option('--consistency <level>', 'the level to check, as listed below (default: the strongest)')
     .option('--initial <state>', 'initial state of each object, as JSON or a plain string')
     .option('--max-steps <n>', 'give up with the verdict "unknown" after this many search steps')
+    .option(
+      '--timeout <duration>',
+      'give up with the verdict "unknown" after this time, such as 30s',
+    )
     .option('--closed-maybe', 'assume that a put cannot take effect after it returned ErrMaybe')
     .option('--search', 'use the general search even if the model has a faster exact algorithm')
     .option('--json', 'print the verdict, the reason and the operations as one line of JSON')

@@ -55,6 +55,8 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'harness/define/world-choices.ts',
     'harness/files/file-error.ts',
     'harness/files/node-read-text.ts',
+    'harness/judge/check-history.ts',
+    'harness/judge/history-messages.ts',
     'harness/judge/model-of-format.ts',
     'harness/judge/result.ts',
     'harness/judge/verdict.ts',

@@ -1,4 +1,6 @@
-/** Runs the commands and examples of docs/checker.md and compares their output with the page. */
+/**
+ * Runs the commands and examples in the checker's docs, and compares their output with the docs.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +10,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { models } from '../../porcupine-ts/index.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const page = readFileSync(path.join(root, 'docs', 'checker.md'), 'utf8');
+const page = ['checker.md', 'consistency.md']
+  .map((name) => readFileSync(path.join(root, 'docs', name), 'utf8'))
+  .join('\n');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-checker-doc-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -19,8 +23,8 @@ function blocks(language: string): { before: string; code: string }[] {
 }
 
 beforeAll(() => {
-  for (const { before, code } of blocks('jsonl')) {
-    const name = /`([\w.]+)`:\n$/.exec(before)![1]!;
+  for (const { before, code } of blocks('(?:jsonl|edn)')) {
+    const name = /`([\w.-]+)`:\n$/.exec(before)![1]!;
     writeFileSync(path.join(folder, name), code);
   }
 });

@@ -47,6 +47,7 @@ const otherFields = z.object({
   event: z.number().optional(),
   where: z.string().optional(),
   stack: z.string().optional(),
+  note: z.string().optional(),
   story: z
     .array(
       z.object({

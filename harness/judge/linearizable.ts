@@ -1,5 +1,8 @@
 import {
+  checkConsistency,
   checkOperations,
+  describeLevel,
+  hasConsistencyLevels,
   linearizationInfo,
   OnlineChecker,
   type Model,
@@ -60,6 +63,7 @@ export function linearizable<S, I, O>(
         verdict: 'violation',
         class: 'safety',
         message: explainViolation(model, operations, violation),
+        note: levelNote(model, operations),
         kind: violation.kind,
         event: lines[violation.index]?.event,
         story: story(model, violation, lines),
@@ -78,6 +82,25 @@ export function linearizable<S, I, O>(
       return { info, ids: lines.map(({ id }) => id) };
     },
   };
+}
+
+/** The limits for naming the strongest level. They are low, because shrinking repeats the check. */
+const NOTE_LIMITS = { operations: 5000, steps: 100_000 };
+
+/** Names the strongest level that a history still satisfies, given that it is not linearizable. */
+function levelNote<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+): string | undefined {
+  if (!hasConsistencyLevels(model) || operations.length > NOTE_LIMITS.operations) return undefined;
+  const linearizability = { verdict: 'illegal' } as const;
+  const result = checkConsistency(model, operations, {
+    linearizability,
+    maxSteps: NOTE_LIMITS.steps,
+  });
+  if (result.level === 'unknown') return undefined;
+  const broken = result.level === 'none' ? ` Broken guarantee: ${result.anomalies[0]!.kind}.` : '';
+  return describeLevel(result) + broken;
 }
 
 /** Returns a watcher that feeds operations to an online checker as they happen. */

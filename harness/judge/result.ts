@@ -29,6 +29,8 @@ export interface RunResult {
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
   readonly story?: readonly StoryLine[] | undefined;
+  /** Background on the failure, such as the strongest consistency level that still holds. */
+  readonly note?: string | undefined;
   readonly digest: string;
   readonly events: number;
   /** Virtual time at the end, in ms. */

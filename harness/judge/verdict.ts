@@ -28,6 +28,8 @@ export interface Finding {
   readonly check: string;
   /** One sentence that describes the failure, with the relevant values. */
   readonly message: string;
+  /** Background that is printed after the story, such as the strongest level that still holds. */
+  readonly note?: string | undefined;
   /** Distinguishes failures of the same check in {@link signatureOf}. Default: the message. */
   readonly kind?: string | undefined;
   /** Number of the event at which the failure was detected. */

@@ -289,6 +289,7 @@ function reported(finding: Finding): Partial<RunResult> {
     where: finding.where,
     stack: finding.stack,
     story: finding.story,
+    ...(finding.note !== undefined && { note: finding.note }),
   };
 }
 

@@ -1,6 +1,15 @@
 import type { Annotation } from '../annotation.ts';
 import type { Operation } from '../history/operation.ts';
 
+/** A remark by a parser, for example about input that it skipped. Show it to the user. */
+export interface HistoryWarning {
+  /** One-based number of the first line concerned. Undefined if the whole file is concerned. */
+  readonly line?: number;
+  /** Number of the last line concerned. Default: `line`. */
+  readonly lastLine?: number;
+  readonly message: string;
+}
+
 /** A history together with the annotations from its file. */
 export interface AnnotatedHistory<I, O> {
   readonly history: readonly Operation<I, O>[];
@@ -8,6 +17,10 @@ export interface AnnotatedHistory<I, O> {
   readonly annotations: readonly Annotation[];
   /** Operations that the file marks as having had no effect. They are not checked. */
   readonly failed?: readonly Operation<I, O>[];
+  /** Reports each part of the file that was skipped or that needed an assumption. */
+  readonly warnings?: readonly HistoryWarning[];
+  /** Builds the original history, if `history` only contains the parts that still need checking. */
+  readonly whole?: () => readonly Operation<I, O>[];
   /**
    * The size of the original history, if `history` only contains the parts that still need
    * checking.

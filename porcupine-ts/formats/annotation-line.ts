@@ -16,7 +16,11 @@ export function isAnnotationLine(line: JsonLine): boolean {
  * @throws HistoryError with the line number
  */
 export function readAnnotationLine(line: JsonLine): Annotation {
-  const { annotation, client, tag, start, end, details, textColor, backgroundColor } = line.fields;
+  const { annotation, client, tag, details, textColor, backgroundColor } = line.fields;
+  // A missing timestamp is reported below, together with the other problems of an annotation.
+  const [start, end] = (['start', 'end'] as const).map((side) =>
+    line.has(side) ? line.timestamp(side, side) : undefined,
+  );
   const given: Record<string, unknown> = { tag, end, details, textColor, backgroundColor };
   const stated = Object.entries({ ...given, clientId: client }).filter(
     ([, value]) => (value ?? undefined) !== undefined,

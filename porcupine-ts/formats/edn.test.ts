@@ -42,7 +42,7 @@ describe('a value in EDN becomes plain data', () => {
 describe('invalid EDN is rejected with its line number', () => {
   test.each([
     ['[1\n2', 'line 2: expected "]", got the end'],
-    ['{:a 1\n :b}', 'line 2: expected a value for each key before this, got the end'],
+    ['{:a 1\n :b}', 'line 2: expected a value for the key :b, got }'],
     ['\n\n"abc', 'line 3: expected a string that ends, got "abc'],
     [']', 'line 1: expected a value, got ]'],
     ['['.repeat(200_000), 'line 1: expected values nested at most 100 deep, got [[['],

@@ -1,29 +1,35 @@
 import { HistoryError } from '../history/history-error.ts';
 import { contentKey } from '../search/content-key.ts';
 import { excerpt } from '../model/excerpt.ts';
+import { parseInteger } from './exact-numbers.ts';
+import { MAX_DEPTH } from './limits.ts';
 
 /** Returned by {@link EdnReader.read} at the end of the input. */
 export const END: unique symbol = Symbol('end');
 
-/** Maximum nesting depth. Deeper values are rejected. */
-const MAX_DEPTH = 100;
-
 /** Matches whitespace, commas and comments. */
 const GAP = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
 /** Matches a number, keyword, symbol, character or tag. */
-const TOKEN = /\\?[^\s,()[\]{}";]+|\\./y;
+const TOKEN = /\\[^]\w*|[^\s,()[\]{}";\\]+/y;
 /** Common characters that are not whitespace, for which the `GAP` match can be skipped. */
-const INSIDE: ReadonlySet<string | undefined> = new Set(':{}[]()"#0123456789n');
+const INSIDE: ReadonlySet<string | undefined> = new Set(':{}[]()"0123456789n');
 const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
-const NUMBER = /^[+-]?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?[MN]?$/;
+const INTEGER = /^[+-]?\d+[MN]?$/;
+const FLOAT = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/;
+/** Matches the next string or brace of a JSON object. */
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
+/** Matches a string that would look like a map key of another type unless it is quoted. */
+const AMBIGUOUS_KEY = /^(?:[-\d:[{"\\]|(?:true|false|null)$)/;
+const ESCAPES: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}', '#{': '}' };
 
 /**
  * Reads a sequence of values in EDN, Clojure's data notation.
  *
  * Values become plain data. Vectors, lists and sets become arrays, with sets in a fixed order. Maps
- * become objects with stringified keys. Keywords keep their colon (`:read`), tags are dropped, and
- * integers beyond 53 bits stay strings.
+ * become objects with stringified keys, in which a string such as `"1"` keeps its quotes so that it
+ * differs from the key `1`. Keywords keep their colon (`:read`), tags are dropped, and integers
+ * beyond 2^53 become strings of their digits.
  */
 export class EdnReader {
   private readonly text: string;
@@ -52,12 +58,40 @@ export class EdnReader {
     return this.peek() === undefined ? END : this.value(0);
   }
 
-  /** Returns the next character that is not whitespace, or undefined at the end. */
-  peek(): string | undefined {
+  /** True if all text has been read, including any whitespace at the end. */
+  get isAtEnd(): boolean {
+    return this.at >= this.text.length;
+  }
+
+  /**
+   * Skips whitespace, comments and discarded values (`#_`). Returns the next character, or
+   * undefined at the end.
+   */
+  peek(depth: number = 0): string | undefined {
     // Fast path, because there is usually one space or none.
     if (this.text[this.at] === ' ') this.at++;
-    if (!INSIDE.has(this.text[this.at])) this.at = this.match(GAP);
+    if (INSIDE.has(this.text[this.at])) return this.text[this.at];
+    for (this.at = this.match(GAP); this.text.startsWith('#_', this.at);) {
+      this.at += 2;
+      this.value(depth + 1);
+      this.at = this.match(GAP);
+    }
     return this.text[this.at];
+  }
+
+  /** Returns the unparsed text of the JSON object that starts at the current position. */
+  readJsonObjectSource(): string {
+    const start = this.at;
+    JSON_TOKEN.lastIndex = start;
+    for (let depth = 0; JSON_TOKEN.test(this.text);) {
+      const last = this.text[JSON_TOKEN.lastIndex - 1];
+      if (last === '{') depth++;
+      else if (last === '}' && --depth === 0) {
+        this.at = JSON_TOKEN.lastIndex;
+        return this.text.slice(start, this.at);
+      }
+    }
+    return this.expected('an object that ends (is the file cut off?)');
   }
 
   /** Skips the next character. */
@@ -85,7 +119,7 @@ export class EdnReader {
 
   private value(depth: number): unknown {
     if (depth > MAX_DEPTH) this.expected(`values nested at most ${MAX_DEPTH} deep`);
-    const first = this.peek();
+    const first = this.peek(depth);
     if (first === '{') return this.map(depth);
     if (first === '[' || first === '(') return this.items(first, depth);
     if (first === '"') return this.string();
@@ -97,66 +131,68 @@ export class EdnReader {
     this.at += opening.length;
     const closing = CLOSING[opening]!;
     const items: unknown[] = [];
-    for (let next = this.peek(); next !== closing; next = this.peek()) {
+    for (let next = this.peek(depth); next !== closing; next = this.peek(depth)) {
       if (next === undefined) this.expected(`"${closing}"`);
-      if (!this.discards(depth)) items.push(this.value(depth + 1));
+      items.push(this.value(depth + 1));
     }
     this.at++;
     return items;
   }
 
-  private map(depth: number): Readonly<Record<string, unknown>> {
-    const items = this.items('{', depth);
-    if (items.length % 2 === 1) this.expected('a value for each key before this');
+  /** @param namespace - the prefix of the keyword keys in a map like `#:user{:id 1}` */
+  private map(depth: number, namespace?: string): Readonly<Record<string, unknown>> {
+    this.at++;
     const fields: Record<string, unknown> = {};
-    for (let place = 0; place < items.length; place += 2) {
-      const name = textOf(items[place]);
-      const value = items[place + 1];
+    for (let next = this.peek(depth); next !== '}'; next = this.peek(depth)) {
+      if (next === undefined) this.expected('"}"');
+      let name = textOf(this.value(depth + 1));
+      if (next === '"' && AMBIGUOUS_KEY.test(name)) name = JSON.stringify(name);
+      else if (namespace !== undefined && next === ':' && !name.includes('/')) {
+        name = `${namespace}/${name.slice(1)}`;
+      }
+      if (this.peek(depth) === '}') this.expected(`a value for the key ${excerpt(name)}`);
+      if (Object.hasOwn(fields, name)) {
+        const problem = `a map has the key ${excerpt(name)} twice`;
+        throw new HistoryError(problem, { line: this.lineHere() });
+      }
+      const value = this.value(depth + 1);
       // Assigning to `__proto__` would not create a property.
       if (name === '__proto__') Object.defineProperty(fields, name, { value, enumerable: true });
       else fields[name] = value;
     }
+    this.at++;
     return fields;
   }
 
-  /**
-   * Reads a form that starts with `#`: a set, a tagged value, a discarded value (`#_`) or `##NaN`.
-   */
+  /** Reads a form that starts with `#`: a set, a namespaced map, a tagged value or `##NaN`. */
   private dispatched(depth: number): unknown {
     if (this.text[this.at + 1] === '{') {
       const items = this.items('#{', depth);
       return items
-        .map((item) => [textOf(item), item] as const)
+        .map((item) => [contentKey(item), item] as const)
         .sort(byText)
         .map(([, item]) => item);
     }
-    if (this.discards(depth)) return this.value(depth + 1);
-    const tag = this.token();
-    return String(tag).startsWith('##') ? tag : this.value(depth + 1);
-  }
-
-  private discards(depth: number): boolean {
-    if (!this.text.startsWith('#_', this.at)) return false;
-    this.at += 2;
-    this.value(depth + 1);
-    return true;
+    const tag = String(this.token());
+    if (tag.startsWith('##')) return tag;
+    if (tag.startsWith('#:') && this.peek(depth) === '{') return this.map(depth, tag.slice(1));
+    return this.value(depth + 1);
   }
 
   private string(): string {
     const end = this.match(STRING);
     if (end === this.at) this.expected('a string that ends');
-    const written = this.text.slice(this.at, end);
+    const written = this.text.slice(this.at + 1, end - 1);
     this.at = end;
-    if (!/[\\\n\t]/.test(written)) return written.slice(1, -1);
-    try {
-      // EDN uses JSON's escapes, but also allows literal newlines and tabs.
-      return JSON.parse(written.replaceAll('\n', '\\n').replaceAll('\t', '\\t')) as string;
-    } catch {
-      return written.slice(1, -1);
-    }
+    if (!written.includes('\\')) return written;
+    return written.replace(/\\(?:u([\da-fA-F]{4})|([bfnrt"\\/]))/g, (_, hex?: string, code = '') =>
+      hex === undefined ? (ESCAPES[code] ?? code) : String.fromCharCode(parseInt(hex, 16)),
+    );
   }
 
   private token(): unknown {
+    const small = this.smallInteger();
+    if (small !== undefined) return small;
     const end = this.match(TOKEN);
     if (end === this.at) this.expected('a value');
     const token = this.text.slice(this.at, end);
@@ -164,9 +200,25 @@ export class EdnReader {
     if (token.startsWith(':')) return this.keyword(token);
     if (token === 'nil') return null;
     if (token === 'true' || token === 'false') return token === 'true';
-    if (!NUMBER.test(token)) return token;
-    const number = Number(token.replace(/[MN]$/, ''));
-    return Number.isInteger(number) && !Number.isSafeInteger(number) ? token : number;
+    if (INTEGER.test(token)) return parseInteger(token.replace(/[MN]$/, ''));
+    if (!FLOAT.test(token)) return token;
+    // `M` asks for exact precision, so a literal that a double would round stays a string.
+    return token.endsWith('M') && token.length > 17 ? token : Number(token.replace(/M$/, ''));
+  }
+
+  /** Fast path for the most common token, which is up to 15 digits before a space, `,` or `]`. */
+  private smallInteger(): number | undefined {
+    const { text, at } = this;
+    let value = 0;
+    for (let end = at; end <= at + 15; end++) {
+      const code = text.charCodeAt(end);
+      if (code >= 48 && code <= 57) value = 10 * value + code - 48;
+      else if (end > at && (code === 32 || code === 44 || code === 93)) {
+        this.at = end;
+        return value;
+      } else break;
+    }
+    return undefined;
   }
 
   /** Interns a keyword, which makes it faster to use as a property name. */

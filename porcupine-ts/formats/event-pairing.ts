@@ -8,6 +8,9 @@ import type { Operation } from '../history/operation.ts';
  */
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
+/** The client ID of the events that name no process. */
+export const UNNAMED_PROCESS = '(no process)';
+
 /** One event of a log. */
 export interface LogEvent {
   /** One-based line number in the log. */
@@ -15,7 +18,7 @@ export interface LogEvent {
   /** The event's position among all events. Default: its line number. */
   readonly stamp?: number;
   readonly timeUs?: number | undefined;
-  readonly process: number;
+  readonly process: string | number;
   readonly type: EventType;
   /** Name of the function, which is the same in the start and end events. */
   readonly name: string;
@@ -31,7 +34,7 @@ interface OpenOperation<I, O> {
  * in progress, and an operation that never ends stays pending.
  */
 export class EventPairing<I, O> {
-  private readonly open = new Map<number, OpenOperation<I, O>>();
+  private readonly open = new Map<string | number, OpenOperation<I, O>>();
   private readonly all: OpenOperation<I, O>[] = [];
 
   /** The operations that are known to have had no effect. */
@@ -45,6 +48,13 @@ export class EventPairing<I, O> {
   /** Starts an operation. Throws a HistoryError if the process already has one in progress. */
   begin(event: LogEvent, input: I): void {
     const earlier = this.open.get(event.process);
+    if (earlier !== undefined && event.process === UNNAMED_PROCESS) {
+      throw new HistoryError(
+        `this call overlaps the call on line ${earlier.event.line}, and neither has a :process, ` +
+          'so their results cannot be matched to them; add :process to every event',
+        { line: event.line },
+      );
+    }
     if (earlier !== undefined) {
       throw new HistoryError(
         `process ${event.process} calls ${event.name}, but its ${earlier.event.name} of line ` +

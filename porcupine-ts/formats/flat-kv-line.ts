@@ -8,10 +8,9 @@ import type { JsonLine } from './json-fields.ts';
  * Parses a line in the flat key/value format that other tools use: `{client, call, return, op, key,
  * value, version, output: {value, version, error}}`.
  *
- * An operation without `return` is pending, and an absent or empty `error` means OK. Times are
- * nanoseconds from any origin. Beyond 2^53 they lose precision, which can only make operations
- * overlap, so it cannot make a legal history illegal. The `append` model ignores versions and
- * errors. For all other models, the line is read as a versioned key/value operation.
+ * An operation without `return` is pending, and an absent or empty `error` means OK. The
+ * `append` model ignores versions and errors. For all other models, the line is read as a versioned
+ * key/value operation.
  *
  * @throws HistoryError with the line number and field
  */
@@ -24,8 +23,10 @@ export function readFlatKvLine(line: JsonLine, modelName: string): ReadOperation
   const operation: Operation<unknown, unknown> = {
     clientId: line.identity('client'),
     input: inputOf(fields),
-    call: line.stamp('call'),
-    ...(returned ? { output: convert(fields['op'], output), return: line.stamp('return') } : {}),
+    call: line.timestamp('call', 'start'),
+    ...(returned
+      ? { output: convert(fields['op'], output), return: line.timestamp('return', 'end') }
+      : {}),
     metadata: line.has('id') ? { line: line.number, id: fields['id'] } : { line: line.number },
   };
   return { operation, counts: true };

@@ -41,10 +41,15 @@ export function readHistoryLine(line: JsonLine): ReadOperation {
       if (line.has(name)) throw line.unexpected(name, 'nothing, as the operation is pending');
     }
   }
-  const completed = status === 'ok' || line.has('completed') ? line.stamp('completed') : undefined;
+  const completed =
+    status === 'ok' || line.has('completed') ? line.timestamp('completed', 'end') : undefined;
   const output = status === 'ok' ? fields['output'] : undefined;
   const clientId = line.identity('client');
-  const [input, call, metadata] = [fields['input'], line.stamp('invoked'), metadataOf(line, id)];
+  const [input, call, metadata] = [
+    fields['input'],
+    line.timestamp('invoked', 'start'),
+    metadataOf(line, id),
+  ];
   // Use object literals. Objects built with a spread take twice the memory, and there can be
   // millions.
   const operation: Operation<unknown, unknown> =

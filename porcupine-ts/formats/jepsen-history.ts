@@ -1,36 +1,18 @@
 import type { Annotation } from '../annotation.ts';
 import { HistoryError } from '../history/history-error.ts';
-import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
-import type { AnnotatedHistory } from './annotated-history.ts';
-import { END, EdnReader, textOf } from './edn.ts';
-import { EventPairing, type EventType, type LogEvent } from './event-pairing.ts';
-import { inputOf, outputOf } from './jepsen-operation.ts';
-import { numberedLines } from './lines.ts';
-
-/** One event, as it appears in the file. */
-interface JepsenEvent {
-  /** One-based line number in the file. */
-  readonly line: number;
-  readonly process: unknown;
-  readonly type: unknown;
-  readonly name: unknown;
-  readonly value: unknown;
-  /** Time of the event, in nanoseconds. */
-  readonly time?: unknown;
-}
-
-/** Matches the logger prefix of an event in a Jepsen log. */
-const LOG_PREFIX = /^.*?\bjepsen\.util(?::| -)?\s+/;
-/** Matches a Jepsen log line that is not an event. */
-const LOG_LINE = /^(?:\d{4}-\d\d-\d\d|INFO|WARN|ERROR|DEBUG)\b/;
-const TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info']);
+import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
+import { textOf } from './edn.ts';
+import { EventPairing, type LogEvent, UNNAMED_PROCESS } from './event-pairing.ts';
+import { type JepsenEvent, readJepsenEvents } from './jepsen-events.ts';
+import { inputOf, isTransactional, outputOf } from './jepsen-operation.ts';
 
 /**
  * Parses the histories that Jepsen and Maelstrom store.
  *
  * - `history.edn` has one map per event, like `{:process 0, :type :invoke, :f :write, :value 3}`.
  *   The maps may be tagged, and may be enclosed in a vector.
+ * - JSON histories have the same events as objects, in a list or one after another.
  * - `history.txt` and log files have lines like `0 :invoke :write 3`.
  *
  * `:fail` means that the operation had no effect, and `:info` that it stays pending. If every value
@@ -43,116 +25,91 @@ export function parseJepsenHistory(
   text: string,
   model: AnyModel,
 ): AnnotatedHistory<unknown, unknown> {
-  const events = /^\s*[[({#;]/.test(text) ? ednEvents(text) : lineEvents(text);
-  const calls = events.filter((event) => event.type === ':invoke' && isClient(event));
-  const isKeyed = calls.length > 0 && calls.every(hasKey);
+  const warnings: HistoryWarning[] = [];
+  const events = readJepsenEvents(text, warnings);
+  const clients = clientsOf(events);
+  const calls = events.filter(({ type, process }) => type === 'invoke' && clients.has(process));
+  const isKeyed = !isTransactional(model) && calls.length > 0 && calls.every(hasKey);
   const pairing = new EventPairing<unknown, unknown>();
-  const annotations: Annotation[] = [];
-  const faults = new Map<unknown, number>();
+  const others: [stamp: number, event: JepsenEvent][] = [];
   for (const [index, event] of events.entries()) {
-    const stamp = index + 1;
-    if (isClient(event)) record(pairing, stamp, event, isKeyed, model);
-    else annotate(annotations, faults, stamp, event);
+    if (clients.has(event.process)) record(pairing, index + 1, event, isKeyed, model);
+    else others.push([index + 1, event]);
   }
-  return { history: pairing.operations, annotations, failed: pairing.failed };
-}
-
-/** Parses the events of an EDN history. */
-function ednEvents(text: string): JepsenEvent[] {
-  const reader = new EdnReader(text);
-  const closing = { '[': ']', '(': ')' }[reader.peek()!];
-  if (closing !== undefined) reader.skip();
-  const events: JepsenEvent[] = [];
-  for (let next = reader.peek(); next !== undefined; next = reader.peek()) {
-    if (next === closing) {
-      reader.skip();
-      if (reader.peek() !== undefined) reader.expected('nothing after the history');
-      return events;
-    }
-    const line = reader.lineHere();
-    const map = reader.read();
-    if (typeof map !== 'object' || map === null || !(':type' in map)) {
-      const got = shown(map);
-      throw new HistoryError(`expected {:process 0, :type :invoke, ...}, got ${got}`, { line });
-    }
-    const fields = map as Readonly<Record<string, unknown>>;
-    const { ':process': process, ':type': type, ':f': name, ':value': value } = fields;
-    events.push({ line, process, type, name, value: value ?? null, time: fields[':time'] });
+  const unnamed = calls.find(({ process }) => process === undefined);
+  if (unnamed !== undefined) {
+    const message = 'this event has no :process; all such events are treated as one client';
+    warnings.push({ line: unnamed.line, message });
   }
-  if (closing !== undefined) reader.expected(`"${closing}" after the last event`);
-  return events;
+  const functions = new Set(calls.map(({ name }) => name));
+  for (const [, { line, process, name }] of others) {
+    if (process === 'nemesis' && !functions.has(name)) continue;
+    const owner = process === undefined ? 'it has no :process' : `:process ${process} is no client`;
+    warnings.push({ line, message: `this event is not checked, because ${owner}` });
+  }
+  const annotations = toAnnotations(others);
+  return { history: pairing.operations, annotations, failed: pairing.failed, warnings };
 }
 
-/** Parses events from lines like `0 :invoke :write 3`. */
-function lineEvents(text: string): JepsenEvent[] {
-  return [...numberedLines(text)].flatMap(({ number: line, text: whole }) => {
-    const event = whole.replace(LOG_PREFIX, '');
-    if (event === whole && LOG_LINE.test(whole)) return [];
-    const reader = new EdnReader(event, 0, line);
-    const [process, type, name, value] = [0, 1, 2, 3].map(() => reader.read());
-    if (TYPES.has(type) && name !== END) {
-      return [{ line, process, type, name, value: value === END ? null : value }];
-    }
-    throw new HistoryError(
-      `expected PROCESS :invoke|:ok|:fail|:info :FUNCTION VALUE, got ${shown(event)}`,
-      { line },
-    );
-  });
-}
-
-/** Returns true if the event comes from a client rather than the nemesis. */
-function isClient({ process }: JepsenEvent): boolean {
-  return typeof process === 'number';
+/**
+ * Returns the processes that are clients. These are all except the nemesis, and except those that
+ * are not numbered and only log `:info` events.
+ */
+function clientsOf(events: readonly JepsenEvent[]): Set<JepsenEvent['process']> {
+  const clients = new Set<JepsenEvent['process']>();
+  for (const { process, type } of events) {
+    if (typeof process === 'number' || type !== 'info') clients.add(process);
+  }
+  clients.delete('nemesis');
+  return clients;
 }
 
 /** Returns true if a call's value includes a key, as in `[k nil]` or `[k [from to]]`. */
-function hasKey({ name, value }: JepsenEvent): boolean {
-  if (!Array.isArray(value) || value.length !== 2 || name === ':txn') return false;
-  if (name === ':read') return value[1] === null;
-  return name !== ':cas' || Array.isArray(value[1]);
+function hasKey({ name, key, value }: JepsenEvent): boolean {
+  if (key !== undefined || !Array.isArray(value) || value.length !== 2) return false;
+  if (name === 'read') return value[1] === null;
+  return name !== 'txn' && (name !== 'cas' || Array.isArray(value[1]));
 }
 
 function record(
   pairing: EventPairing<unknown, unknown>,
   stamp: number,
-  { line, process, type, name, value, time }: JepsenEvent,
+  { line, process = UNNAMED_PROCESS, type, name: given, key, value, time }: JepsenEvent,
   isKeyed: boolean,
   model: AnyModel,
 ): void {
-  if (!TYPES.has(type)) {
-    const types = [...TYPES].join(', ');
-    throw new HistoryError(`:type: expected one of ${types}, got ${shown(type)}`, { line });
+  // Elle ignores the function of a transaction, so its histories often omit it.
+  const name = given ?? (isTransactional(model) ? 'txn' : undefined);
+  if (name === undefined) {
+    const problem = 'expected the name of a function, such as :read, got nothing';
+    throw new HistoryError(problem, { line, field: ':f' });
   }
-  const event: LogEvent = {
-    line,
-    stamp,
-    timeUs: typeof time === 'number' ? time / 1000 : undefined,
-    process: process as number,
-    type: String(type).slice(1) as EventType,
-    name: textOf(name).replace(/^:/, ''),
-  };
-  const pair = isKeyed && Array.isArray(value) && value.length === 2 ? value : [undefined, value];
-  const call = { name: event.name, process: event.process, key: pair[0], value: pair[1] };
-  if (event.type === 'invoke') pairing.begin(event, inputOf(call, model));
-  else if (event.type === 'ok') pairing.return(event, outputOf(call, model));
-  else if (event.type === 'fail') pairing.discard(event);
+  const timeUs = typeof time === 'number' ? time / 1000 : undefined;
+  const event: LogEvent = { line, stamp, timeUs, process, type, name };
+  const pair = isKeyed && Array.isArray(value) && value.length === 2 ? value : [key, value];
+  const call = { name, process, key: pair[0], value: pair[1] };
+  if (type === 'invoke') pairing.begin(event, inputOf(call, model));
+  else if (type === 'ok') pairing.return(event, outputOf(call, model));
+  else if (type === 'fail') pairing.discard(event);
   else pairing.abandon(event);
 }
 
-/** Turns the nemesis's two events for an action, its start and its end, into one annotation. */
-function annotate(
-  annotations: Annotation[],
-  open: Map<unknown, number>,
-  stamp: number,
-  { process, name, value }: JepsenEvent,
-): void {
-  const start = open.get(name);
-  if (start === undefined) {
-    open.set(name, stamp);
-    return;
+/**
+ * Converts the events that belong to no client. The nemesis logs each action twice, when it starts
+ * and when it ends, and each such pair becomes one annotation.
+ */
+function toAnnotations(events: readonly [stamp: number, event: JepsenEvent][]): Annotation[] {
+  const annotations: Annotation[] = [];
+  const unfinished = new Map<unknown, Annotation>();
+  for (const [stamp, { process = 'other', name = 'event', value }] of events) {
+    const details = value === null ? {} : { details: textOf(value) };
+    const annotation = { tag: String(process), start: stamp, description: `:${name}`, ...details };
+    const started = unfinished.get(name);
+    if (started === undefined) unfinished.set(name, annotation);
+    else {
+      unfinished.delete(name);
+      annotations.push({ ...annotation, start: started.start, end: stamp });
+    }
   }
-  open.delete(name);
-  const details = value === null ? {} : { details: textOf(value) };
-  const tag = textOf(process ?? 'other').replace(/^:/, '');
-  annotations.push({ tag, start, end: stamp, description: textOf(name), ...details });
+  return [...annotations, ...unfinished.values()];
 }

@@ -1,11 +1,14 @@
+/** Converts the fields of Jepsen events to the inputs and outputs of a model. */
 import type { AnyModel } from '../model/model.ts';
+import { models } from '../models/index.ts';
+import { transactionModels } from '../models/transactions.ts';
 import { textOf } from './edn.ts';
 
 /** The fields of a Jepsen event that describe its operation. */
 interface JepsenCall {
   /** The function name, such as `read`, `write`, `cas` or `add`. */
   readonly name: string;
-  readonly process: number;
+  readonly process: string | number;
   /** The object's key. Undefined if the history has only one object. */
   readonly key: unknown;
   readonly value: unknown;
@@ -14,30 +17,76 @@ interface JepsenCall {
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Models whose reads return a list of values. */
-const MANY_VALUES: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
-/** Functions that return a value. For all others, Jepsen repeats the argument. */
-const ANSWERING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
+const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
+/** Functions of the built-in models that return a value. The others repeat their argument. */
+const VALUE_RETURNING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
+/** The short name of each micro-operation, by every spelling that Elle and Knossos use. */
+const MICRO_OPERATIONS: ReadonlyMap<unknown, string> = new Map(
+  Object.entries({ r: 'r', read: 'r', w: 'w', write: 'w', append: 'append' }).flatMap(
+    ([spelling, name]): [string, string][] => [
+      [spelling, name],
+      [`:${spelling}`, name],
+    ],
+  ),
+);
+
+/** Returns true if the model's operations are transactions made of micro-operations. */
+export function isTransactional(model: AnyModel): boolean {
+  return transactionModels[model.name] === model;
+}
 
 /** Converts a call to the model's input, which is usually `{op, key?, value}`. */
 export function inputOf({ name: op, process, key, value }: JepsenCall, model: AnyModel): Fields {
+  if (isTransactional(model)) return { op: 'txn', value: microOperationsOf(value) };
   const keyed = key === undefined ? { op } : { op, key: textOf(key) };
+  const isCustom = models[model.name] !== model;
+  const convert = isCustom ? customScalar : scalar;
+  const argument = isCustom ? customFields(value) : {};
   if (op === 'cas' && Array.isArray(value)) {
-    return { ...keyed, from: scalar(value[0]), to: scalar(value[1]) };
+    return { ...keyed, ...argument, from: convert(value[0]), to: convert(value[1]) };
   }
   if (model.name === 'lock') return { op, name: textOf(key ?? 'lock'), owner: String(process) };
-  if (model.name === 'counter' && op === 'add') return { ...keyed, delta: value };
-  return ANSWERING.has(op) ? keyed : { ...keyed, value: scalar(value) };
+  if (model.name === 'counter' && op === 'add') return { ...keyed, ...argument, delta: value };
+  if (VALUE_RETURNING.has(op) && (!isCustom || value === null)) return keyed;
+  return isCustom ? { ...keyed, ...argument } : { ...keyed, value: scalar(value) };
 }
 
-/** Converts an `:ok` event to the model's output. */
+/** Converts an `:ok` event to the model's output. A custom model always receives the value. */
 export function outputOf({ name, value }: JepsenCall, model: AnyModel): Fields {
-  if (name === 'cas') return { ok: true };
-  if (!ANSWERING.has(name)) return {};
-  if (!MANY_VALUES.has(model.name)) return { value: scalar(value) };
-  return { values: Array.isArray(value) ? value.map(scalar) : value };
+  if (isTransactional(model)) return { value: microOperationsOf(value) };
+  const isCustom = models[model.name] !== model;
+  const result = isCustom ? customFields(value) : {};
+  if (name === 'cas') return { ...result, ok: true };
+  if (name === 'contains' && typeof value === 'boolean') return { ...result, present: value };
+  if (!VALUE_RETURNING.has(name)) return result;
+  if (!COLLECTIONS.has(model.name)) return isCustom ? result : { value: scalar(value) };
+  const convert = isCustom ? customScalar : scalar;
+  return { ...result, values: Array.isArray(value) ? value.map(convert) : (value ?? []) };
 }
 
-/** Converts a nested value to a string, because models only compare values for equality. */
+/** Converts a value for a built-in model, which only compares strings, numbers and null. */
 function scalar(value: unknown): string | number | null {
   return value === null || typeof value === 'number' ? value : textOf(value);
+}
+
+function customScalar(value: unknown): string | number | boolean | null {
+  return typeof value === 'boolean' ? value : scalar(value);
+}
+
+/**
+ * Returns the fields that a custom model receives for a value. A nested value arrives twice: as a
+ * canonical string in `value`, which can be compared with `===`, and as plain data in `data`.
+ */
+function customFields(value: unknown): Fields {
+  const isNested = typeof value === 'object' && value !== null;
+  return isNested ? { value: textOf(value), data: value } : { value: customScalar(value) };
+}
+
+/** Normalizes the names in `[[:r k v] ...]` in place. The model rejects any other shape later. */
+function microOperationsOf(value: unknown): unknown {
+  if (!Array.isArray(value)) return value;
+  for (const step of value) {
+    if (Array.isArray(step)) step[0] = MICRO_OPERATIONS.get(step[0]) ?? step[0];
+  }
+  return value;
 }

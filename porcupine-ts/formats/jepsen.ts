@@ -3,6 +3,7 @@ import { shown } from '../model/excerpt.ts';
 import type { CasRegisterInput, CasRegisterOutput } from '../models/cas-register.ts';
 import type { Operation } from '../history/operation.ts';
 import { EventPairing, type EventType, type LogEvent } from './event-pairing.ts';
+import { parseInteger } from './exact-numbers.ts';
 import { type NumberedLine, numberedLines } from './lines.ts';
 
 const EVENT =
@@ -47,7 +48,7 @@ export function parseJepsenLog(text: string): Operation<CasRegisterInput, CasReg
     ];
     const event: LogEvent = {
       line: line.number,
-      process: Number(process),
+      process: parseInteger(process),
       type: type as EventType,
       name,
     };
@@ -70,7 +71,7 @@ function parseInput(name: string, value: NumberedLine): CasRegisterInput {
   if (name === 'write') return { op: 'write', value: parseNumber(value) };
   const pair = PAIR.exec(value.text);
   if (pair === null) throw unexpected(value, 'a pair like [1 2]');
-  return { op: 'cas', from: Number(pair[1]), to: Number(pair[2]) };
+  return { op: 'cas', from: parseInteger(pair[1]!), to: parseInteger(pair[2]!) };
 }
 
 function parseOutput(name: string, value: NumberedLine): CasRegisterOutput {
@@ -79,9 +80,9 @@ function parseOutput(name: string, value: NumberedLine): CasRegisterOutput {
   return { value: value.text === 'nil' ? null : parseNumber(value) };
 }
 
-function parseNumber(value: NumberedLine): number {
+function parseNumber(value: NumberedLine): number | string {
   if (!NUMBER.test(value.text)) throw unexpected(value, 'a number');
-  return Number(value.text);
+  return parseInteger(value.text);
 }
 
 function unexpected(value: NumberedLine, expected: string): HistoryError {

@@ -1,17 +1,38 @@
 import { HistoryError } from '../history/history-error.ts';
 import { excerpt, shown } from '../model/excerpt.ts';
+import { parseJsonExactly, parseLongFractions } from './exact-numbers.ts';
+import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import type { NumberedLine } from './lines.ts';
+
+/** Matches the literal of a timestamp that has too many digits for a double. */
+const LONG_TIMESTAMP = /^(?=.{16,100}$)-?\d+(?:\.\d+)?$/;
+
+/** The literals of an interval's timestamps. A field is unset if a double holds it exactly. */
+export interface ExactInterval {
+  start?: string;
+  end?: string;
+}
 
 /** One parsed line of a JSONL file, with field accessors that throw descriptive errors. */
 export class JsonLine {
   /** One-based line number. */
   readonly number: number;
   readonly fields: Readonly<Record<string, unknown>>;
+  /** The literals of the timestamps that {@link timestamp} had to round. Undefined if none. */
+  exact: ExactInterval | undefined;
+  /**
+   * A copy of `fields` in which long decimal fractions are strings. Undefined if there are none.
+   */
+  private readonly fractions: Readonly<Record<string, unknown>> | undefined;
 
   /** @throws HistoryError if the text is not a JSON object */
   constructor(line: NumberedLine) {
     this.number = line.number;
     this.fields = parseObject(line);
+    if (line.text.length > 2 * MAX_DEPTH && isNestedDeeper(this.fields, MAX_DEPTH + 1)) {
+      throw this.error(`values may be nested at most ${MAX_DEPTH} deep`);
+    }
+    this.fractions = parseLongFractions(line.text) as typeof this.fractions;
   }
 
   /** Returns true if the field is present and not null. */
@@ -19,8 +40,19 @@ export class JsonLine {
     return (this.fields[name] ?? undefined) !== undefined;
   }
 
+  /**
+   * Reads the timestamp at the start or end of the line's interval, or throws a HistoryError. If a
+   * double cannot hold it, returns the nearest double and stores the literal in {@link exact}.
+   */
+  timestamp(name: string, side: keyof ExactInterval): number {
+    const literal = [this.fields[name], this.fractions?.[name]].find(isLongTimestamp);
+    if (literal === undefined) return this.finiteNumber(name);
+    (this.exact ??= {})[side] = literal;
+    return Number(literal);
+  }
+
   /** Reads a field that must be a finite number, or throws a HistoryError. */
-  stamp(name: string): number {
+  finiteNumber(name: string): number {
     const value = this.fields[name];
     if (typeof value === 'number' && Number.isFinite(value)) return value;
     throw this.unexpected(name, 'a number');
@@ -54,10 +86,14 @@ export class JsonLine {
   }
 }
 
+function isLongTimestamp(value: unknown): value is string {
+  return typeof value === 'string' && LONG_TIMESTAMP.test(value);
+}
+
 function parseObject({ number, text, isEnded }: NumberedLine): Readonly<Record<string, unknown>> {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = parseJsonExactly(text);
   } catch {
     // Use our own message, because that of JSON.parse differs between engines.
     const how = text.startsWith('[')

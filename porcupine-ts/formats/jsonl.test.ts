@@ -229,5 +229,5 @@ test('values that are nested too deeply are rejected for any model', () => {
   const model: AnyModel = { name: 'any', init: () => 0, step: (state) => state };
   const value = `${'['.repeat(5000)}${']'.repeat(5000)}`;
   const line = `{"id":1,"client":1,"invoked":0,"status":"pending","input":{"value":${value}}}`;
-  expect(() => parseJsonl(line, model)).toThrow('line 1: input and output may be nested 100 deep');
+  expect(() => parseJsonl(line, model)).toThrow('line 1: values may be nested at most 100 deep');
 });

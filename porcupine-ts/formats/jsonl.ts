@@ -6,6 +6,7 @@ import type { Operation } from '../history/operation.ts';
 import { buildTimeline } from '../history/timeline.ts';
 import { findClientOverlap, overlapProblem, stampProblem } from '../history/validate-history.ts';
 import { isAnnotationLine, readAnnotationLine } from './annotation-line.ts';
+import { ExactTimestamps } from './exact-timestamps.ts';
 import { readFlatKvLine } from './flat-kv-line.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
 import { type HistoryLineMetadata, type ReadOperation, readHistoryLine } from './history-line.ts';
@@ -15,9 +16,6 @@ import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
 
 /** The version of the history file format that is read and written. */
 export const HISTORY_FORMAT_VERSION = 1;
-
-/** Maximum nesting depth of inputs and outputs. Deeper values are rejected. */
-const MAX_DEPTH = 100;
 
 /**
  * Parses a history with one JSON object per line. Each line may be a history line (see
@@ -50,15 +48,13 @@ export function parseAnnotatedJsonl(
     operations.push(read.operation);
     if (!read.counts) failed.push(read.operation);
   }
-  checkOrder(operations, order);
-  const left = new Set(failed);
-  const history = left.size === 0 ? operations : operations.filter((each) => !left.has(each));
-  return { history, failed, annotations: reader.annotations };
+  return reader.finish(operations, failed, order);
 }
 
 /** Parses the lines of a file in order, and validates each one on its own. */
 export class LineReader {
   readonly annotations: Annotation[] = [];
+  readonly timestamps: ExactTimestamps = new ExactTimestamps();
   private readonly model: AnyModel;
   private isFirst = true;
 
@@ -75,9 +71,44 @@ export class LineReader {
     const { isFirst } = this;
     this.isFirst = false;
     if (isFirst && isHeader(line)) checkHeader(line);
-    else if (isAnnotationLine(line)) this.annotations.push(readAnnotationLine(line));
-    else return readOperation(line, this.model);
+    else if (isAnnotationLine(line)) {
+      const index = this.annotations.push(readAnnotationLine(line)) - 1;
+      if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
+    } else {
+      const read = readOperation(line, this.model);
+      if (line.exact !== undefined) this.timestamps.ofLine.set(line.number, line.exact);
+      return read;
+    }
     return undefined;
+  }
+
+  /**
+   * Runs the validations that span several lines, and returns the history.
+   * @param all - every operation in line order, including the failed ones
+   * @throws HistoryError if an ID is repeated, or a client has two operations in progress at once
+   */
+  finish(
+    all: readonly Operation<unknown, unknown>[],
+    failed: readonly Operation<unknown, unknown>[],
+    { isRising, isInTurn }: LineOrder,
+  ): AnnotatedHistory<unknown, unknown> {
+    const { timestamps, annotations } = this;
+    const rebased = timestamps.isNeeded ? timestamps.rebase(all, annotations) : undefined;
+    const operations = rebased?.operations ?? all;
+    for (const operation of rebased?.operations ?? []) {
+      if (stampProblem(operation) === undefined) continue;
+      throw new HistoryError('the return is before the call', { line: lineOf(operation) });
+    }
+    if (!isRising) checkIdentities(operations);
+    if (!isInTurn || rebased !== undefined) checkOverlaps(operations);
+    const failedLines = new Set(failed.map(lineOf));
+    const isFailed = (each: Operation<unknown, unknown>): boolean => failedLines.has(lineOf(each));
+    return {
+      history: failed.length === 0 ? operations : operations.filter((each) => !isFailed(each)),
+      failed: failed.length === 0 ? [] : operations.filter(isFailed),
+      annotations: rebased?.annotations ?? annotations,
+      ...(rebased !== undefined && { warnings: [rebased.warning] }),
+    };
   }
 }
 
@@ -93,7 +124,7 @@ function isHeader(line: JsonLine): boolean {
 
 function checkHeader(line: JsonLine): void {
   line.word('kind', 'history');
-  const version = line.stamp('format');
+  const version = line.finiteNumber('format');
   if (version > HISTORY_FORMAT_VERSION) {
     const newest = `the newest known here is ${HISTORY_FORMAT_VERSION}`;
     throw line.error(`version ${version} is newer than this program; ${newest}`, 'format');
@@ -116,34 +147,8 @@ function checkOperation(
   model: AnyModel,
 ): void {
   const { input, output } = operation;
-  const problem =
-    stampProblem(operation) ??
-    (model.validate === undefined ? depthProblem([input, output]) : model.validate(input, output));
+  const problem = stampProblem(operation) ?? model.validate?.(input, output);
   if (problem !== undefined) throw line.error(problem);
-}
-
-/** Rejects deeply nested values, because inputs and states are compared recursively. */
-function depthProblem(value: unknown): string | undefined {
-  if (!isDeeper(value, MAX_DEPTH)) return undefined;
-  return `input and output may be nested ${MAX_DEPTH} deep, and are deeper`;
-}
-
-function isDeeper(value: unknown, depth: number): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  return depth === 0 || Object.values(value).some((each) => isDeeper(each, depth - 1));
-}
-
-/**
- * Runs the validations that span several lines.
- * @param operations - in line order, as they were added to the `LineOrder`
- * @throws HistoryError if an id is repeated, or a client has two operations in progress at once
- */
-export function checkOrder(
-  operations: readonly Operation<unknown, unknown>[],
-  { isRising, isInTurn }: LineOrder,
-): void {
-  if (!isRising) checkIdentities(operations);
-  if (!isInTurn) checkOverlaps(operations);
 }
 
 function checkIdentities(operations: readonly Operation<unknown, unknown>[]): void {

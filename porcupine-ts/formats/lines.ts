@@ -1,4 +1,5 @@
 import { HistoryError } from '../history/history-error.ts';
+import { MAX_LINE_LENGTH, MAX_LINES, tooManyError } from './limits.ts';
 
 /** A non-blank line with its one-based number. */
 export interface NumberedLine {
@@ -11,12 +12,9 @@ export interface NumberedLine {
 /** A file's content, either whole or as chunks of complete lines, so that it can be streamed. */
 export type Lines = string | Iterable<string>;
 
-/** Maximum number of lines. More would not fit in Node's default heap. */
-const MAX_LINES = 2_000_000;
-
 /**
  * Yields the non-blank lines. Accepts both LF and CRLF, and a byte order mark.
- * @throws HistoryError if there are more than two million lines
+ * @throws HistoryError if there are too many lines, or a line is too long
  */
 export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
   let count = 0;
@@ -27,8 +25,9 @@ export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
       const end = found === -1 ? piece.length : found;
       const line = piece.slice(start, end).trim();
       if (line !== '') {
-        if (++count > MAX_LINES) {
-          const problem = `more than ${MAX_LINES} lines; split the history into files by key`;
+        if (++count > MAX_LINES) throw tooManyError('lines', number);
+        if (line.length > MAX_LINE_LENGTH) {
+          const problem = `longer than the limit of ${MAX_LINE_LENGTH >> 20} MB`;
           throw new HistoryError(problem, { line: number });
         }
         yield { number, text: line, isEnded: found !== -1 };
@@ -36,6 +35,15 @@ export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
       start = end + 1;
     }
   }
+}
+
+/**
+ * Applies the limits on lines to a text whose parser does not read it line by line.
+ * @throws HistoryError if there are too many lines, or a line is too long
+ */
+export function assertWithinLimits(text: string): void {
+  const lines = numberedLines(text);
+  while (lines.next().done !== true);
 }
 
 function hasMark(text: string): boolean {

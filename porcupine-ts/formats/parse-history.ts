@@ -3,6 +3,7 @@ import type { AnyModel, Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
 import { parseJepsenHistory } from './jepsen-history.ts';
+import { isTransactional } from './jepsen-operation.ts';
 import { parseJepsenLog } from './jepsen.ts';
 import { parseAnnotatedJsonl } from './jsonl.ts';
 import type { Lines } from './lines.ts';
@@ -13,7 +14,8 @@ export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
   jsonl:
     "one JSON object per line, for any model: Faultlab's history lines or flat key/value " +
     'lines',
-  jepsen: 'Jepsen and Maelstrom output: history.edn, history.txt or the log',
+  jepsen:
+    'Jepsen and Maelstrom output: history.edn, history.txt, the log, or the same events in JSON',
   'porcupine-kv': "the EDN logs of Porcupine's key/value test data, for the model append",
 };
 
@@ -21,6 +23,9 @@ export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
  * Matches the log of Jepsen's original etcd test, where a failed `:cas` means a failed comparison.
  */
 const ETCD_LOG = /^\s*INFO\s+jepsen\.util -/;
+
+/** Matches a client's call that the etcd test does not make. */
+const OTHER_CALL = /\d\s+:invoke\s+:(?!(?:read|write|cas)\s)/;
 
 /** Name of a file format. */
 export type HistoryFormat = 'jsonl' | 'jepsen' | 'porcupine-kv';
@@ -67,9 +72,11 @@ function parse(
 }
 
 function parseJepsen(text: string, model: AnyModel): AnnotatedHistory<unknown, unknown> {
-  if (ETCD_LOG.test(text))
+  if (ETCD_LOG.test(text) && !OTHER_CALL.test(text))
     return { history: forModel(parseJepsenLog(text), model), annotations: [] };
   const parsed = parseJepsenHistory(text, model);
+  // Failed transactions are examined too, because reading their writes is an anomaly.
+  if (isTransactional(model)) forModel(parsed.failed ?? [], model);
   return { ...parsed, history: forModel(parsed.history, model) };
 }
 

@@ -4,6 +4,7 @@ import { excerpt, shown } from '../model/excerpt.ts';
 import type { Operation } from '../history/operation.ts';
 import { ednText, parseEdnMap } from './edn-map.ts';
 import { EventPairing, type EventType, type LogEvent } from './event-pairing.ts';
+import { parseInteger } from './exact-numbers.ts';
 import { numberedLines } from './lines.ts';
 
 /** One parsed line. */
@@ -77,7 +78,7 @@ function parseEvent(fields: ReadonlyMap<string, string>, line: number): KvEvent 
   return {
     line,
     process: field('process', 'a number', (written) =>
-      /^\d+$/.test(written) ? Number(written) : undefined,
+      /^\d+$/.test(written) ? parseInteger(written) : undefined,
     ),
     type: field('type', ':invoke, :ok, :fail or :info', types) as EventType,
     name: field('f', ':get, :put or :append', word('get', 'put', 'append')),

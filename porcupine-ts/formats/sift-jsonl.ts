@@ -1,7 +1,7 @@
 import type { VersionedKvOperation } from '../exact/versioned-kv/operation.ts';
 import { versionedKvModel } from '../models/versioned-kv.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
-import { checkOrder, LineReader } from './jsonl.ts';
+import { LineReader } from './jsonl.ts';
 import { LineShapes } from './kv-line.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, numberedLines } from './lines.ts';
@@ -48,15 +48,14 @@ export function siftJsonl(
   let operations = 0;
   for (const { size } of keys.values()) operations += size;
   const { annotations } = reader;
-  const result = { failed, annotations, size: { operations, partitions: keys.size } };
-  if (!order.isUsual) {
-    const history = inLineOrder([...keys.values()].flatMap((key) => key.operations()));
-    checkOrder(inLineOrder([...history, ...failed]), order);
-    return { ...result, history };
+  const whole = (): VersionedKvOperation[] =>
+    inLineOrder([...keys.values()].flatMap((key) => key.operations()));
+  if (!order.isUsual || reader.timestamps.isNeeded) {
+    const all = inLineOrder([...whole(), ...failed]);
+    return { ...reader.finish(all, failed, order), size: { operations, partitions: keys.size } };
   }
-  for (const [name, key] of keys) {
-    // Release each key's memory once it has been checked.
-    keys.delete(name);
+  const result = { failed, annotations, whole, size: { operations, partitions: keys.size } };
+  for (const key of keys.values()) {
     if (key.isLinearizable()) continue;
     const history = key.operations();
     if (!passes(history)) return { ...result, history };

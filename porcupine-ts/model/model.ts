@@ -90,6 +90,19 @@ export interface Model<S, I, O> {
   findOrder?(part: Part<I, O>): ArrayLike<number> | undefined;
 
   /**
+   * Returns the value that an operation writes, or undefined if it writes none. Define this if
+   * `decide` needs unique values, so that an `unknown` result can point to a repeated one.
+   */
+  writtenValue?(input: I): unknown;
+
+  /**
+   * Returns true if applying the operations in this order is legal. The checker verifies each
+   * linearization with it. Define this if `step` copies a large state, because this function can
+   * mutate one state instead. Default: apply `step` to each operation.
+   */
+  isLegalSequence?(operations: readonly Operation<I, O>[]): boolean;
+
+  /**
    * Creates an exact online checker for one part. Without this, the general online algorithm is
    * used, which is exponential in the number of concurrent operations.
    */

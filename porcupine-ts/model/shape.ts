@@ -12,7 +12,7 @@ export const TEXT: FieldType = {
   accepts: (value) => typeof value === 'string',
 };
 export const COUNT: FieldType = {
-  expected: 'an integer from 0 on',
+  expected: 'an integer from 0 to 2^53 - 1',
   accepts: (value) => Number.isSafeInteger(value) && (value as number) >= 0,
 };
 export const FLAG: FieldType = {
@@ -28,7 +28,7 @@ export const SCALAR: FieldType = {
   accepts: (value) => value === null || typeof value === 'string' || Number.isFinite(value),
 };
 export const INTEGER: FieldType = {
-  expected: 'an integer',
+  expected: 'an integer between -2^53 and 2^53',
   accepts: (value) => Number.isSafeInteger(value),
 };
 export const ELEMENT: FieldType = {

@@ -35,6 +35,7 @@ export const appendListModel: Model<Sequence, AppendListInput, AppendListOutput>
   },
   decide: (part) => decideGrownList(part, effectOf),
   stateKey: (list) => list.text,
+  writtenValue: (input) => (input.op === 'append' ? input.value : undefined),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
     if (input.op === 'read') return callText('read', input, [], answerText(output?.values));

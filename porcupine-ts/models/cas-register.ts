@@ -49,6 +49,7 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
   decide: (part) =>
     decideUniqueValues(part, null, effectOf) ?? findStaleValue(part, null, effectOf),
   findOrder: (part) => orderRepeatedValues(part, null, effectOf),
+  writtenValue: (input) => (input.op === 'write' ? input.value : undefined),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
     if (input.op === 'write') return callText('write', input, [input.value]);

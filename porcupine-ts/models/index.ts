@@ -5,6 +5,7 @@ import { casRegisterModel } from './cas-register.ts';
 import { counterModel } from './counter.ts';
 import { lockModel } from './lock.ts';
 import { logModel } from './log.ts';
+import { mutexModel } from './mutex.ts';
 import { queueModel } from './queue.ts';
 import { registerModel } from './register.ts';
 import { setModel } from './set.ts';
@@ -18,6 +19,7 @@ export const models: Readonly<Record<string, AnyModel>> = Object.fromEntries(
     versionedKvModel,
     versionedKvLabModel,
     lockModel,
+    mutexModel,
     registerModel,
     casRegisterModel,
     writeOnceRegisterModel,

@@ -10,7 +10,7 @@ type Fields = Readonly<Record<string, unknown>>;
 type Step = readonly [input: Fields, output: Fields];
 
 /** Name of the synthetic client that sets up initial states. */
-const CLIENT = '(initial state)';
+export const INITIAL_CLIENT = '(initial state)';
 
 const all =
   (op: string) =>
@@ -35,6 +35,7 @@ const STEPS: Readonly<Record<string, (state: unknown) => Step[]>> = {
   queue: all('enqueue'),
   counter: (delta) => [[{ op: 'add', delta }, {}]],
   lock: (owner) => [[{ op: 'acquire', owner }, {}]],
+  mutex: (state) => (state === false || state === 'free' ? [] : [[{ op: 'acquire' }, {}]]),
   'versioned-kv': versions,
   'versioned-kv-lab': versions,
 };
@@ -73,7 +74,14 @@ export function startingFrom(
   const distance = Math.max(1, Math.abs(first) / 2 ** 50);
   const before = steps.map(([input, output], index): Operation<unknown, unknown> => {
     const stamp = first - (steps.length - index) * distance;
-    return { clientId: CLIENT, input, output, call: stamp, return: stamp, metadata: { line: 0 } };
+    return {
+      clientId: INITIAL_CLIENT,
+      input,
+      output,
+      call: stamp,
+      return: stamp,
+      metadata: { line: 0 },
+    };
   });
   return [...before, ...history];
 }

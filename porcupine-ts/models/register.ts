@@ -40,6 +40,7 @@ export const registerModel: Model<RegisterValue, RegisterInput, RegisterOutput> 
   decide: (part) =>
     decideUniqueValues(part, null, effectOf) ?? findStaleValue(part, null, effectOf),
   findOrder: (part) => orderRepeatedValues(part, null, effectOf),
+  writtenValue: (input) => (input.op === 'write' ? input.value : undefined),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) =>
     input.op === 'write'

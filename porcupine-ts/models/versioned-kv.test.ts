@@ -135,7 +135,7 @@ describe('descriptions', () => {
     [{ op: 'incr', key: 'x' }, undefined, 'unknown operation "incr"; expected get or put'],
     ['get', undefined, 'input: expected an object, got "get"'],
     [{ op: 'get' }, undefined, 'input.key: expected a string, got nothing'],
-    [put(-1), undefined, 'input.version: expected an integer from 0 on, got -1'],
+    [put(-1), undefined, 'input.version: expected an integer from 0 to 2^53 - 1, got -1'],
     [
       put(0),
       { err: 'No' },

@@ -33,8 +33,8 @@ export interface DovetailResult<T extends Search> {
  * constant cost in steps. A search is created on its first turn and released once it is decided, so
  * few are in memory at once.
  *
- * It yields every few milliseconds, and stops if it is resumed with a reason. Yielding does not
- * affect the searches.
+ * It yields its step count every few milliseconds, and stops if it is resumed with a reason.
+ * Yielding does not affect the searches.
  *
  * @param starts - creates the search for each part
  * @param decided - called with each finished search before it is released; returns true to stop
@@ -43,7 +43,7 @@ export function* dovetail<T extends Search>(
   starts: readonly (() => T)[],
   maxSteps: number,
   decided: (search: T, part: number, outcome: SearchOutcome) => boolean,
-): Generator<undefined, DovetailResult<T>, UnknownReason | undefined> {
+): Generator<number, DovetailResult<T>, UnknownReason | undefined> {
   let steps = 0;
   const open = new Map<number, T>();
   const undecided = new Set(starts.keys());
@@ -58,7 +58,7 @@ export function* dovetail<T extends Search>(
       let stopped: UnknownReason | undefined;
       do {
         outcome = search.advance(Math.min(limit - search.steps, STEPS_BETWEEN_YIELDS));
-        stopped = yield;
+        stopped = yield steps + search.steps - before;
       } while (outcome === 'open' && search.steps < limit && stopped === undefined);
       steps += search.steps - before;
       if (outcome !== 'open') {

@@ -3,7 +3,7 @@
  * search that exceeds it returns `unknown` instead of crashing the process. The limit is fixed, so
  * that verdicts do not depend on the machine.
  */
-const MAX_WORDS = 2 ** 28;
+export const MAX_WORDS: number = 2 ** 28;
 
 /** The memory that the searches of one check share. */
 export class MemoryBudget {

@@ -2,7 +2,7 @@ import { ModelError } from '../model/model-error.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 import { stateContentKey } from './content-key.ts';
-import type { MemoryBudget } from './memory-budget.ts';
+import { MAX_WORDS, type MemoryBudget } from './memory-budget.ts';
 
 /** Returned by `step` if the operation is illegal in the state. */
 export const NO_STATE = -1;
@@ -82,6 +82,11 @@ export class States<S, I, O> {
   /** True once a state did not fit in the memory budget. */
   get isFull(): boolean {
     return this.full;
+  }
+
+  /** True if the states take more than half of the default memory budget. */
+  get usesMostMemory(): boolean {
+    return this.wordsTaken > MAX_WORDS / 2;
   }
 
   /** Total length of all keys looked up so far, as a measure of the work done. */

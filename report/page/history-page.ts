@@ -15,7 +15,7 @@ import { writePage } from './page-file.ts';
 /** A checked history file with its verdict, as input for {@link historyPage}. */
 export interface CheckedFile extends Pick<
   HistoryAbout,
-  'file' | 'model' | 'verdict' | 'undecided' | 'steps' | 'remarks'
+  'file' | 'model' | 'verdict' | 'undecided' | 'steps' | 'remarks' | 'levels'
 > {
   readonly info: LinearizationInfo;
   /** Extra information on each operation, in the order of `info.operations`. */
@@ -63,6 +63,7 @@ export function historyPage(checked: CheckedFile, textMax: number): Uint8Array {
     verdict: checked.verdict,
     ...(checked.undecided === undefined ? {} : { undecided: checked.undecided }),
     steps: checked.steps,
+    ...(checked.levels === undefined ? {} : { levels: checked.levels }),
     stamps: operations.stamps,
     hasTimes: operations.hasTimes,
     counts: { operations: order.length, ...parts.counts },

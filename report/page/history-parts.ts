@@ -1,4 +1,4 @@
-import type { Annotation } from '../../porcupine-ts/index.ts';
+import type { Annotation, Dependency, LevelResult } from '../../porcupine-ts/index.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
 
 /**
@@ -22,8 +22,34 @@ export interface HistoryAbout {
   readonly counts: HistoryCounts;
   /** The smallest set of contradicting operations. Set if and only if there is a violation. */
   readonly core?: Core;
+  /** The consistency or isolation levels. Undefined if only linearizability was checked. */
+  readonly levels?: HistoryLevelsAbout | undefined;
   /** Notes for the reader of the page, one sentence each. */
   readonly remarks: readonly string[];
+}
+
+/** The verdicts for the consistency or isolation levels of a history. */
+export interface HistoryLevelsAbout extends Pick<LevelResult, 'verdicts'> {
+  /** The level that the page's verdict refers to. */
+  readonly requested: string;
+  /** A sentence that names the strongest level that holds. */
+  readonly summary: string;
+  readonly anomalies: readonly PageAnomaly[];
+}
+
+/** An anomaly together with descriptions of its operations. */
+export interface PageAnomaly {
+  readonly kind: string;
+  /** The weakest level that forbids the anomaly. */
+  readonly level: string;
+  readonly reason: string;
+  readonly operations: readonly {
+    readonly line: number;
+    readonly client: string;
+    readonly text: string;
+  }[];
+  /** The dependency cycle, if there is one. `from` and `to` are indices into `operations`. */
+  readonly cycle: readonly Dependency[];
 }
 
 export interface HistoryCounts {

@@ -1,39 +1,39 @@
 import {
   checkOperations,
+  describeCall,
   linearizationInfo,
   type Annotation,
-  type AnyModel,
   type CheckResult,
   type HistoryLineMetadata,
-  type MinimalHistory,
+  type HistoryWarning,
   type Operation,
 } from '../../porcupine-ts/index.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
+import { type HistoryOutcome, isTransactional, lineOf } from '../../harness/judge/check-history.ts';
+import {
+  describeStrongestLevel,
+  describeUnknown,
+  describeWarning,
+} from '../../harness/judge/history-messages.ts';
+import type { HistoryLevelsAbout } from './history-parts.ts';
 import { historyPage, type OperationNote } from './history-page.ts';
 
-/** A history together with the result of checking it. */
-export interface Judged {
-  readonly file: string;
-  readonly model: AnyModel;
-  readonly history: readonly Operation<unknown, unknown>[];
-  readonly result: CheckResult<unknown, unknown>;
-  readonly verdict: Verdict;
-  /** The smallest set of contradicting operations. Set if and only if there is a violation. */
-  readonly minimal: MinimalHistory<unknown, unknown> | undefined;
-}
-
 /** A checked history with the extra data that its page needs. */
-export interface PicturedHistory extends Judged {
+export interface PicturedHistory extends HistoryOutcome {
+  readonly file: string;
   readonly annotations: readonly Annotation[];
-  /** If the verdict is inconclusive, the reason. */
-  readonly undecided: string | undefined;
-  readonly maxSteps: number | undefined;
+  readonly warnings: readonly HistoryWarning[];
   readonly algorithm: 'search' | 'auto';
 }
 
+/** The description of an operation in an anomaly is truncated to this many characters. */
+const MAX_ANOMALY_TEXT = 300;
+
+/** Maximum number of warnings that a page shows. */
+const MAX_WARNINGS = 10;
+
 /**
- * Extra search steps for the other partitions once one is known to be illegal, if the user set no
- * limit. Their results appear on the page but cannot change the verdict.
+ * Extra search steps for the other partitions once one is known to be illegal. Their results
+ * appear on the page but cannot change the verdict.
  */
 const MORE_STEPS = 2_000_000;
 
@@ -46,7 +46,8 @@ const LIMITS = { places: 1_000_000, stateCharacters: 20_000_000 };
  * @returns a function that encodes the page, shortening text that is longer than `textMax`
  */
 export function judgedPage(judged: PicturedHistory, file: string): (textMax: number) => Uint8Array {
-  const { model, history, verdict, minimal, result, undecided } = judged;
+  const { model, history, verdict, minimal, result } = judged;
+  const undecided = describeUnknown(judged);
   const pictured = verbose(judged);
   const info = linearizationInfo(model, history, pictured, judged.annotations, LIMITS);
   const checked = {
@@ -56,6 +57,7 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
     ...(undecided === undefined ? {} : { undecided }),
     steps: result.steps,
     remarks: remarksOf(judged, pictured),
+    levels: levelsAbout(judged),
     info,
     notes: history.map(noteOf),
     core: minimal && {
@@ -74,26 +76,63 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
 function verbose({
   model,
   history,
-  maxSteps,
   algorithm,
   result,
 }: PicturedHistory): CheckResult<unknown, unknown> {
-  const isBounded = maxSteps === undefined && result.verdict === 'illegal';
-  return checkOperations(model, history, {
-    algorithm,
-    verbose: true,
-    maxSteps: isBounded ? result.steps + MORE_STEPS : maxSteps,
-  });
+  const { verdict, violation, steps } = result;
+  if (isTransactional(model)) {
+    // The page shows the cycles of transactions instead of an order.
+    const part = {
+      key: undefined,
+      verdict,
+      operations: [...history.keys()],
+      partialLinearizations: [],
+    };
+    return { ...result, parts: [{ ...part, ...(violation && { violation }) }] };
+  }
+  const maxSteps = { ok: undefined, illegal: steps + MORE_STEPS, unknown: steps }[verdict];
+  return checkOperations(model, history, { algorithm, verbose: true, maxSteps });
 }
 
 function remarksOf(
-  { verdict }: PicturedHistory,
+  { verdict, requested, model, warnings }: PicturedHistory,
   { parts = [] }: CheckResult<unknown, unknown>,
 ): string[] {
+  const remarks = warnings.slice(0, MAX_WARNINGS).map(describeWarning);
+  if (warnings.length > MAX_WARNINGS)
+    remarks.push(`There are ${warnings.length - MAX_WARNINGS} more warnings.`);
+  if (requested !== 'linearizable' && !isTransactional(model)) {
+    remarks.push(`The verdict is for the level ${requested}. The diagram shows linearizability.`);
+  }
   const open = parts.filter((part) => part.verdict === 'unknown').length;
-  if (verdict !== 'violation' || open === 0) return [];
+  if (verdict !== 'violation' || open === 0) return remarks;
   const which = open === 1 ? 'One other partition was' : `${open} other partitions were`;
-  return [`${which} not searched completely, because the verdict was already certain.`];
+  return [...remarks, `${which} not searched completely, because the verdict was already certain.`];
+}
+
+function levelsAbout(judged: PicturedHistory): HistoryLevelsAbout | undefined {
+  const { levels, model, requested } = judged;
+  if (levels === undefined) return undefined;
+  return {
+    requested,
+    summary: describeStrongestLevel(judged) ?? '',
+    verdicts: levels.verdicts,
+    anomalies: levels.anomalies.map(({ kind, level, reason, operations, cycle }) => ({
+      kind,
+      level,
+      reason,
+      operations: operations.map((index) => {
+        const operation = levels.operations[index]!;
+        const text = describeCall(model, operation).slice(0, MAX_ANOMALY_TEXT);
+        return { line: lineOf(operation), client: String(operation.clientId), text };
+      }),
+      cycle: cycle.map((edge) => ({
+        ...edge,
+        from: operations.indexOf(edge.from),
+        to: operations.indexOf(edge.to),
+      })),
+    })),
+  };
 }
 
 function noteOf({ metadata }: Operation<unknown, unknown>): OperationNote {

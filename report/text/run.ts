@@ -48,7 +48,8 @@ function bugLines(bug: string | undefined, indent: string): string[] {
 }
 
 /** Formats the reason for a failure, its location and stack, and the operations involved. */
-function reasonLines({ reason, where, stack, story = [] }: RunResult, width: number): string[] {
+function reasonLines(result: RunResult, width: number): string[] {
+  const { reason, where, stack, story = [], note } = result;
   const lines = reason === undefined ? [] : wrap(reason, '   ', width);
   if (where !== undefined && reason?.includes(where) !== true)
     lines.push(...wrap(where, '   ', width));
@@ -58,6 +59,7 @@ function reasonLines({ reason, where, stack, story = [] }: RunResult, width: num
     const line = `   ${when}  ${padded(clean(who), 6)}  ${clean(text)}`;
     lines.push(isCulprit === true ? `${line}  ${pc.red('<- here')}` : line);
   }
+  if (note !== undefined) lines.push(...wrap(note, '   ', width));
   return lines;
 }
 

@@ -72,6 +72,8 @@ export class HistoryApp extends App<HistoryRow> {
       keyQuery: '',
     });
     if (first !== undefined) this.toViolation(0);
+    const { requested = 'linearizable' } = data.about.levels ?? {};
+    if (requested !== 'linearizable') this.store.set({ tab: 'Levels' });
   }
 
   override get state(): HistoryState {
@@ -197,6 +199,12 @@ export class HistoryApp extends App<HistoryRow> {
     const place = this.shown?.placeOf[operation] ?? 0;
     // What is in no order is looked at where this one breaks off.
     this.store.set({ selected: operation, step: place > 0 ? place : this.last });
+    this.revealOperation(operation);
+  }
+
+  /** Selects an operation and shows it among those of all keys, without leaving the current tab. */
+  highlight(operation: number): void {
+    this.store.set({ isOnly: false, selected: operation });
     this.revealOperation(operation);
   }
 

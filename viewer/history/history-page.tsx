@@ -8,6 +8,7 @@ import { HISTORY_KEYS } from './history-keys.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { hoverWords, stateAt, stateText } from './history-words.ts';
 import { KeysPanel } from './keys-panel.tsx';
+import { LevelsPanel } from './levels-panel.tsx';
 import type { Scene } from './scene.ts';
 import { StepsPanel } from './steps-panel.tsx';
 import { TIMELINE } from './timeline.ts';
@@ -40,7 +41,7 @@ export const HISTORY_PAGE: PageParts<HistoryApp, HistoryRow, Scene, HistoryHit> 
       isOn: ({ state }) => state.axis === 'rank',
     },
   ],
-  tabs: { Steps: StepsPanel, Keys: KeysPanel, About: AboutPanel },
+  tabs: { Steps: StepsPanel, Keys: KeysPanel, Levels: LevelsPanel, About: AboutPanel },
   drawing: TIMELINE,
   linesOf: hoverWords,
   classOf: ({ isTag }) => (isTag ? 'lane tag-row' : 'lane'),

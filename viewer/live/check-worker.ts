@@ -1,57 +1,54 @@
-/** The thread of a page in which histories are judged. */
+/** The web worker that checks a pasted history, so that the page stays responsive. */
 import {
-  checkOperations,
   formatOf,
-  minimise,
   models,
   openMaybe,
   parseAnnotatedHistory,
+  transactionModels,
 } from '../../porcupine-ts/index.ts';
-import { MODEL_OF_FORMAT } from '../../harness/judge/model-of-format.ts';
+import { checkHistory } from '../../harness/judge/check-history.ts';
+import { duplicateWarnings } from '../../harness/judge/history-messages.ts';
+import { defaultModelName } from '../../harness/judge/model-of-format.ts';
 import { judgedPage } from '../../report/page/judged-page.ts';
 
-/** The data of a page, or why there is none. */
+/** The worker's reply: the encoded page of the history, or the error that prevented the check. */
 export type Judged = { readonly page: Uint8Array } | { readonly why: string };
 
-const VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' } as const;
+/** Descriptions of operations and states are shortened to this many characters. */
+const MAX_TEXT_LENGTH = 400;
 
-/** Longer texts of operations and states are cut, in characters. */
-const TEXT_MAX = 400;
-
-/** Steps of the search: some seconds. */
+/** The search gives up after this many steps, which takes a few seconds. */
 const MAX_STEPS = 20_000_000;
 
-function pageOf(text: string): Uint8Array {
+function checkToPage(text: string): Uint8Array {
   const format = formatOf(text);
-  // The history of a run names its model in the first line.
+  // The history of a Faultlab run names its model in the first line.
   const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
-  const model = models[name] ?? models[MODEL_OF_FORMAT[format]]!;
-  const { history: given, annotations } = parseAnnotatedHistory(text, format, model);
-  // Nobody says whether the network could deliver requests late.
+  const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
+  const model = builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
+  const parsed = parseAnnotatedHistory(text, format, model);
+  const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
+  // Assume that a request may be delivered after its client got ErrMaybe, as `check` does.
   const isOpen = model.name.startsWith('versioned-kv');
-  const history = isOpen ? openMaybe(given as Parameters<typeof openMaybe>[0]) : given;
-  const result = checkOperations(model, history, { maxSteps: MAX_STEPS });
-  const judged = {
-    file: 'what was pasted',
-    model,
-    history,
-    result,
-    annotations,
-    verdict: given.length === 0 ? ('vacuous' as const) : VERDICTS[result.verdict],
-    minimal: result.violation && minimise(model, history, result.violation),
-    undecided: result.verdict === 'unknown' ? 'undecided within the budget' : undefined,
-    maxSteps: MAX_STEPS,
-    algorithm: 'auto' as const,
-  };
-  return judgedPage(judged, judged.file)(TEXT_MAX);
+  const history = isOpen ? openMaybe(recorded as Parameters<typeof openMaybe>[0]) : recorded;
+  const algorithm = 'auto';
+  const limits = (): { maxSteps: number } => ({ maxSteps: MAX_STEPS });
+  const outcome = checkHistory({ model, history, failed, algorithm, limits });
+  const file = 'pasted history';
+  const allWarnings = [...warnings, ...duplicateWarnings(outcome)];
+  const encode = judgedPage(
+    { ...outcome, file, annotations, warnings: allWarnings, algorithm },
+    file,
+  );
+  return encode(MAX_TEXT_LENGTH);
 }
 
 addEventListener('message', ({ data }: MessageEvent<string>) => {
-  let judged: Judged;
+  let reply: Judged;
   try {
-    judged = { page: pageOf(data) };
+    reply = { page: checkToPage(data) };
   } catch (error) {
-    judged = { why: error instanceof Error ? error.message : String(error) };
+    reply = { why: error instanceof Error ? error.message : String(error) };
   }
-  postMessage(judged);
+  postMessage(reply);
 });

@@ -4,13 +4,19 @@
 import {
   HistoryError,
   models,
+  parseJsonExactly,
+  rwRegisterModel,
   startingFrom,
+  transactionModels,
   type AnyModel,
   type HistoryFormat,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
-import { MODEL_OF_FORMAT } from '../../../harness/judge/model-of-format.ts';
+import { type HistoryRequest, isTransactional } from '../../../harness/judge/check-history.ts';
+import { defaultModelName } from '../../../harness/judge/model-of-format.ts';
 import { UsageError } from '../../terminal/errors.ts';
+
+const BUILT_IN: Readonly<Record<string, AnyModel>> = { ...models, ...transactionModels };
 
 /**
  * Returns the model with this name, or the model that this file exports.
@@ -25,13 +31,13 @@ export async function modelNamed(name: string): Promise<AnyModel> {
  */
 export async function modelOfFile(text: string, format: HistoryFormat): Promise<AnyModel> {
   const ofRun = format === 'jsonl' ? await modelOfRun(text) : undefined;
-  return builtInModel(ofRun ?? MODEL_OF_FORMAT[format]);
+  return builtInModel(ofRun ?? defaultModelName(text, format));
 }
 
 function builtInModel(name: string): AnyModel {
-  const model = Object.hasOwn(models, name) ? models[name] : undefined;
+  const model = Object.hasOwn(BUILT_IN, name) ? BUILT_IN[name] : undefined;
   if (model !== undefined) return model;
-  const names = Object.keys(models).join(', ');
+  const names = Object.keys(BUILT_IN).join(', ');
   throw new UsageError(`--model: unknown model "${name}"; choose one of ${names}, or give a file`);
 }
 
@@ -55,7 +61,7 @@ function isModel(value: unknown): value is AnyModel {
 /** Returns the model that a saved history's header names, or that its scenario uses. */
 async function modelOfRun(text: string): Promise<string | undefined> {
   const { model, scenario } = headerOf(text);
-  if (typeof model === 'string') return Object.hasOwn(models, model) ? model : undefined;
+  if (typeof model === 'string') return Object.hasOwn(BUILT_IN, model) ? model : undefined;
   if (typeof scenario !== 'string') return undefined;
   const { packs } = await import('../../../scenarios/catalogue.ts');
   const checks = packs
@@ -81,9 +87,11 @@ export function withInitialState(
   model: AnyModel,
   history: readonly Operation<unknown, unknown>[],
   text: string | undefined,
-): { readonly model: AnyModel; readonly history: readonly Operation<unknown, unknown>[] } {
+): Pick<HistoryRequest, 'model' | 'history' | 'initialValueOf'> {
   if (text === undefined) return { model, history };
   const state = parseState(text);
+  if (isTransactional(model))
+    return { model, history, initialValueOf: registerValues(model, state) };
   try {
     const withInitialState = startingFrom(model, history, state);
     return withInitialState === undefined
@@ -95,10 +103,30 @@ export function withInitialState(
   }
 }
 
+/** Returns the initial value of each register, given one value for all keys or an object by key. */
+function registerValues(model: AnyModel, state: unknown): HistoryRequest['initialValueOf'] {
+  if (model !== rwRegisterModel) {
+    throw new UsageError(`--initial: the lists of the model ${model.name} always start empty`);
+  }
+  const byKey = typeof state === 'object' && state !== null && !Array.isArray(state);
+  const values = new Map<string, unknown>(byKey ? Object.entries(state) : []);
+  for (const value of byKey ? values.values() : [state]) {
+    if (value === null || typeof value === 'string' || typeof value === 'number') continue;
+    throw new UsageError(
+      `--initial: expected a string, a number or null, not ${JSON.stringify(value)}`,
+    );
+  }
+  return (key) => {
+    // Accept "x" for the keyword :x, because JSON has no keywords.
+    const own = values.get(String(key)) ?? values.get(String(key).replace(/^:/, ''));
+    return (byKey ? (own ?? null) : state) as string | number | null;
+  };
+}
+
 /** Parses a value as JSON, or returns it as a string if it is not JSON. */
 function parseState(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJsonExactly(text);
   } catch {
     return text;
   }

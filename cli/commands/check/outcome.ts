@@ -1,0 +1,166 @@
+/** Formats the result of `check` as text and as JSON. */
+import {
+  type Anomaly,
+  describeAnomaly,
+  describeMinimal,
+  describeOperation,
+  type HistoryWarning,
+  type Operation,
+} from '../../../porcupine-ts/index.ts';
+import {
+  type HistoryOutcome,
+  isTransactional,
+  lineOf,
+} from '../../../harness/judge/check-history.ts';
+import {
+  describeBottleneck,
+  describeStrongestLevel,
+  describeUnknown,
+  describeWarning,
+  duplicateWarnings,
+} from '../../../harness/judge/history-messages.ts';
+import { visible } from '../../../report/text/fold.ts';
+import { verdictText, wrap } from '../../../report/text/run.ts';
+import { textWidth } from '../../terminal/output.ts';
+
+/** The text shows this many warnings about the input, and this many about duplicate values. */
+const MAX_WARNINGS = 10;
+const MAX_DUPLICATES = 3;
+
+/** @param warnings - the parser's warnings */
+export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryWarning[]): string {
+  const unknown = describeUnknown(outcome);
+  const sections = [
+    [
+      headline(outcome),
+      ...paragraph(unknown && `${unknown}; this is not a pass`),
+      ...paragraph(describeBottleneck(outcome)),
+      ...contradictionLines(outcome),
+    ],
+    paragraph(describeStrongestLevel(outcome)),
+    ...(outcome.levels?.anomalies ?? []).map((anomaly) => anomalyLines(outcome, anomaly)),
+    [
+      ...warningLines(warnings, MAX_WARNINGS),
+      ...warningLines(duplicateWarnings(outcome), MAX_DUPLICATES),
+    ],
+  ];
+  return sections
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+function headline({ model, requested, verdict, result, levels }: HistoryOutcome): string {
+  if (verdict === 'vacuous')
+    return `${verdictText(verdict)}  the history has no operations to check`;
+  const { operations, partitions, steps } = result;
+  if (requested !== 'linearizable') {
+    const count = counted(operations, isTransactional(model) ? 'transaction' : 'operation');
+    const prefix = { ok: '', illegal: 'not ', unknown: 'checked for ' }[levels!.verdict];
+    return `${verdictText(verdict)}  ${count}, model ${model.name}: ${prefix}${requested}`;
+  }
+  const counts = `${counted(operations, 'operation')} in ${counted(partitions, 'partition')}`;
+  const how = steps === 0 ? 'decided without search' : counted(steps, 'search step');
+  return `${verdictText(verdict)}  ${counts}, model ${model.name}: ${how}`;
+}
+
+/** Explains why the history is not linearizable, unless a weaker level was requested. */
+function contradictionLines({
+  model,
+  history,
+  requested,
+  result,
+  minimal,
+}: HistoryOutcome): string[] {
+  if (requested !== 'linearizable' || minimal === undefined) return [];
+  const placeOf = (index: number): number => lineOf(history[index]!);
+  const core = describeMinimal(model, history, minimal, { placeOf, placeName: 'line' });
+  return [...paragraph(result.violation?.reason), '', ...indented(core.split('\n'))];
+}
+
+function anomalyLines({ model, levels, verdict }: HistoryOutcome, anomaly: Anomaly): string[] {
+  const { kind, level, reason } = anomaly;
+  const title = paragraph(`Not ${level} (${kind}): ${reason}`);
+  // If the requested level holds, the anomalies of stronger levels are only background.
+  if (verdict === 'pass') return title;
+  const { operations } = levels!;
+  const placeOf = (index: number): string => `line ${lineOf(operations[index]!)}`;
+  return [...title, ...indented(indented(describeAnomaly(model, operations, anomaly, placeOf)))];
+}
+
+function warningLines(warnings: readonly HistoryWarning[], max: number): string[] {
+  const lines = warnings
+    .slice(0, max)
+    .flatMap((each) => paragraph(`warning: ${describeWarning(each)}`));
+  if (warnings.length <= max) return lines;
+  return [...lines, `  and ${counted(warnings.length - max, 'more warning')}; --json lists all`];
+}
+
+function paragraph(text: string | undefined): string[] {
+  return text === undefined ? [] : wrap(text, '  ', textWidth());
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${visible(line)}`);
+}
+
+/** Returns the object that `--json` prints. */
+export function outcomeJson(
+  file: string,
+  outcome: HistoryOutcome,
+  warnings: readonly HistoryWarning[],
+): object {
+  const { model, history, requested, verdict, result, levels } = outcome;
+  const describe = (operation: Operation<unknown, unknown>): object => {
+    const { clientId: client, call, return: end, input, output } = operation;
+    const text = describeOperation(model, operation);
+    return { line: lineOf(operation), client, call, return: end, input, output, text };
+  };
+  const described = (index: number): object => describe(history[index]!);
+  const lineAt = (index: number): number => lineOf(levels!.operations[index]!);
+  // These fields explain the verdict, so a weaker level replaces the evidence for linearizability.
+  const isLinearizability = requested === 'linearizable';
+  const violation = isLinearizability || isTransactional(model) ? result.violation : undefined;
+  const minimal = isLinearizability ? outcome.minimal : undefined;
+  const cause = violation ?? (verdict === 'violation' ? levels?.anomalies[0] : undefined);
+  return {
+    format: 1,
+    file,
+    model: model.name,
+    verdict,
+    operations: result.operations,
+    partitions: result.partitions,
+    steps: result.steps,
+    undecided: verdict === 'unknown' ? (levels?.reason ?? result.reason) : undefined,
+    kind: cause?.kind,
+    reason: cause?.reason,
+    partition: violation?.partition,
+    culprit: violation && described(violation.index),
+    involved: violation?.operations.map(described),
+    core: minimal?.core.map(described),
+    relaxed: minimal?.relaxed.length,
+    before: minimal?.before.length || undefined,
+    consistency: requested,
+    level:
+      verdict === 'vacuous'
+        ? undefined
+        : (levels?.level ?? (verdict === 'pass' ? requested : undefined)),
+    levels: levels?.verdicts,
+    broken: levels?.level === 'none' ? levels.anomalies[0]?.kind : undefined,
+    anomalies: levels?.anomalies.map((anomaly) => ({
+      ...anomaly,
+      operations: anomaly.operations.map((index) => describe(levels.operations[index]!)),
+      cycle: anomaly.cycle.map((each) => ({
+        ...each,
+        from: lineAt(each.from),
+        to: lineAt(each.to),
+      })),
+    })),
+    warnings: warnings.length === 0 ? undefined : warnings,
+  };
+}
+
+/** Formats a count with a singular or plural noun. */
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

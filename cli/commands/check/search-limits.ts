@@ -1,0 +1,64 @@
+import type { LevelLimits } from '../../../porcupine-ts/index.ts';
+import { UsageError } from '../../terminal/errors.ts';
+import { StatusLine } from '../../terminal/output.ts';
+
+const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+/** A check that ends within this time shows no progress line. */
+const QUIET_MS = 1000;
+
+/** Applies `--max-steps` and `--timeout` to each phase of a check, and shows its progress. */
+export class SearchLimits {
+  private readonly maxSteps: number | undefined;
+  private readonly timeoutMs: number | undefined;
+  private readonly startMs = performance.now();
+  private readonly status = new StatusLine();
+
+  /** @throws UsageError if an option's value is invalid */
+  constructor(maxSteps: string | undefined, timeout: string | undefined) {
+    this.maxSteps = maxSteps === undefined ? undefined : parseSteps(maxSteps);
+    this.timeoutMs = timeout === undefined ? undefined : parseTimeout(timeout);
+  }
+
+  /** Returns the limits for a phase that starts now. All phases share the timeout. */
+  remaining(): LevelLimits {
+    const { maxSteps, timeoutMs } = this;
+    return {
+      maxSteps,
+      timeoutMs: timeoutMs === undefined ? undefined : Math.max(0, timeoutMs - this.elapsedMs),
+      onProgress: (steps) => this.showProgress(steps),
+    };
+  }
+
+  clearProgress(): void {
+    this.status.clear();
+  }
+
+  private get elapsedMs(): number {
+    return performance.now() - this.startMs;
+  }
+
+  private showProgress(steps: number): void {
+    const { elapsedMs, timeoutMs } = this;
+    if (elapsedMs < QUIET_MS) return;
+    const limit =
+      timeoutMs === undefined ? '; --timeout sets a limit' : ` of ${timeoutMs / 1000} s`;
+    const millions = (steps / 1_000_000).toFixed(1);
+    this.status.show(
+      `searching: ${millions} million steps, ${Math.floor(elapsedMs / 1000)} s${limit}`,
+    );
+  }
+}
+
+function parseSteps(text: string): number {
+  const value = Number(text);
+  if (Number.isInteger(value) && value > 0) return value;
+  throw new UsageError(`--max-steps: expected a positive integer, not "${text}"`);
+}
+
+function parseTimeout(text: string): number {
+  const [, number, unit = 's'] = /^(\d*\.?\d+)\s*(ms|s|m|h)?$/.exec(text) ?? [];
+  const ms = Number(number) * UNIT_MS[unit]!;
+  if (ms > 0) return ms;
+  throw new UsageError(`--timeout: expected a positive duration such as 30s or 5m, not "${text}"`);
+}

@@ -1,0 +1,92 @@
+import type { Annotation } from '../annotation.ts';
+import type { Operation } from '../history/operation.ts';
+import type { HistoryWarning } from './annotated-history.ts';
+import type { HistoryLineMetadata } from './history-line.ts';
+import type { ExactInterval } from './json-fields.ts';
+
+type AnyOperation = Operation<unknown, unknown>;
+
+/** A history whose timestamps were replaced by smaller numbers in the same order. */
+export interface RebasedHistory {
+  readonly operations: AnyOperation[];
+  readonly annotations: Annotation[];
+  /** Explains how the new timestamps relate to those in the file. */
+  readonly warning: HistoryWarning;
+}
+
+/**
+ * Preserves the order of timestamps that a double cannot hold, such as nanoseconds since 1970.
+ * Rounding them would make consecutive operations look concurrent, which hides stale reads.
+ *
+ * The parser records the literals of such timestamps here. At the end of the file, `rebase`
+ * replaces every timestamp by its exact offset from the earliest one.
+ */
+export class ExactTimestamps {
+  /** Literals of the operations' timestamps, by line number. */
+  readonly ofLine: Map<number, ExactInterval> = new Map();
+  /** Literals of the annotations' timestamps, by annotation index. */
+  readonly ofAnnotation: Map<number, ExactInterval> = new Map();
+
+  /** True if the file has a timestamp that a double cannot hold. */
+  get isNeeded(): boolean {
+    return this.ofLine.size + this.ofAnnotation.size > 0;
+  }
+
+  /** Returns copies of the operations and annotations whose timestamps are exact offsets. */
+  rebase(operations: readonly AnyOperation[], annotations: readonly Annotation[]): RebasedHistory {
+    const literals: string[] = [];
+    const add = (start: number, end: number | undefined, exact: ExactInterval = {}): void => {
+      const first = exact.start ?? String(start);
+      literals.push(first, end === undefined ? first : (exact.end ?? String(end)));
+    };
+    for (const { call, return: end, metadata } of operations) {
+      add(call, end, this.ofLine.get((metadata as HistoryLineMetadata).line));
+    }
+    annotations.forEach(({ start, end }, index) => add(start, end, this.ofAnnotation.get(index)));
+    const { offsets, message } = toOffsets(literals);
+    return {
+      operations: operations.map((operation, index) => {
+        const call = offsets[2 * index]!;
+        if (operation.return === undefined) return { ...operation, call };
+        return { ...operation, call, return: offsets[2 * index + 1]! };
+      }),
+      annotations: annotations.map((annotation, index) => {
+        const at = 2 * (operations.length + index);
+        const end = annotation.end === undefined ? {} : { end: offsets[at + 1]! };
+        return { ...annotation, start: offsets[at]!, ...end };
+      }),
+      warning: { message },
+    };
+  }
+}
+
+const MAX_OFFSET = BigInt(Number.MAX_SAFE_INTEGER);
+
+/** Maps decimal literals to safe integers that have the same order, and describes the mapping. */
+function toOffsets(literals: readonly string[]): { offsets: number[]; message: string } {
+  const decimals = literals.map(parseDecimal);
+  const exponent = decimals.reduce((least, each) => Math.min(least, each.exponent), 0);
+  const values = decimals.map((each) => each.digits * 10n ** BigInt(each.exponent - exponent));
+  const min = values.reduce((a, b) => (b < a ? b : a));
+  const max = values.reduce((a, b) => (b > a ? b : a));
+  const intro = 'the timestamps have too many digits to display, so they are shown as';
+  if (max - min <= MAX_OFFSET) {
+    const unit = exponent === 0 ? '' : ` in units of 1e${exponent}`;
+    return {
+      offsets: values.map((value) => Number(value - min)),
+      message: `${intro} offsets from ${literals[values.indexOf(min)]}${unit}`,
+    };
+  }
+  const sorted = [...new Set(values)].sort((a, b) => (a < b ? -1 : 1));
+  const rankOf = new Map(sorted.map((value, rank) => [value, rank]));
+  return {
+    offsets: values.map((value) => rankOf.get(value)!),
+    message: `${intro} their ranks in time order`,
+  };
+}
+
+/** Splits a literal such as `-1.25e3` into an integer and a power of ten. */
+function parseDecimal(literal: string): { digits: bigint; exponent: number } {
+  const [, whole, fraction = '', power = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/.exec(literal)!;
+  return { digits: BigInt(whole! + fraction), exponent: Number(power) - fraction.length };
+}

@@ -1,0 +1,127 @@
+import { checkOperations } from '../../check.ts';
+import type { CheckResult } from '../../check-result.ts';
+import type { Operation } from '../../history/operation.ts';
+import { validateHistory } from '../../history/validate-history.ts';
+import type { AnyModel, Model } from '../../model/model.ts';
+import { findCycle } from '../../order/cycles.ts';
+import type { DependencyGraph } from '../../order/graph.ts';
+import { Reachability } from '../../order/reachability.ts';
+import {
+  assertLevel,
+  budgetOf,
+  type LevelLimits,
+  type LevelResult,
+  LevelVerdicts,
+} from '../level-result.ts';
+import {
+  type ConsistencyLevel,
+  consistencyLevels,
+  cycleAnomaly,
+  unwrittenValueAnomaly,
+} from './anomalies.ts';
+import { findCausalAnomaly, findConvergenceAnomaly, withWriteOrder } from './causal.ts';
+import { interpretationOf, MODELS_WITH_LEVELS } from './effects.ts';
+import { ReadsFrom } from './reads-from.ts';
+import { checkSequential } from './sequential.ts';
+
+/** Options of {@link checkConsistency}. */
+export interface ConsistencyOptions extends LevelLimits {
+  /** The level to decide. Stronger levels may be left unexamined. Default: `linearizable`. */
+  readonly level?: ConsistencyLevel | undefined;
+  /** The result of `checkOperations` for this history, if you have it. It is then not repeated. */
+  readonly linearizability?: Pick<CheckResult<unknown, unknown>, 'verdict' | 'reason'> | undefined;
+}
+
+/** Returns true if {@link checkConsistency} supports the model. */
+export function hasConsistencyLevels(model: AnyModel): boolean {
+  return interpretationOf(model) !== undefined;
+}
+
+/**
+ * Checks a history against a consistency level. If the level is violated, the result also names the
+ * strongest level that still holds, and explains why the next stronger one does not.
+ *
+ * The causal levels take polynomial time, and need each value to be written only once per key. If a
+ * read returned a value that was written twice, they are `unknown` unless the other reads violate
+ * them or a stronger level holds. Sequential consistency needs a search, which `maxSteps` limits.
+ *
+ * @param model - `registerModel`, `casRegisterModel`, `versionedKvModel` or `appendListModel`
+ * @throws HistoryError if the history is malformed
+ * @throws RangeError if the model or the level is not supported
+ */
+export function checkConsistency<S, I, O>(
+  model: Model<S, I, O>,
+  history: readonly Operation<I, O>[],
+  options: ConsistencyOptions = {},
+): LevelResult<ConsistencyLevel> {
+  const { level = 'linearizable' } = options;
+  assertLevel(level, consistencyLevels);
+  const interpretation = interpretationOf(model);
+  if (interpretation === undefined) {
+    const problem = `the model "${model.name}" has no consistency levels`;
+    throw new RangeError(`${problem}; they are defined for ${MODELS_WITH_LEVELS}`);
+  }
+  validateHistory(history);
+  const budget = budgetOf(options, history.length);
+  const verdicts = new LevelVerdicts(consistencyLevels);
+  const checkLinearizable = (): void => {
+    if (verdicts.isDecided('linearizable')) return;
+    const { verdict, reason } =
+      options.linearizability ??
+      checkOperations(model, history, { ...options, maxSteps: budget.stepsLeft });
+    if (verdict === 'ok') verdicts.confirm('linearizable');
+    else if (verdict === 'illegal') verdicts.refute('linearizable');
+    else if (level === 'linearizable') verdicts.leaveUnknown(level, reason);
+  };
+  if (level === 'linearizable') checkLinearizable();
+  if (verdicts.isDecided('causal')) return verdicts.toResult(level, [], 0);
+
+  const readsFrom = new ReadsFrom(model, history, interpretation);
+  const graph = checkCausalLevels(readsFrom, verdicts);
+  // A stronger level is also worth checking if it is the only way to confirm the requested one.
+  const isNeeded = (): boolean => level === 'linearizable' || !verdicts.isDecided(level);
+  if (isNeeded()) checkLinearizable();
+  if (isNeeded() && !verdicts.isDecided('sequential')) {
+    const outcome = checkSequential(readsFrom, graph, budget);
+    if (outcome === 'ok') verdicts.confirm('sequential');
+    else if (typeof outcome === 'string') verdicts.leaveUnknown('sequential', outcome);
+    else verdicts.addAnomaly(outcome);
+  }
+  return verdicts.toResult(level, readsFrom.duplicates, budget.steps);
+}
+
+/** Decides causal and causal+ if possible. Returns edges that a sequential order must respect. */
+function checkCausalLevels(
+  readsFrom: ReadsFrom,
+  verdicts: LevelVerdicts<ConsistencyLevel>,
+): DependencyGraph {
+  const { graph, unwrittenReads, isAmbiguous } = readsFrom;
+  if (unwrittenReads.length > 0) {
+    verdicts.addAnomaly(unwrittenValueAnomaly(readsFrom, unwrittenReads[0]!));
+    return graph;
+  }
+  const order = graph.topologicalOrder();
+  if (order === undefined) {
+    const reason = 'a value was read before the operation that wrote it can have started';
+    verdicts.addAnomaly(cycleAnomaly('causal', 'read before written', reason, findCycle(graph)!));
+    return graph;
+  }
+  const reachability = Reachability.of(graph, order);
+  if (reachability === undefined) {
+    for (const level of ['causal', 'causal+'] as const) verdicts.leaveUnknown(level, 'memory');
+    return graph;
+  }
+  const extended = withWriteOrder(readsFrom, reachability);
+  const checks = [
+    ['causal', () => findCausalAnomaly(readsFrom, reachability)],
+    ['causal+', () => findConvergenceAnomaly(extended)],
+  ] as const;
+  for (const [level, findAnomaly] of checks) {
+    if (verdicts.isDecided(level)) continue;
+    const anomaly = findAnomaly();
+    if (anomaly !== undefined) verdicts.addAnomaly(anomaly);
+    else if (isAmbiguous) verdicts.leaveUnknown(level, 'duplicates');
+    else verdicts.confirm(level);
+  }
+  return extended;
+}

@@ -1,0 +1,94 @@
+/** Describes the operations of the supported models as reads and writes of values. */
+import type { VersionedKvOperation } from '../../exact/versioned-kv/operation.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { AnyModel } from '../../model/model.ts';
+import {
+  type AppendListInput,
+  appendListModel,
+  type AppendListOutput,
+} from '../../models/append-list.ts';
+import {
+  type CasRegisterInput,
+  casRegisterModel,
+  type CasRegisterOutput,
+} from '../../models/cas-register.ts';
+import { registerModel } from '../../models/register.ts';
+import { versionedKvModel } from '../../models/versioned-kv.ts';
+
+/** A written value, or a list element. Null is the initial value of every key. */
+export type Value = string | number | null;
+
+/** What an operation read and wrote. An operation with no field set can be ignored. */
+export interface Effect {
+  /** The value that the operation read, or all elements of the list that it read. */
+  readonly reads?: readonly Value[];
+  /** The value that the operation writes if it takes effect. */
+  readonly writes?: Value;
+  /** For a versioned put, the version that it replaces. */
+  readonly replacesVersion?: number;
+  /** True if the operation may or may not have taken effect. */
+  readonly isUncertain?: boolean;
+  /** True if the operation was rejected, which shows only that the key did not match. */
+  readonly isRejected?: boolean;
+}
+
+/** How the consistency levels interpret the operations of a model. */
+export interface Interpretation {
+  /** True if a key holds a list that writes append to, and false if writes overwrite it. */
+  readonly isList: boolean;
+  effectOf(operation: Operation<unknown, unknown>): Effect;
+}
+
+/** The supported models, by `step` function, so that a renamed or keyed copy is supported too. */
+const INTERPRETATIONS = new Map<unknown, Interpretation>([
+  [registerModel.step, { isList: false, effectOf: registerEffect }],
+  [casRegisterModel.step, { isList: false, effectOf: registerEffect }],
+  [versionedKvModel.step, { isList: false, effectOf: versionedEffect }],
+  [appendListModel.step, { isList: true, effectOf: listEffect }],
+]);
+
+/** The names of the models that have consistency levels below linearizability. */
+export const MODELS_WITH_LEVELS = 'register, cas-register, versioned-kv and append-list';
+
+/** Returns the interpretation of a model, or undefined if the model has no weaker levels. */
+export function interpretationOf(model: AnyModel): Interpretation | undefined {
+  return INTERPRETATIONS.get(model.step);
+}
+
+function registerEffect(operation: Operation<CasRegisterInput, CasRegisterOutput>): Effect {
+  const { input, output } = operation;
+  if (input.op === 'read') return output?.value === undefined ? {} : { reads: [output.value] };
+  if (input.op === 'write') {
+    return { writes: input.value, isUncertain: operation.return === undefined };
+  }
+  if (output?.ok === false) return { isRejected: true };
+  const isUncertain = output?.ok === undefined;
+  if (input.from === input.to) return isUncertain ? {} : { reads: [input.from] };
+  return { reads: [input.from], writes: input.to, isUncertain };
+}
+
+function versionedEffect({ input, output }: VersionedKvOperation): Effect {
+  if (input.op === 'get') {
+    if (output === undefined || !('value' in output)) return {};
+    const { value, version, err } = output;
+    if (err === 'OK') return { reads: [versionedValue(value, version)] };
+    // No put writes version 0, so a malformed ErrNoKey reads a value that was never written.
+    return { reads: [value === '' && version === 0 ? null : versionedValue(value, 0)] };
+  }
+  if (output?.err === 'ErrVersion' || output?.err === 'ErrNoKey') return { isRejected: true };
+  return {
+    writes: versionedValue(input.value, input.version + 1),
+    replacesVersion: input.version,
+    isUncertain: output?.err !== 'OK',
+  };
+}
+
+function versionedValue(value: string, version: number): string {
+  return `${value} (version ${version})`;
+}
+
+function listEffect(operation: Operation<AppendListInput, AppendListOutput>): Effect {
+  const { input, output } = operation;
+  if (input.op === 'read') return output?.values === undefined ? {} : { reads: output.values };
+  return { writes: input.value, isUncertain: operation.return === undefined };
+}

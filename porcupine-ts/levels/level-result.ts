@@ -1,0 +1,154 @@
+import { type CheckOptions, interruptionOf } from '../check-options.ts';
+import type { CheckVerdict, UnknownReason } from '../check-result.ts';
+import { StepBudget } from '../order/budget.ts';
+import { Edge } from '../order/graph.ts';
+
+/** One reason why an operation must come before another. Both are indices into the history. */
+export interface Dependency {
+  readonly from: number;
+  readonly to: number;
+  /**
+   * - `session`: the same client ran `from` before `to`.
+   * - `realtime`: `from` returned before `to` was called.
+   * - `wr`: `to` read what `from` wrote.
+   * - `ww`: `to` overwrote what `from` wrote.
+   * - `rw`: `to` overwrote what `from` read.
+   */
+  readonly kind: 'session' | 'realtime' | 'wr' | 'ww' | 'rw';
+  /** An explanation, in which "this" is the operation `from` and "the next" is `to`. */
+  readonly reason: string;
+}
+
+/** Evidence that a history does not satisfy a consistency or isolation level. */
+export interface Anomaly<Level extends string = string> {
+  /** The name of the anomaly or broken guarantee, such as `G-single` or `monotonic reads`. */
+  readonly kind: string;
+  /** The weakest level that forbids the anomaly. All stronger levels forbid it too. */
+  readonly level: Level;
+  /** An explanation that can be read without the other fields. */
+  readonly reason: string;
+  /** Indices of the operations involved, starting with the one to look at first. May be empty. */
+  readonly operations: readonly number[];
+  /** Dependencies that form a cycle, so that no order satisfies them. Empty for other evidence. */
+  readonly cycle: readonly Dependency[];
+}
+
+/**
+ * Two operations that wrote the same value to the same key, so that a read cannot identify either.
+ */
+export interface DuplicateWrite {
+  /** The operations' indices. The first is undefined if the value is the key's initial value. */
+  readonly operations: readonly [first: number | undefined, second: number];
+  /** The value and the key, such as `3 to key "x"`. */
+  readonly description: string;
+}
+
+/** The result of checking a history against a hierarchy of levels. */
+export interface LevelResult<Level extends string = string> {
+  /** The verdict for the requested level. */
+  readonly verdict: CheckVerdict;
+  /**
+   * The strongest level that is known to hold. It is `none` if even the weakest level is violated,
+   * and `unknown` if no level was confirmed but the weakest may hold.
+   */
+  readonly level: Level | 'none' | 'unknown';
+  /** The verdict for each level that was examined, from the strongest to the weakest. */
+  readonly verdicts: Readonly<Partial<Record<Level, CheckVerdict>>>;
+  /** One example of each kind of anomaly that was found, starting with the most severe. */
+  readonly anomalies: readonly Anomaly<Level>[];
+  /** One pair of writes for each value that was written more than once. */
+  readonly duplicates: readonly DuplicateWrite[];
+  /** Why a level is `unknown`. `duplicates` means that a read does not identify its write. */
+  readonly reason?: UnknownReason | 'duplicates' | undefined;
+  /** Number of search steps. */
+  readonly steps: number;
+}
+
+/** The limits of a check of levels. The default `maxSteps` is 2,000,000 plus 100 per operation. */
+export type LevelLimits = Pick<CheckOptions, 'maxSteps' | 'timeoutMs' | 'signal' | 'onProgress'>;
+
+/** Creates the budget for checking a history with the given number of operations. */
+export function budgetOf(limits: LevelLimits, operations: number): StepBudget {
+  return new StepBudget(limits.maxSteps ?? 2_000_000 + 100 * operations, interruptionOf(limits));
+}
+
+/** The public name of each kind of edge. */
+export const DEPENDENCY_KINDS: Readonly<Record<number, Dependency['kind']>> = {
+  [Edge.session]: 'session',
+  [Edge.realTime]: 'realtime',
+  [Edge.writeRead]: 'wr',
+  [Edge.writeWrite]: 'ww',
+  [Edge.readWrite]: 'rw',
+};
+
+/** Collects the verdicts for a hierarchy of levels, in which each level implies the weaker ones. */
+export class LevelVerdicts<Level extends string> {
+  readonly anomalies: Anomaly<Level>[] = [];
+  private readonly levels: readonly Level[];
+  private readonly verdicts = new Map<Level, CheckVerdict>();
+  private reason: LevelResult['reason'];
+
+  /** @param levels - from the strongest to the weakest */
+  constructor(levels: readonly Level[]) {
+    this.levels = levels;
+  }
+
+  /** Returns true if the level is known to hold or known to be violated. */
+  isDecided(level: Level): boolean {
+    return (this.verdicts.get(level) ?? 'unknown') !== 'unknown';
+  }
+
+  /** Records that a level holds, and therefore all weaker levels. */
+  confirm(level: Level): void {
+    for (const each of this.levels.slice(this.levels.indexOf(level))) this.verdicts.set(each, 'ok');
+  }
+
+  /** Records that a level is violated, and therefore all stronger levels. */
+  refute(level: Level): void {
+    for (const each of this.levels.slice(0, this.levels.indexOf(level) + 1)) {
+      this.verdicts.set(each, 'illegal');
+    }
+  }
+
+  /** Records an anomaly, unless one of the same kind is already recorded. */
+  addAnomaly(anomaly: Anomaly<Level>): void {
+    this.refute(anomaly.level);
+    if (!this.anomalies.some(({ kind }) => kind === anomaly.kind)) this.anomalies.push(anomaly);
+  }
+
+  /** Records that a level was examined without a result. */
+  leaveUnknown(level: Level, reason: LevelResult['reason']): void {
+    if (this.isDecided(level)) return;
+    this.verdicts.set(level, 'unknown');
+    this.reason ??= reason;
+  }
+
+  toResult(
+    requested: Level,
+    duplicates: readonly DuplicateWrite[],
+    steps: number,
+  ): LevelResult<Level> {
+    const { levels, verdicts } = this;
+    const examined = levels.filter((level) => verdicts.has(level));
+    const isNone = verdicts.get(levels.at(-1)!) === 'illegal';
+    return {
+      verdict: verdicts.get(requested) ?? 'unknown',
+      level: levels.find((each) => verdicts.get(each) === 'ok') ?? (isNone ? 'none' : 'unknown'),
+      verdicts: Object.fromEntries(
+        examined.map((level) => [level, verdicts.get(level)]),
+      ) as LevelResult<Level>['verdicts'],
+      anomalies: this.anomalies.toSorted(
+        (a, b) => levels.indexOf(b.level) - levels.indexOf(a.level),
+      ),
+      duplicates,
+      reason: examined.every((level) => this.isDecided(level)) ? undefined : this.reason,
+      steps,
+    };
+  }
+}
+
+/** Throws a RangeError unless `level` is one of `levels`. */
+export function assertLevel(level: string, levels: readonly string[]): void {
+  if (levels.includes(level)) return;
+  throw new RangeError(`level must be one of ${levels.join(', ')}, not "${level}"`);
+}

@@ -1,0 +1,136 @@
+/**
+ * Regroups the steps of transactions by key, and checks the reads of a transaction's own writes.
+ */
+import type { Element } from '../../models/sequence.ts';
+import { describeDatum, type StoredValue } from '../../models/transactions.ts';
+import type { DuplicateWrite } from '../level-result.ts';
+import type { TransactionAnomaly, TransactionOperation } from './isolation-level.ts';
+
+/** One write or append. */
+export interface Write {
+  readonly access: KeyAccess;
+  readonly value: Element | null;
+}
+
+/** A read that depends on other transactions. */
+export interface Read {
+  readonly value: StoredValue;
+  /** Number of elements at the end of the list that the same transaction appended. */
+  readonly ownAppends: number;
+}
+
+/** All steps of one transaction on one key. */
+export interface KeyAccess {
+  /** The index of the transaction. */
+  readonly transaction: number;
+  readonly reads: Read[];
+  readonly writes: Write[];
+}
+
+/** All steps on one key. */
+export interface KeyAccesses {
+  readonly key: Element;
+  readonly accesses: KeyAccess[];
+  /** The writes of each value, including those of failed transactions. */
+  readonly writesOf: Map<Element | null, Write[]>;
+}
+
+/** A history of transactions, and the findings that need no dependency graph. */
+export class TransactionHistory {
+  /** The transactions that may have committed, followed by those that failed. */
+  readonly all: readonly TransactionOperation[];
+  /** Number of transactions that may have committed. */
+  readonly count: number;
+  readonly isList: boolean;
+  readonly keys: Map<Element, KeyAccesses> = new Map();
+  /** 1 for the transactions that returned, or that wrote something that was read. */
+  readonly isCommitted: Uint8Array;
+  /** The first example of each kind of anomaly. */
+  readonly anomalies: Map<string, TransactionAnomaly> = new Map();
+  readonly duplicates: DuplicateWrite[] = [];
+  /** True if a read returned a value that several transactions wrote. */
+  isAmbiguous: boolean = false;
+
+  constructor(
+    history: readonly TransactionOperation[],
+    failed: readonly TransactionOperation[],
+    isList: boolean,
+  ) {
+    this.all = [...history, ...failed];
+    this.count = history.length;
+    this.isList = isList;
+    this.isCommitted = Uint8Array.from(history, (each) => (each.return === undefined ? 0 : 1));
+    for (const index of this.all.keys()) this.addTransaction(index);
+  }
+
+  hasFailed({ access }: Write): boolean {
+    return access.transaction >= this.count;
+  }
+
+  /** Records an anomaly that even read committed forbids, unless `level` says otherwise. */
+  report(
+    kind: string,
+    operations: readonly number[],
+    reason: string,
+    level: TransactionAnomaly['level'] = 'read-committed',
+  ): void {
+    if (this.anomalies.has(kind)) return;
+    this.anomalies.set(kind, {
+      kind,
+      level,
+      reason,
+      operations: [...new Set(operations)],
+      cycle: [],
+    });
+  }
+
+  private addTransaction(transaction: number): void {
+    const { input, output } = this.all[transaction]!;
+    const hasResults = output !== undefined && transaction < this.count;
+    for (const [f, key, value] of (output ?? input).value) {
+      let ofKey = this.keys.get(key);
+      if (ofKey === undefined) {
+        ofKey = { key, accesses: [], writesOf: new Map() };
+        this.keys.set(key, ofKey);
+      }
+      let access = ofKey.accesses.at(-1);
+      if (access?.transaction !== transaction) {
+        access = { transaction, reads: [], writes: [] };
+        ofKey.accesses.push(access);
+      }
+      if (f !== 'r') this.addWrite(ofKey, { access, value });
+      else if (hasResults) this.addRead(key, access, value);
+    }
+  }
+
+  private addWrite({ key, writesOf }: KeyAccesses, write: Write): void {
+    write.access.writes.push(write);
+    const same = writesOf.get(write.value);
+    if (same === undefined) writesOf.set(write.value, [write]);
+    // Failed transactions come last. Retrying one with the same values is not a duplicate.
+    else if (same.push(write) === 2 && !this.hasFailed(write)) {
+      this.duplicates.push({
+        operations: [same[0]!.access.transaction, write.access.transaction],
+        description: `${describeDatum(write.value)} to key ${describeDatum(key)}`,
+      });
+    }
+  }
+
+  private addRead(key: Element, access: KeyAccess, value: StoredValue): void {
+    const { writes, reads, transaction } = access;
+    const list = (value ?? []) as readonly Element[];
+    const seesOwnWrites = this.isList
+      ? writes.every((write, place) => write.value === list[list.length - writes.length + place])
+      : writes.length === 0 || writes.at(-1)!.value === value;
+    if (!seesOwnWrites) {
+      const reason = `${describeRead(key, value)}, which does not reflect its own earlier writes`;
+      this.report('internal', [transaction], reason);
+    } else if (this.isList) reads.push({ value: list, ownAppends: writes.length });
+    else if (writes.length === 0) reads.push({ value, ownAppends: 0 });
+  }
+}
+
+/** Formats the start of a sentence, such as `a transaction read [1 2] from key 3`. */
+export function describeRead(key: Element, value: StoredValue): string {
+  return `a transaction read ${describeDatum(value)} from key ${describeDatum(key)}`;
+}

@@ -1,0 +1,123 @@
+/**
+ * The kinds of edge in a {@link DependencyGraph}. Each is one bit, so that a mask selects several.
+ */
+export const Edge = {
+  /** The same client ran the source before the target. */
+  session: 1,
+  /** The target read what the source wrote. */
+  writeRead: 2,
+  /** The target overwrote what the source wrote. */
+  writeWrite: 4,
+  /** The target overwrote what the source read. This is also called an anti-dependency. */
+  readWrite: 8,
+  /** The source returned before the target was called. */
+  realTime: 16,
+  /** The edge leaves a relay node, and continues the edge that entered it. */
+  relay: 32,
+} as const;
+
+/** The mask that selects every kind of edge. */
+export const ALL_EDGES = 63;
+
+/** Marks the end of a list of edges, or the absence of a node or label. */
+export const NONE = -1;
+
+/**
+ * A directed graph in which an edge means that its source must come before its target.
+ *
+ * Nodes and edges are numbered from 0. The first `operationCount` nodes stand for operations, and
+ * the others are **relays**. A relay connects m sources to n targets with m + n edges instead of
+ * m * n. The edges of each node form linked lists, newest first.
+ */
+export class DependencyGraph {
+  readonly operationCount: number;
+  /** The source, target, kind and label of each edge. The caller defines what a label means. */
+  readonly from: number[] = [];
+  readonly to: number[] = [];
+  readonly kind: number[] = [];
+  readonly label: number[] = [];
+  /** The first outgoing and incoming edge of each node. */
+  readonly firstOut: number[] = [];
+  readonly firstIn: number[] = [];
+  /** For each edge, the next edge with the same source, and the next with the same target. */
+  readonly nextOut: number[] = [];
+  readonly nextIn: number[] = [];
+
+  constructor(operationCount: number) {
+    this.operationCount = operationCount;
+    while (this.nodeCount < operationCount) this.addNode();
+  }
+
+  get nodeCount(): number {
+    return this.firstOut.length;
+  }
+
+  get edgeCount(): number {
+    return this.from.length;
+  }
+
+  /** Adds a relay node and returns its number. */
+  addNode(): number {
+    this.firstIn.push(NONE);
+    return this.firstOut.push(NONE) - 1;
+  }
+
+  addEdge(from: number, to: number, kind: number, label: number = NONE): void {
+    const edge = this.from.push(from) - 1;
+    this.to.push(to);
+    this.kind.push(kind);
+    this.label.push(label);
+    this.nextOut.push(this.firstOut[from]!);
+    this.nextIn.push(this.firstIn[to]!);
+    this.firstOut[from] = edge;
+    this.firstIn[to] = edge;
+  }
+
+  isRelay(node: number): boolean {
+    return node >= this.operationCount;
+  }
+
+  /** Returns a copy that can be extended independently. */
+  clone(): DependencyGraph {
+    const copy = new DependencyGraph(this.operationCount);
+    while (copy.nodeCount < this.nodeCount) copy.addNode();
+    for (let edge = 0; edge < this.edgeCount; edge++) {
+      copy.addEdge(this.from[edge]!, this.to[edge]!, this.kind[edge]!, this.label[edge]);
+    }
+    return copy;
+  }
+
+  /**
+   * Returns the nodes so that every edge points forward, or undefined if there is a cycle.
+   * @param kinds - a mask of the edges to respect
+   * @param preferred - nodes in the order to use where the edges allow it
+   */
+  topologicalOrder(
+    kinds: number = ALL_EDGES,
+    preferred: Iterable<number> = [],
+  ): number[] | undefined {
+    const [unvisited, onStack, finished] = [0, 1, 2];
+    const status = new Uint8Array(this.nodeCount);
+    const cursor = Int32Array.from(this.firstIn);
+    const order: number[] = [];
+    const stack: number[] = [];
+    for (const root of [...preferred, ...status.keys()]) {
+      if (status[root] === unvisited) stack.push(root);
+      while (stack.length > 0) {
+        const node = stack.at(-1)!;
+        const edge = cursor[node]!;
+        status[node] = edge === NONE ? finished : onStack;
+        if (edge === NONE) {
+          order.push(stack.pop()!);
+          continue;
+        }
+        cursor[node] = this.nextIn[edge]!;
+        if ((this.kind[edge]! & kinds) === 0) continue;
+        const source = this.from[edge]!;
+        if (status[source] === onStack) return undefined;
+        if (status[source] === unvisited) stack.push(source);
+      }
+    }
+    return order;
+  }
+}

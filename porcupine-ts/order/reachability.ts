@@ -1,0 +1,135 @@
+import { type DependencyGraph, Edge, NONE } from './graph.ts';
+
+/** The maximum total size of the vector clocks, in 32-bit words (256 MiB). */
+const MAX_WORDS = 2 ** 26;
+
+/**
+ * Answers in constant time whether one node of an acyclic graph precedes another.
+ *
+ * The nodes are divided into **chains**, in each of which every node precedes the next. Each node
+ * gets a vector clock that counts, for every chain, the nodes that precede it or are equal to it. A
+ * chain follows a client's session, and is reused when the session ends. The clocks therefore stay
+ * short even if a history has thousands of short-lived clients.
+ */
+export class Reachability {
+  private readonly graph: DependencyGraph;
+  private readonly chainOf: Int32Array;
+  /** The one-based position of each node in its chain. */
+  private readonly positionOf: Int32Array;
+  /** The last node of each chain. */
+  private readonly tails: number[] = [];
+  /** 1 for the nodes whose chain is reserved for their successor in the same session. */
+  private readonly isReserved: Uint8Array;
+  /** The clocks of all nodes, with `width` words for each. */
+  private clocks: Int32Array = new Int32Array(0);
+  private width = 0;
+
+  private constructor(graph: DependencyGraph) {
+    this.graph = graph;
+    this.chainOf = new Int32Array(graph.nodeCount);
+    this.positionOf = new Int32Array(graph.nodeCount);
+    this.isReserved = new Uint8Array(graph.nodeCount);
+    for (let edge = 0; edge < graph.edgeCount; edge++) {
+      if (this.continuesChain(edge)) this.isReserved[graph.from[edge]!] = 1;
+    }
+  }
+
+  /**
+   * Computes the clocks. Returns undefined if they need too much memory. Edges that are added to
+   * the graph later are not reflected.
+   *
+   * @param order - a topological order of the graph
+   */
+  static of(graph: DependencyGraph, order: readonly number[]): Reachability | undefined {
+    const reachability = new Reachability(graph);
+    return order.every((node) => reachability.add(node)) ? reachability : undefined;
+  }
+
+  get chainCount(): number {
+    return this.tails.length;
+  }
+
+  /** Returns true if there is a path of one or more edges from `a` to `b`. */
+  precedes(a: number, b: number): boolean {
+    return a !== b && this.clocks[b * this.width + this.chainOf[a]!]! >= this.positionOf[a]!;
+  }
+
+  /** Groups nodes by chain, and sorts each group in chain order. */
+  groupByChain(nodes: readonly number[]): number[][] {
+    const groups = new Map<number, number[]>();
+    for (const node of nodes.toSorted((a, b) => this.positionOf[a]! - this.positionOf[b]!)) {
+      const group = groups.get(this.chainOf[node]!);
+      if (group === undefined) groups.set(this.chainOf[node]!, [node]);
+      else group.push(node);
+    }
+    return [...groups.values()];
+  }
+
+  /** Returns how many nodes of a group from {@link groupByChain} precede `node`. */
+  countBefore(group: readonly number[], node: number): number {
+    let [low, high] = [0, group.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.precedes(group[middle]!, node)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Returns the first node of a group from {@link groupByChain} that follows `node`. */
+  firstAfter(group: readonly number[], node: number): number | undefined {
+    let [low, high] = [0, group.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.precedes(node, group[middle]!)) high = middle;
+      else low = middle + 1;
+    }
+    return group[low];
+  }
+
+  private continuesChain(edge: number): boolean {
+    const { graph } = this;
+    return (
+      graph.kind[edge] === Edge.session ||
+      (graph.isRelay(graph.from[edge]!) && graph.isRelay(graph.to[edge]!))
+    );
+  }
+
+  /** Computes a node's clock and appends the node to a chain. Returns false if memory runs out. */
+  private add(node: number): boolean {
+    const { graph, clocks, width, tails } = this;
+    let chain = NONE;
+    for (let edge = graph.firstIn[node]!; edge !== NONE; edge = graph.nextIn[edge]!) {
+      const source = graph.from[edge]!;
+      const isTail = tails[this.chainOf[source]!] === source;
+      if (isTail && this.continuesChain(edge)) chain = this.chainOf[source]!;
+      if (this.precedes(source, node)) continue;
+      for (let each = 0; each < tails.length; each++) {
+        const count = clocks[source * width + each]!;
+        if (count > clocks[node * width + each]!) clocks[node * width + each] = count;
+      }
+    }
+    if (chain === NONE) {
+      chain = tails.findIndex((tail) => this.isReserved[tail] === 0 && this.precedes(tail, node));
+    }
+    if (chain === NONE) chain = tails.length;
+    if (chain === width && !this.widen()) return false;
+    this.chainOf[node] = chain;
+    this.positionOf[node] = ++this.clocks[node * this.width + chain]!;
+    tails[chain] = node;
+    return true;
+  }
+
+  private widen(): boolean {
+    const { nodeCount } = this.graph;
+    const width = Math.min(2 * this.width + 16, Math.floor(MAX_WORDS / nodeCount));
+    if (width <= this.width) return false;
+    const clocks = new Int32Array(nodeCount * width);
+    for (let node = 0; this.width > 0 && node < nodeCount; node++) {
+      clocks.set(this.clocks.subarray(node * this.width, (node + 1) * this.width), node * width);
+    }
+    this.clocks = clocks;
+    this.width = width;
+    return true;
+  }
+}

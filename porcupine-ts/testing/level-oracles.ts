@@ -1,0 +1,160 @@
+/**
+ * Brute-force checkers for the consistency and isolation levels. They apply the definitions by
+ * trying every order, and share no code with the real checkers, so they suit only tiny histories.
+ */
+import type { Operation } from '../history/operation.ts';
+import type {
+  IsolationLevel,
+  TransactionOperation,
+} from '../levels/transactions/isolation-level.ts';
+import { type AnyModel, ILLEGAL } from '../model/model.ts';
+
+type AnyOperation = Operation<unknown, unknown>;
+
+/** Returns true if `accepts` is true for some order of the items that respects `isBefore`. */
+function someOrder<T>(
+  items: readonly T[],
+  isBefore: (a: T, b: T) => boolean,
+  accepts: (order: readonly T[]) => boolean,
+  prefix: readonly T[] = [],
+): boolean {
+  if (items.length === 0) return accepts(prefix);
+  return items.some((next) => {
+    const rest = items.filter((each) => each !== next);
+    return (
+      !rest.some((each) => isBefore(each, next)) &&
+      someOrder(rest, isBefore, accepts, [...prefix, next])
+    );
+  });
+}
+
+/** Returns the history with every possible subset of its pending operations. */
+function completions<T extends AnyOperation>(history: readonly T[]): T[][] {
+  return history.reduce<T[][]>(
+    (all, each) => [
+      ...all.map((some) => [...some, each]),
+      ...(each.return === undefined ? all : []),
+    ],
+    [[]],
+  );
+}
+
+const isEarlier = (a: AnyOperation, b: AnyOperation): boolean => (a.return ?? Infinity) < b.call;
+const isEarlierInSession = (a: AnyOperation, b: AnyOperation): boolean =>
+  a.clientId === b.clientId && isEarlier(a, b);
+
+/** Returns true if one order that respects each client's order is legal in the model. */
+export function isSequential(model: AnyModel, history: readonly AnyOperation[]): boolean {
+  const isLegal = (order: readonly AnyOperation[]): boolean => {
+    const states = new Map<unknown, unknown>();
+    return order.every(({ input, output }) => {
+      const key = model.partitionKey?.(input);
+      const after = model.step(states.get(key) ?? model.init(), input, output);
+      states.set(key, after);
+      return after !== ILLEGAL;
+    });
+  };
+  return completions(history).some((some) => someOrder(some, isEarlierInSession, isLegal));
+}
+
+/** An operation with the unique values that it read and wrote. */
+export interface ReadWrite extends AnyOperation {
+  readonly key: string;
+  /** The list that was read, or a register's value as a list of at most one element. */
+  readonly reads?: readonly unknown[] | undefined;
+  readonly writes?: unknown;
+}
+
+/**
+ * Returns true if each read equals the effect of the writes in its causal past, applied in an order
+ * that respects causality.
+ *
+ * @param isConvergent - true for causal+, where all reads must use the same order
+ */
+export function isCausal(
+  history: readonly ReadWrite[],
+  isList: boolean,
+  isConvergent: boolean,
+): boolean {
+  return completions(history).some((operations) => {
+    const pastOf = new Map(operations.map((each) => [each, new Set<ReadWrite>()]));
+    for (const _ of operations) {
+      for (const [b, past] of pastOf) {
+        for (const a of operations) {
+          const isRead = a.key === b.key && b.reads?.includes(a.writes) === true;
+          if (!isRead && !isEarlierInSession(a, b)) continue;
+          for (const each of [a, ...pastOf.get(a)!]) past.add(each);
+        }
+      }
+    }
+    const isBefore = (a: ReadWrite, b: ReadWrite): boolean => pastOf.get(b)!.has(a);
+    if (operations.some((each) => isBefore(each, each))) return false;
+    const explains = (order: readonly ReadWrite[], read: ReadWrite): boolean => {
+      const visible = order.filter((each) => each.key === read.key && isBefore(each, read));
+      const values = visible.map(({ writes }) => writes);
+      return JSON.stringify(isList ? values : values.slice(-1)) === JSON.stringify(read.reads);
+    };
+    const writes = operations.filter((each) => each.writes !== undefined);
+    const reads = operations.filter((each) => each.reads !== undefined);
+    return isConvergent
+      ? someOrder(writes, isBefore, (order) => reads.every((read) => explains(order, read)))
+      : reads.every((read) => someOrder(writes, isBefore, (order) => explains(order, read)));
+  });
+}
+
+/** The content of each key as a list. A register is a list of at most one element. */
+type Snapshot = ReadonlyMap<unknown, readonly unknown[]>;
+
+/** Returns true if some commit order lets every transaction read states that the level allows. */
+export function isIsolated(
+  history: readonly TransactionOperation[],
+  level: IsolationLevel,
+): boolean {
+  const isBefore = level === 'strict-serializable' ? isEarlier : () => false;
+  const isLegal = (order: readonly TransactionOperation[]): boolean => {
+    const states: Snapshot[] = [new Map()];
+    return order.every((transaction, place) => {
+      const latest = states[place]!;
+      states.push(execute(transaction, latest).after);
+      if (level.endsWith('serializable'))
+        return execute(transaction, latest).isRight.every(Boolean);
+      const results = states
+        .slice(0, place + 1)
+        .map((state) => ({ state, ...execute(transaction, state) }));
+      const steps = transaction.input.value;
+      const isCurrent = (state: Snapshot, key: unknown): boolean =>
+        state.get(key) === latest.get(key);
+      if (level === 'snapshot-isolation') {
+        return results.some(
+          ({ state, isRight }) =>
+            isRight.every(Boolean) && steps.every(([f, key]) => f === 'r' || isCurrent(state, key)),
+        );
+      }
+      // Each read may use its own state, but an append extends the latest state of its list.
+      return steps.every(([, key], step) => {
+        const hasAppended = steps
+          .slice(0, step)
+          .some(([f, each]) => f === 'append' && each === key);
+        return results.some(
+          ({ state, isRight }) => isRight[step]! && (!hasAppended || isCurrent(state, key)),
+        );
+      });
+    });
+  };
+  return completions(history).some((some) => someOrder(some, isBefore, isLegal));
+}
+
+/** Runs a transaction on a state, and reports for each step whether its result matches. */
+function execute(
+  { input, output }: TransactionOperation,
+  state: Snapshot,
+): { after: Snapshot; isRight: boolean[] } {
+  const after = new Map(state);
+  const isRight = (output ?? input).value.map(([f, key, value]) => {
+    const stored = after.get(key) ?? [];
+    if (f !== 'r') after.set(key, f === 'w' ? [value] : [...stored, value]);
+    if (f !== 'r' || output === undefined) return true;
+    return JSON.stringify(stored) === JSON.stringify([value ?? []].flat());
+  });
+  return { after, isRight };
+}
