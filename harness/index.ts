@@ -101,6 +101,7 @@ export type {
   SystemParams,
   SystemScenario,
 } from './system/definition.ts';
+export { EventDispatcher } from './system/events.ts';
 export type {
   EventCheck,
   EventInvariant,
@@ -108,7 +109,7 @@ export type {
   Report,
   SystemEvent,
 } from './system/events.ts';
-export { bankWorkload } from './workload/bank-workload.ts';
+export { bankWorkload, drawBankClients, transfer } from './workload/bank-workload.ts';
 export { stringWorkload } from './workload/string-workload.ts';
 export {
   type ClientLoad,
@@ -146,7 +147,9 @@ export {
   type Transaction,
 } from './workload/transactions.ts';
 export {
+  countOutcomes,
   crashAtEach,
+  expectLocksReleased,
   drawCrashes,
   tellCrashes,
   type TransactionState,

@@ -32,4 +32,5 @@ export { GroupWatch } from './parts/roles.ts';
 export { serveMachine, ServiceClient, type ServiceReplica } from './parts/service.ts';
 export { type Sign, Signatures, type Signed } from './parts/signatures.ts';
 export { type Numbered, Stream, StreamReceiver } from './parts/stream.ts';
+export { type Age, isOlder, type Step } from './parts/transaction.ts';
 export { WriteAheadLog } from './parts/write-ahead-log.ts';

@@ -25,6 +25,8 @@ export interface Check<C = unknown> {
    * Returns the problem found, or undefined if the run passes. The runner adds the check's name.
    */
   judge(run: FinishedRun, cluster: C): Omit<Finding, 'check'> | undefined;
+  /** Optionally describes the check if it had to be skipped. `defineSystem` prints that note. */
+  unchecked?(cluster: C): string | undefined;
   /**
    * Optionally checks the history while the run is in progress. The watcher calls `violated` as
    * soon as it is certain that `judge` will find a violation.

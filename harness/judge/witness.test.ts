@@ -20,13 +20,18 @@ const read = line('b', [{ key: 'k' }], [101], [3, 8]);
 const later = line('c', [{ key: 'k' }], [101], [9, 10]);
 
 test.each<[string, HistoryLine[], string, string | undefined]>([
-  ['an order that explains all answers', [add, read, later], 'abc', undefined],
-  ['one in which a read comes too early', [add, read], 'ba', 'b: transfer(k) -> 101, but by then'],
-  ['one against real time', [add, later, read], 'acb', 'b: transfer(k) -> 101 ended before'],
-  ['an answer without a place', [add, read], 'a', 'answered, but never carried out: b'],
-  ['two places', [add, read], 'aba', 'carried out twice: a'],
-  ['a place for what nobody asked', [add], 'ax', 'x never asked for its 0th'],
-])('the servers name %s', (_, history, order, expected) => {
+  ['an order that explains all results', [add, read, later], 'abc', undefined],
+  ['a read too early', [add, read], 'ba', 'b: transfer(k) -> 101, but by then'],
+  [
+    'an order that contradicts real time',
+    [add, later, read],
+    'acb',
+    'b: transfer(k) -> 101 ended before',
+  ],
+  ['no position for a completed operation', [add, read], 'a', 'answered, but never carried out: b'],
+  ['two positions for one operation', [add, read], 'aba', 'carried out twice: a'],
+  ['an operation that no client sent', [add], 'ax', 'x never asked for its 0th'],
+])('the servers report %s', (_, history, order, expected) => {
   const check = witnessed(bankModel, (clients: string): Witnessed[] =>
     Array.from(clients, (client, at) => ({ client, number: 0, at })),
   );
@@ -39,4 +44,11 @@ test.each<[string, HistoryLine[], string, string | undefined]>([
       kind: expect.stringContaining(expected) as string,
       message: expect.stringContaining('the servers') as string,
     });
+});
+
+test('the check is skipped with a note if the servers report no order', () => {
+  const check = witnessed(bankModel, () => undefined);
+
+  expect(check.judge({ history: [add] } as unknown as FinishedRun, {})).toBeUndefined();
+  expect(check.unchecked!({})).toBe('the order of the servers (its events were not reported)');
 });

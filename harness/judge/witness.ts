@@ -12,31 +12,39 @@ export interface Witnessed {
   readonly at: number;
 }
 
+const NAME = 'the order of the servers';
+
 /**
  * Returns a check that the order reported by the servers is a valid linearization: it explains
  * every result and respects real time. This takes linear time, whereas a search for an order can
  * take exponential time.
- * @param orderOf returns the order that the servers reported by the end of the run
+ * @param orderOf returns the order that the servers reported by the end of the run, or undefined if
+ *   they did not report it. The check is then skipped, and the result says so
  */
 export function witnessed<S, I, O, C>(
   model: Model<S, I, O>,
-  orderOf: (cluster: C) => readonly Witnessed[],
+  orderOf: (cluster: C) => readonly Witnessed[] | undefined,
 ): Check<C> {
   const text = ({ client, input, output }: HistoryLine): string =>
     `${client}: ${model.describeOperation?.(input as I, output as O) ?? JSON.stringify(input)}`;
   return {
-    name: 'the order of the servers',
+    name: NAME,
     description: "applying the operations in the servers' order gives the results that clients saw",
+    unchecked: (cluster) =>
+      orderOf(cluster) === undefined ? `${NAME} (its events were not reported)` : undefined,
     judge({ history }, cluster) {
+      const order = orderOf(cluster);
+      if (order === undefined) return undefined;
       const byClient = new Map<string, HistoryLine[]>();
       for (const line of history) {
-        byClient.set(line.client, [...(byClient.get(line.client) ?? []), line]);
+        if (!byClient.has(line.client)) byClient.set(line.client, []);
+        byClient.get(line.client)!.push(line);
       }
       const seen = new Set<HistoryLine>();
       let state = model.init();
       /** Among the operations so far, the one that was called last. */
       let latest: HistoryLine | undefined;
-      for (const { client, number } of orderOf(cluster).toSorted((a, b) => a.at - b.at)) {
+      for (const { client, number } of order.toSorted((a, b) => a.at - b.at)) {
         const line = byClient.get(client)?.[number];
         if (line === undefined) {
           const message = `the servers applied operation ${number}, which ${client} never sent`;

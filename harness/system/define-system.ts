@@ -98,9 +98,10 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
   const defaults = { ...params.parse({}), ...spec.defaults };
   // A special scenario may draw any clients, so only the standard ones have a known activity.
   const activity = planFor === undefined ? {} : system.workload.minimumActivity(defaults);
+  const checks = spec.checks ?? [...(system.checks ?? []), ...system.workload.checks];
   return defineScenario<z.ZodObject, Layers, Cluster>({
     isGraded: layers === undefined && !isMeasured,
-    checks: [...(system.checks ?? []), ...system.workload.checks],
+    checks,
     ...(fields as object),
     name: spec.name,
     description: spec.description!,
@@ -119,7 +120,10 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
       await (run?.(t as Tester<never, Layers>, cluster) ?? cluster.audit());
       system.count?.(t as Tester<never, Layers>, cluster);
     },
-    unchecked: (cluster) => cluster.uncheckedInvariants(),
+    unchecked: (cluster) => [
+      ...cluster.uncheckedInvariants(),
+      ...checks.flatMap((check) => check.unchecked?.(cluster) ?? []),
+    ],
   });
 }
 

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { Hint } from '../define/pack.ts';
 import { settableMs } from '../define/phases.ts';
+import type { ClientPlan } from '../define/plan.ts';
+import type { DrawStream } from '../define/scenario.ts';
 import { drawClients } from './clients.ts';
 import { workFields } from './keyed.ts';
 import {
@@ -12,7 +14,7 @@ import {
   type Transact,
   transactionsAreSerializable,
 } from './transactions.ts';
-import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
+import { type ClientLoad, type ClientNeeds, loadOfClient, type Workload } from './workload.ts';
 
 const serializabilityHint: Hint = {
   checks: [transactionsAreSerializable.name],
@@ -40,17 +42,39 @@ export function bankWorkload(): Workload<ClientLoad, Transact> {
     },
     checks: [transactionsAreSerializable],
     hints: [serializabilityHint],
-    drawClients: (stream, params, needs = {}) =>
-      drawClients(stream, params.clients, (random, i) => {
-        const intents = drawTransactions(random, loadOfClient(params, i, needs));
-        if (i > 0 || needs.hasReader !== true) return intents;
-        const keys = accounts(params.keys);
-        return intents.map((intent) => {
-          return { ...intent, op: 'read', steps: [{ key: random.pick(keys) }] };
-        });
-      }),
+    drawClients: drawBankClients,
     addClient: addTransactionClient,
     audit: (t, connect) => auditAtEnd(t, t.params.keys, connect),
     minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
   };
+}
+
+/** Draws the clients of {@link bankWorkload}. A scenario can call this with a load of its own. */
+export function drawBankClients(
+  stream: DrawStream,
+  load: ClientLoad,
+  needs: ClientNeeds = {},
+): ClientPlan[] {
+  return drawClients(stream, load.clients, (random, i) => {
+    const intents = drawTransactions(random, loadOfClient(load, i, needs));
+    if (i > 0 || needs.hasReader !== true) return intents;
+    const keys = accounts(load.keys);
+    return intents.map((intent) => ({
+      ...intent,
+      op: 'read',
+      steps: [{ key: random.pick(keys) }],
+    }));
+  });
+}
+
+/** Returns a transaction that moves one unit of money. Add `thinkMs` to use it in a plan. */
+export function transfer(
+  from: string,
+  to: string,
+): { op: 'transfer'; steps: { key: string; add: number }[] } {
+  const steps = [
+    { key: from, add: -1 },
+    { key: to, add: 1 },
+  ];
+  return { op: 'transfer', steps };
 }

@@ -33,6 +33,36 @@ export interface TransactionState {
   readonly blocked: readonly string[];
 }
 
+/** Records the activity counters `commits` and `aborts`. */
+export function countOutcomes(
+  t: Pick<Tester<unknown, unknown>, 'count'>,
+  { outcomes }: TransactionState,
+): void {
+  const aborts = outcomes.filter((outcome) => outcome === 'ABORTED').length;
+  t.count('commits', outcomes.length - aborts);
+  t.count('aborts', aborts);
+}
+
+/**
+ * Asserts that an idle system releases all locks.
+ * @param fromMs the time until the first look, during which delayed messages can still lock keys
+ * @param untilMs the time by which all locks must have been released
+ */
+export async function expectLocksReleased(
+  t: Pick<Tester<unknown, unknown>, 'sleep' | 'expectInTime'>,
+  look: () => TransactionState,
+  fromMs: number,
+  untilMs: number = fromMs,
+): Promise<void> {
+  await t.sleep(fromMs);
+  if (untilMs > fromMs && look().blocked.length > 0) await t.sleep(untilMs - fromMs);
+  const keys = look().blocked.join(' ');
+  t.expectInTime('all locks come free', keys === '', () => ({
+    message: `these keys are still locked ${untilMs} ms after the last transaction: ${keys}`,
+    kind: `${keys}: locked`,
+  }));
+}
+
 /** Describes the blocked keys and the outcomes after the first `before` outcomes. */
 export function transactionsText({ outcomes, blocked }: TransactionState, before: number): string {
   const texts = outcomes.slice(before).map((outcome) => outcome.toLowerCase());

@@ -1,37 +1,44 @@
-/** Many may share a lock to read; one that writes has it alone. */
+/** Any number of owners may hold a `shared` lock at once. An `exclusive` lock has one owner. */
 export type LockMode = 'shared' | 'exclusive';
 
+/** A request for a lock, which is either held or waiting. */
 interface Claim {
   readonly owner: string;
   readonly mode: LockMode;
-  /** Called when it is granted; undefined = it is held. */
+  /** The function to call when the lock is granted. Undefined once the lock is held. */
   granted: (() => void) | undefined;
 }
 
 /**
- * The locks of a node: for each key the claims in their order, held or waiting. One is granted as
- * soon as none before it conflicts with it. Whether to wait at all is for its owner to decide.
+ * The in-memory locks of a node. Each key has a FIFO queue of claims, and a claim is granted as soon
+ * as no earlier claim conflicts with it. The table does not prevent deadlocks. To prevent them, call
+ * {@link conflicts} before {@link claim}, and decide whether to wait or to abort a transaction.
  */
 export class LockTable {
   private readonly claims = new Map<string, Claim[]>();
 
-  /** Whom a claim would wait for: all before it that conflict with it, held or not. */
+  /** Returns the owners of the held and waiting claims that a new claim would have to wait for. */
   conflicts(owner: string, key: string, mode: LockMode): string[] {
     if (this.holds(owner, key, mode)) return [];
-    return this.before(key).flatMap((claim) =>
+    return this.queueOf(key).flatMap((claim) =>
       conflict(claim, { owner, mode }) ? claim.owner : [],
     );
   }
 
-  /** Claim a lock; `granted` is called when it is there, perhaps at once. */
+  /**
+   * Requests a lock. An owner that holds a shared lock may request an exclusive one.
+   * @param granted called when the lock is granted, possibly before this method returns. It is never
+   *   called if the claim is released first
+   */
   claim(owner: string, key: string, mode: LockMode, granted: () => void): void {
     if (this.holds(owner, key, mode)) return granted();
-    this.claims.set(key, [...this.before(key), { owner, mode, granted }]);
+    this.claims.set(key, [...this.queueOf(key), { owner, mode, granted }]);
     this.grant(key);
   }
 
+  /** Returns true if the owner holds the key in this mode, or exclusively. */
   holds(owner: string, key: string, mode: LockMode): boolean {
-    return this.before(key).some(
+    return this.queueOf(key).some(
       (claim) =>
         claim.owner === owner &&
         claim.granted === undefined &&
@@ -39,17 +46,20 @@ export class LockTable {
     );
   }
 
-  /** Give up what an owner has or waits for: of one key, or everything. */
+  /**
+   * Removes an owner's held and waiting claims, and grants the claims that were waiting for them.
+   * @param only the key to release. Default: all keys
+   */
   release(owner: string, only?: string): void {
     for (const key of only === undefined ? [...this.claims.keys()] : [only]) {
-      const left = this.before(key).filter((claim) => claim.owner !== owner);
+      const left = this.queueOf(key).filter((claim) => claim.owner !== owner);
       if (left.length === 0) this.claims.delete(key);
       else this.claims.set(key, left);
       this.grant(key);
     }
   }
 
-  /** What an owner holds, by key. */
+  /** Returns the locks that an owner holds. A key whose lock was upgraded appears twice. */
   heldBy(owner: string): [key: string, mode: LockMode][] {
     return [...this.claims].flatMap(([key, claims]) =>
       claims
@@ -58,26 +68,26 @@ export class LockTable {
     );
   }
 
-  /** Who holds a key exclusively: one at most. */
+  /** Returns the owner that holds the key exclusively, or an empty array if there is none. */
   writers(key: string): string[] {
-    return this.before(key).flatMap(({ owner, mode, granted }) =>
+    return this.queueOf(key).flatMap(({ owner, mode, granted }) =>
       mode === 'exclusive' && granted === undefined ? owner : [],
     );
   }
 
-  /** Keys that somebody holds or waits for. */
+  /** The keys that have a held or waiting claim. */
   get keys(): string[] {
     return [...this.claims.keys()];
   }
 
-  private before(key: string): readonly Claim[] {
+  private queueOf(key: string): readonly Claim[] {
     return this.claims.get(key) ?? [];
   }
 
-  /** One at a time: what is granted may release something at once. */
+  /** Grants one claim at a time, because its callback may change the queue. */
   private grant(key: string): void {
     for (;;) {
-      const claims = this.before(key);
+      const claims = this.queueOf(key);
       const next = claims.find(
         (claim, i) =>
           claim.granted !== undefined &&

@@ -1,34 +1,39 @@
-/** One step of a transaction: read a key, and perhaps add to its value. */
+/** One step of a transaction. It reads a key, and may add to the key's value. */
 export interface Step {
   readonly key: string;
-  /** May be negative. Absent: the step only reads. */
+  /** The amount to add, which may be negative. If undefined, the step only reads. */
   readonly add?: number | undefined;
 }
 
-/** Most steps of a transaction. */
+/** The maximum number of steps per transaction. */
 export const MAX_STEPS = 16;
 
 /**
- * Refuse what is no transaction, before any server hears of it.
- * @throws RangeError that says what is wrong
+ * Validates a transaction. Clients call this before they send anything to a server.
+ * @throws RangeError if there are too few or too many steps, or if a step is malformed
  */
 export function checkSteps(steps: readonly Step[]): void {
-  if (steps.length === 0) throw new RangeError('a transaction needs a step at least');
+  if (steps.length === 0) throw new RangeError('a transaction needs at least one step');
   if (steps.length > MAX_STEPS) {
-    throw new RangeError(`a transaction has ${MAX_STEPS} steps at most, not ${steps.length}`);
+    throw new RangeError(`a transaction may have at most ${MAX_STEPS} steps, got ${steps.length}`);
   }
   for (const { key, add = 0, ...other } of steps) {
     const unknown = Object.keys(other)[0];
-    if (unknown !== undefined)
-      throw new RangeError(`unknown operation "${unknown}"; there is "add"`);
-    if (typeof key !== 'string' || key === '') throw new RangeError('a step needs a key');
-    if (!Number.isSafeInteger(add)) throw new RangeError(`cannot add ${add} to "${key}"`);
+    if (unknown !== undefined) {
+      throw new RangeError(`unknown operation "${unknown}"; the only operation is "add"`);
+    }
+    if (typeof key !== 'string' || key === '') {
+      throw new RangeError(`a step's key must be a non-empty string, got ${JSON.stringify(key)}`);
+    }
+    if (!Number.isSafeInteger(add)) {
+      throw new RangeError(`cannot add ${add} to "${key}"; the amount must be an integer`);
+    }
   }
 }
 
 /**
- * Which of so many parts has a key. `k7` goes by its number, so that neighbours are apart, and any
- * other key by its letters.
+ * Returns the index of the partition that stores a key. A key such as `k7` is placed by its number,
+ * so that consecutive keys are in different partitions. Other keys are placed by {@link sumOf}.
  */
 export function partOf(key: string, parts: number): number {
   const number = Number(key.slice(1));
@@ -36,20 +41,23 @@ export function partOf(key: string, parts: number): number {
   return (isNumbered ? number : sumOf(key)) % parts;
 }
 
-/** The sum of a key's letters. */
+/** Returns the sum of a key's code points, which serves as a simple hash. */
 export function sumOf(key: string): number {
   return Array.from(key, (letter) => letter.codePointAt(0)!).reduce((a, b) => a + b, 0);
 }
 
 /**
- * When a transaction began, and for whom: kept when it is tried again, so that it gets its turn.
+ * The priority of a transaction in wait-die and wound-wait. A retry keeps the age of the first
+ * attempt, so every transaction eventually becomes the oldest and cannot starve.
  */
 export interface Age {
+  /** The time at which the first attempt started, in ms. */
   readonly start: number;
-  /** Decides between two of the same time. */
+  /** Breaks the tie between two transactions that started at the same time. */
   readonly client: string;
 }
 
+/** Returns true if `a` has priority over `b`. */
 export function isOlder(a: Age, b: Age): boolean {
   return a.start < b.start || (a.start === b.start && a.client < b.client);
 }

@@ -3,18 +3,18 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { type FaultAction, World } from '../../sim/index.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 
-test.each(['lossy', 'torn'])('what was forced is there in all later lives (%s)', async (disk) => {
+test.each(['lossy', 'torn'])('forced records survive every crash (%s disk)', async (disk) => {
   const faults = Array.from({ length: 100 }, (_, i): FaultAction => {
     return { id: `c${i}`, kind: 'crash', node: 'n', atMs: 10 * i + 9, untilMs: 10 * i + 10 };
   });
   const world = new World(1, { host: nodeHost(), plan: { disk, faults } });
   const forced: string[] = [];
-  let lives = 0;
+  let incarnations = 0;
   world.addNode(
     'n',
     (env) => {
       const log = new WriteAheadLog<string>(env);
-      lives++;
+      incarnations++;
       expect(log.found.filter((record) => forced.includes(record))).toEqual(forced);
       const next = (n: number): void => {
         const record = `${env.incarnation}.${n} ${'x'.repeat(env.random.between(0, 300))}`;
@@ -30,6 +30,6 @@ test.each(['lossy', 'torn'])('what was forced is there in all later lives (%s)',
   await world.run({ untilMs: 1100 });
 
   expect(world.failure).toBeUndefined();
-  expect(lives).toBe(101);
+  expect(incarnations).toBe(101);
   expect(forced.length).toBeGreaterThan(500);
 });

@@ -3,11 +3,12 @@ import type { Env } from '../../sim/index.ts';
 const FILE = 'log';
 
 /**
- * A log of records on disk, each on a line. What was forced is there after a crash; of the rest a
- * beginning may be, and a record that is not whole is dropped.
+ * An append-only log of JSON records in the node's file `log`, one record per line. Forced records
+ * survive a crash. Of the later records, any prefix may survive, and a torn record is dropped. Create
+ * only one log per node.
  */
 export class WriteAheadLog<Record> {
-  /** What was there when the node started, in order. */
+  /** The records that were on disk when the log was opened, oldest first. */
   readonly found: readonly Record[];
   private readonly env: Env;
 
@@ -15,21 +16,21 @@ export class WriteAheadLog<Record> {
     this.env = env;
     const lines = String(env.disk.read(FILE) ?? '').split('\n');
     this.found = lines.flatMap((line) => parsed<Record>(line));
-    // No new record may be added to half a one.
+    // Remove a torn last line, because the next record would otherwise be appended to it.
     if (lines.at(-1) !== '') env.disk.save(FILE, this.found.map(lineOf).join(''));
   }
 
-  /** Add a record, which a crash may undo until a later one is forced. */
+  /** Appends a record without flushing it. A crash may lose it until a later record is forced. */
   write(record: Record, done: () => void = () => {}): void {
     this.env.disk.append(FILE, lineOf(record));
     this.env.setTimer(0, done);
   }
 
-  /** Add a record; `done` is called once it is on disk, with all before it. */
+  /** Appends a record, and calls `done` once it and all earlier records are on disk. */
   force(record: Record, done: () => void): void {
     this.env.disk.append(FILE, lineOf(record));
     this.env.disk.flush(FILE, (error) => {
-      // What is on the disk is uncertain now, and only a restart tells.
+      // After a failed flush, the contents of the file are unknown until the node restarts.
       if (error !== undefined) throw error;
       done();
     });

@@ -4,14 +4,17 @@
  */
 import { z } from 'zod';
 import {
+  type Cluster,
   type ClusterInvariant,
   defineScenario,
   drawClients,
   drawTransactions,
   judgedOn,
+  type Pack,
   type Scenario,
   settableMs,
   type Tester,
+  type TransactionState,
   transactionsAreSerializable,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
@@ -20,7 +23,8 @@ import * as dynamodb from '../dynamodb/cluster.ts';
 import * as farm from '../farm/cluster.ts';
 import * as spanner from '../spanner/cluster.ts';
 import { spannerRules } from '../spanner/replica.ts';
-import * as twoPhaseCommit from '../two-phase-commit/cluster.ts';
+import type { CommitObserver } from '../two-phase-commit/invariants.ts';
+import { twoPhaseCommit } from '../two-phase-commit/system.ts';
 
 /** A system with the size, and the code, that it has here. */
 interface Compared<P, L, C> {
@@ -41,6 +45,24 @@ function compared<P, L, C>(system: Compared<P, L, C>): AnySystem {
   return system as unknown as AnySystem;
 }
 
+/** Returns the fields of {@link Compared} that build a system as its scenario `name` does. */
+function builtLike(
+  { scenarios }: Pack,
+  name: string,
+  params: object,
+): Pick<Compared<unknown, unknown, never>, 'params' | 'layers' | 'add'> {
+  const scenario = scenarios.find((one) => one.name === name)!;
+  return {
+    params: scenario.params.parse(params),
+    layers: scenario.layers,
+    add: (t) => scenario.setup(t as never) as never,
+  };
+}
+
+function countAborts({ outcomes }: TransactionState): number {
+  return outcomes.filter((outcome) => outcome === 'ABORTED').length;
+}
+
 /** What can be told apart of two-phase commit: where its commit point is. */
 const commits = {
   'one node': {},
@@ -52,12 +74,8 @@ const commits = {
 const systems: Readonly<Record<string, AnySystem>> = {
   commit: compared({
     name: 'two-phase commit',
-    params: { workers: 3, coordinators: 1, replicas: 1 },
-    layers: twoPhaseCommit.commitLayers,
-    add: twoPhaseCommit.addDatabase,
-    invariant: twoPhaseCommit.oneOutcome,
-    failedTries: ({ outcomes }) =>
-      [...outcomes.values()].filter(([outcome]) => outcome === 'ABORTED').length,
+    ...builtLike(twoPhaseCommit, '2pc/chaos', { workers: 3, coordinators: 1, replicas: 1 }),
+    failedTries: ({ observer }: Cluster<CommitObserver>) => countAborts(observer.state()),
   }),
   spanner: compared({
     name: 'Spanner',
@@ -124,17 +142,18 @@ function testerOf(t: Tester<unknown, unknown>, measured: Measured): Tester<unkno
     };
     return Object.create(env, { send: { value: send }, request: { value: request } }) as Env;
   };
-  const addNodes: typeof t.addNodes = (ids, program, options) => {
-    for (const id of ids) nodes.add(id);
-    t.addNodes(ids, (env) => program(counting(env)), options);
+  const addNode: typeof t.addNode = (id, program, options) => {
+    nodes.add(id);
+    t.addNode(id, (env) => program(counting(env)), options);
   };
   const addClient: typeof t.addClient = (id, program, options) =>
     t.addClient(id, (env) => program(counting(env)), options);
   return Object.create(t, {
     params: { value: system.params },
     layers: { value: () => system.layers },
+    declaredLayers: { value: () => system.layers },
     clients: { value: t.clients.filter(({ id }) => id.startsWith(prefix)) },
-    addNodes: { value: addNodes },
+    addNode: { value: addNode },
     addClient: { value: addClient },
   }) as typeof t;
 }

@@ -1,73 +1,106 @@
 import type { Bug } from '../../harness/index.ts';
-import type { CommitLayers } from './cluster.ts';
+import { LaterReply } from '../../sim/index.ts';
+import type { Step } from '../parts/transaction.ts';
+import type { DoReply } from './messages.ts';
+import type { CommitLayers } from './layers.ts';
+import { type Subtransaction, Worker } from './worker.ts';
 
-/** Known mistakes of two-phase commit, each one decision replaced. */
+/** Returns a subclass of a worker that releases a read lock as soon as the read is done. */
+export function releasingAfterRead(Base: typeof Worker): typeof Worker {
+  return class extends Base {
+    protected override execute(sub: Subtransaction, step: Step): DoReply {
+      const reply = super.execute(sub, step);
+      if (step.add === undefined) this.locks.release(sub.info.tid, step.key);
+      return reply;
+    }
+  };
+}
+
+class SilentWorker extends Worker {
+  protected override onCommit(tid: string): LaterReply {
+    super.onCommit(tid);
+    return new LaterReply();
+  }
+}
+
 export const bugs: readonly Bug<CommitLayers>[] = [
   {
     id: 'TP1',
-    title: 'The vote leaves before its record is on disk',
-    guarantee: 'a transaction happens at all workers, or at none',
+    title: 'A worker votes before its PREPARED record is on disk',
+    guarantee: 'a transaction takes effect at all of its workers or at none',
     lesson:
-      'PREPARED is a promise to commit whatever happens to the worker. After a crash only the ' +
-      'disk remembers it: without the record a worker acknowledges a COMMIT and changes nothing.',
+      'A vote is a promise to commit even after a crash. If the crash loses the record, the ' +
+      'worker acknowledges the COMMIT without changing anything.',
     scenarios: ['2pc/chaos'],
     layers: { worker: { promise: (log, record, vote) => log.write(record, vote) } },
   },
   {
     id: 'TP2',
-    title: 'COMMIT leaves before the record of the coordinator',
-    guarantee: 'an outcome that somebody has heard of stays as it is',
+    title: 'The coordinator sends COMMIT before its record is on disk',
+    guarantee: 'an outcome never changes after it has been announced',
     lesson:
-      'The record is the commit point. If the coordinator crashes before it, the transaction is ' +
-      'aborted for all who ask later, though one worker may have committed already.',
+      'The record is the commit point. If the coordinator crashes before storing it, workers ' +
+      'that ask later are told to abort, although another worker may already have committed.',
     scenarios: ['2pc/blocked'],
     layers: {
       coordinator: {
-        decide(record, tell) {
-          tell();
-          record(() => {});
+        decide(store, announce) {
+          announce();
+          store(() => {});
         },
       },
     },
   },
   {
     id: 'TP3',
-    title: 'A prepared worker aborts when it has waited for long',
-    guarantee: 'a vote is kept',
+    title: 'A prepared worker aborts after a timeout',
+    guarantee: "a worker that has voted PREPARED follows the coordinator's decision",
     lesson:
-      'No answer says nothing about the outcome. The others may have committed long ago, and so ' +
-      'a prepared worker has to wait, for ever if it must.',
+      'A timeout reveals nothing about the outcome. The other workers may have committed long ' +
+      'ago, so a prepared worker must wait indefinitely.',
     scenarios: ['2pc/blocked'],
     layers: { worker: { mayAbortAlone: () => true } },
   },
   {
     id: 'TP4',
-    title: 'After a restart the keys of prepared transactions are free',
-    guarantee: 'nobody sees half of a transaction',
+    title: 'A restarted worker does not lock the keys of prepared transactions',
+    guarantee: 'no transaction sees only a part of another',
     lesson:
-      'The new values of a prepared transaction may have to be installed at any time. Until then ' +
-      'a reader would see the old ones here, and the new ones at another worker.',
+      'A prepared transaction may already have committed elsewhere. Without its locks, a reader ' +
+      'sees the old values at this worker and the new values at another.',
     scenarios: ['2pc/chaos'],
     layers: { worker: { locksAfterRestart: () => [] } },
   },
   {
     id: 'TP5',
-    title: 'The lock of a read is released when the read is done',
-    guarantee: 'transactions behave as if they came one after the other',
+    title: 'A read lock is released as soon as the read is done',
+    guarantee: 'transactions are serializable',
     lesson:
-      'What a transaction writes follows from what it has read. If that may change before it ' +
-      'commits, two withdrawals each see the money that the other one takes.',
+      'A transaction must not release a lock until it has acquired all of them. Otherwise two ' +
+      'withdrawals can each read the balance that the other one changes (write skew).',
     scenarios: ['2pc/chaos'],
     layers: { worker: { releasesAfterRead: () => true } },
   },
   {
     id: 'TP6',
-    title: 'The coordinator answers "aborted" while it collects votes',
-    guarantee: 'an answer about an outcome is final',
+    title: 'The coordinator replies ABORTED while it is still collecting votes',
+    guarantee: "the coordinator's reply about an outcome is final",
     lesson:
-      'A transaction without record is aborted only if it can have none any more. As long as the ' +
-      'votes come in, the only right answer is none.',
+      'A missing record implies an abort only if the record can never be written. While votes ' +
+      'are still arriving, the coordinator must not give an outcome.',
     scenarios: ['2pc/chaos'],
     layers: { coordinator: { presume: () => 'ABORTED' } },
+  },
+  {
+    id: 'TP7',
+    title: 'A worker never acknowledges COMMIT',
+    guarantee: 'the coordinator can eventually forget a committed transaction',
+    class: 'liveness',
+    lesson:
+      'With presumed abort, the coordinator must keep a COMMITTED record until no worker can ask ' +
+      'for it. Without acknowledgements, it keeps every record and retransmits COMMIT forever.',
+    scenarios: ['2pc/acknowledgements'],
+    seam: 'contract',
+    layers: { makeCommitWorker: (env, config, { rules }) => new SilentWorker(env, config, rules) },
   },
 ];

@@ -1,27 +1,28 @@
 import type { Env } from '../../sim/index.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
-import type { TransactionRequest } from './coordinator.ts';
+import type { TransactionRequest } from './contract.ts';
 
-/** A client of one coordinator, with one transaction at a time. */
+/** A client of one coordinator. It runs one transaction at a time. */
 export class TransactionClient {
-  private readonly asker: GroupCaller;
-  private readonly nodes: readonly string[];
-  private number = 0;
+  private readonly caller: GroupCaller;
+  private readonly coordinator: readonly string[];
+  private nextNumber = 0;
 
-  constructor(env: Env, nodes: readonly string[], repeatMs: number) {
-    this.asker = new GroupCaller(env, repeatMs);
-    this.nodes = nodes;
+  /** @param coordinator the nodes that replicate the coordinator */
+  constructor(env: Env, coordinator: readonly string[], repeatMs: number) {
+    this.caller = new GroupCaller(env, repeatMs);
+    this.coordinator = coordinator;
   }
 
   /**
-   * Carry out all steps, or none, as often as it takes.
-   * @param done given the values that the steps have found
-   * @throws RangeError if that is no transaction; then no server has heard of it
+   * Executes the steps atomically. The request is retransmitted until the transaction has committed.
+   * @param done receives the value that each step read
+   * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */
   transact(steps: readonly Step[], done: (values: readonly number[]) => void): void {
     checkSteps(steps);
-    const request: TransactionRequest = { number: this.number++, steps };
-    this.asker.ask(this.nodes, 'transact', request, done);
+    const request: TransactionRequest = { number: this.nextNumber++, steps };
+    this.caller.ask(this.coordinator, 'transact', request, done);
   }
 }

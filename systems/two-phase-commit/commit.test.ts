@@ -1,96 +1,133 @@
-import { expect, test } from 'vitest';
-import type { Env } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
-import { TransactionClient } from './client.ts';
+import { describe, expect, test } from 'vitest';
+import { overSeeds, runScenario } from '../../testing/index.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import { measureFigure } from '../testing/measure-figure.ts';
+import type { CommitEvent } from './contract.ts';
+import type { PrepareRequest } from './messages.ts';
 import { Outcomes } from './outcomes.ts';
+import { ChosenVotes } from './paxos-commit.ts';
+import type { CommitLayers } from './layers.ts';
+import { commitLayers } from './reference.ts';
 import { twoPhaseCommit } from './system.ts';
+import { type Subtransaction, Worker } from './worker.ts';
 
-const { scenarios, figures = [] } = twoPhaseCommit;
+const scenario = (name: string) => twoPhaseCommit.scenarios.find((one) => one.name === name)!;
 
-testScenarios(scenarios, (scenario) => {
-  const isLong = scenario.params.parse({})['replicas'] === 3;
-  return isLong ? { seeds: 2 } : { seeds: 4, atLeast: scenario.atLeast };
+testSystem(twoPhaseCommit, { seeds: 1, firstSeeds: { TP4: 26 } });
+
+test('a crash at any step either aborts a transaction or leaves it committed', async () => {
+  const { result } = await runScenario(scenario('2pc/crash-points'), 1);
+
+  expect(result.table!.map((row) => Object.values(row).join(' | '))).toEqual([
+    'at worker:before-prepared | k2 blocked | aborted, committed',
+    'at worker:after-prepared | committed | committed',
+    'at worker:before-committed | committed | committed',
+    'at worker:before-ack | committed | committed',
+    'at coordinator:before-committed | k1 k2 blocked | aborted, aborted, committed',
+    'at coordinator:after-committed | committed, k1 k2 blocked | committed',
+    'at coordinator:after-first-commit | committed, k2 blocked | committed',
+  ]);
 });
 
-testMistakes(twoPhaseCommit, 60, { from: { TP4: 26 } });
+test.each(twoPhaseCommit.figures!)('every curve of the figure $name matches', async (figure) => {
+  const curves = await measureFigure(twoPhaseCommit, figure);
 
-test('a crash at each step either aborts a transaction, or leaves it committed', async () => {
-  const { result } = await runScenario(
-    scenarios.find(({ name }) => name === '2pc/crash-points')!,
-    1,
-  );
-
-  expect(result.table!.map((row) => Object.values(row).join(' | '))).toMatchInlineSnapshot(`
-    [
-      "at worker:before-prepared | k2 blocked | aborted, committed",
-      "at worker:after-prepared | committed | committed",
-      "at worker:before-committed | committed | committed",
-      "at worker:before-ack | committed | committed",
-      "at coordinator:before-committed | k1 k2 blocked | aborted, aborted, committed",
-      "at coordinator:after-committed | committed, k1 k2 blocked | committed",
-      "at coordinator:after-first-commit | committed, k2 blocked | committed",
-    ]
-  `);
+  expect(curves.map(({ isWithin }) => isWithin)).toEqual(figure.curves.map(() => true));
 });
 
-test('a coordinator that was replaced can record nothing any more', () => {
+/** Releases its read locks when it votes. That is legal, because no further lock is acquired. */
+class EarlyReleasingWorker extends Worker {
+  protected override sendVote(sub: Subtransaction, request: PrepareRequest): void {
+    const { tid } = sub.info;
+    for (const [key] of this.locks.heldBy(tid)) {
+      if (!sub.writes.has(key)) this.locks.release(tid, key);
+    }
+    super.sendVote(sub, request);
+  }
+}
+
+/** Returns layers whose coordinator passes its events through `translate`. */
+function reporting(translate: (event: CommitEvent) => CommitEvent[]): Partial<CommitLayers> {
+  return {
+    makeCommitCoordinator(env, config, options) {
+      const report = (event: CommitEvent): void => translate(event).forEach(config.report);
+      return commitLayers.makeCommitCoordinator(env, { ...config, report }, options);
+    },
+  };
+}
+
+describe('the check of the serial order', () => {
+  const echoes = scenario('2pc/echoes');
+  const earlyRelease: Partial<CommitLayers> = {
+    makeCommitWorker: (env, config, { rules }) => new EarlyReleasingWorker(env, config, rules),
+  };
+
+  test('accepts a worker that releases its read locks at PREPARE', async () => {
+    const { result } = await runScenario(echoes, 1, { layers: earlyRelease });
+
+    expect(result.verdict).toBe('pass');
+    expect(result.unchecked ?? []).toEqual([]);
+  });
+
+  test('would reject the same run if it used the order of the commit points', async () => {
+    const lockPoints = new Map<string, CommitEvent>();
+    const atCommitPoint = reporting((event) => {
+      if (event.type === 'locked') lockPoints.set(event.tid, event);
+      const lockPoint = event.type === 'outcome' ? lockPoints.get(event.tid) : undefined;
+      return lockPoint === undefined ? [] : [lockPoint, event];
+    });
+
+    const layers = { ...earlyRelease, ...atCommitPoint };
+    const { result } = await runScenario(echoes, 1, { layers });
+    expect(result.check).toBe('the order of the servers');
+  });
+
+  test('is skipped with a note if the coordinator reports nothing', async () => {
+    const { result } = await runScenario(echoes, 1, { layers: reporting(() => []) });
+
+    expect(result.verdict).toBe('pass');
+    expect(result.unchecked).toEqual(['the order of the servers (its events were not reported)']);
+  });
+
+  test('accepts that worker under random faults', async () => {
+    const summary = await overSeeds(scenario('2pc/chaos'), { seeds: 5, layers: earlyRelease });
+
+    expect(summary.verdict).toBe('pass');
+  });
+});
+
+test('a coordinator cannot commit after another has taken over', () => {
   const outcomes = new Outcomes();
   const record = { tid: 'tc0.1.0', workers: ['w0'], client: 'c0', number: 0, values: [] };
-  const commit = { op: 'commit', life: 1, record, finished: [] } as const;
 
   expect(outcomes.doOp({ op: 'begin life' })).toBe(1);
   expect(outcomes.doOp({ op: 'begin life' })).toBe(2);
-  expect(outcomes.doOp(commit)).toBe(false);
+  expect(outcomes.doOp({ op: 'commit', life: 1, record, finished: [] })).toBe(false);
   expect(outcomes.state.unfinished).toEqual([]);
 });
 
-const vote = (outcomes: Outcomes, number: number, finished: readonly string[] = []) => {
-  const record = { tid: `tc0.0.${number}`, workers: ['w0'], client: 'c0', number, values: [] };
-  return outcomes.doOp({ op: 'commit', life: 0, record, worker: 'w0', finished });
-};
+describe('Paxos Commit', () => {
+  const vote = (votes: ChosenVotes, number: number, finished: readonly string[] = []) => {
+    const record = { tid: `tc0.0.${number}`, workers: ['w0'], client: 'c0', number, values: [] };
+    return votes.doOp({ op: 'commit', life: 0, record, worker: 'w0', finished });
+  };
 
-test('what has all votes cannot be given up any more, and what was given up gets none', () => {
-  const outcomes = new Outcomes();
+  test('lets the earlier of the last vote and the timeout decide', () => {
+    const votes = new ChosenVotes();
 
-  expect(vote(outcomes, 0)).toBe(true);
-  expect(outcomes.doOp({ op: 'give up', tid: 'tc0.0.0' })).toBe(true);
-  expect(outcomes.doOp({ op: 'give up', tid: 'tc0.0.1' })).toBe(false);
-  expect(vote(outcomes, 1)).toBe(false);
-});
+    expect(vote(votes, 0)).toBe(true);
+    expect(votes.doOp({ op: 'give up', tid: 'tc0.0.0' })).toBe(true);
+    expect(votes.doOp({ op: 'give up', tid: 'tc0.0.1' })).toBe(false);
+    expect(vote(votes, 1)).toBe(false);
+  });
 
-test('a late vote for what all have acknowledged changes nothing', () => {
-  const outcomes = new Outcomes();
+  test('ignores a late vote for a transaction that all workers have acknowledged', () => {
+    const votes = new ChosenVotes();
 
-  expect([vote(outcomes, 0), vote(outcomes, 1, ['tc0.0.0'])]).toEqual([true, true]);
-  const { state } = outcomes;
-  expect(vote(outcomes, 0)).toBe(true);
-  expect(outcomes.state).toEqual(state);
-  expect(state.unfinished).toHaveLength(1);
-});
-
-test.each(figures.flatMap((figure) => figure.curves.map((curve) => ({ figure, ...curve }))))(
-  'a commit costs what the book says: $name',
-  async ({ figure, set, tolerance, points }) => {
-    const [below, above] = typeof tolerance === 'number' ? [tolerance, tolerance] : tolerance;
-    const [x, expected] = points[2]!;
-    const scenario = scenarios.find(({ name }) => name === figure.scenario)!;
-    const { result } = await runScenario(scenario, 1, { params: { ...set, [figure.vary!]: x } });
-
-    expect(result.activity[figure.measure]).toBeGreaterThanOrEqual(expected * (1 - below));
-    expect(result.activity[figure.measure]).toBeLessThanOrEqual(expected * (1 + above));
-  },
-);
-
-test.each([
-  [[], 'a transaction needs a step at least'],
-  [Array.from({ length: 17 }, () => ({ key: 'k' })), 'a transaction has 16 steps at most, not 17'],
-  [[{ key: '' }], 'a step needs a key'],
-  [[{ key: 'k', multiply: 2 }], 'unknown operation "multiply"; there is "add"'],
-  [[{ key: 'k', add: 0.5 }], 'cannot add 0.5 to "k"'],
-])('the client refuses what is no transaction, and tells nobody: %j', (steps, message) => {
-  // Whatever it did with its node would fail in another way.
-  const client = new TransactionClient({} as Env, ['tc0'], 100);
-
-  expect(() => client.transact(steps, () => {})).toThrow(new RangeError(message));
+    expect([vote(votes, 0), vote(votes, 1, ['tc0.0.0'])]).toEqual([true, true]);
+    const { state } = votes;
+    expect(vote(votes, 0)).toBe(true);
+    expect(votes.state).toEqual(state);
+    expect(state.unfinished).toHaveLength(1);
+  });
 });

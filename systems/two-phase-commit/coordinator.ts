@@ -1,313 +1,260 @@
 /**
- * A coordinator of two-phase commit: Saltzer and Kaashoek, *Principles of Computer System Design*,
- * §9.6.3. Its record COMMITTED is the commit point; of a transaction without record, "aborted" is
- * the answer (presumed abort, ours).
+ * The coordinator of two-phase commit (Saltzer and Kaashoek, *Principles of Computer System Design*,
+ * §9.6.3). Its COMMITTED record is the commit point. Unlike the book, it uses presumed abort: a
+ * transaction that has no record and is no longer running has aborted.
  */
-import { type Env, LaterReply } from '../../sim/index.ts';
+import { type CallHandler, type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { serveMachine, type ServiceReplica } from '../parts/service.ts';
-import type { Age, Step } from '../parts/transaction.ts';
-import { type AgreedVote, type Committed, Outcomes } from './outcomes.ts';
-import type { DoReply, Introduction, Outcome, Patience } from './worker.ts';
+import type { Age } from '../parts/transaction.ts';
+import type { CommitCoordinatorConfig, Outcome, TransactionRequest } from './contract.ts';
+import type { DoRequest, StepResult } from './messages.ts';
+import { type CommitRecord, Outcomes } from './outcomes.ts';
 
-/** What a client asks for. It keeps its number when it asks again (ours). */
-export interface TransactionRequest {
-  readonly number: number;
-  readonly steps: readonly Step[];
+/** The decisions of a coordinator, which known bugs replace. */
+export interface CoordinatorRules {
+  /** Orders the two actions of a commit: storing the record, and announcing the outcome. */
+  decide(store: (done: () => void) => void, announce: () => void): void;
+  /** Returns the reply to a worker that asks about a transaction without a record. */
+  presume(isRunning: boolean): Outcome | undefined;
 }
 
-/** The decisions of a coordinator. A known mistake is one of them replaced. */
-export const coordinatorRules = {
-  /** COMMIT leaves when the record is there: before, nothing is decided (§9.6.3). */
-  decide: (record: (done: () => void) => void, tell: () => void): void => record(tell),
-  /** What to say of a transaction without record? Nothing, as long as votes may still come. */
-  presume: (isOpen: boolean): Outcome | undefined => (isOpen ? undefined : 'ABORTED'),
+export const coordinatorRules: CoordinatorRules = {
+  decide: (store, announce) => store(announce),
+  presume: (isRunning) => (isRunning ? undefined : 'ABORTED'),
 };
-export type CoordinatorRules = typeof coordinatorRules;
 
-/** Where to find a key, and who may answer for this coordinator. */
-export interface Places {
-  readonly nodes: readonly string[];
-  workerOf(key: string): string;
-  /** Paxos Commit: these nodes agree on each vote, and not on the outcome. */
-  readonly isPaxosCommit: boolean;
-}
-
-/** What a client waits for. */
-interface Order extends TransactionRequest {
+/** A client's request. It is attempted again and again until it commits. */
+interface PendingRequest extends TransactionRequest {
   readonly age: Age;
   readonly reply: LaterReply;
 }
 
-/** One try to carry it out. */
-interface Attempt extends Introduction {
-  readonly order: Order;
+/** One attempt to execute a request. */
+export interface Attempt {
+  readonly tid: string;
+  readonly request: PendingRequest;
+  /** The values that the steps have read so far. */
   readonly values: number[];
-  /** By worker its ticket, once it has answered. */
+  /** The ticket of each worker that was contacted. Undefined until the worker has replied. */
   readonly tickets: Map<string, string | undefined>;
-  /** Have all workers voted? From then on it cannot be given up. */
+  /** True once the COMMITTED record is being stored. The attempt can then no longer abort. */
   isDecided: boolean;
 }
 
 export class Coordinator {
-  readonly outcomes: Outcomes = new Outcomes();
+  protected readonly replica: ServiceReplica;
+  /** The term in which this node acts as the coordinator, or 0 while it does not. */
+  protected term = 0;
+  /** The attempts that have no outcome yet, by ID. */
+  protected readonly running: Map<string, Attempt> = new Map();
+  /** Committed transactions that all workers have acknowledged, and whose records still exist. */
+  protected finished: string[] = [];
   private readonly env: Env;
-  private readonly places: Places;
-  private readonly patience: Patience;
+  private readonly config: CommitCoordinatorConfig;
   private readonly rules: CoordinatorRules;
-  private readonly replica: ServiceReplica;
-  /** 0 = it is not the coordinator just now, but another of its nodes may be. */
-  private life = 0;
-  private begun = 0;
-  /** By client, what it has asked for last. */
-  private readonly orders = new Map<string, Order>();
-  /** Attempts without an outcome. */
-  private readonly open = new Map<string, Attempt>();
-  /** Committed transactions that no worker will ask for again. */
-  private finished: string[] = [];
+  private readonly outcomes: Outcomes;
+  /** The latest request of each client. */
+  private readonly requests = new Map<string, PendingRequest>();
+  private nextAttempt = 0;
 
-  constructor(env: Env, places: Places, patience: Patience, rules: CoordinatorRules) {
+  constructor(
+    env: Env,
+    config: CommitCoordinatorConfig,
+    rules: CoordinatorRules,
+    outcomes: Outcomes = new Outcomes(),
+  ) {
     this.env = env;
-    this.places = places;
-    this.patience = patience;
+    this.config = config;
     this.rules = rules;
-    this.replica = serveMachine(env, places.nodes, this.outcomes);
-    env.serve({
-      transact: (request: TransactionRequest, client) => this.transact(request, client),
-      outcome: ({ tid }: { tid: string }) => this.outcome(tid),
-      vote: (vote: AgreedVote, worker) => this.hear(vote, worker),
-    });
-    this.watch();
+    this.outcomes = outcomes;
+    this.replica = serveMachine(env, config.group, outcomes);
+    env.serve(this.handlers());
+    this.watchLeadership();
   }
 
-  /** Does it believe to be the coordinator? Another of its nodes may believe the same. */
-  get isLeading(): boolean {
-    return this.life !== 0;
+  protected handlers(): Readonly<Record<string, CallHandler>> {
+    return {
+      transact: (request: TransactionRequest, client) => this.onTransact(request, client),
+      outcome: ({ tid }: { tid: string }) => this.onOutcomeQuery(tid),
+    };
   }
 
-  // --- clients ----------------------------------------------------------------------------------
+  // --- Execution --------------------------------------------------------------------------------
 
-  private transact({ number, steps }: TransactionRequest, client: string): unknown {
-    if (this.life === 0) return undefined;
-    const last = this.outcomes.state.last[client];
-    const asked = this.orders.get(client);
-    if (number === last?.number) return last.values;
-    if (number === asked?.number) return asked.reply;
-    // A late request: the client has its answer.
-    if (number < Math.max(last?.number ?? 0, asked?.number ?? 0)) return undefined;
+  private onTransact({ number, steps }: TransactionRequest, client: string): unknown {
+    if (this.term === 0) return undefined;
+    const committed = this.outcomes.state.last[client];
+    const pending = this.requests.get(client);
+    if (number === committed?.number) return committed.values;
+    if (number === pending?.number) return pending.reply;
+    // The client has sent a later request, so it already has the reply to this one.
+    if (number < Math.max(committed?.number ?? 0, pending?.number ?? 0)) return undefined;
     const age = { start: this.env.now(), client };
-    const order = { number, steps, age, reply: new LaterReply() };
-    this.orders.set(client, order);
-    this.begin(order);
-    return order.reply;
+    const request = { number, steps, age, reply: new LaterReply() };
+    this.requests.set(client, request);
+    this.startAttempt(request);
+    return request.reply;
   }
 
-  // --- the transaction does its work ------------------------------------------------------------
-
-  private begin(order: Order): void {
-    const { nodes: coordinator } = this.places;
-    const tid = `${coordinator[0]}.${this.life}.${this.begun++}`;
-    const about = { tid, coordinator, age: order.age };
-    const attempt = { ...about, order, values: [], tickets: new Map(), isDecided: false };
-    this.open.set(tid, attempt);
-    this.env.setTimer(this.patience.giveUpMs, () => this.giveUp(attempt));
-    this.do(attempt, 0);
+  private startAttempt(request: PendingRequest): void {
+    const tid = `${this.config.group[0]}.${this.term}.${this.nextAttempt++}`;
+    const attempt: Attempt = { tid, request, values: [], tickets: new Map(), isDecided: false };
+    this.running.set(tid, attempt);
+    this.env.setTimer(this.config.giveUpMs, () => this.onTimeout(attempt));
+    this.executeStep(attempt, 0);
   }
 
-  /** One step after the other: a transaction waits for one lock at a time. */
-  private do(attempt: Attempt, k: number): void {
-    const { tid, coordinator, age, order, tickets, values } = attempt;
-    const step = order.steps[k];
-    if (step === undefined) return this.prepare(attempt);
-    const worker = this.places.workerOf(step.key);
+  /** Executes the steps in order, so that a transaction waits for only one lock at a time. */
+  private executeStep(attempt: Attempt, k: number): void {
+    const { tid, tickets, values } = attempt;
+    const { steps, age, number } = attempt.request;
+    const step = steps[k];
+    if (step === undefined) {
+      this.config.report({ type: 'locked', tid, client: age.client, number });
+      return this.prepare(attempt);
+    }
+    const worker = this.config.workerOf(step.key);
     const ticket = tickets.get(worker);
+    // The worker must be notified of an abort even if its reply never arrives.
     tickets.set(worker, ticket);
-    const request = { tid, coordinator, age, k, step, ticket };
-    this.ask(attempt, worker, 'do', request, ({ ticket, value }: Exclude<DoReply, string>) => {
-      tickets.set(worker, ticket);
-      values.push(value);
-      this.do(attempt, k + 1);
+    const request: DoRequest = { tid, coordinator: this.config.group, age, k, step, ticket };
+    this.callWorker(attempt, worker, 'do', request, (result: StepResult) => {
+      tickets.set(worker, result.ticket);
+      values.push(result.value);
+      this.executeStep(attempt, k + 1);
     });
   }
 
-  // --- phase one --------------------------------------------------------------------------------
+  /** Retransmits a request while the attempt is running. The reply ABORTED aborts the attempt. */
+  protected callWorker<Reply>(
+    attempt: Attempt,
+    worker: string,
+    method: string,
+    request: object,
+    done: (reply: Reply) => void,
+  ): void {
+    const onReply = (reply: Reply | 'ABORTED'): void => {
+      if (reply === 'ABORTED') this.abort(attempt);
+      else done(reply);
+    };
+    const { repeatMs } = this.config;
+    const isOver = (): boolean => !this.running.has(attempt.tid);
+    retryUntilReply(this.env, [worker], method, request, onReply, { repeatMs, isOver });
+  }
 
-  /** All workers vote, also those that have only read (§9.6.3). */
-  private prepare(attempt: Attempt): void {
+  // --- Phase one --------------------------------------------------------------------------------
+
+  /** Collects the votes. A worker that was only read votes too, because it may have lost its locks. */
+  protected prepare(attempt: Attempt): void {
     const { tid, tickets } = attempt;
-    if (this.places.isPaxosCommit) return this.agreeOnVotes(attempt);
     const missing = new Set(tickets.keys());
     for (const [worker, ticket] of tickets) {
-      this.ask(attempt, worker, 'prepare', { tid, ticket }, () => {
+      this.callWorker(attempt, worker, 'prepare', { tid, ticket }, () => {
         missing.delete(worker);
         if (missing.size === 0) this.commit(attempt);
       });
     }
   }
 
-  // --- the same, as Paxos Commit does it --------------------------------------------------------
-
-  /** The workers send their votes to whoever leads this group, which agrees on them. */
-  private agreeOnVotes(attempt: Attempt): void {
-    const { life } = this;
-    const record = this.recordOf(attempt);
-    for (const [worker, ticket] of attempt.tickets) {
-      const request = { tid: attempt.tid, ticket, vote: { life, record } };
-      this.ask(attempt, worker, 'prepare', request, () => {});
-    }
+  protected onTimeout(attempt: Attempt): void {
+    this.abort(attempt);
   }
 
-  private hear(vote: AgreedVote, worker: string): LaterReply {
-    const reply = new LaterReply();
-    const finished = this.finished.splice(0);
-    this.replica.submit({ op: 'commit', worker, finished, ...vote }, (isCommitted) => {
-      // Another node leads; or the others have not voted yet, and will hear of the outcome.
-      if (isCommitted === undefined) reply.answer(undefined);
-      if (isCommitted === false) reply.answer('ABORTED');
-      if (isCommitted !== true) return;
-      // A node that leads since a moment may be asked before it has told anybody.
-      this.show(vote.record);
-      this.close(vote.record);
-      reply.answer('COMMITTED');
-    });
-    return reply;
-  }
-
-  /** All votes for a transaction are in the log: tell, unless that has been done. */
-  private close(record: Committed): void {
-    const attempt = this.open.get(record.tid);
-    if (this.open.delete(record.tid)) this.tell(record, attempt!.order.reply);
-  }
-
-  /** Votes may be on their way into the log: there it is decided who was first. */
-  private giveUp(attempt: Attempt): void {
-    const { tid } = attempt;
-    if (!this.places.isPaxosCommit) return this.abort(attempt);
-    if (!this.open.has(tid)) return;
-    this.replica.submit({ op: 'give up', tid }, (isCommitted) => {
-      if (isCommitted === true) this.close(this.recordOf(attempt));
-      if (isCommitted === false) this.abort(attempt);
-    });
-  }
-
-  /** If a worker has aborted, so does the transaction. */
-  private ask<Answer>(
-    attempt: Attempt,
-    worker: string,
-    method: string,
-    request: object,
-    done: (answer: Answer) => void,
-  ): void {
-    const take = (answer: Answer | 'ABORTED'): void => {
-      if (answer === 'ABORTED') this.abort(attempt);
-      else done(answer);
-    };
-    const { repeatMs } = this.patience;
-    const isOver = (): boolean => !this.open.has(attempt.tid);
-    retryUntilReply(this.env, [worker], method, request, take, { repeatMs, isOver });
-  }
-
-  /** The workers hear of it at once, or when they ask. The client's order is tried again. */
-  private abort(attempt: Attempt): void {
-    const { env, life, open } = this;
-    const { tid, tickets, order, isDecided } = attempt;
-    if (isDecided || !open.delete(tid)) return;
-    env.show({ transaction: tid, state: 'ABORTED' });
+  /** Aborts an attempt and schedules the next. ABORT is sent once, because workers also poll. */
+  protected abort({ tid, tickets, request, isDecided }: Attempt): void {
+    const { env, term } = this;
+    if (isDecided || !this.running.delete(tid)) return;
+    this.reportOutcome(tid, 'ABORTED');
     for (const worker of tickets.keys()) env.request(worker, 'abort', { tid }, () => {});
-    env.setTimer(env.random.between(1, this.patience.repeatMs), () => {
-      if (life === this.life) this.begin(order);
+    env.setTimer(env.random.between(1, this.config.repeatMs), () => {
+      if (term === this.term) this.startAttempt(request);
     });
   }
 
-  // --- phase two --------------------------------------------------------------------------------
-
-  /** The commit point of a transaction is behind it. */
-  private show({ tid, client, number }: Committed): void {
-    this.env.show({ transaction: tid, state: 'COMMITTED', client, number });
-  }
-
-  private recordOf({ tid, tickets, order, values }: Attempt): Committed {
-    const { number, age } = order;
-    return { tid, workers: [...tickets.keys()], client: age.client, number, values };
-  }
+  // --- Phase two --------------------------------------------------------------------------------
 
   private commit(attempt: Attempt): void {
-    const { env, life, finished, replica } = this;
-    const { tid, order } = attempt;
-    const { reply } = order;
+    const { term, finished } = this;
     const record = this.recordOf(attempt);
     attempt.isDecided = true;
     this.finished = [];
-    env.point('coordinator:before-committed');
-    this.rules.decide(
-      (done) =>
-        replica.submit({ op: 'commit', life, record, finished }, (isCommitted) => {
-          if (isCommitted === true) done();
-          // Another node has taken over, and only the records say what it has found.
-          else if (life === this.life) this.retire();
-        }),
-      () => {
-        this.open.delete(tid);
-        this.tell(record, reply);
-      },
-    );
+    this.env.point('coordinator:before-committed');
+    const store = (done: () => void): void =>
+      this.replica.submit({ op: 'commit', life: term, record, finished }, (isCommitted) => {
+        if (isCommitted === true) done();
+        // Another node has taken over. It finds out from the log whether the record was stored.
+        else if (term === this.term) this.stepDown();
+      });
+    this.rules.decide(store, () => {
+      this.running.delete(attempt.tid);
+      this.announceCommit(record, attempt.request.reply);
+    });
+  }
+
+  protected recordOf({ tid, tickets, request, values }: Attempt): CommitRecord {
+    const { number, age } = request;
+    return { tid, workers: [...tickets.keys()], client: age.client, number, values };
   }
 
   /**
-   * Tell the client, if it waits here, and all workers, until each has acknowledged. Then the
-   * transaction may be forgotten.
+   * Replies to the client, and sends COMMIT to each worker until that worker acknowledges it.
+   * @param reply undefined after a restart. The client then gets its reply when it retransmits
    */
-  private tell(record: Committed, reply?: LaterReply): void {
-    const { tid, workers, values } = record;
-    const { env, life, patience } = this;
-    const { repeatMs } = patience;
-    const isOver = (): boolean => life !== this.life;
+  protected announceCommit({ tid, workers, values }: CommitRecord, reply?: LaterReply): void {
+    const { env, term } = this;
+    const options = { repeatMs: this.config.repeatMs, isOver: () => term !== this.term };
     const missing = new Set(workers);
-    this.show(record);
+    this.reportOutcome(tid, 'COMMITTED');
     env.point('coordinator:after-committed');
     reply?.answer(values);
     for (const worker of workers) {
-      const take = (): void => {
+      const onAcknowledged = (): void => {
         missing.delete(worker);
         if (missing.size === 0) this.finished.push(tid);
       };
-      retryUntilReply(env, [worker], 'commit', { tid }, take, { repeatMs, isOver });
+      retryUntilReply(env, [worker], 'commit', { tid }, onAcknowledged, options);
       env.point('coordinator:after-first-commit');
     }
   }
 
-  /** A prepared worker asks. */
-  private outcome(tid: string): Outcome | undefined {
-    const life = Number(tid.split('.')[1]);
-    // Only the coordinator may presume anything, and of no later life.
-    if (this.life === 0 || life > this.life) return undefined;
-    const isCommitted = this.outcomes.state.unfinished.some((record) => record.tid === tid);
-    return isCommitted ? 'COMMITTED' : this.rules.presume(this.open.has(tid));
+  private onOutcomeQuery(tid: string): Outcome | undefined {
+    const startedIn = Number(tid.split('.')[1]);
+    // A deposed coordinator knows nothing about the transactions of its successors.
+    if (this.term === 0 || startedIn > this.term) return undefined;
+    return this.outcomes.hasRecord(tid) ? 'COMMITTED' : this.rules.presume(this.running.has(tid));
   }
 
-  // --- after a crash, or when another node takes over --------------------------------------------
-
-  private watch(): void {
-    if (!this.replica.isLeader()) this.retire();
-    // It may not have heard that a later life has begun, even by its own request.
-    else if (this.life === 0 || this.life < this.outcomes.state.life) this.takeOver();
-    this.env.setTimer(this.patience.repeatMs, () => this.watch());
+  protected reportOutcome(tid: string, outcome: Outcome): void {
+    this.env.show({ transaction: tid, state: outcome });
+    this.config.report({ type: 'outcome', tid, outcome });
   }
 
-  /** Go on with what is committed. All else of earlier lives is aborted (§9.6.3). */
+  // --- Recovery and failover --------------------------------------------------------------------
+
+  private watchLeadership(): void {
+    if (!this.replica.isLeader()) this.stepDown();
+    // The log may contain a later term, even one that this node requested but got no reply for.
+    else if (this.term === 0 || this.term < this.outcomes.state.life) this.takeOver();
+    this.env.setTimer(this.config.repeatMs, () => this.watchLeadership());
+  }
+
+  /** Starts a new term, which aborts all transactions without a record, and finishes the others. */
   private takeOver(): void {
-    this.replica.submit({ op: 'begin life' }, (life) => {
-      if (typeof life !== 'number') return;
-      this.retire();
-      this.life = life;
-      for (const record of this.outcomes.state.unfinished) this.tell(record);
+    this.replica.submit({ op: 'begin life' }, (term) => {
+      if (typeof term !== 'number') return;
+      this.stepDown();
+      this.term = term;
+      this.config.report({ type: 'leadership', isLeader: true });
+      for (const record of this.outcomes.state.unfinished) this.announceCommit(record);
     });
   }
 
-  private retire(): void {
-    this.life = 0;
-    this.orders.clear();
-    this.open.clear();
+  private stepDown(): void {
+    if (this.term !== 0) this.config.report({ type: 'leadership', isLeader: false });
+    this.term = 0;
+    this.requests.clear();
+    this.running.clear();
     this.finished = [];
   }
 }

@@ -2,54 +2,74 @@ import { z } from 'zod';
 import {
   accounts,
   defineScenario,
+  EventDispatcher,
   type Figure,
   type FigureCurve,
+  fleet,
   recordedTransact,
   type Scenario,
   settableMs,
-  type Tester,
 } from '../../harness/index.ts';
 import type { Disk, Env, FaultAction } from '../../sim/index.ts';
-import * as cluster from './cluster.ts';
+import { connect, coordinatorGroups, startCoordinator, startWorker } from './cluster.ts';
+import { allOrNothing, CommitObserver } from './invariants.ts';
+import { commitLayers } from './reference.ts';
 
 const COUNTED = ['messages', 'messages and acknowledgements', 'forced writes'] as const;
 
-const params = z.object({
-  workers: z.int().min(1).max(10).default(2).describe('N of the book: each has one account'),
-  coordinators: z.int().min(1).max(1).default(1).describe('number of coordinators'),
-  replicas: z.int().min(1).max(7).default(1).describe('nodes of each; several run Raft'),
-  counted: z.enum(COUNTED).default('messages').describe('what is counted'),
-  abort: z.boolean().default(false).describe('one worker has forgotten its part'),
-  downMs: settableMs(0, 0, 'how long the coordinator is down after the votes'),
-});
-type CostTester = Tester<z.output<typeof params>, cluster.CommitLayers>;
+/** The RPC that executes a step. The book counts only the messages of the commit protocol. */
+const EXECUTION = 'do';
 
-/** The same tester, and `count` is called whenever a node forces something to disk. */
-function countingWrites(t: CostTester, count: () => void): CostTester {
-  const counting = (env: Env): Env => {
-    const disk = Object.create(env.disk) as Disk;
-    disk.save = (file, content) => {
-      count();
-      env.disk.save(file, content);
-    };
-    disk.flush = (file, done) => {
-      count();
-      env.disk.flush(file, done);
-    };
-    return Object.create(env, { disk: { value: disk } }) as Env;
-  };
-  const addNodes: CostTester['addNodes'] = (ids, program, options) =>
-    t.addNodes(ids, (env) => program(counting(env)), options);
-  return Object.create(t, { addNodes: { value: addNodes } }) as CostTester;
+interface Costs {
+  /** The requests, replies and one-way messages between servers, other than acknowledgements. */
+  messages: number;
+  /** The replies to COMMIT. */
+  acknowledgements: number;
+  forcedWrites: number;
 }
 
-/** What one transaction costs that adds to an account at each worker. */
+/** Returns an `env` that adds the node's messages and forced writes to `spent`. */
+function metered(env: Env, spent: Costs): Env {
+  const disk = Object.create(env.disk) as Disk;
+  disk.save = (file, content) => {
+    spent.forcedWrites++;
+    env.disk.save(file, content);
+  };
+  disk.flush = (file, done) => {
+    spent.forcedWrites++;
+    env.disk.flush(file, done);
+  };
+  const send: Env['send'] = (...message) => {
+    spent.messages++;
+    env.send(...message);
+  };
+  const request: Env['request'] = (to, method, args, done, options) => {
+    if (method === EXECUTION) return env.request(to, method, args, done, options);
+    spent.messages++;
+    const onReply = (reply: unknown): void => {
+      if (reply !== undefined) spent[method === 'commit' ? 'acknowledgements' : 'messages']++;
+      done(reply);
+    };
+    env.request(to, method, args, onReply, options);
+  };
+  const replaced = { disk: { value: disk }, send: { value: send }, request: { value: request } };
+  return Object.create(env, replaced) as Env;
+}
+
+/** Measures one transaction that adds to one account at each worker. */
 export const costs: Scenario = defineScenario({
   name: '2pc/costs',
-  description: 'messages and forced writes of one transaction, and how long it blocks its keys',
+  description: 'counts the messages and forced writes of one transaction, and times its locks',
   once: true,
-  params,
-  layers: cluster.commitLayers,
+  params: z.object({
+    workers: z.int().min(1).max(10).default(2).describe('number of workers (N in the book)'),
+    coordinators: z.int().min(1).max(1).default(1).describe('number of coordinators'),
+    replicas: z.int().min(1).max(7).default(1).describe('nodes per coordinator; several run Raft'),
+    counted: z.enum(COUNTED).default('messages').describe('the quantity to count'),
+    abort: z.boolean().default(false).describe('crash one worker before it votes'),
+    downMs: settableMs(0, 0, 'downtime of the coordinator, which crashes after the votes'),
+  }),
+  layers: commitLayers,
   plan(_, { abort, downMs }) {
     const faults: FaultAction[] = [];
     const crash = { kind: 'crash-point', atMs: 0 } as const;
@@ -59,31 +79,38 @@ export const costs: Scenario = defineScenario({
     return { profile: 'steady', faults };
   },
   setup(t) {
-    let forced = 0;
-    const database = cluster.addDatabase(countingWrites(t, () => forced++));
-    return Object.assign(database, { forcedWrites: () => forced });
+    const { params } = t;
+    const coordinators = coordinatorGroups(params).flat();
+    const observer = new CommitObserver(t, coordinators);
+    const events = new EventDispatcher(t, observer, [allOrNothing]);
+    const spent: Costs = { messages: 0, acknowledgements: 0, forcedWrites: 0 };
+    const addRole = (nodes: readonly string[], start: typeof startWorker): void =>
+      t.addNodes(nodes, (env) => {
+        const [layers, report] = [t.layers(env), events.reporterFor(env)];
+        start(metered(env, spent), { params, layers, observer, report });
+      });
+    addRole(fleet('w', params.workers), startWorker);
+    addRole(coordinators, startCoordinator);
+    return { observer, spent };
   },
-  invariants: [cluster.oneOutcome],
-  async run(t, database) {
-    const { params, world } = t;
-    // Until there is a coordinator.
+  async run(t, { observer, spent }) {
+    const { params } = t;
+    // A replicated coordinator must elect its leader first.
     await t.sleep(1000);
-    const startedAt = world.now();
-    const before = database.forcedWrites();
+    const startMs = t.world.now();
+    Object.assign(spent, { messages: 0, acknowledgements: 0, forcedWrites: 0 });
     t.addClient('c', async (env) => {
       const steps = accounts(params.workers).map((key) => ({ key, add: 1 }));
-      await recordedTransact(t, env, cluster.connect(params, 0)(env))({ op: 'deposit', steps });
+      await recordedTransact(t, env, connect(env, params, 0))({ op: 'deposit', steps });
     });
-    while (database.outcomes.size === 0) await t.sleep(1);
-    t.count('ms blocked', world.now() - startedAt);
-    // A transaction that was aborted is tried again.
-    if (!params.abort) await t.sleep(10);
-    const sent = (type: string): number => world.network.counters.byType.get(type) ?? 0;
-    const [prepares, commits] = [sent('prepare'), sent('commit')];
+    while (observer.outcomes.size === 0) await t.sleep(1);
+    t.count('ms blocked', t.world.now() - startMs);
+    // After a commit, wait for any retransmissions. After an abort, stop before the next attempt.
+    if (observer.state().outcomes[0] === 'COMMITTED') await t.sleep(1000);
     const counts = {
-      messages: 2 * prepares + commits,
-      'messages and acknowledgements': 2 * prepares + 2 * commits,
-      'forced writes': database.forcedWrites() - before,
+      messages: spent.messages,
+      'messages and acknowledgements': spent.messages + spent.acknowledgements,
+      'forced writes': spent.forcedWrites,
     };
     t.count('count', counts[params.counted]);
   },
@@ -91,35 +118,37 @@ export const costs: Scenario = defineScenario({
 
 const SOURCE = 'Saltzer and Kaashoek, Principles of Computer System Design, 2009, §9.6.3';
 
-function perWorkers(
+function curveOverWorkers(
   name: string,
   set: FigureCurve['set'],
-  expected: (n: number) => number,
+  formula: (workers: number) => number,
   tolerance: FigureCurve['tolerance'] = 0,
 ): FigureCurve {
-  return { name, set, tolerance, points: [1, 2, 3, 5, 10].map((n) => [n, expected(n)] as const) };
+  return { name, set, tolerance, points: [1, 2, 3, 5, 10].map((n) => [n, formula(n)] as const) };
 }
 
-/** Exact, but for aborts: workers that vote after the one that has aborted write nothing. */
 export const messages: Figure = {
   name: 'messages',
   title: 'Messages and forced writes of one transaction with N workers',
-  source: SOURCE,
+  source: `${SOURCE} (messages); the forced writes follow from this implementation's protocol`,
+  kind: 'formula',
+  brokenBy: 'TP7',
   scenario: costs.name,
   measure: 'count',
   axes: { x: 'workers', y: 'number' },
   vary: 'workers',
   runs: 1,
   curves: [
-    perWorkers('messages, 3N', { counted: 'messages' }, (n) => 3 * n),
-    perWorkers(
+    curveOverWorkers('messages, 3N', { counted: 'messages' }, (n) => 3 * n),
+    curveOverWorkers(
       'with acknowledgements, 4N',
       { counted: 'messages and acknowledgements' },
       (n) => 4 * n,
     ),
-    perWorkers('forced writes, 2N+1', { counted: 'forced writes' }, (n) => 2 * n + 1),
-    perWorkers(
-      'the same of an abort, N at most',
+    curveOverWorkers('forced writes, 2N+1', { counted: 'forced writes' }, (n) => 2 * n + 1),
+    // This curve is an upper bound, because the worker that aborts forces nothing.
+    curveOverWorkers(
+      'forced writes of an abort, at most N',
       { counted: 'forced writes', abort: true },
       (n) => n,
       [1, 0],
@@ -127,11 +156,12 @@ export const messages: Figure = {
   ],
 };
 
-/** What a worker has promised waits for the coordinator, however long that takes. */
 export const blocking: Figure = {
   name: 'blocking',
-  title: 'Time that a prepared transaction blocks its keys while its coordinator is down',
+  title: 'Time for which a prepared transaction blocks its keys while its coordinator is down',
   source: `${SOURCE}: a prepared worker waits for its coordinator`,
+  kind: 'formula',
+  brokenBy: 'TP3',
   scenario: costs.name,
   measure: 'ms blocked',
   axes: { x: 'ms down', y: 'ms blocked' },
@@ -141,7 +171,7 @@ export const blocking: Figure = {
     {
       name: 'two workers',
       set: {},
-      // A worker asks ten times a second.
+      // A worker asks for the outcome every 100 ms, so it notices the restart that much later.
       tolerance: [0, 0.15],
       points: [1000, 2000, 4000, 8000, 16_000, 32_000].map((ms) => [ms, ms] as const),
     },

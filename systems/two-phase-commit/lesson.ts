@@ -1,44 +1,109 @@
-import type { Lesson } from '../../harness/index.ts';
+import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
-/** The coordinator tc0 crashes when it has told one of two workers to commit. */
-/** §9.6.3: a worker that is PREPARED "must be able to commit", and may no longer abort. */
+/** One coordinator and two workers. `w1` stores `k0`, and `w0` stores `k1`. */
+const run: Lesson['run'] = {
+  scenario: '2pc/quiet',
+  seed: '1',
+  params: { workers: 2, coordinators: 1, clients: 1, keys: 2, operations: 1, chaosMs: 6000 },
+};
+
+const sendTransfer: Move = {
+  do: 'request',
+  intent: { ...transfer('k0', 'k1'), thinkMs: 0 },
+  atMs: 100,
+};
+const dropCommit: Move = { do: 'drop', from: 'tc0', to: 'w0', type: 'commit', n: 1 };
+const crashCoordinator: Move = { do: 'crash', node: 'tc0', atMs: 110 };
+
+const challenge: Challenge = {
+  title: 'Commit half of a transfer',
+  text:
+    'These workers abort a prepared transaction after five seconds without an outcome. Make one ' +
+    'worker abort a transfer that the coordinator has committed.',
+  run,
+  bug: 'TP3',
+  goal: { check: 'all or nothing' },
+  maxMoves: 4,
+  startMs: 100,
+  hints: [
+    'A worker must vote, and then hear nothing for five seconds.',
+    'Send a transfer, drop the COMMIT to one worker, and keep the coordinator from repeating it.',
+  ],
+  diff: {
+    file: 'systems/two-phase-commit/worker.ts',
+    correct: 'mayAbortAlone: ({ isPrepared }) => !isPrepared,',
+    buggy: 'mayAbortAlone: () => true,',
+  },
+  solution: [sendTransfer, dropCommit, crashCoordinator],
+  debrief:
+    'The worker could not tell a coordinator that had committed from one that had not. After it ' +
+    'has voted PREPARED, waiting is its only safe choice.',
+};
+
 export const preparedMustWait: Lesson = {
   name: 'prepared-must-wait',
-  title: 'How long must a worker wait that has voted?',
+  title: 'How long must a prepared worker wait?',
   source: 'Principles of Computer System Design §9.6.3',
   text:
-    'c0 moves money from an account at w0 to one at w1. Both have voted PREPARED, and hold ' +
-    'their locks. Then w1 hears nothing more. After a while, may it give up and free its ' +
-    'account?',
-  run: { scenario: '2pc/blocked', seed: '4' },
+    'A client moves money between accounts at two workers. Both workers vote PREPARED and keep ' +
+    'their locks. This lesson shows what a worker can do if it then hears nothing.',
+  run,
   steps: [
     {
-      act: 'Watch a transfer',
-      change: { edits: { gone: ['down'] } },
+      act: 'Send a transfer',
+      change: { moves: [sendTransfer] },
+      ask: {
+        question: 'At which moment does the transfer become irrevocable?',
+        options: [
+          'When the last worker votes',
+          'When the coordinator stores its record',
+          'When the last worker acknowledges',
+        ],
+        answer: 'When the coordinator stores its record',
+      },
+      windowMs: [99, 106],
       say:
-        'tc0 asks both workers to prepare. With both votes it writes COMMITTED, answers c0, ' +
-        'and tells the workers. That record decides: before it everybody may abort, after it ' +
-        'nobody.',
-      windowMs: [0, 5],
-      shows: [{ node: 'w1', fields: { transaction: 'tc0.1.0', state: 'COMMITTED' }, byMs: 5 }],
+        'tc0 collects both votes and forces a COMMITTED record to disk. Before that write, a crash ' +
+        'of tc0 aborts the transfer. After it, nothing can, so tc0 replies to the client at once.',
+      highlight: [{ node: 'tc0', note: 'commit point' }, { message: 'commit' }, { panel: 'Votes' }],
+      shows: [{ node: 'w0', fields: { transaction: 'tc0.1.1', state: 'COMMITTED' }, byMs: 106 }],
     },
     {
-      act: 'Crash the coordinator in between',
+      act: 'Lose one COMMIT, and crash the coordinator',
+      change: { moves: [sendTransfer, dropCommit, crashCoordinator] },
+      ask: {
+        question: 'w0 has voted, but gets no outcome. What does it do?',
+        options: ['It commits', 'It aborts', 'It keeps its locks and asks again'],
+        answer: 'It keeps its locks and asks again',
+      },
+      windowMs: [99, 320],
       say:
-        'w0 has heard the outcome, w1 has not. It asks every 100 ms, for eight seconds, and ' +
-        'its account stays locked. Nothing that w1 knows tells whether w0 has committed.',
-      windowMs: [0, 320],
-      shows: [{ node: 'w1', fields: { state: 'BLOCKED' }, byMs: 110 }],
+        'w1 has committed, but w0 would see exactly the same messages if w1 had voted no. So w0 ' +
+        'asks every 100 ms, and its account stays locked until tc0 restarts.',
+      highlight: [
+        { node: 'w0', note: 'holds its lock' },
+        { panel: 'Transactions', ids: ['w0'] },
+      ],
+      shows: [{ node: 'w0', fields: { state: 'BLOCKED' }, byMs: 320 }],
     },
     {
-      act: 'Let w1 give up after five seconds',
-      change: { specimen: 'TP3' },
+      act: 'Let w0 abort after five seconds',
+      change: { moves: [sendTransfer, dropCommit, crashCoordinator], specimen: 'TP3' },
+      ask: {
+        question: 'w0 now aborts after a timeout, to free its account. What happens to the money?',
+        options: ['The transfer is undone', 'The money disappears'],
+        answer: 'The money disappears',
+      },
+      windowMs: [4900, 5110],
       say:
-        'The money has left one account, and never comes to the other. A vote is a promise ' +
-        'without an end. This is why two-phase commit blocks, and why Spanner makes each ' +
-        'coordinator a group of servers.',
-      windowMs: [4700, 5010],
-      reason: 'ABORTED at w1, and COMMITTED at tc0',
+        'The money has left the account at w1, and never reaches the account at w0. No timeout is ' +
+        'safe, which is why two-phase commit blocks, and why Spanner replicates its coordinators.',
+      highlight: [
+        { node: 'w0', note: 'never credited' },
+        { node: 'w1', note: 'debited' },
+      ],
+      reason: 'ABORTED at w0, and COMMITTED at tc0',
     },
   ],
+  challenge,
 };

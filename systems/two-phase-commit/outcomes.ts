@@ -1,95 +1,71 @@
 /**
- * What a coordinator must not forget: a small state machine, alone on one disk or on Raft. With
- * Raft another node can go on where the coordinator has stopped, and prepared workers do not wait
- * for its restart.
+ * The durable state of a coordinator. It is a state machine, which runs either on one disk or on
+ * Raft. With Raft, another node can take over, so prepared workers need not wait for a restart.
  */
-import type { StateMachine } from '../../raft/index.ts';
+import { JsonMachine } from '../parts/json-machine.ts';
 
-/** The commit point of a transaction. */
-export interface Committed {
+/** The COMMITTED record. Storing it is the commit point of its transaction (§9.6.3). */
+export interface CommitRecord {
   readonly tid: string;
   readonly workers: readonly string[];
   readonly client: string;
   readonly number: number;
-  /** What each step has read. */
+  /** The value that each step read. */
   readonly values: readonly number[];
 }
 
-/** Paxos Commit: a worker's vote, with what is committed once all workers have voted. */
-export interface AgreedVote {
-  readonly life: number;
-  readonly record: Committed;
-}
-
-interface Decision extends AgreedVote {
+export interface CommitCommand {
   readonly op: 'commit';
-  /** Paxos Commit: whose vote it is. Absent: the coordinator has them all. */
-  readonly worker?: string | undefined;
-  /** Transactions that all workers have acknowledged. */
+  /** The term in which the transaction started. */
+  readonly life: number;
+  readonly record: CommitRecord;
+  /** Earlier transactions that all workers have acknowledged. Their records are deleted. */
   readonly finished: readonly string[];
 }
 
-type OutcomeRequest =
-  Decision | { readonly op: 'give up'; readonly tid: string } | { readonly op: 'begin life' };
+export type OutcomeCommand = CommitCommand | { readonly op: 'begin life' };
 
-interface OutcomeState {
-  /** Which life of the coordinator it is: it ends with a crash, or when another node takes over. */
+export interface OutcomeState {
+  /** The current term. A new term starts after each restart, and when another node takes over. */
   readonly life: number;
-  /** Those that some worker may not have heard of. */
-  readonly unfinished: readonly Committed[];
-  /** By client its last transaction, in case it asks again (ours). */
-  readonly last: Readonly<Record<string, Committed>>;
-  /** Paxos Commit: by transaction of this life who has voted for it; null = it was given up. */
-  readonly votes?: Readonly<Record<string, readonly string[] | null>>;
+  /** The committed transactions that some worker may not have acknowledged. */
+  readonly unfinished: readonly CommitRecord[];
+  /** Each client's last committed transaction, for retransmitted requests (not in the book). */
+  readonly last: Readonly<Record<string, CommitRecord>>;
 }
 
-/** The outcome records of a coordinator. */
-export class Outcomes implements StateMachine {
-  state: OutcomeState = { life: 0, unfinished: [], last: {} };
+export class Outcomes extends JsonMachine<OutcomeState> {
+  constructor() {
+    super({ life: 0, unfinished: [], last: {} });
+  }
 
-  /**
-   * Answers the number of the new life; or whether the transaction has committed, null = not yet.
-   */
-  doOp(request: OutcomeRequest): number | boolean | null {
-    const { life, unfinished, last, votes } = this.state;
-    if (request.op === 'begin life') {
+  /** Returns the new term for `begin life`. For `commit`, returns true if the record is stored. */
+  doOp(command: OutcomeCommand): number | boolean | null {
+    const { life, unfinished, last } = this.state;
+    if (command.op === 'begin life') {
       this.state = { life: life + 1, unfinished, last };
       return life + 1;
     }
-    if (request.op === 'give up') {
-      if (unfinished.some(({ tid }) => tid === request.tid)) return true;
-      this.state = { ...this.state, votes: { ...votes, [request.tid]: null } };
-      return false;
-    }
-    const left = unfinished.filter(({ tid }) => !request.finished.includes(tid));
+    const left = unfinished.filter(({ tid }) => !command.finished.includes(tid));
     this.state = { ...this.state, unfinished: left };
-    return this.decide(request);
+    return this.decide(command);
   }
 
-  private decide({ life, record, worker }: Decision): boolean | null {
-    const { votes = {}, unfinished, last } = this.state;
-    const { tid, workers, client } = record;
-    const before = votes[tid];
-    // It has committed; by now all workers may have acknowledged that.
-    if (before?.length === workers.length || unfinished.some((one) => one.tid === tid)) return true;
-    // A later life, or the coordinator that gave it up, has said "aborted" of what had no record.
-    if (life !== this.state.life || before === null) return false;
-    if (worker !== undefined) {
-      const voted = [...new Set([...(before ?? []), worker])];
-      this.state = { ...this.state, votes: { ...votes, [tid]: voted } };
-      // The last vote is the commit point: nobody has to record an outcome after it.
-      if (voted.length < workers.length) return null;
-    }
-    const unforgotten = [...unfinished, record];
-    this.state = { ...this.state, unfinished: unforgotten, last: { ...last, [client]: record } };
+  hasRecord(tid: string): boolean {
+    return this.state.unfinished.some((record) => record.tid === tid);
+  }
+
+  protected decide({ life, record }: CommitCommand): boolean | null {
+    if (this.hasRecord(record.tid)) return true;
+    // The coordinator of a later term may already have told a worker that the transaction aborted.
+    if (life !== this.state.life) return false;
+    this.store(record);
     return true;
   }
 
-  snapshot(): string {
-    return JSON.stringify(this.state);
-  }
-
-  restore(snapshot: string): void {
-    this.state = JSON.parse(snapshot) as OutcomeState;
+  protected store(record: CommitRecord): void {
+    const unfinished = [...this.state.unfinished, record];
+    const last = { ...this.state.last, [record.client]: record };
+    this.state = { ...this.state, unfinished, last };
   }
 }

@@ -1,32 +1,74 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import {
+  bankWorkload,
+  countOutcomes,
+  defineSystem,
+  expectLocksReleased,
+  fleet,
+  type Pack,
+} from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import { connect, coordinatorGroups, startCoordinator, startWorker, TIMEOUTS } from './cluster.ts';
+import { coordinatorCrashPoints, workerCrashPoints } from './contract.ts';
 import { blocking, costs, messages } from './figure.ts';
+import { hints } from './hints.ts';
+import { allOrNothing, CommitObserver, lockPointOrder } from './invariants.ts';
 import { preparedMustWait } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { commitLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
 
-export const twoPhaseCommit: Pack = definePack({
+export const twoPhaseCommit: Pack = defineSystem({
   name: 'two-phase-commit',
+  prefix: '2pc',
   file: 'systems/two-phase-commit/system.ts',
   title: 'Two-phase commit with two-phase locking',
-  scenarios: [...scenarios, costs],
-  bugs,
-  lessons: [preparedMustWait],
-  figures: [messages, blocking],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Workers and coordinators',
-      fields: [{ name: 'transaction' }, { name: 'state' }],
-      strip: {
-        field: 'state',
-        tones: { PREPARED: 'strong', BLOCKED: 'bad', COMMITTED: 'good', ABORTED: 'quiet' },
-        beside: { name: 'transaction' },
-      },
-      story: [
-        { field: 'state', becomes: 'BLOCKED', words: 'must wait', beside: { name: 'transaction' } },
-      ],
+  params: {
+    workers: z.int().min(1).max(20).default(3).describe('number of nodes that store accounts'),
+    coordinators: z.int().min(1).max(10).default(2).describe('number of coordinators'),
+    replicas: z.int().min(1).max(7).default(1).describe('nodes per coordinator; several run Raft'),
+  },
+  // On a slow network, a hundred transactions take turns on the most contended account.
+  defaults: { convergeMs: 120_000 },
+  sizes: ['workers', 'coordinators', 'replicas'],
+  layers: commitLayers,
+  contract: { makeCommitWorker: ['lockedKeys'], makeCommitCoordinator: [] },
+  workload: bankWorkload(),
+  observer: (t) => new CommitObserver(t, coordinatorGroups(t.params).flat()),
+  invariants: [allOrNothing],
+  checks: [lockPointOrder],
+  roles: {
+    worker: {
+      nodes: ({ workers }) => fleet('w', workers),
+      start: startWorker,
+      crashPoints: workerCrashPoints,
+      isSynchronous: true,
     },
-    words,
-  ],
+    coordinator: {
+      nodes: (params) => coordinatorGroups(params).flat(),
+      start: startCoordinator,
+      crashPoints: coordinatorCrashPoints,
+      isSynchronous: true,
+    },
+  },
+  client: (env, { params, index }) => connect(env, params, index),
+  timeouts: () => ({ retransmit: TIMEOUTS.repeatMs, giveUp: TIMEOUTS.giveUpMs }),
+  selectors: {
+    'those who lead': (_, { observer }) => observer.coordinatorNodes(true),
+    'those who do not lead': (_, { observer }) => observer.coordinatorNodes(false),
+  },
+  // A worker may keep the locks of an abandoned attempt until its own timeout.
+  afterHealing: (t, { observer }) =>
+    expectLocksReleased(t, () => observer.state(), 1000, TIMEOUTS.giveUpMs + 1000),
+  count(t, { observer }) {
+    countOutcomes(t, observer.state());
+    t.count('blocked', observer.countBlocked());
+  },
+  scenarios,
+  measurements: [costs],
+  bugs,
+  hints,
+  figures: [messages, blocking],
+  lessons: [preparedMustWait],
+  views,
 });

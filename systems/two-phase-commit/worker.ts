@@ -1,91 +1,60 @@
 /**
- * A worker of two-phase commit with two-phase locking: Saltzer and Kaashoek, *Principles of
- * Computer System Design*, chapter 9. It has some of the keys, locks them for transactions, and
- * promises to do whatever their coordinator will say.
- *
- * "Ours" marks what the book leaves open.
+ * A worker of two-phase commit with two-phase locking (Saltzer and Kaashoek, *Principles of Computer
+ * System Design*, §9.5.3 and §9.6.3). It stores some of the keys and locks them for transactions. By
+ * voting PREPARED, it promises to follow the coordinator's decision.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { retryUntilReply } from '../parts/retry.ts';
 import { type LockMode, LockTable } from '../parts/locks.ts';
 import { type Age, isOlder, type Step } from '../parts/transaction.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
+import type { CommitWorker, CommitWorkerConfig, Outcome } from './contract.ts';
+import type { DoReply, DoRequest, PrepareRequest, TransactionInfo, Vote } from './messages.ts';
 
-/** What a coordinator says of a transaction in the first place. */
-export interface Introduction {
-  readonly tid: string;
-  /** The nodes that can say how it ended. */
-  readonly coordinator: readonly string[];
-  readonly age: Age;
-}
-
-/** The k-th step of a transaction. */
-export interface DoRequest extends Introduction {
-  readonly k: number;
-  readonly step: Step;
-  /** From the answer to the first request to this worker; that one has none. */
-  readonly ticket?: string | undefined;
-}
-export type DoReply = { readonly ticket: string; readonly value: number } | 'ABORTED';
-
-export interface PrepareRequest {
-  readonly tid: string;
-  readonly ticket: string;
-  /** Paxos Commit: what to send to the coordinator's group, which agrees on it. */
-  readonly vote?: object | undefined;
-}
-export type Vote = 'PREPARED' | 'ABORTED';
-export type Outcome = 'COMMITTED' | 'ABORTED';
-
-/** What a worker must not forget before it votes. */
-export interface Prepared extends Introduction {
+/** The record with which a worker can commit or abort a transaction after a crash. */
+interface PreparedRecord extends TransactionInfo {
   readonly is: 'PREPARED';
   readonly ticket: string;
   readonly locks: readonly (readonly [key: string, mode: LockMode])[];
   readonly writes: readonly (readonly [key: string, value: number])[];
 }
-export type LogRecord = Prepared | { readonly is: Outcome; readonly tid: string };
 
-/** The decisions of a worker. A known mistake is one of them replaced. */
-export const workerRules = {
-  /**
-   * Wait-die (ours): a transaction waits for younger ones only, so that none wait in a circle. One
-   * that is not older than all before it aborts.
-   */
-  mayWait: (age: Age, before: readonly Age[]): boolean => before.every((one) => isOlder(age, one)),
-  /** When may a lock be released that was only needed to read? At the very end (§9.5.3). */
-  releasesAfterRead: (): boolean => false,
-  /** A vote is a promise, so it leaves when its record is on disk (§9.6.3). */
-  promise: (log: WriteAheadLog<LogRecord>, record: Prepared, vote: () => void): void =>
-    log.force(record, vote),
-  /** A worker may abort by itself until it has promised not to (§9.6.3). */
-  mayAbortAlone: ({ isPrepared }: { isPrepared: boolean }): boolean => !isPrepared,
-  /** Which locks does a prepared transaction have after a restart? All that it had. */
-  locksAfterRestart: (locks: Prepared['locks']): Prepared['locks'] => locks,
-};
-export type WorkerRules = typeof workerRules;
+type LogRecord = PreparedRecord | { readonly is: Outcome; readonly tid: string };
 
-/** How long workers and coordinators wait, in ms. */
-export interface Patience {
-  /** Before they ask again. */
-  readonly repeatMs: number;
-  /** Before they give a transaction up. */
-  readonly giveUpMs: number;
+/** The decisions of a worker, which known bugs replace. */
+export interface WorkerRules {
+  /** Returns true if a transaction may wait for these conflicting ones. Otherwise it aborts. */
+  mayWait(age: Age, conflicting: readonly Age[]): boolean;
+  /** Logs the PREPARED record, and calls `vote` when the vote may be sent. */
+  promise(log: WriteAheadLog<LogRecord>, record: PreparedRecord, vote: () => void): void;
+  /** Returns true if the worker may abort a transaction without asking the coordinator. */
+  mayAbortAlone(transaction: { readonly isPrepared: boolean }): boolean;
+  /** Returns the locks of a prepared transaction that the worker acquires again after a crash. */
+  locksAfterRestart(locks: PreparedRecord['locks']): PreparedRecord['locks'];
 }
 
-/** A transaction at one worker. */
-class Part {
-  readonly about: Introduction;
+export const workerRules: WorkerRules = {
+  // Wait-die (not in the book): transactions wait only for younger ones, so no cycle can form.
+  mayWait: (age, conflicting) => conflicting.every((other) => isOlder(age, other)),
+  promise: (log, record, vote) => log.force(record, vote),
+  mayAbortAlone: ({ isPrepared }) => !isPrepared,
+  locksAfterRestart: (locks) => locks,
+};
+
+/** The part of a transaction that runs at one worker. */
+export class Subtransaction {
+  readonly info: TransactionInfo;
   readonly ticket: string;
-  /** By step: a repeated request gets the same answer. */
-  readonly replies = new Map<number, LaterReply>();
-  /** New values, kept aside until the transaction commits. */
+  /** The reply to each step, by index, so that a retransmitted request is not executed again. */
+  readonly replies: Map<number, LaterReply> = new Map();
+  /** The new values. They are installed when the transaction commits, so no undo log is needed. */
   readonly writes: Map<string, number>;
+  /** The reply to PREPARE. Undefined until a PREPARE has arrived. */
   vote: LaterReply | undefined;
+  /** The reply to COMMIT. Undefined until a COMMIT has arrived. */
   acknowledgement: LaterReply | undefined;
 
-  constructor(about: Introduction, ticket: string, writes: Prepared['writes'] = []) {
-    this.about = about;
+  constructor(info: TransactionInfo, ticket: string, writes: PreparedRecord['writes'] = []) {
+    this.info = info;
     this.ticket = ticket;
     this.writes = new Map(writes);
   }
@@ -95,176 +64,168 @@ class Part {
   }
 }
 
-export class Worker {
-  readonly locks: LockTable = new LockTable();
-  private readonly env: Env;
+export class Worker implements CommitWorker {
+  protected readonly env: Env;
+  protected readonly config: CommitWorkerConfig;
+  protected readonly locks: LockTable = new LockTable();
   private readonly rules: WorkerRules;
-  private readonly patience: Patience;
   private readonly log: WriteAheadLog<LogRecord>;
   private readonly values = new Map<string, number>();
-  private readonly parts = new Map<string, Part>();
-  private readonly firstValue: number;
-  private tickets = 0;
+  /** The transactions that have not ended, by ID. */
+  private readonly active = new Map<string, Subtransaction>();
+  private nextTicket = 0;
 
-  /** @param firstValue of every key */
-  constructor(env: Env, firstValue: number, patience: Patience, rules: WorkerRules) {
+  constructor(env: Env, config: CommitWorkerConfig, rules: WorkerRules) {
     this.env = env;
-    this.firstValue = firstValue;
-    this.patience = patience;
+    this.config = config;
     this.rules = rules;
     this.log = new WriteAheadLog(env);
     this.recover();
     env.serve({
-      do: (request: DoRequest) => this.do(request),
-      prepare: (request: PrepareRequest) => this.prepare(request),
-      commit: ({ tid }: { tid: string }) => this.commit(tid),
-      abort: ({ tid }: { tid: string }) => this.abort(tid),
+      do: (request: DoRequest) => this.onDo(request),
+      prepare: (request: PrepareRequest) => this.onPrepare(request),
+      commit: ({ tid }: { tid: string }) => this.onCommit(tid),
+      abort: ({ tid }: { tid: string }) => this.onAbort(tid),
     });
   }
 
-  // --- the transaction does its work ------------------------------------------------------------
+  lockedKeys(): string[] {
+    return this.locks.keys;
+  }
 
-  /** Each use of a key comes after its lock (§9.5.3). */
-  private do(request: DoRequest): LaterReply | DoReply {
-    const { tid, k, ticket, step } = request;
-    const part = this.parts.get(tid) ?? (ticket === undefined ? this.begin(request) : undefined);
-    // A part that was aborted, and has begun again for a late request, has another ticket (ours).
-    if (part === undefined || (ticket ?? part.ticket) !== part.ticket) return 'ABORTED';
-    const repeated = part.replies.get(k);
-    if (repeated !== undefined) return repeated;
-    // A late request: all steps were done before the vote, even if that was before a crash.
-    if (part.isPrepared) return 'ABORTED';
-    const reply = new LaterReply();
-    part.replies.set(k, reply);
+  // --- Execution with two-phase locking (§9.5.3) ------------------------------------------------
+
+  /** Locks the step's key, and then executes the step. */
+  private onDo(request: DoRequest): LaterReply | DoReply {
+    const { tid, k, ticket, step, age } = request;
+    const sub = this.active.get(tid) ?? (ticket === undefined ? this.start(request) : undefined);
+    if (sub === undefined || (ticket ?? sub.ticket) !== sub.ticket) return 'ABORTED';
+    const earlierReply = sub.replies.get(k);
+    if (earlierReply !== undefined) return earlierReply;
+    // All steps precede the vote, so this is a delayed copy from before a crash.
+    if (sub.isPrepared) return 'ABORTED';
     const mode = step.add === undefined ? 'shared' : 'exclusive';
-    const before = this.locks.conflicts(tid, step.key, mode);
-    if (
-      before.length > 0 &&
-      !this.rules.mayWait(
-        request.age,
-        before.map((id) => this.ageOf(id)),
-      )
-    ) {
-      this.end(part, 'ABORTED');
+    const ages = this.locks.conflicts(tid, step.key, mode).map((other) => this.ageOf(other));
+    if (ages.length > 0 && !this.rules.mayWait(age, ages)) {
+      this.end(sub, 'ABORTED');
       return 'ABORTED';
     }
-    this.locks.claim(tid, step.key, mode, () => reply.answer(this.use(part, step)));
+    const reply = new LaterReply();
+    sub.replies.set(k, reply);
+    this.locks.claim(tid, step.key, mode, () => reply.answer(this.execute(sub, step)));
     return reply;
   }
 
-  private begin(about: Introduction): Part {
-    const { tid, coordinator, age } = about;
-    const ticket = `${this.env.incarnation}.${this.tickets++}`;
-    const part = new Part({ tid, coordinator, age }, ticket);
-    this.parts.set(tid, part);
-    this.askLater(part);
-    this.giveUpLater(part);
-    return part;
+  private start({ tid, coordinator, age }: TransactionInfo): Subtransaction {
+    const ticket = `${this.env.incarnation}.${this.nextTicket++}`;
+    const sub = new Subtransaction({ tid, coordinator, age }, ticket);
+    this.active.set(tid, sub);
+    this.pollOutcome(sub);
+    this.env.setTimer(this.config.giveUpMs, () => {
+      if (this.isActive(sub) && this.rules.mayAbortAlone(sub)) this.end(sub, 'ABORTED');
+    });
+    return sub;
   }
 
-  private use(part: Part, { key, add }: Step): DoReply {
-    const { ticket, writes, about } = part;
-    const value = writes.get(key) ?? this.read(key);
+  /** Executes a step whose lock is held. The lock stays held until the transaction ends. */
+  protected execute({ ticket, writes }: Subtransaction, { key, add }: Step): DoReply {
+    const value = writes.get(key) ?? this.values.get(key) ?? this.config.initialValue;
     if (add !== undefined) writes.set(key, value + add);
-    else if (this.rules.releasesAfterRead()) this.locks.release(about.tid, key);
     return { ticket, value };
   }
 
-  /** Nothing may come any more, so it is over at some time, unless it is prepared. */
-  private giveUpLater(part: Part): void {
-    this.env.setTimer(this.patience.giveUpMs, () => {
-      if (this.isHere(part) && this.rules.mayAbortAlone(part)) this.end(part, 'ABORTED');
-    });
-  }
+  // --- Phase one (§9.6.3) -----------------------------------------------------------------------
 
-  // --- phase one --------------------------------------------------------------------------------
-
-  private prepare({ tid, ticket, vote: agreed }: PrepareRequest): LaterReply | Vote {
-    const part = this.parts.get(tid);
-    if (part?.ticket !== ticket) return 'ABORTED';
-    if (part.vote !== undefined) return part.vote;
-    const vote = (part.vote = new LaterReply());
+  private onPrepare(request: PrepareRequest): LaterReply | Vote {
+    const { tid, ticket } = request;
+    const sub = this.active.get(tid);
+    if (sub?.ticket !== ticket) return 'ABORTED';
+    if (sub.vote !== undefined) return sub.vote;
+    sub.vote = new LaterReply();
     const { env, locks, log } = this;
     env.point('worker:before-prepared');
-    const record: Prepared = {
+    const record: PreparedRecord = {
       is: 'PREPARED',
-      ...part.about,
+      ...sub.info,
       ticket,
       locks: locks.heldBy(tid),
-      writes: [...part.writes],
+      writes: [...sub.writes],
     };
     this.rules.promise(log, record, () => {
-      if (!this.isHere(part)) return;
-      this.show(part, 'PREPARED');
-      vote.answer('PREPARED');
-      if (agreed !== undefined) this.vote(part, agreed);
+      if (!this.isActive(sub)) return;
+      this.config.report({ type: 'prepared', tid });
+      this.show(sub, 'PREPARED');
+      this.sendVote(sub, request);
       env.point('worker:after-prepared');
     });
-    return vote;
+    return sub.vote;
   }
 
-  private vote(part: Part, vote: object): void {
-    const { coordinator, tid } = part.about;
-    const take = (outcome: Outcome): void => {
-      if (outcome === 'COMMITTED') this.commit(tid);
-      else this.abort(tid);
-    };
-    const isOver = (): boolean => !this.isHere(part);
-    const { repeatMs } = this.patience;
-    retryUntilReply(this.env, coordinator, 'vote', vote, take, { repeatMs, isOver });
+  /** Votes PREPARED. From now on, only the coordinator can end the transaction. */
+  protected sendVote(sub: Subtransaction, _request: PrepareRequest): void {
+    sub.vote!.answer('PREPARED');
   }
 
-  /** Ask how it has ended. A prepared transaction can do nothing else: its keys are blocked. */
-  private askLater(part: Part): void {
-    const { coordinator, tid } = part.about;
-    const { repeatMs } = this.patience;
-    const take = (outcome: unknown): void => {
-      if (outcome === 'COMMITTED') this.commit(tid);
-      if (outcome === 'ABORTED') this.abort(tid);
-    };
+  /**
+   * Asks the coordinator for the outcome until the transaction has ended. A prepared transaction can
+   * do nothing else, so its keys are blocked while the coordinator is unreachable.
+   */
+  private pollOutcome(sub: Subtransaction): void {
+    const { coordinator, tid } = sub.info;
+    const { repeatMs } = this.config;
     this.env.setTimer(repeatMs, () => {
-      if (!this.isHere(part)) return;
-      if (part.isPrepared) this.show(part, 'BLOCKED');
+      if (!this.isActive(sub)) return;
+      if (sub.isPrepared) this.show(sub, 'BLOCKED');
       const node = this.env.random.pick(coordinator);
-      this.env.request(node, 'outcome', { tid }, take, { timeoutMs: 10 * repeatMs });
-      this.askLater(part);
+      const onReply = (outcome: unknown): void => this.onOutcome(tid, outcome as Outcome);
+      this.env.request(node, 'outcome', { tid }, onReply, { timeoutMs: 10 * repeatMs });
+      this.pollOutcome(sub);
     });
   }
 
-  // --- phase two --------------------------------------------------------------------------------
+  // --- Phase two (§9.6.3) -----------------------------------------------------------------------
 
-  /** Acknowledged when it is on disk. */
-  private commit(tid: string): LaterReply | 'DONE' {
-    const part = this.parts.get(tid);
-    if (part?.isPrepared !== true) {
-      // It was committed before; a late request has begun it again.
-      if (part !== undefined) this.end(part, 'ABORTED');
+  /** @param outcome undefined if the request failed, or if the coordinator has not decided yet */
+  protected onOutcome(tid: string, outcome: Outcome | undefined): void {
+    if (outcome === 'COMMITTED') this.onCommit(tid);
+    if (outcome === 'ABORTED') this.onAbort(tid);
+  }
+
+  /** Acknowledges only once the commit is on disk, because the coordinator may then forget it. */
+  protected onCommit(tid: string): LaterReply | 'DONE' {
+    const sub = this.active.get(tid);
+    if (sub?.isPrepared !== true) {
+      // The transaction has already committed here. A delayed request may have restarted it.
+      if (sub !== undefined) this.end(sub, 'ABORTED');
       return 'DONE';
     }
-    if (part.acknowledgement !== undefined) return part.acknowledgement;
-    const acknowledgement = (part.acknowledgement = new LaterReply());
+    if (sub.acknowledgement !== undefined) return sub.acknowledgement;
+    const acknowledgement = (sub.acknowledgement = new LaterReply());
     this.env.point('worker:before-committed');
     this.log.force({ is: 'COMMITTED', tid }, () => {
-      this.end(part, 'COMMITTED');
+      this.end(sub, 'COMMITTED');
       this.env.point('worker:before-ack');
       acknowledgement.answer('DONE');
     });
     return acknowledgement;
   }
 
-  private abort(tid: string): void {
-    const part = this.parts.get(tid);
-    if (part === undefined) return;
-    // It need not be on disk: whoever asks for a transaction without a record hears the same.
-    if (part.isPrepared) this.log.write({ is: 'ABORTED', tid });
-    this.end(part, 'ABORTED');
+  private onAbort(tid: string): void {
+    const sub = this.active.get(tid);
+    if (sub === undefined) return;
+    // The record is not forced. If a crash loses it, the worker asks and is told ABORTED again.
+    if (sub.isPrepared) this.log.write({ is: 'ABORTED', tid });
+    this.end(sub, 'ABORTED');
   }
 
-  private end(part: Part, outcome: Outcome): void {
-    const { tid } = part.about;
-    if (outcome === 'COMMITTED') this.install(part.writes);
-    this.parts.delete(tid);
-    if (part.isPrepared) this.show(part, outcome);
+  private end(sub: Subtransaction, outcome: Outcome): void {
+    const { tid } = sub.info;
+    if (outcome === 'COMMITTED') this.install(sub.writes);
+    this.active.delete(tid);
+    if (sub.isPrepared) {
+      this.show(sub, outcome);
+      this.config.report({ type: 'outcome', tid, outcome });
+    }
     this.locks.release(tid);
   }
 
@@ -272,48 +233,40 @@ export class Worker {
     for (const [key, value] of writes) this.values.set(key, value);
   }
 
-  // --- after a crash ----------------------------------------------------------------------------
+  // --- Recovery (§9.6.3) ------------------------------------------------------------------------
 
-  /**
-   * Install what is committed, in the order of the log, and lock what is only prepared (§9.6.3).
-   */
+  /** Installs the committed transactions in log order, and locks the keys of the prepared ones. */
   private recover(): void {
-    const prepared = new Map<string, Prepared>();
+    const prepared = new Map<string, PreparedRecord>();
     for (const record of this.log.found) {
+      if (record.is === 'COMMITTED') this.install(prepared.get(record.tid)?.writes ?? []);
       if (record.is === 'PREPARED') prepared.set(record.tid, record);
-      else {
-        if (record.is === 'COMMITTED') this.install(prepared.get(record.tid)?.writes ?? []);
-        prepared.delete(record.tid);
-      }
+      else prepared.delete(record.tid);
     }
     for (const { tid, coordinator, age, ticket, locks, writes } of prepared.values()) {
-      const part = new Part({ tid, coordinator, age }, ticket, writes);
-      part.vote = new LaterReply();
-      part.vote.answer('PREPARED');
-      this.parts.set(tid, part);
+      const sub = new Subtransaction({ tid, coordinator, age }, ticket, writes);
+      sub.vote = new LaterReply();
+      sub.vote.answer('PREPARED');
+      this.active.set(tid, sub);
       for (const [key, mode] of this.rules.locksAfterRestart(locks)) {
         this.locks.claim(tid, key, mode, () => {});
       }
-      this.askLater(part);
+      this.pollOutcome(sub);
     }
   }
 
-  // --- small things -----------------------------------------------------------------------------
-
-  private read(key: string): number {
-    return this.values.get(key) ?? this.firstValue;
-  }
+  // --- Helpers ----------------------------------------------------------------------------------
 
   private ageOf(tid: string): Age {
-    return this.parts.get(tid)!.about.age;
+    return this.active.get(tid)!.info.age;
   }
 
-  /** Is it the same part still, and not another one under its name? */
-  private isHere(part: Part): boolean {
-    return this.parts.get(part.about.tid) === part;
+  /** Returns false once `sub` has ended, even if a delayed request has restarted its transaction. */
+  protected isActive(sub: Subtransaction): boolean {
+    return this.active.get(sub.info.tid) === sub;
   }
 
-  private show(part: Part, state: Vote | Outcome | 'BLOCKED'): void {
-    this.env.show({ transaction: part.about.tid, state });
+  private show(sub: Subtransaction, state: Vote | Outcome | 'BLOCKED'): void {
+    this.env.show({ transaction: sub.info.tid, state });
   }
 }

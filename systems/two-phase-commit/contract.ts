@@ -1,0 +1,96 @@
+/**
+ * @module The contract of two-phase commit. An implementation exports `makeCommitWorker` and
+ *   `makeCommitCoordinator`. Faultlab provides the clients. `faultlab init two-phase-commit FOLDER`
+ *   writes a skeleton and a handout.
+ */
+import type { Env } from '../../sim/index.ts';
+import type { Step } from '../parts/transaction.ts';
+
+export type Outcome = 'COMMITTED' | 'ABORTED';
+
+/**
+ * The argument of the coordinator's RPC `transact`. The reply has one number per step: the value of
+ * the step's key just before that step.
+ */
+export interface TransactionRequest {
+  /** Counts the client's transactions from 0. A retransmitted request has the same number. */
+  readonly number: number;
+  readonly steps: readonly Step[];
+}
+
+/**
+ * The events that a node may report. A `tid` is a string that identifies one attempt to execute a
+ * request. It must be unique across coordinators, restarts and retries.
+ */
+export type CommitEvent =
+  /**
+   * A coordinator's attempt has reached its lock point: it has acquired its last lock, and has not
+   * released any. The order of these events is the serial order of the committed transactions.
+   */
+  | {
+      readonly type: 'locked';
+      readonly tid: string;
+      readonly client: string;
+      /** The `number` of the client's request. */
+      readonly number: number;
+    }
+  /** A worker has forced its PREPARED record to disk. */
+  | { readonly type: 'prepared'; readonly tid: string }
+  /**
+   * A coordinator has made its final decision, or a worker has committed or aborted a transaction
+   * that it had prepared. The same outcome may be reported any number of times.
+   */
+  | { readonly type: 'outcome'; readonly tid: string; readonly outcome: Outcome }
+  /** A node of a replicated coordinator has become its group's leader, or is no longer the leader. */
+  | { readonly type: 'leadership'; readonly isLeader: boolean };
+
+/** The settings that workers and coordinators share. */
+export interface CommitConfig {
+  /** The time after which a message without a reply should be sent again, in ms. */
+  readonly repeatMs: number;
+  /** The time after which an attempt that has not been prepared should be aborted, in ms. */
+  readonly giveUpMs: number;
+  /** Reports an event to the checks. Report it before you send a message that reveals it. */
+  readonly report: (event: CommitEvent) => void;
+}
+
+export interface CommitWorkerConfig extends CommitConfig {
+  /** The value of a key that has never been written. */
+  readonly initialValue: number;
+}
+
+export interface CommitCoordinatorConfig extends CommitConfig {
+  /** The nodes that replicate this coordinator. In all graded scenarios, this is `[env.id]`. */
+  readonly group: readonly string[];
+  /** Returns the name of the worker that stores a key. */
+  readonly workerOf: (key: string) => string;
+}
+
+export interface CommitWorker {
+  /** Returns the keys on which a transaction holds a lock. It must not call `env`. */
+  lockedKeys(): readonly string[];
+}
+
+/** Starts a worker. It is called when the node starts, and again after each crash. */
+export type MakeCommitWorker = (env: Env, config: CommitWorkerConfig) => CommitWorker;
+
+/**
+ * Starts a coordinator, which must serve the RPC `transact`. It is called when the node starts, and
+ * again after each crash. The result is not used.
+ */
+export type MakeCommitCoordinator = (env: Env, config: CommitCoordinatorConfig) => object;
+
+/** The names that a worker may pass to `env.point`, so that scenarios can crash it there. */
+export const workerCrashPoints: readonly string[] = [
+  'worker:before-prepared',
+  'worker:after-prepared',
+  'worker:before-committed',
+  'worker:before-ack',
+];
+
+/** The names that a coordinator may pass to `env.point`. */
+export const coordinatorCrashPoints: readonly string[] = [
+  'coordinator:before-committed',
+  'coordinator:after-committed',
+  'coordinator:after-first-commit',
+];

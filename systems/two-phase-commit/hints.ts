@@ -1,0 +1,49 @@
+import type { Hint } from '../../harness/index.ts';
+
+const SOURCE = 'Principles of Computer System Design';
+
+/** The hints that `grade` prints for the checks of two-phase commit. */
+export const hints: readonly Hint[] = [
+  {
+    checks: ['all or nothing'],
+    guarantee: 'a transaction has the same outcome at its coordinator and at every worker',
+    source: `${SOURCE} §9.6.3`,
+    tests: [],
+    questions: [
+      'Which record must be on disk before a vote is sent, and which before COMMIT is sent?',
+      'What does the coordinator reply about a transaction whose votes it is still collecting?',
+      'Can two attempts have the same ID, for example before and after a restart?',
+    ],
+  },
+  {
+    checks: ['the order of the servers'],
+    guarantee: 'executing the transactions in the order of their lock points gives their results',
+    source: `${SOURCE} §9.5.3`,
+    tests: [],
+    questions: [
+      'Does a worker vote PREPARED for a transaction whose locks it lost in a crash?',
+      'Which locks does a worker hold just after a restart?',
+      'Can a retransmitted step, or a retransmitted request of a client, be executed twice?',
+    ],
+  },
+  {
+    checks: ['all locks come free', 'other keys stay usable'],
+    guarantee: 'a transaction blocks only its own keys, and only until its outcome is known',
+    source: `${SOURCE} §9.6.3`,
+    tests: [],
+    questions: [
+      'How does a prepared worker learn the outcome if the ABORT is lost?',
+      'What releases the locks of a step that arrives after its transaction has ended?',
+    ],
+  },
+  {
+    checks: ['nobody waits in a circle', 'everybody gets a turn'],
+    guarantee: 'transactions neither deadlock nor starve',
+    source: `${SOURCE} §9.5.3`,
+    tests: [],
+    questions: [
+      'What happens if two transactions hold a read lock on one key, and both want to write it?',
+      'Does a transaction keep its priority when it is attempted again?',
+    ],
+  },
+];

@@ -1,0 +1,29 @@
+import type { Env } from '../../sim/index.ts';
+import type { CommitCoordinatorConfig, CommitWorker, CommitWorkerConfig } from './contract.ts';
+import type { CoordinatorRules } from './coordinator.ts';
+import type { WorkerRules } from './worker.ts';
+
+/** The settings that only the reference implementation uses. */
+interface ReferenceOptions<Rules> {
+  readonly rules: Rules;
+  readonly isPaxosCommit: boolean;
+}
+
+/** The replaceable parts of two-phase commit: the contract's exports, and the rules of each role. */
+export interface CommitLayers {
+  readonly makeCommitWorker: (
+    env: Env,
+    config: CommitWorkerConfig,
+    options: ReferenceOptions<CommitLayers['worker']>,
+  ) => CommitWorker;
+  readonly makeCommitCoordinator: (
+    env: Env,
+    config: CommitCoordinatorConfig,
+    options: ReferenceOptions<CoordinatorRules>,
+  ) => object;
+  readonly worker: WorkerRules & {
+    /** Returns true to run the worker of the known bug TP5. */
+    releasesAfterRead(): boolean;
+  };
+  readonly coordinator: CoordinatorRules;
+}

@@ -1,0 +1,40 @@
+/** The messages between the reference coordinator and its workers. */
+import type { Age, Step } from '../parts/transaction.ts';
+
+/** The facts that a worker needs about a transaction. */
+export interface TransactionInfo {
+  readonly tid: string;
+  /** The nodes that a worker can ask for the outcome. */
+  readonly coordinator: readonly string[];
+  readonly age: Age;
+}
+
+/** Asks a worker to execute one step. */
+export interface DoRequest extends TransactionInfo {
+  /** The index of the step in its transaction. */
+  readonly k: number;
+  readonly step: Step;
+  /**
+   * The ticket from the worker's first reply, or undefined in the first request to that worker.
+   *
+   * Tickets are not in the book. A worker may lose a transaction's locks in a crash, and a delayed
+   * copy of the first request may then start the transaction again. That incomplete copy gets a new
+   * ticket, so the worker rejects the remaining steps and the PREPARE.
+   */
+  readonly ticket?: string | undefined;
+}
+
+export interface StepResult {
+  readonly ticket: string;
+  /** The key's value before the step. */
+  readonly value: number;
+}
+
+export type DoReply = StepResult | 'ABORTED';
+
+export interface PrepareRequest {
+  readonly tid: string;
+  readonly ticket: string;
+}
+
+export type Vote = 'PREPARED' | 'ABORTED';

@@ -1,0 +1,135 @@
+/**
+ * Paxos Commit (Gray and Lamport, *Consensus on Transaction Commit*, 2006, §4.2), as a variant of
+ * two-phase commit. The coordinator's group agrees on each worker's vote instead of on the outcome.
+ * The last vote is then the commit point, and a new leader finds all votes in the log. Each instance
+ * of consensus is an entry of the group's Raft log.
+ */
+import { type CallHandler, type Env, LaterReply } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import type { CommitCoordinatorConfig, Outcome } from './contract.ts';
+import { type Attempt, Coordinator, type CoordinatorRules } from './coordinator.ts';
+import type { PrepareRequest } from './messages.ts';
+import {
+  type CommitCommand,
+  type CommitRecord,
+  type OutcomeCommand,
+  Outcomes,
+  type OutcomeState,
+} from './outcomes.ts';
+import { type Subtransaction, Worker } from './worker.ts';
+
+/** A vote for PREPARED. It carries the record that is stored once all workers have voted. */
+type Ballot = Pick<CommitCommand, 'life' | 'record'>;
+
+interface PaxosPrepareRequest extends PrepareRequest {
+  readonly vote: Ballot;
+}
+
+interface VoteCommand extends CommitCommand {
+  readonly worker: string;
+}
+
+/** Chooses ABORTED for all instances of a transaction that have no value yet. */
+interface GiveUpCommand {
+  readonly op: 'give up';
+  readonly tid: string;
+}
+
+interface VoteState extends OutcomeState {
+  /** The workers that have voted, by transaction of this term. Null if it was given up. */
+  readonly votes?: Readonly<Record<string, readonly string[] | null>>;
+}
+
+/** The chosen votes. A command returns true if committed, false if aborted, and null if undecided. */
+export class ChosenVotes extends Outcomes {
+  declare state: VoteState;
+
+  override doOp(command: OutcomeCommand | VoteCommand | GiveUpCommand): number | boolean | null {
+    if (command.op !== 'give up') return super.doOp(command);
+    if (this.hasRecord(command.tid)) return true;
+    this.setVotes(command.tid, null);
+    return false;
+  }
+
+  protected override decide({ life, record, worker }: VoteCommand): boolean | null {
+    const { tid, workers } = record;
+    const before = this.state.votes?.[tid];
+    // The votes outlive the record, which is deleted once all workers have acknowledged it.
+    if (before?.length === workers.length || this.hasRecord(tid)) return true;
+    // A new term chooses ABORTED for all open instances of earlier terms.
+    if (life !== this.state.life || before === null) return false;
+    const voters = [...new Set([...(before ?? []), worker])];
+    this.setVotes(tid, voters);
+    if (voters.length < workers.length) return null;
+    this.store(record);
+    return true;
+  }
+
+  private setVotes(tid: string, voters: readonly string[] | null): void {
+    this.state = { ...this.state, votes: { ...this.state.votes, [tid]: voters } };
+  }
+}
+
+export class PaxosCommitWorker extends Worker {
+  /** Also sends the vote to the coordinator's group, which replies with the outcome. */
+  protected override sendVote(sub: Subtransaction, request: PaxosPrepareRequest): void {
+    super.sendVote(sub, request);
+    const { coordinator, tid } = sub.info;
+    const onReply = (outcome: Outcome): void => this.onOutcome(tid, outcome);
+    const options = { repeatMs: this.config.repeatMs, isOver: () => !this.isActive(sub) };
+    retryUntilReply(this.env, coordinator, 'vote', request.vote, onReply, options);
+  }
+}
+
+export class PaxosCommitCoordinator extends Coordinator {
+  constructor(env: Env, config: CommitCoordinatorConfig, rules: CoordinatorRules) {
+    super(env, config, rules, new ChosenVotes());
+  }
+
+  protected override handlers(): Readonly<Record<string, CallHandler>> {
+    return { ...super.handlers(), vote: (vote: Ballot, worker) => this.onVote(vote, worker) };
+  }
+
+  /** Asks the workers to vote. A PREPARED reply is ignored, because only chosen votes count. */
+  protected override prepare(attempt: Attempt): void {
+    const vote: Ballot = { life: this.term, record: this.recordOf(attempt) };
+    for (const [worker, ticket] of attempt.tickets) {
+      this.callWorker(attempt, worker, 'prepare', { tid: attempt.tid, ticket, vote }, () => {});
+    }
+  }
+
+  /** Proposes a vote. If other votes are missing, there is no reply, and COMMIT follows later. */
+  private onVote(vote: Ballot, worker: string): LaterReply {
+    const reply = new LaterReply();
+    const finished = this.finished.splice(0);
+    this.replica.submit({ op: 'commit', worker, finished, ...vote }, (isCommitted) => {
+      if (isCommitted === true) {
+        // A new leader may get this vote before it has announced the commits of earlier terms.
+        this.reportOutcome(vote.record.tid, 'COMMITTED');
+        this.onAllVotesChosen(vote.record);
+        reply.answer('COMMITTED');
+      }
+      if (isCommitted === false) reply.answer('ABORTED');
+      // This node is not the leader, so the worker should try the next one.
+      if (isCommitted === undefined) reply.answer(undefined);
+    });
+    return reply;
+  }
+
+  /** The last vote may be in flight, so the order of the log decides whether it is in time. */
+  protected override onTimeout(attempt: Attempt): void {
+    const { tid } = attempt;
+    if (!this.running.has(tid)) return;
+    this.replica.submit({ op: 'give up', tid }, (isCommitted) => {
+      if (isCommitted === true) this.onAllVotesChosen(this.recordOf(attempt));
+      if (isCommitted === false) this.abort(attempt);
+    });
+  }
+
+  private onAllVotesChosen(record: CommitRecord): void {
+    const attempt = this.running.get(record.tid);
+    if (attempt === undefined) return;
+    this.running.delete(record.tid);
+    this.announceCommit(record, attempt.request.reply);
+  }
+}

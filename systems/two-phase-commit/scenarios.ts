@@ -1,0 +1,254 @@
+/** The scenarios that two-phase commit has in addition to the standard ones. */
+import { z } from 'zod';
+import {
+  type ClientLoad,
+  crashAtEach,
+  drawBankClients,
+  fleet,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+  tellCrashes,
+  transfer,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { type ClusterParams, connect, coordinatorGroups, TIMEOUTS } from './cluster.ts';
+import { type CommitEvent, coordinatorCrashPoints, workerCrashPoints } from './contract.ts';
+import type { CommitObserver } from './invariants.ts';
+import type { CommitLayers } from './layers.ts';
+import { commitLayers } from './reference.ts';
+
+type Params = SystemParams<ClusterParams, ClientLoad>;
+type CommitScenario = SystemScenario<Params, CommitLayers, CommitObserver, CommitEvent>;
+
+const coordinatorsOf = (params: Params): string[] => coordinatorGroups(params).flat();
+const serversOf = (params: Params): string[] => [
+  ...fleet('w', params.workers),
+  ...coordinatorsOf(params),
+];
+
+/** With three workers, `w0` stores `k1` and `w1` stores `k2`. */
+const TRANSFER = transfer('k1', 'k2');
+
+/** The downtime of the coordinator in `2pc/blocked`. It exceeds every timeout. */
+const DOWN_MS = 8000;
+
+/** Scenarios in which each coordinator is a single node. */
+const plain: readonly CommitScenario[] = [
+  {
+    name: '2pc/chaos',
+    atLeast: { commits: 100, aborts: 20, blocked: 2, crashes: 3 },
+    probes: [
+      { name: 'a crash point was reached', within: 5, seen: seen.crashPoint },
+      { name: 'a message was lost', within: 5, seen: seen.lost },
+    ],
+  },
+  {
+    name: '2pc/crash-points',
+    description: 'a node crashes at each step of a commit, and a table shows the outcomes',
+    plan: (_, params) => ({
+      profile: 'steady',
+      disk: 'lossy',
+      clients: [],
+      faults: crashAtEach(serversOf(params), [...workerCrashPoints, ...coordinatorCrashPoints]),
+    }),
+    async run(t, cluster) {
+      const state = () => cluster.observer.state();
+      await tellCrashes(t, TRANSFER, (env) => connect(env, t.params, 0), state);
+      await cluster.audit();
+    },
+  },
+  {
+    name: '2pc/blocked',
+    description: 'a coordinator crashes after the votes, and only its keys wait for its restart',
+    atLeast: { operations: 22, blocked: 1 },
+    plan(stream) {
+      const point = stream('point').pick(coordinatorCrashPoints);
+      const unrelated = { ...transfer('k3', 'k4'), thinkMs: 100 };
+      return {
+        profile: 'steady',
+        clients: [
+          { id: 'c0', settings: {}, intents: [{ ...TRANSFER, thinkMs: 0 }] },
+          { id: 'c1', settings: {}, intents: Array.from({ length: 20 }, () => unrelated) },
+        ],
+        faults: [{ id: 'down', kind: 'crash-point', node: 'tc0', atMs: 0, point, downMs: DOWN_MS }],
+      };
+    },
+    async run(t, cluster) {
+      await t.sleep(DOWN_MS);
+      const done = t.history.lines.filter(({ status }) => status === 'ok').length;
+      t.expectInTime('other keys stay usable', done >= 20, () => ({
+        message: `only ${done} of 20 transfers between other accounts finished in ${DOWN_MS} ms`,
+        kind: `${done} of 20 transfers are done`,
+      }));
+      await cluster.audit();
+    },
+  },
+  {
+    name: '2pc/contention',
+    description: 'eight clients compete for three accounts, and none may deadlock or starve',
+    atLeast: { operations: 320, aborts: 20 },
+    plan: (stream) => ({
+      clients: drawBankClients(stream, { clients: 8, operations: 40, keys: 3, thinkMs: 0 }),
+    }),
+    async run(t) {
+      await t.clientsDone();
+      const runMs = t.world.now();
+      for (const { client, invokedUs, completedUs = Infinity } of t.history.lines) {
+        const tookMs = (completedUs - invokedUs) / 1000;
+        const took = `a transaction of ${client} took ${tookMs} ms`;
+        t.expectInTime('nobody waits in a circle', tookMs < TIMEOUTS.giveUpMs, () => ({
+          message: `${took}, which suggests a deadlock that only a timeout ended`,
+          kind: `${took}, until another one gave up`,
+        }));
+        t.expectInTime('everybody gets a turn', tookMs < runMs / 3, () => ({
+          message: `${took}, which is more than a third of the whole run (${runMs} ms)`,
+          kind: `${took} of ${runMs}`,
+        }));
+      }
+    },
+  },
+  {
+    name: '2pc/echoes',
+    description: 'every message arrives twice, often after its worker has restarted',
+    atLeast: { operations: 100, crashes: 10 },
+    plan(stream, params) {
+      const random = stream('crashes');
+      const [servers, workers] = [serversOf(params), fleet('w', params.workers)];
+      const crashes = Array.from({ length: 50 }, (_, i): FaultAction => {
+        const [atMs, node] = [random.between(0, 4000), random.pick(workers)];
+        const untilMs = atMs + random.between(1, 20);
+        return { id: `crash${i}`, kind: 'crash', node, atMs, untilMs };
+      });
+      // While a transaction waits for a distant worker, others run at its nearby workers.
+      const distances = coordinatorGroups(params).flatMap((from) =>
+        workers.map((to): FaultAction => {
+          const ms = stream('distances').pick([0, 0, 150]);
+          return { id: `${from[0]}-${to}`, kind: 'delay', atMs: 0, from, to, extraMs: [ms, ms] };
+        }),
+      );
+      const clients = drawBankClients(stream, { ...params, keys: 3, thinkMs: 0 });
+      const link = { from: [...servers, ...clients.map(({ id }) => id)], to: servers };
+      const copies = { kind: 'duplicate', ppm: 1_000_000, laterMs: [1, 60], ...link } as const;
+      const faults = [{ id: 'twice', atMs: 0, ...copies }, ...distances, ...crashes];
+      return { profile: 'madsim', disk: 'torn', clients, faults };
+    },
+  },
+  {
+    name: '2pc/quiet',
+    description: 'clients transfer money without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: '2pc/acknowledgements',
+    description: 'coordinators stop sending COMMIT once the workers have acknowledged it',
+    // The check depends on the name of the reference implementation's message.
+    isGraded: false,
+    defaults: { operations: 5 },
+    async run(t, cluster) {
+      const countCommits = (): number => t.world.network.counters.byType.get('commit') ?? 0;
+      await cluster.audit();
+      await t.sleep(1000);
+      const before = countCommits();
+      await t.sleep(1000);
+      const more = countCommits() - before;
+      t.expectInTime('commits are acknowledged', more === 0, () => {
+        return `coordinators sent ${more} COMMIT messages more than a second after the last commit`;
+      });
+    },
+  },
+  {
+    name: '2pc/lost-disk',
+    description: 'a worker restarts with an empty disk, although the book assumes stable storage',
+    expect: 'violation',
+    plan: () => ({
+      faults: [{ id: 'wipe', kind: 'crash', node: 'w0', atMs: 300, untilMs: 400, wipe: true }],
+    }),
+  },
+];
+
+/** Returns a scenario with a fault among the replicas of the coordinators. */
+function withReplicas(
+  name: string,
+  description: string,
+  drawFault: (params: Params) => FaultAction,
+): CommitScenario {
+  return {
+    name,
+    description,
+    isGraded: false,
+    defaults: { replicas: 3 },
+    plan(stream, params) {
+      const [servers, workers] = [serversOf(params), fleet('w', params.workers)];
+      // These delays are long enough to make workers ask for outcomes.
+      const delay = { kind: 'delay', atMs: 0, extraMs: [0, 200] } as const;
+      return {
+        clients: drawBankClients(stream, { ...params, thinkMs: 200 }),
+        faults: [
+          drawFault(params),
+          { ...delay, id: 'slow outcomes', from: servers, to: workers },
+          { ...delay, id: 'slow votes', from: workers, to: servers },
+        ],
+      };
+    },
+  };
+}
+
+/** Scenarios in which each coordinator runs on Raft. The lab does not require that. */
+const replicated: readonly CommitScenario[] = [
+  withReplicas(
+    '2pc/two-leaders',
+    'a coordinator is cut off from its replicas, and workers ask both it and its successor',
+    (params) => ({
+      ...{ id: 'cut', kind: 'cut', atMs: 1500, untilMs: 5000 },
+      between: [{ select: 'those who lead' }, coordinatorsOf(params)],
+    }),
+  ),
+  withReplicas(
+    '2pc/no-majority',
+    "a coordinator's followers pause, so its decisions take longer than its timeout to store",
+    () => ({
+      ...{ id: 'still', kind: 'pause', atMs: 1500, untilMs: 8000 },
+      node: { select: 'those who do not lead' },
+    }),
+  ),
+  withReplicas(
+    '2pc/late-votes',
+    'a worker is unreachable until its transactions time out, and then its votes arrive',
+    (params) => ({
+      ...{ id: 'cut', kind: 'cut', atMs: 1500, untilMs: 1500 + TIMEOUTS.giveUpMs },
+      between: ['w0', coordinatorsOf(params)],
+    }),
+  ),
+];
+
+function withPaxosCommit(name: string, basedOn: string, description: string): CommitScenario {
+  return {
+    name,
+    basedOn,
+    description: `with Paxos Commit: ${description}`,
+    params: {
+      isPaxosCommit: z.boolean().default(true).describe('agree on each vote, not on the outcome'),
+    },
+    defaults: { replicas: 3 },
+    // Only the reference implementation has this variant, so `--impl` must not replace it.
+    layers: { makeCommitCoordinator: commitLayers.makeCommitCoordinator },
+  };
+}
+
+export const scenarios: readonly CommitScenario[] = [
+  ...plain,
+  {
+    name: '2pc/raft',
+    basedOn: '2pc/chaos',
+    description: 'random faults, with each coordinator replicated by Raft',
+    isGraded: false,
+    defaults: { replicas: 3 },
+  },
+  withPaxosCommit('2pc/paxos-commit', '2pc/chaos', 'random faults of all kinds'),
+  ...replicated.flatMap((scenario) => [
+    scenario,
+    withPaxosCommit(`${scenario.name}-paxos`, scenario.name, scenario.description!),
+  ]),
+];

@@ -1,0 +1,141 @@
+import {
+  type ClusterState,
+  type ClusterView,
+  clusterView,
+  type DataTable,
+  type FieldsView,
+  type MessagesView,
+  type PackView,
+  type QuorumCounters,
+  type Sent,
+  type Tone,
+  transfer,
+} from '../../harness/index.ts';
+import type { TransactionRequest } from './contract.ts';
+import type { DoReply, DoRequest, PrepareRequest, Vote } from './messages.ts';
+
+/** The fields that workers and coordinators show: their latest change of a transaction's state. */
+interface Shown {
+  readonly transaction: string;
+  readonly state: 'PREPARED' | 'BLOCKED' | 'COMMITTED' | 'ABORTED';
+}
+
+const TONES: Readonly<Record<Shown['state'], Tone>> = {
+  PREPARED: 'strong',
+  BLOCKED: 'bad',
+  COMMITTED: 'good',
+  ABORTED: 'quiet',
+};
+
+const isWorker = (id: string): boolean => id.startsWith('w');
+
+/** Returns the state of the last two transactions at each node. */
+function readStates({ servers }: ClusterState<Shown>): DataTable {
+  const updates = servers
+    .flatMap(({ id, updates: all }) => all.slice(-40).map((update) => ({ id, ...update })))
+    .toSorted((a, b) => a.atMs - b.atMs);
+  const states = new Map<string, Map<string, Shown['state']>>();
+  for (const { id, fields } of updates) {
+    const { transaction, state } = fields;
+    if (transaction === undefined || state === undefined) continue;
+    states.set(transaction, (states.get(transaction) ?? new Map()).set(id, state));
+  }
+  const latest = [...states].slice(-2);
+  const rows = servers.map(({ id }) => ({
+    id,
+    cells: latest.map(([, byNode]) => {
+      const state = byNode.get(id);
+      return state === undefined ? '' : { text: state.toLowerCase(), tone: TONES[state] };
+    }),
+  }));
+  return { columns: ['node', ...latest.map(([tid]) => tid)], rows };
+}
+
+/** Returns the votes on the transaction whose PREPARE was delivered last. */
+function readVotes({ messages }: ClusterState<Shown>): QuorumCounters {
+  const recent = messages.slice(-300);
+  const tidOf = (content: unknown) => (content as Partial<PrepareRequest> | undefined)?.tid;
+  const tid = tidOf(recent.findLast(({ type }) => type === 'prepare')?.content);
+  if (tid === undefined) return { counters: [] };
+  const received = recent.filter(({ content, to }) => isWorker(to) && tidOf(content) === tid);
+  const members = [...new Set(received.map(({ to }) => to))].toSorted();
+  const replies = recent.filter((m) => m.type === 'prepare.reply' && tidOf(m.request) === tid);
+  const voters = (vote: Vote): string[] =>
+    members.filter((id) => replies.some(({ from, content }) => from === id && content === vote));
+  const [yes, no] = [voters('PREPARED'), voters('ABORTED')];
+  return { counters: [{ label: `Votes on ${tid}`, members, yes, no, needed: members.length }] };
+}
+
+const cluster: ClusterView = clusterView<Shown>({
+  layout: 'groups',
+  groupOf: (id) => (isWorker(id) ? 'Workers' : 'Coordinators'),
+  isHidden: (id) => id === 'auditor',
+  background: ['AppendEntries'],
+  node: ({ isClient, fields: { state } }) =>
+    isClient || state === undefined ? {} : { role: state.toLowerCase(), tone: TONES[state] },
+  narrate({ id, fields: { transaction, state } }) {
+    if (state === 'PREPARED') return `${id} has its vote on ${transaction} on disk, and sends it.`;
+    if (state === 'BLOCKED') return `${id} keeps its locks, and asks how ${transaction} ended.`;
+    if (state === 'ABORTED') return `${id} aborts ${transaction}.`;
+    if (state === undefined) return undefined;
+    return isWorker(id)
+      ? `${id} installs the values of ${transaction}, and releases its locks.`
+      : `${id} commits ${transaction}. This is the commit point.`;
+  },
+  playground: {
+    scenario: '2pc/quiet',
+    seed: '1',
+    params: { coordinators: 1, clients: 2, operations: 20, thinkMs: 400, chaosMs: 10_000 },
+  },
+  requests: [
+    { label: 'Transfer from k0 to k1', intent: { ...transfer('k0', 'k1'), thinkMs: 0 } },
+    {
+      label: 'Read k0 and k1',
+      intent: { op: 'audit', steps: [{ key: 'k0' }, { key: 'k1' }], thinkMs: 0 },
+    },
+  ],
+  panels: [
+    { kind: 'quorum', title: 'Votes', caption: 'a commit needs every vote', read: readVotes },
+    {
+      kind: 'table',
+      title: 'Transactions',
+      caption: 'a worker that is prepared or blocked holds its locks',
+      read: readStates,
+    },
+  ],
+});
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Workers and coordinators',
+  fields: [{ name: 'transaction' }, { name: 'state' }],
+  strip: { field: 'state', tones: TONES, beside: { name: 'transaction' } },
+  story: [
+    { field: 'state', becomes: 'BLOCKED', words: 'must wait', beside: { name: 'transaction' } },
+  ],
+};
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    transact: ({ steps }: TransactionRequest) => steps.map(({ key }) => key).join(', '),
+    'transact.reply': (values?: readonly number[]) => (values ? 'committed' : 'not the leader'),
+    do: ({ step: { key, add } }: DoRequest) => `${add === undefined ? 'read' : 'change'} ${key}`,
+    'do.reply': (reply: DoReply, { request: { tid, step } }: Sent<DoRequest>) =>
+      reply === 'ABORTED'
+        ? { short: 'aborted', told: `aborts ${tid}, which requested ${step.key}` }
+        : `${step.key} = ${reply.value}`,
+    prepare: () => 'prepare',
+    'prepare.reply': (vote: Vote, { request: { tid } }: Sent<PrepareRequest>) =>
+      vote === 'PREPARED'
+        ? { short: 'yes', told: `votes for ${tid}, and can no longer abort it on its own` }
+        : { short: 'no', told: `votes against ${tid}, because it has aborted it` },
+    commit: () => 'commit',
+    'commit.reply': () => 'ack',
+    abort: () => 'abort',
+    outcome: () => 'outcome?',
+    'outcome.reply': (outcome?: string) => outcome?.toLowerCase() ?? 'undecided',
+  },
+};
+
+export const views: readonly PackView[] = [cluster, timeline, messageLabels];
