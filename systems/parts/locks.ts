@@ -10,9 +10,10 @@ interface Claim {
 }
 
 /**
- * The in-memory locks of a node. Each key has a FIFO queue of claims, and a claim is granted as soon
- * as no earlier claim conflicts with it. The table does not prevent deadlocks. To prevent them, call
- * {@link conflicts} before {@link claim}, and decide whether to wait or to abort a transaction.
+ * The in-memory locks of a node. Each key has a FIFO queue of claims, and a claim is granted as
+ * soon as no earlier claim conflicts with it. The table does not prevent deadlocks. To prevent
+ * them, call {@link conflicts} before {@link claim}, and decide whether to wait or to abort a
+ * transaction.
  */
 export class LockTable {
   private readonly claims = new Map<string, Claim[]>();
@@ -27,8 +28,8 @@ export class LockTable {
 
   /**
    * Requests a lock. An owner that holds a shared lock may request an exclusive one.
-   * @param granted called when the lock is granted, possibly before this method returns. It is never
-   *   called if the claim is released first
+   * @param granted called when the lock is granted, possibly before this method returns. It is
+   * never called if the claim is released first
    */
   claim(owner: string, key: string, mode: LockMode, granted: () => void): void {
     if (this.holds(owner, key, mode)) return granted();

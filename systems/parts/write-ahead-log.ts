@@ -4,8 +4,8 @@ const FILE = 'log';
 
 /**
  * An append-only log of JSON records in the node's file `log`, one record per line. Forced records
- * survive a crash. Of the later records, any prefix may survive, and a torn record is dropped. Create
- * only one log per node.
+ * survive a crash. Of the later records, any prefix may survive, and a torn record is dropped.
+ * Create only one log per node.
  */
 export class WriteAheadLog<Record> {
   /** The records that were on disk when the log was opened, oldest first. */

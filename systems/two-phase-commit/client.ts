@@ -16,7 +16,8 @@ export class TransactionClient {
   }
 
   /**
-   * Executes the steps atomically. The request is retransmitted until the transaction has committed.
+   * Executes the steps atomically. The request is retransmitted until the transaction has
+   * committed.
    * @param done receives the value that each step read
    * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */

@@ -41,7 +41,9 @@ export type CommitEvent =
    * that it had prepared. The same outcome may be reported any number of times.
    */
   | { readonly type: 'outcome'; readonly tid: string; readonly outcome: Outcome }
-  /** A node of a replicated coordinator has become its group's leader, or is no longer the leader. */
+  /**
+   * A node of a replicated coordinator has become its group's leader, or is no longer the leader.
+   */
   | { readonly type: 'leadership'; readonly isLeader: boolean };
 
 /** The settings that workers and coordinators share. */

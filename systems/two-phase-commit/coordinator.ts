@@ -1,7 +1,7 @@
 /**
- * The coordinator of two-phase commit (Saltzer and Kaashoek, *Principles of Computer System Design*,
- * §9.6.3). Its COMMITTED record is the commit point. Unlike the book, it uses presumed abort: a
- * transaction that has no record and is no longer running has aborted.
+ * The coordinator of two-phase commit (Saltzer and Kaashoek, *Principles of Computer System
+ * Design*, §9.6.3). Its COMMITTED record is the commit point. Unlike the book, it uses presumed
+ * abort: a transaction that has no record and is no longer running has aborted.
  */
 import { type CallHandler, type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
@@ -145,7 +145,9 @@ export class Coordinator {
 
   // --- Phase one --------------------------------------------------------------------------------
 
-  /** Collects the votes. A worker that was only read votes too, because it may have lost its locks. */
+  /**
+   * Collects the votes. A worker that was only read votes too, because it may have lost its locks.
+   */
   protected prepare(attempt: Attempt): void {
     const { tid, tickets } = attempt;
     const missing = new Set(tickets.keys());

@@ -86,8 +86,8 @@ export class CommitObserver {
   }
 
   /**
-   * Returns the committed transactions in the order of their lock points, or undefined if the events
-   * of a completed transaction are missing.
+   * Returns the committed transactions in the order of their lock points, or undefined if the
+   * events of a completed transaction are missing.
    *
    * The order of the commit points would be wrong for a worker that releases its read locks at
    * PREPARE, which is legal. A writer can then commit before the earlier reader does.

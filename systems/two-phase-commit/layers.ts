@@ -9,7 +9,9 @@ interface ReferenceOptions<Rules> {
   readonly isPaxosCommit: boolean;
 }
 
-/** The replaceable parts of two-phase commit: the contract's exports, and the rules of each role. */
+/**
+ * The replaceable parts of two-phase commit: the contract's exports, and the rules of each role.
+ */
 export interface CommitLayers {
   readonly makeCommitWorker: (
     env: Env,

@@ -63,8 +63,9 @@ export const preparedMustWait: Lesson = {
       },
       windowMs: [99, 106],
       say:
-        'tc0 collects both votes and forces a COMMITTED record to disk. Before that write, a crash ' +
-        'of tc0 aborts the transfer. After it, nothing can, so tc0 replies to the client at once.',
+        'tc0 collects both votes and forces a COMMITTED record to disk. Before that write, a ' +
+        'crash of tc0 aborts the transfer. After it, nothing can, so tc0 replies to the client ' +
+        'at once.',
       highlight: [{ node: 'tc0', note: 'commit point' }, { message: 'commit' }, { panel: 'Votes' }],
       shows: [{ node: 'w0', fields: { transaction: 'tc0.1.1', state: 'COMMITTED' }, byMs: 106 }],
     },
@@ -96,8 +97,9 @@ export const preparedMustWait: Lesson = {
       },
       windowMs: [4900, 5110],
       say:
-        'The money has left the account at w1, and never reaches the account at w0. No timeout is ' +
-        'safe, which is why two-phase commit blocks, and why Spanner replicates its coordinators.',
+        'The money has left the account at w1, and never reaches the account at w0. No timeout ' +
+        'is safe, which is why two-phase commit blocks, and why Spanner replicates its ' +
+        'coordinators.',
       highlight: [
         { node: 'w0', note: 'never credited' },
         { node: 'w1', note: 'debited' },

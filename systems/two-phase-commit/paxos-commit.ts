@@ -1,8 +1,8 @@
 /**
  * Paxos Commit (Gray and Lamport, *Consensus on Transaction Commit*, 2006, §4.2), as a variant of
  * two-phase commit. The coordinator's group agrees on each worker's vote instead of on the outcome.
- * The last vote is then the commit point, and a new leader finds all votes in the log. Each instance
- * of consensus is an entry of the group's Raft log.
+ * The last vote is then the commit point, and a new leader finds all votes in the log. Each
+ * instance of consensus is an entry of the group's Raft log.
  */
 import { type CallHandler, type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
@@ -40,7 +40,9 @@ interface VoteState extends OutcomeState {
   readonly votes?: Readonly<Record<string, readonly string[] | null>>;
 }
 
-/** The chosen votes. A command returns true if committed, false if aborted, and null if undecided. */
+/**
+ * The chosen votes. A command returns true if committed, false if aborted, and null if undecided.
+ */
 export class ChosenVotes extends Outcomes {
   declare state: VoteState;
 

@@ -1,7 +1,7 @@
 /**
- * A worker of two-phase commit with two-phase locking (Saltzer and Kaashoek, *Principles of Computer
- * System Design*, §9.5.3 and §9.6.3). It stores some of the keys and locks them for transactions. By
- * voting PREPARED, it promises to follow the coordinator's decision.
+ * A worker of two-phase commit with two-phase locking (Saltzer and Kaashoek, *Principles of
+ * Computer System Design*, §9.5.3 and §9.6.3). It stores some of the keys and locks them for
+ * transactions. By voting PREPARED, it promises to follow the coordinator's decision.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { type LockMode, LockTable } from '../parts/locks.ts';
@@ -167,8 +167,8 @@ export class Worker implements CommitWorker {
   }
 
   /**
-   * Asks the coordinator for the outcome until the transaction has ended. A prepared transaction can
-   * do nothing else, so its keys are blocked while the coordinator is unreachable.
+   * Asks the coordinator for the outcome until the transaction has ended. A prepared transaction
+   * can do nothing else, so its keys are blocked while the coordinator is unreachable.
    */
   private pollOutcome(sub: Subtransaction): void {
     const { coordinator, tid } = sub.info;
@@ -261,7 +261,9 @@ export class Worker implements CommitWorker {
     return this.active.get(tid)!.info.age;
   }
 
-  /** Returns false once `sub` has ended, even if a delayed request has restarted its transaction. */
+  /**
+   * Returns false once `sub` has ended, even if a delayed request has restarted its transaction.
+   */
   protected isActive(sub: Subtransaction): boolean {
     return this.active.get(sub.info.tid) === sub;
   }

@@ -40,8 +40,8 @@ class Coordinator {
   }
 
   /**
-   * Executes a client's transaction, and resolves with the value that each step read. Resolving with
-   * undefined makes the client send the request again.
+   * Executes a client's transaction, and resolves with the value that each step read. Resolving
+   * with undefined makes the client send the request again.
    */
   private async transact(
     _request: TransactionRequest,
