@@ -59,7 +59,7 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
     const module = edited(declared, 'kvraft/client.go', 'return &Clerk', 'nextId(); return &Clerk');
     const target = await open(module, 'kvraft/basic');
     expect(target.info.remarks!.join()).toMatch(
-      'kvraft takes ids from the package-level counter ids',
+      'kvraft takes IDs from the package-level counter ids',
     );
     const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
     expect(result).toMatchObject({ verdict: 'pass' });

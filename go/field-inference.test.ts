@@ -4,7 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { diagnose } from './diagnosis.ts';
 import { fixedLeader, hasGo, open, run, withFiles } from './testing/node-solutions.ts';
 
-const SOURCE = readFileSync(path.join(import.meta.dirname, 'testing/log-layouts/raft.go'), 'utf8');
+const FIXTURES = path.join(import.meta.dirname, 'testing/log-layouts');
+const SOURCE = readFileSync(path.join(FIXTURES, 'raft.go'), 'utf8');
 const SCENARIO = 'raft/snapshot-basic';
 const JOB = { from: { seed: '1' }, isTraced: false };
 
@@ -66,6 +67,25 @@ describe.skipIf(!hasGo)("inference of Raft's fields", { timeout: 300_000 }, () =
     const { verdict, notes } = await outcome(variant([stale]));
     expect(verdict).toBe('pass');
     expect(notes).toEqual([expect.stringMatching('not checked in runs with snapshots, because')]);
+  });
+
+  test.each([
+    [true, [expect.stringMatching('log kept its length when a new leader overwrote entries')]],
+    [false, []],
+  ])('notices whether overwritten entries stay in the slice: %s', async (stays, notes) => {
+    const takeover = readFileSync(path.join(FIXTURES, 'takeover.go'), 'utf8');
+    const edits: Edit[] = [
+      ['Base, Commit int', 'Base, Commit, Term int'],
+      ['State{state.Base, state.Commit,', 'State{state.Base, state.Commit, 0,'],
+      ['go s.apply(', 'go s.takeOver(peers, me)\n\tgo s.apply('],
+      [
+        'sent := s.get(); peer.Call("Server.Copy", &sent, new(int))',
+        'sent, ok := s.send(peer); ok',
+      ],
+      ['s.log = append(make', `old := s.log\n\tdefer s.keepTail(old, ${stays})\n\t$&`],
+    ];
+    const { info } = await open(variant(edits, { 'raft1/takeover.go': takeover }), SCENARIO);
+    expect(info.remarks!.slice(1)).toEqual(notes);
   });
 
   test('uses a field that faultlab.json names', async () => {

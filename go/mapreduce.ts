@@ -20,9 +20,6 @@ import { socketHandlers, socketService, SocketTable } from './sockets.ts';
 import { decodeUtf8, utf8 } from './text.ts';
 import { basename, dirname } from './posix-path.ts';
 
-/** The socket name that the 2026 edition passes in. Earlier editions choose their own. */
-const SOCKET = '/var/tmp/mr-socket';
-
 /** The course's tests start the workers this long after the coordinator, in ms. */
 const COORDINATOR_START_MS = 1000;
 
@@ -47,6 +44,7 @@ interface Lab1 {
   readonly start: Start;
   readonly edition: Edition;
   readonly outputPattern: RegExp;
+  readonly address: string;
   machineOf(env: Env): Machine;
   /** Returns the path under which the solution finds a piece of input. */
   pathOf(split: Split): string;
@@ -55,17 +53,20 @@ interface Lab1 {
 /**
  * Creates the layers of lab 1.
  * @param outputPattern matches the names of the files that the course's tests read as the output
+ * @param address the coordinator's address, for the editions whose tests choose it
  */
 export function mapReduceLayers(
   start: Start,
   edition: Edition,
   outputPattern: RegExp,
+  address: string,
 ): MapReduceLayers {
   const { home, inputPrefix } = edition === 2026 ? LAYOUT_OF_2026 : SCRIPT_LAYOUT;
   const lab: Lab1 = {
     start,
     edition,
     outputPattern,
+    address,
     machineOf: perRun(() => {
       const fileSystem = new FileSystem(home, DIRECTORIES);
       return { fileSystem, sockets: new SocketTable(fileSystem) };
@@ -93,7 +94,7 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
     const process = startProcess(lab, env, { inputs: inputsOf(lab, splits, input) }, onExit, fail);
     process.provide('socket', socketService(env, sockets));
     const paths = splits.map((split) => lab.pathOf(split));
-    process.make('coordinator', reduces, SOCKET, utf8(JSON.stringify(paths)));
+    process.make('coordinator', reduces, lab.address, utf8(JSON.stringify(paths)));
     return {
       handlers: socketHandlers(env, process),
       done() {
@@ -142,7 +143,7 @@ function workerLayer(lab: Lab1): MakeWorker {
       env.serve(socketHandlers(env, process));
       process.provide('socket', socketService(env, sockets, host.coordinator));
       process.provide('application', applicationService(lab, host, app, reject));
-      process.invoke('work', 0, [SOCKET], () => {
+      process.invoke('work', 0, [lab.address], () => {
         process.end();
         resolve();
       });

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { assignLabs } from './node-copies.ts';
+import { coordinatorAddress } from './node-edition-params.ts';
 import { filesOf, findModule, findModules, findRenamedPackages } from './node-module.ts';
 
 const temporary = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-modules-')));
@@ -64,6 +65,14 @@ test('a lab in a folder with another name is found, so that it can be reported',
   });
   const renamed = [{ folder: path.join(folder, 'Lab2'), name: 'kvsrv' }];
   expect(findRenamedPackages(folder)).toEqual(renamed);
+});
+
+test.each([
+  ['"/tmp/5840-mr-" + RandString(20)', '/var/tmp/mr-socket'],
+  ['fmt.Sprintf("127.0.0.1:%d", port)', '127.0.0.1:20000'],
+])("the coordinator's address has the form that the folder's tests use: %s", (value, address) => {
+  const root = folderWith({ 'mr/util.go': `func coordinatorSock() string { return ${value} }` });
+  expect(coordinatorAddress({ root })).toBe(address);
 });
 
 test('two solutions of the same lab are not taken for one', () => {

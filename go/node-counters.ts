@@ -82,7 +82,7 @@ func init() { ${statement} }
 /** Returns the note that tells the user about a counter. */
 export function describeIdCounter({ folder, name }: IdCounter): string {
   return (
-    `${folder} takes ids from the package-level counter ${name}. They are unique in the course's ` +
+    `${folder} takes IDs from the package-level counter ${name}. They are unique in the course's ` +
     'tests, where all clients share a process, but would collide between real clients. Faultlab ' +
     'starts the counter at a random value in each process.'
   );

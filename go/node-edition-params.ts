@@ -3,10 +3,11 @@ import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { editionName } from './edition.ts';
 import type { LabModule } from './node-module.ts';
 import { readPackage } from './node-sources.ts';
+import { functionsIn } from './source-text.ts';
 
 /** Returns the `edition` param for the scenarios that have one. */
 export function editionParam({ edition }: LabModule): UserCode['needs'] {
-  const why = `the solution is for the course of ${editionName(edition)}`;
+  const why = `the solution is for the ${editionName(edition)} edition of the course`;
   return { param: 'edition', value: edition, why };
 }
 
@@ -17,4 +18,16 @@ export function outputPattern({ root, edition }: LabModule): RegExp {
   // The Go tests of 2026 read only mr-out-[0-9], so they overlook mr-out-10.
   const readsOneDigit = readPackage(root, 'mr').some((file) => file.includes('`mr-out-[0-9]`'));
   return readsOneDigit ? /^mr-out-\d$/ : /^mr-out-\d+$/;
+}
+
+/** Returns the coordinator's address, which the tests of 2026 pass in. Earlier editions ignore it. */
+export function coordinatorAddress({ root }: Pick<LabModule, 'root'>): string {
+  // Students on Windows change the tests' helper to return a TCP address.
+  const usesTcp = readPackage(root, 'mr').some((source) =>
+    functionsIn(source).some(
+      ({ name, start, end }) =>
+        name === 'coordinatorSock' && /"(127\.0\.0\.1|localhost):/.test(source.slice(start, end)),
+    ),
+  );
+  return usesTcp ? '127.0.0.1:20000' : '/var/tmp/mr-socket';
 }

@@ -74,6 +74,12 @@ export async function inferRaftFields(
   } catch (error) {
     return limited(undefined, rejectionOf('replication', error));
   }
+  if (await keepsOverwrittenEntries(start, fields.log)) {
+    return withoutFields(
+      `in a trial run ${fields.log} kept its length when a new leader overwrote entries, so ` +
+        'Faultlab cannot tell where the log ends',
+    );
+  }
   if (rejection === undefined && skipped === undefined) {
     try {
       for (const candidate of matcher.withSnapshots().slice(0, MAX_CANDIDATES)) {
@@ -143,6 +149,23 @@ async function observe(
     if (!(error instanceof TrialFailure)) throw error;
     return { observed: { ...observed, compacted: [] }, failure: error };
   }
+}
+
+/**
+ * Returns true if the slice of a log is longer than the log after a conflict. Some solutions store
+ * the last index in a field of its own, and leave the old entries in the slice.
+ */
+async function keepsOverwrittenEntries(start: Start, log: string): Promise<boolean> {
+  const trial = new Trial(start);
+  try {
+    await trial.commit(1);
+    await trial.overwriteEntries();
+  } catch (error) {
+    // A Raft that cannot resolve the conflict has a bug, which the checks should be left on to find.
+    if (error instanceof TrialFailure) return false;
+    throw error;
+  }
+  return new Set(trial.values().map((values) => values.get(log))).size > 1;
 }
 
 /** Runs the invariants with a mapping. Returns undefined if the mapping passes all stages. */

@@ -10,7 +10,7 @@ import type { Start } from './go-process.ts';
 import { buildModule } from './node-build.ts';
 import { readConfig, type GoConfig } from './node-config.ts';
 import { describeIdCounter, findIdCounters } from './node-counters.ts';
-import { editionParam, outputPattern } from './node-edition-params.ts';
+import { coordinatorAddress, editionParam, outputPattern } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
 import { cachedInference } from './node-field-cache.ts';
 import { inferRaftFields, type Inference } from './node-infer-fields.ts';
@@ -36,7 +36,7 @@ type Layers = Record<string, unknown>;
 /** Creates the layers of each lab's program, under the names that the scenarios use. */
 const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) => Layers>> = {
   lab1: ({ start }, module) => ({
-    ...mapReduceLayers(start, module.edition, outputPattern(module)),
+    ...mapReduceLayers(start, module.edition, outputPattern(module), coordinatorAddress(module)),
   }),
   lab2: ({ start }) => {
     const { clerk, lock } = clientsOf(start);

@@ -31,6 +31,9 @@ const SERVERS = ['s0', 's1', 's2'];
 /** Commands differ from their indexes, so that a field cannot match by coincidence. */
 const FIRST_COMMAND = 1001;
 
+/** More commands than a new leader appends, even if it has to retry its own. */
+const OVERWRITTEN_COMMANDS = 20;
+
 const POLL_MS = 50;
 /** Time for the commit index to reach all followers. */
 const SETTLE_MS = 300;
@@ -64,6 +67,8 @@ export class Trial {
   private readonly watch: InvariantWatch | undefined;
   private nextCommand = FIRST_COMMAND;
   private unsubmitted: number[] = [];
+  /** The server that is cut off from the others, or -1. It gets no commands. */
+  private isolated = -1;
   private nowMs = 0;
 
   /** @param validation the mapping to validate, and the invariants to validate it with */
@@ -105,7 +110,9 @@ export class Trial {
     const commands = Array.from({ length: count }, () => this.nextCommand++);
     const isDone = (): boolean =>
       this.servers.size > 0 &&
-      [...this.servers.values()].every(({ applied }) => applied.command === commands.at(-1));
+      [...this.servers].every(
+        ([me, { applied }]) => me === this.isolated || applied.command === commands.at(-1),
+      );
     for (let waitedMs = 0; !isDone(); waitedMs += POLL_MS) {
       if (waitedMs >= TIMEOUT_MS) {
         throw new TrialFailure(`the servers did not agree on a command in ${TIMEOUT_MS / 1000} s`);
@@ -116,6 +123,24 @@ export class Trial {
     this.unsubmitted = [];
     await this.advance(SETTLE_MS);
     if (this.watch !== undefined) this.compareViews(this.watch);
+  }
+
+  /**
+   * Cuts the leader off and gives it commands, which a new leader then overwrites with fewer ones.
+   * @throws the same errors as {@link commit}
+   */
+  async overwriteEntries(): Promise<void> {
+    const { leader, world } = this;
+    const groups = [[SERVERS[leader]!], SERVERS.filter((_, me) => me !== leader)];
+    world.begin({ id: 'isolation', kind: 'partition', groups });
+    this.unsubmitted = Array.from({ length: OVERWRITTEN_COMMANDS }, () => this.nextCommand++);
+    await this.advance(2 * POLL_MS);
+    this.isolated = leader;
+    await this.commit(1);
+    world.lift('isolation');
+    await this.advance(SETTLE_MS);
+    this.isolated = -1;
+    await this.commit(1);
   }
 
   /** Crashes a server. It stays down until {@link restart} is called. */
@@ -197,7 +222,7 @@ export class Trial {
 
   private submitIfLeader(me: number, raft: Raft): void {
     const { term, isLeader } = raft.getState();
-    if (!isLeader) return;
+    if (!isLeader || me === this.isolated) return;
     this.leader = me;
     this.leaderTerm = term;
     for (const command of this.unsubmitted.splice(0)) raft.startInTime!(command, skip);

@@ -1,5 +1,5 @@
 /** Runs `test` and `grade` on a Go module that has its own test files. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -90,6 +90,15 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     const skipping = edited(courseTests, 'raft/test_test.go', '(&Raft{}).Vote(1)', 't.Skip()');
     const { out } = await faultlab('grade', skipping, '--lab', '2D');
     expect(out).toContain('2 failed, 1 not run (TestPanic2D: the test called t.Skip)');
+  });
+
+  test('grade stops with one message if it cannot save a failure', async () => {
+    const here = mkdtempSync(path.join(cwd, 'blocked-'));
+    writeFileSync(path.join(here, '.faultlab'), '');
+    const { code, out, err } = await run(['grade', courseTests, '--lab', '2D'], { cwd: here });
+    expect(out).not.toMatch(/unsupported/i);
+    expect(err).toMatch(/^faultlab: \.faultlab.*: cannot be written: .*\n$/);
+    expect(code).toBe(64);
   });
 
   test('grade does not score scenarios that cannot run with the solution', async () => {

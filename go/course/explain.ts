@@ -30,7 +30,9 @@ export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
     ...stack.slice(0, MAX_FRAMES).map((frame) => `at ${describeFrame(frame)}`),
     ...(blocked.length > 0 ? ['Goroutines blocked in your code:'] : []),
     ...blocked.slice(0, MAX_BLOCKED_GROUPS).map((group) => `  ${describeGroup(group)}`),
-    ...(omitted > 0 ? [`  and others at ${omitted} more places`] : []),
+    ...(omitted > 0
+      ? [`  and more goroutines at ${omitted} other ${omitted === 1 ? 'line' : 'lines'}`]
+      : []),
   ];
 }
 

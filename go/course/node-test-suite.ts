@@ -65,7 +65,7 @@ export function untestedPackages({ module, tests }: TestSuite): TestPackage[] {
 
 /** Returns why the tests of a module cannot run on a virtual clock, or undefined if they can. */
 export function whyUnsupported({ edition }: LabModule): string | undefined {
-  if (edition === 2026) return 'the tester of 2026 starts each server as a process of its own';
+  if (edition === 2026) return 'the 2026 tester starts each server in a separate process';
   return process.platform === 'win32' ? "Go's virtual clock does not work on Windows" : undefined;
 }
 

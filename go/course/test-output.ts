@@ -133,7 +133,12 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
     case 'timeout':
       return { status: 'failed', reason: 'the test did not finish in time', stack, blocked };
     case 'goroutines':
-      return { status: 'failed', reason: 'more than 200,000 goroutines piled up', stack, blocked };
+      return {
+        status: 'failed',
+        reason: 'more than 200,000 goroutines exist at once',
+        stack,
+        blocked,
+      };
     case 'loop': {
       const reason = 'endless loop: a goroutine used 20 s of CPU time without blocking';
       return { status: 'failed', reason, stack: running, blocked: [] };

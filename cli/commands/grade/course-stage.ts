@@ -7,12 +7,11 @@ import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import { seedCount, seedsIn } from '../../../harness/define/seed-range.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { emptyRow, type GradeFailure, type GradeRow } from '../../../report/grade/grade-rows.ts';
-import { isUsage } from '../../terminal/errors.ts';
 import { failureDetails, isUnsuccessful, repeatCommand } from '../test/failure-report.ts';
 import { savedRunFolder, saveRun } from '../test/failure-report.ts';
 import { keptFolder } from './class/kept.ts';
 import { asGradedTest, type CourseStage } from './grade-plan.ts';
-import type { GradeJob, GradeListener } from './job.ts';
+import { isAboutSolution, type GradeJob, type GradeListener } from './job.ts';
 import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
 
 /** Yields one row per test. */
@@ -48,7 +47,7 @@ export async function* runCourseStage(
     }
   } catch (error) {
     // The machine cannot build or run the tests. The other stages may still work.
-    if (!isUsage(error)) throw error;
+    if (!isAboutSolution(error)) throw error;
     for (const test of stage.tests.slice(done)) {
       const row = emptyRow(job.name, asGradedTest(test), seedCount(job.range));
       yield { ...row, unsupported: error.message };

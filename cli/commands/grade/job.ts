@@ -4,6 +4,7 @@ import type { RunResult } from '../../../harness/judge/result.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { GradeRow } from '../../../report/grade/grade-rows.ts';
+import { isUsage } from '../../terminal/errors.ts';
 import type { StoredFailure } from './stored-failures.ts';
 
 /** The inputs for grading one solution. */
@@ -47,6 +48,14 @@ export interface LastRun {
   readonly file: string;
   readonly test: GradedTest;
   readonly result: RunResult;
+}
+
+/**
+ * Returns true if an error explains why a test cannot run with a solution. A failure to save a run
+ * does not qualify: it would turn a failed test into an unsupported one.
+ */
+export function isAboutSolution(error: unknown): error is Error {
+  return isUsage(error) && error.name !== 'FileError';
 }
 
 /** Creates an error handler that returns `fallback` after an interrupt, and rethrows otherwise. */

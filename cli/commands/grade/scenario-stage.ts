@@ -11,9 +11,8 @@ import { quoted } from '../../../report/shell-word.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
-import { isUsage } from '../../terminal/errors.ts';
 import type { ScenarioStage } from './grade-plan.ts';
-import type { GradeJob, GradeListener, LastRun } from './job.ts';
+import { isAboutSolution, type GradeJob, type GradeListener, type LastRun } from './job.ts';
 import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
 import { hintFor } from './shrink-failures.ts';
 import { TestRunner, type SeedResults, type TestResults, type TestSpec } from './test-runner.ts';
@@ -30,6 +29,9 @@ const RUNS_PER_SEED = 40;
 /** A quick grade divides this much real time, in ms, among the additional scenarios. */
 const QUICK_BUDGET_MS = 60_000;
 
+/** Each lab's scenarios get this much real time, in ms, even if earlier labs used up the budget. */
+const MIN_QUICK_LAB_MS = 20_000;
+
 /** The maximum number of seeds that a quick grade gives to one additional scenario. */
 const MAX_QUICK_SEEDS = 20;
 
@@ -45,6 +47,8 @@ export class ScenarioRunner {
   private readonly listener: GradeListener;
   private readonly explained = new Set<string>();
   private readonly runner: TestRunner;
+  /** The real time at which each lab's additional scenarios started. */
+  private readonly labStartsMs = new Map<number | undefined, number>();
   private costlyRuns = 0;
   private deadlineMs: number | undefined;
 
@@ -75,7 +79,7 @@ export class ScenarioRunner {
       else {
         const allowance = this.allowanceFor(test, tests.length - index);
         const row = await this.runTest(file, test, allowance).catch((error: unknown) => {
-          if (!isGoCode(file) || !isUsage(error)) throw error;
+          if (!isGoCode(file) || !isAboutSolution(error)) throw error;
           // An additional scenario runs after the official tests have shown that the lab compiles.
           return test.isOfficial && error.message.includes('does not compile')
             ? { ...empty, verdict: 'crash' as const, compileErrors: error.message }
@@ -102,7 +106,11 @@ export class ScenarioRunner {
     if (test.isOfficial) return undefined;
     if (failed.some(({ isOfficial }) => isOfficial))
       return 'an official test of the lab has failed';
-    const isLate = performance.now() > (this.deadlineMs ?? Infinity) + QUICK_BUDGET_MS;
+    const nowMs = performance.now();
+    if (!this.labStartsMs.has(test.lab)) this.labStartsMs.set(test.lab, nowMs);
+    const isLate =
+      nowMs > (this.deadlineMs ?? Infinity) + QUICK_BUDGET_MS &&
+      nowMs > this.labStartsMs.get(test.lab)! + MIN_QUICK_LAB_MS;
     return isLate ? 'the time for a quick grade is over' : undefined;
   }
 

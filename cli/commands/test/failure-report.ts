@@ -6,6 +6,7 @@ import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../go/course/node-run-tes
 import type { SeedOutcome } from '../../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import { quoted } from '../../../report/shell-word.ts';
+import { orFileError } from '../../../report/store/node-file-errors.ts';
 import { prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
 
 /** The arguments of `faultlab test` that a failure depends on, apart from the test and the seed. */
@@ -28,7 +29,7 @@ export function savedRunFolder(test: CourseTest, seed: string, root?: string): s
 
 /** Copies a run's output, and the visualizations that the tester wrote, to a permanent folder. */
 export function saveRun(source: string, test: CourseTest, target: string): void {
-  rmSync(target, { recursive: true, force: true });
+  orFileError(target, () => rmSync(target, { recursive: true, force: true }));
   prepareFolder(target);
   cpSync(path.join(source, OUTPUT_FILE), path.join(target, OUTPUT_FILE));
   const cwd = path.join(source, 'src', test.folder);

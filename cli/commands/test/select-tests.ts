@@ -91,7 +91,9 @@ function rejectUnknownLabs(
   const unknown = labs.find((lab) => !all.some((test) => namesOf(test).includes(lab)));
   if (unknown === undefined) return;
   if (unknown === '1' || unknown === 'mr') {
-    throw new UsageError(`--lab ${unknown}: the tests of lab 1 start processes. ${useGrade(path)}`);
+    throw new UsageError(
+      `--lab ${unknown}: the tests of lab 1 start several processes, which cannot share a virtual clock. ${useGrade(path)}`,
+    );
   }
   const known = new Set([...all.map(({ part }) => part), ...all.map(({ folder }) => folder)]);
   throw new UsageError(
