@@ -108,20 +108,7 @@ export class Trial {
    */
   async commit(count: number): Promise<void> {
     const commands = Array.from({ length: count }, () => this.nextCommand++);
-    const isDone = (): boolean =>
-      this.servers.size > 0 &&
-      [...this.servers].every(
-        ([me, { applied }]) => me === this.isolated || applied.command === commands.at(-1),
-      );
-    for (let waitedMs = 0; !isDone(); waitedMs += POLL_MS) {
-      if (waitedMs >= TIMEOUT_MS) {
-        throw new TrialFailure(`the servers did not agree on a command in ${TIMEOUT_MS / 1000} s`);
-      }
-      if (waitedMs % RETRY_MS === 0) this.unsubmitted = [...commands];
-      await this.advance(POLL_MS);
-    }
-    this.unsubmitted = [];
-    await this.advance(SETTLE_MS);
+    await this.awaitApplied(commands.at(-1)!, commands);
     if (this.watch !== undefined) this.compareViews(this.watch);
   }
 
@@ -138,9 +125,9 @@ export class Trial {
     this.isolated = leader;
     await this.commit(1);
     world.lift('isolation');
-    await this.advance(SETTLE_MS);
     this.isolated = -1;
-    await this.commit(1);
+    // No further command is submitted, because appending one may remove the old entries.
+    await this.awaitApplied(this.nextCommand - 1, []);
   }
 
   /** Crashes a server. It stays down until {@link restart} is called. */
@@ -153,6 +140,24 @@ export class Trial {
   async restart(...servers: number[]): Promise<void> {
     for (const me of servers) this.world.letUp(SERVERS[me]!);
     await this.advance(POLL_MS);
+  }
+
+  /** Runs until all connected servers have applied `last`, and submits `commands` until then. */
+  private async awaitApplied(last: number, commands: readonly number[]): Promise<void> {
+    const isDone = (): boolean =>
+      this.servers.size > 0 &&
+      [...this.servers].every(
+        ([me, { applied }]) => me === this.isolated || applied.command === last,
+      );
+    for (let waitedMs = 0; !isDone(); waitedMs += POLL_MS) {
+      if (waitedMs >= TIMEOUT_MS) {
+        throw new TrialFailure(`the servers did not agree on a command in ${TIMEOUT_MS / 1000} s`);
+      }
+      if (waitedMs % RETRY_MS === 0) this.unsubmitted = [...commands];
+      await this.advance(POLL_MS);
+    }
+    this.unsubmitted = [];
+    await this.advance(SETTLE_MS);
   }
 
   private async advance(ms: number): Promise<void> {
