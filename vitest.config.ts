@@ -7,24 +7,34 @@ import { configDefaults, defineConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
 
 const root = import.meta.dirname;
-/** Only the project's own folders: a user may keep work of their own beside them. */
+/** Returns test patterns for the project's folders only, since a user may add other folders. */
 const named = (ending: string): string[] => [
   `*${ending}`,
   `{${folders().join(',')}}/**/*${ending}`,
 ];
 const special = ['prop', 'e2e', 'deep', 'browser'].map((kind) => `**/*.${kind}.test.ts`);
+/**
+ * The suites that `npm run test:slow` runs, so that `npm test` stays short. They compile Go code,
+ * start many processes or simulate long runs.
+ */
+const slow = [
+  'go/**/*.test.ts',
+  'cli/e2e/{course-tests,go,grade,manual,packs,shrink,suite,user-code}.e2e.test.ts',
+  'scenarios/planted-bugs.test.ts',
+  'scenarios/lab5-shardkv/{assertions,scripted/experiments}.test.ts',
+];
 const deep = process.env['FAULTLAB_DEEP'] === '1';
 
-/** In ms. No more than a way out of a test that hangs: a busy machine must not fail any. */
+/** The test timeout in ms. It only ends hung tests, and must never expire on a busy machine. */
 const testTimeout = 600_000;
 
 /**
- * One module graph for all files of a thread: five times faster with a hundred files, and a module
- * that keeps state between runs is found out.
+ * All test files of a thread share one module graph. This is five times faster with a hundred
+ * files, and it exposes modules that keep state between runs.
  */
 const isolate = false;
 
-/** What Node loads itself, see vitest.native.mjs: not the examples, which need the alias. */
+/** The files that Node loads without Vite (see vitest.native.mjs). Examples need Vite's alias. */
 const native = new RegExp(
   `^${root.replaceAll(/[^\w/]/g, String.raw`\$&`)}/` +
     String.raw`(?!viewer/|examples/)(${folders().join('|')})/.*(?<!\.test)\.ts$`,
@@ -32,11 +42,11 @@ const native = new RegExp(
 const hooks = pathToFileURL(`${root}/vitest.native.mjs`).href;
 const register = `import { register } from 'node:module'; register('${hooks}');`;
 
-// In MB. Worlds make much that is soon garbage: with more room for it, less of the rest is copied.
+// Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
 setFlagsFromString('--min-semi-space-size=16');
 
 export default defineConfig({
-  // The examples import the package by its name: here that means the sources beside them.
+  // The examples import the package by name. Resolve that name to the sources.
   resolve: {
     alias: [
       { find: /^faultlab\/([^/]+)$/, replacement: `${root}/$1/index.ts` },
@@ -46,14 +56,14 @@ export default defineConfig({
   },
   test: {
     pool: 'threads',
-    // One core left idle, as vitest would have it, is half of a small machine.
+    // By default vitest leaves one core idle, which is half of a small machine.
     maxWorkers: '100%',
     setupFiles: ['./vitest.setup.ts'],
     server: { deps: { external: [native] } },
     execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
-    // Vite does not know who imports them: when one changes, all that is watched runs again.
+    // Vite does not track natively loaded files, so rerun all watched tests if a source changes.
     forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/!(*.test).ts'],
-    // Where a failure is in the sources, instead of in what Node has loaded.
+    // Map stack frames from the transformed code back to the sources.
     onStackTrace(_error, frame) {
       if (!native.test(frame.file)) return;
       const source = readFileSync(frame.file, 'utf8');
@@ -67,8 +77,8 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: named('.test.ts'),
-          // The examples are property tests. Skeletons fail until somebody has filled them in.
-          exclude: [...special, 'examples/**'],
+          // The examples are property tests. Skeletons fail until a user completes them.
+          exclude: [...special, ...slow, 'examples/**'],
           isolate,
           testTimeout,
         },
@@ -78,6 +88,7 @@ export default defineConfig({
         test: {
           name: 'prop',
           include: [...named('.prop.test.ts'), 'examples/*.test.ts'],
+          exclude: slow,
           isolate,
           testTimeout,
         },
@@ -87,9 +98,21 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: named('.e2e.test.ts'),
+          exclude: slow,
           isolate,
           testTimeout,
           // These tests run the built command: dist/ is brought up to date once, before the first.
+          globalSetup: ['./cli/bootstrap.mjs'],
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'slow',
+          include: slow,
+          exclude: ['**/*.{deep,browser}.test.ts'],
+          isolate,
+          testTimeout,
           globalSetup: ['./cli/bootstrap.mjs'],
         },
       },
@@ -101,7 +124,7 @@ export default defineConfig({
           isolate,
           testTimeout,
           expect: { poll: { timeout: 60_000 } },
-          // One browser for all of them, and pages of the viewer as it is.
+          // Build the viewer, and start one browser that all tests share.
           globalSetup: ['./cli/bootstrap.mjs', './viewer/testing/browser-setup.ts'],
         },
       },

@@ -1,4 +1,5 @@
 /** Measures the speed of simulated Raft clusters, with the digest and all invariants enabled. */
+import { sum } from '../report/lists.ts';
 import { defineScenario } from '../harness/define/scenario.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { Cluster, raftLayers } from '../scenarios/lab3-raft/cluster.ts';
@@ -44,7 +45,7 @@ async function measureCourseTests(): Promise<Cell[][]> {
   });
   const clocks = ['wallMs', 'cpuMs'] as const;
   const totals = clocks.map((clock) =>
-    medianBy(rounds, (round) => round.reduce((sum, timing) => sum + timing[clock], 0)),
+    medianBy(rounds, (round) => sum(round, (timing) => timing[clock])),
   );
   return [
     ...tests.map(({ test }, i) => [

@@ -41,7 +41,7 @@ export { sort } from './apps/sort.ts';
 export { wordCount } from './apps/word-count.ts';
 export { JobTable } from './job-table.ts';
 export { outputName } from './names.ts';
-export { partitionOf } from './partition.ts';
+export { partitionOf } from './pairs.ts';
 export {
   coordinatorRules,
   type BackupQuestion,

@@ -2,8 +2,15 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Application, KeyValue } from './contract.ts';
 import { wordCount } from './apps/word-count.ts';
-import { addTo, bucketsOf, decodeInto, encode, sortedKeys, type Groups } from './pairs.ts';
-import { partitionOf } from './partition.ts';
+import {
+  addTo,
+  bucketsOf,
+  decodeInto,
+  encode,
+  sortedKeys,
+  type Groups,
+  partitionOf,
+} from './pairs.ts';
 
 const pair = fc.record({ key: fc.string(), value: fc.string() });
 const pairs = fc.array(pair, { maxLength: 30 });

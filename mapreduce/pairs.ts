@@ -1,6 +1,5 @@
-import { withKind } from '../sim/index.ts';
+import { withKind, fnv1a } from '../sim/index.ts';
 import type { Application, KeyValue } from './contract.ts';
-import { partitionOf } from './partition.ts';
 import { invalidResultError } from './user-code.ts';
 
 /** Values grouped by key, in insertion order. */
@@ -89,4 +88,12 @@ export function decodeInto(groups: Groups, content: string): void {
 /** Formats one line of an output file. */
 export function outputLine(key: string, value: string): string {
   return `${key} ${value}\n`;
+}
+
+/**
+ * Returns a key's reduce task, computed as in the lab from its 32-bit FNV-1a hash without the sign
+ * bit.
+ */
+export function partitionOf(key: string, reduces: number): number {
+  return (fnv1a(key) & 0x7fffffff) % reduces;
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { partitionOf } from './partition.ts';
+import { partitionOf } from './pairs.ts';
 
 const ALL = 0x80000000;
 

@@ -58,7 +58,7 @@ describe('JUnit', () => {
 
   test('markup and forbidden characters from a run are escaped', () => {
     expect(file).not.toMatch(/<script|<\/pre|<i>/);
-    // oxlint-disable-next-line no-control-regex -- they are what it is about
+    // oxlint-disable-next-line no-control-regex -- matching control characters is the purpose
     expect(file).not.toMatch(/[\u0000-\u0008\u000B-\u001F]|\p{Surrogate}/u);
     expect(file.match(/&(?!amp;|lt;|gt;|quot;|#39;)/g)).toBeNull();
   });

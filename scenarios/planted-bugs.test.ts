@@ -8,7 +8,7 @@ import { packs } from './catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
 import { userModules } from './node-catalogue.ts';
 import { loadUserCode, packageFile, type UserCode } from '../harness/user-code/node-user-code.ts';
-import { runScenario } from '../testing/index.ts';
+import { findDiscrepancies } from '../testing/broken-code.ts';
 
 interface Planted {
   readonly bug: string;
@@ -532,31 +532,28 @@ const planted: readonly Planted[] = [
 ];
 
 const registry = new Registry(packs);
+/** The unmodified examples, by file. */
 const own = new Map<string, Promise<UserCode>>();
-/** Runs that the unmodified code has already passed, cached because several bugs share a run. */
-const passed = new Set<string>();
 
-test.each(planted)('$bug', async ({ file, find, replace, shows, params = {}, schedule }) => {
+test.each(planted)('$bug', async ({ bug, file, find, replace, shows, params, schedule }) => {
   const [name, seed, check] = shows;
   const path = packageFile(file);
-  const wrong = await loadUserCode(path, userModules, { file, find, replace });
-  const right = own.get(file) ?? loadUserCode(path, userModules);
-  own.set(file, right);
+  const correct = own.get(file) ?? loadUserCode(path, userModules);
+  own.set(file, correct);
 
-  const caught = await runScenario(registry.scenario(name), seed, {
-    implementation: wrong,
+  const discrepancies = await findDiscrepancies(registry.scenario(name), {
+    broken: bug,
+    scenario: name,
+    implementation: await loadUserCode(path, userModules, { file, find, replace }),
+    correct: await correct,
     params,
     schedule,
+    seeds: [seed],
+    check,
+    class: 'any',
   });
-  expect(caught.result.check).toBe(check);
-  const run = JSON.stringify([file, name, seed, params, schedule]);
-  if (!passed.has(run)) {
-    const how = { implementation: await right, params, schedule };
-    const clean = await runScenario(registry.scenario(name), seed, how);
-    expect(clean.result.verdict).toBe('pass');
-    passed.add(run);
-  }
 
+  expect(discrepancies).toEqual([]);
   const { seeds } = gradedWith(name);
   expect(seed).toBeLessThanOrEqual(seeds);
 });

@@ -1,5 +1,5 @@
 import type { Tester } from '../harness/define/tester.ts';
-import { hasCourseRules } from '../harness/define/rules-field.ts';
+import { hasCourseRules } from '../harness/define/params.ts';
 
 /**
  * Names of the checks that Faultlab adds to the course's tests. They are ignored with

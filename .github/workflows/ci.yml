@@ -64,7 +64,7 @@ jobs:
           go-version: ${{ matrix.go }}
           cache: false
       - run: npm ci --no-audit --no-fund
-      - run: npm test -- go/ cli/e2e/go.e2e cli/e2e/course-tests.e2e
+      - run: npm test -- --project slow go/ cli/e2e/go.e2e cli/e2e/course-tests.e2e
 
   fresh-clone:
     runs-on: ubuntu-latest

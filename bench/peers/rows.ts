@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sum } from '../../report/lists.ts';
 import { checkOperations, models } from '../../porcupine-ts/index.ts';
 import type { WorkloadOptions } from '../checker-workloads.ts';
 import { calls, messages, timers } from '../kernel.ts';
@@ -119,8 +120,8 @@ function checked(program: string, work: string, all: readonly History[]): Row {
   return {
     peer: 'Porcupine',
     work,
-    timeFaultlab: () => Promise.resolve(sum(histories.map(timeCheckNs))),
-    timePeer: () => sum(checkWithPorcupine(program, histories).map(({ ns }) => ns)),
+    timeFaultlab: () => Promise.resolve(sum(histories, timeCheckNs)),
+    timePeer: () => sum(checkWithPorcupine(program, histories), ({ ns }) => ns),
   };
 }
 
@@ -155,10 +156,6 @@ function checkWithPorcupine(
     }
     return { verdict, ns: Number(ns) };
   });
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((a, b) => a + b, 0);
 }
 
 function runProgram(program: string, args: readonly (string | number)[]): string {

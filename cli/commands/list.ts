@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { alignColumns } from '../../report/text/table.ts';
 import { listedPacks, ownPacks, packs, packsNamed, scenarioPrefixes } from '../packs.ts';
 import { matchesPattern } from '../options/scenario-names.ts';
 import { describeParams } from '../../harness/define/params.ts';
@@ -62,11 +63,12 @@ function printOverview(): void {
     String(pack.specimens.length),
     pack.lab === undefined ? pack.title : `Lab ${pack.lab}: ${pack.title}`,
   ]);
-  const nameWidth = Math.max(...rows.map(([name = '']) => name.length));
-  const format = ([name = '', scenarios = '', bugs = '', title = '']: string[]): string =>
-    `${name.padEnd(nameWidth)}  ${scenarios.padStart(9)}  ${bugs.padStart(4)}  ${title}`;
-  print(pc.dim(format(['name', 'scenarios', 'bugs', 'description'])));
-  for (const cells of rows) print(format(cells));
+  const headings = ['name', 'scenarios', 'bugs', 'description'];
+  const [header, ...lines] = alignColumns([headings, ...rows], {
+    isRight: (i) => i === 1 || i === 2,
+  });
+  print(pc.dim(header));
+  for (const line of lines) print(line);
   print('\nTo list scenarios:  npx faultlab list raft   (or part of a name, or --all)');
   print('To run one:         npx faultlab run raft/chaos-5');
 }

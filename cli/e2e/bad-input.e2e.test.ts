@@ -295,7 +295,7 @@ describe('check', () => {
     const { out } = await faultlab(['check', '-'], history(get(1, { client, output })));
     expect(out).toContain(String.raw`client \u001b[31m\u009b1m\u202e read`);
     const { err } = await faultlab(['check', '-'], '\u001B]0;title');
-    // oxlint-disable-next-line no-control-regex -- they are what it is about
+    // oxlint-disable-next-line no-control-regex -- matching control characters is the purpose
     for (const text of [out, err]) expect(text).not.toMatch(/[\u001B\u009B\u202E]/);
     expect(err).toContain(String.raw`\u001b]0;title`);
   });

@@ -150,7 +150,7 @@ describe('suite', () => {
 
     expect(table.code).toBe(1);
     expect(table.out).toMatch(/^ TestInitialElection3A +pass +VIOLATION /m);
-    expect(table.out).toMatch(/^3 of 3 tests pass \(0 by stricter rules\)/m);
+    expect(table.out).toMatch(/^3 of 3 tests pass \(0 with stricter checks\)/m);
     expect(row).toMatchObject({
       verdict: 'pass',
       exitCode: 1,

@@ -83,3 +83,20 @@ function descriptionOf(field: z.core.$ZodType): string {
   if (description !== undefined) return description;
   return field instanceof z.ZodDefault ? descriptionOf(field.def.innerType) : '';
 }
+
+/** The `rules` parameter of official tests, which can turn off Faultlab's stricter checks. */
+export const rulesField: z.ZodDefault<z.ZodEnum<{ all: 'all'; course: 'course' }>> = z
+  .enum(['all', 'course'])
+  .default('all')
+  .describe('"course" runs only the checks of the course\'s own test');
+
+/** Returns true if the parameters turn off the checks that are stricter than the course's. */
+export function hasCourseRules(params: unknown): boolean {
+  return (params as { readonly rules?: unknown } | undefined)?.rules === 'course';
+}
+
+/** The `view` parameter of scenarios that can also run without inspecting the servers' state. */
+export const viewField: z.ZodDefault<z.ZodBoolean> = z
+  .boolean()
+  .default(true)
+  .describe("check the servers' internal state; false runs only black-box checks");

@@ -13,7 +13,7 @@ import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
-import type { Picture } from './run-plan.ts';
+import type { Picture, RunOptions } from './run-plan.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 
 /** Describes what to run. It is plain data, so that it can be sent to a worker. */
@@ -62,8 +62,8 @@ export interface CodeInfo {
   readonly variables: readonly ModuleVariable[];
 }
 
-/** A request for one run. */
-export interface Job {
+/** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */
+export interface Job extends Pick<RunOptions, 'recordFates' | 'isPictured' | 'stopsAt'> {
   /** A seed to draw a plan from, or a plan. */
   readonly from: { readonly seed: string } | { readonly plan: Plan; readonly file?: string };
   /** Whether to record the history and the trace. */
@@ -72,8 +72,6 @@ export interface Job {
   readonly traceLevel?: TraceLevel;
   /** Whether to collect metrics. Default: false. */
   readonly isMetered?: boolean;
-  /** Whether to record the delay or loss of every message. Default: false. */
-  readonly recordFates?: boolean | undefined;
   /** Whether to record every env call of every node. Requires `recordFates`. Default: false. */
   readonly recordCalls?: boolean | undefined;
   /**
@@ -82,10 +80,6 @@ export interface Job {
    * Default: false.
    */
   readonly sharesModules?: boolean;
-  /** A failure signature at which the run may end early; see {@link RunOptions.stopsAt}. */
-  readonly stopsAt?: string | undefined;
-  /** Whether to record the data that the viewer needs. Default: false. */
-  readonly isPictured?: boolean;
   /** Whether to report properties that the code under test added to globalThis. Default: false. */
   readonly seeksGlobals?: boolean;
 }

@@ -10,7 +10,7 @@ import {
   type World,
 } from '../../sim/index.ts';
 import { History } from '../define/history.ts';
-import { hasCourseRules } from '../define/rules-field.ts';
+import { hasCourseRules } from '../define/params.ts';
 import { mostEvents, type Implementation } from '../define/implementation.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';

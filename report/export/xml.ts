@@ -1,5 +1,5 @@
 /** Characters that XML forbids even in escaped form. */
-// oxlint-disable-next-line no-control-regex -- they are what it is about
+// oxlint-disable-next-line no-control-regex -- matching control characters is the purpose
 const FORBIDDEN = /[\0-\u0008\u000B\u000C\u000E-\u001F\uFFFE\uFFFF]|\p{Surrogate}/gu;
 
 /** Escapes text for XML or HTML, for use in an attribute or between tags. */

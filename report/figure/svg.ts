@@ -1,3 +1,4 @@
+import { escaped } from '../export/xml.ts';
 import type { Figure } from '../../harness/define/figure.ts';
 import type { MeasuredCurve } from './measured.ts';
 
@@ -13,9 +14,6 @@ function ticks(max: number): number[] {
   for (let i = 0; max / step < 2.5; i++) step /= [2, 2.5, 2][i % 3]!;
   return Array.from({ length: Math.ceil(max / step) + 1 }, (_, i) => i * step);
 }
-
-const escaped = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
 
 /** Renders a figure as SVG, with the measurements as lines and the paper's values as rings. */
 export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): string {

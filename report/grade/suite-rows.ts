@@ -1,3 +1,4 @@
+import { sum } from '../lists.ts';
 import { Digest } from '../../sim/index.ts';
 import type { CourseFigure } from '../../harness/define/pack.ts';
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
@@ -168,8 +169,4 @@ export function summariseSuite(
     isInterrupted,
     exitCode: worstExitCode(isInterrupted ? [...codes, ExitCode.interrupted] : codes),
   };
-}
-
-function sum<T>(items: readonly T[], of: (item: T) => number): number {
-  return items.reduce((total, item) => total + of(item), 0);
 }

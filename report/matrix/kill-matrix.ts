@@ -1,3 +1,4 @@
+import { sum } from '../lists.ts';
 import type { CourseCatch } from '../../harness/define/pack.ts';
 import { ExitCode } from '../exit-code.ts';
 import { median } from '../sweep/summary.ts';
@@ -238,8 +239,4 @@ export function mostOften(names: readonly (string | undefined)[]): string[] {
 /** Converts Infinity to null, because JSON cannot represent it. */
 function finite(value: number): number | null {
   return value === Infinity ? null : value;
-}
-
-function sum<T>(items: readonly T[], of: (item: T) => number): number {
-  return items.reduce((total, item) => total + of(item), 0);
 }

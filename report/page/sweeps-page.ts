@@ -1,8 +1,12 @@
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
-import type { EndedSweep } from '../sweep/ended-sweep.ts';
+import {
+  type EndedSweep,
+  worstVerdict,
+  type FailureGroup,
+  type SweepSummary,
+} from '../sweep/summary.ts';
 import { seconds, shortMs, spelled } from '../text/run.ts';
-import { worstVerdict, type FailureGroup, type SweepSummary } from '../sweep/summary.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
 import { histogram } from './histogram.ts';
 

@@ -4,6 +4,8 @@ import type { Latencies } from '../../harness/define/latency.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
 import { ExitCode, worstExitCode } from '../exit-code.ts';
+import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+import type { Distribution } from './distribution.ts';
 
 /** The failures of a sweep that share a signature. */
 export interface FailureGroup {
@@ -97,4 +99,14 @@ export function mixHex(digest: Digest, hex: string): void {
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+}
+
+/** A finished sweep, as reporters receive it. */
+export interface EndedSweep {
+  readonly header: SweepHeader;
+  readonly summary: SweepSummary;
+  /** The distribution of each activity counter over the seeds. */
+  readonly distributions: ReadonlyMap<string, Distribution>;
+  /** The folder in which the smallest failure of each kind was saved, by seed. */
+  readonly folders: ReadonlyMap<string, string>;
 }

@@ -62,10 +62,12 @@ export class GradeTable {
     const { prefix, first, last } = range;
     const seeds = first === last ? `seed ${prefix}${first}` : `seeds ${prefix}${first}..${last}`;
     const most = Math.max(...tests.map(({ weight }) => weight));
-    const more = most === 1 ? '' : `, up to ${most} times as many beyond`;
+    const more = most === 1 ? '' : `, and up to ${most} times as many for extra scenarios`;
     const scenarios = counted(beyond, 'scenario');
     const tested =
-      official === 0 ? scenarios : `${official} official tests, and ${scenarios} beyond them`;
+      official === 0
+        ? scenarios
+        : `${official} official tests and ${counted(beyond, 'extra scenario')}`;
     const what = `${tested}; ${seeds}${more}`;
     return [
       ...wrap(`${clean(file)} (${description}; code ${code})`, '', width).map((l) => pc.bold(l)),
@@ -98,7 +100,7 @@ export class GradeTable {
         ? ` ${test}\n ${' '.repeat(this.nameWidth)}`
         : ` ${test.padEnd(this.nameWidth)}`;
     const [result, strictly] = [row, stricter ?? row].map(resultText);
-    const beside = strictly === result ? '' : `; by stricter rules ${strictly}`;
+    const beside = strictly === result ? '' : `; with stricter checks: ${strictly}`;
     const lines = [`${name}  ${result}${beside}`];
     const [first = stricter?.failures[0]] = failures;
     if (first !== undefined) {
@@ -151,7 +153,7 @@ function gradeLines(grade: Grade, width: number): string[] {
     ...wrap(FORMULA, ' ', width).map((line) => pc.dim(line)),
     ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
     ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
-    ...(grade.isInterrupted ? [pc.yellow(' interrupted: this is what was done')] : []),
+    ...(grade.isInterrupted ? [pc.yellow(' interrupted; these results are incomplete')] : []),
     ...kinds.slice(0, MOST_KINDS).flatMap((kind, i) => ['', ...kindLines(kind, i + 1, width)]),
     ...(kinds.length > MOST_KINDS ? ['', ` ${kinds.length - MOST_KINDS} other kinds:`] : []),
     ...kinds.slice(MOST_KINDS).flatMap((kind) => wrap(oneLine(kind.signature), '   ', width)),
@@ -182,7 +184,7 @@ function kindLines(kind: FailureKind, number: number, width: number): string[] {
   const shrunk =
     faults === undefined || faults[0] === 0
       ? ''
-      : `  # ${faults[0]} fault actions shrunk to ${faults[1]}`;
+      : `  # shrunk from ${faults[0]} faults to ${faults[1]}`;
   if (folder !== undefined) {
     lines.push(`    replay     npx faultlab replay ${quoted(folder)}${shrunk}`);
   }
@@ -233,7 +235,7 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
   return [
     `${name}  ${String(score).padStart(5)} ${shares}`,
     ...[...told, ...remarks].flatMap((text) => wrap(text, '   ', width)),
-    ...(grade.isInterrupted ? [pc.yellow('   interrupted: this is what was done')] : []),
+    ...(grade.isInterrupted ? [pc.yellow('   interrupted; these results are incomplete')] : []),
   ].join('\n');
 }
 

@@ -223,7 +223,7 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     expect(shown).toMatch(/^ TestX3A +pass +VIOLATION +1\.5 /m);
     expect(shown).toContain('   seed 1: one leader a term: term 3 has 2 leaders: s0, s1\n');
     expect(shown).toContain(' 3A: 1 of 1 pass');
-    expect(shown).toMatch(/^1 of 1 tests pass \(0 by stricter rules\): /m);
+    expect(shown).toMatch(/^1 of 1 tests pass \(0 with stricter checks\): /m);
   });
 
   test('omits the measurements of a nondeterministic run', () => {

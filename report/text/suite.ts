@@ -187,7 +187,7 @@ function verdictLine(summary: SuiteSummary): string {
   const done = runs === tests ? `${Math.round(simMs / 1000)} s of virtual time` : `${runs} runs`;
   const which = course.tests === tests ? '' : ` for ${course.tests} of them`;
   const go = course.tests === 0 ? '' : `; the Go suite: ${Math.round(course.seconds)} s${which}`;
-  const strictly = passedStricter === passed ? '' : ` (${passedStricter} by stricter rules)`;
+  const strictly = passedStricter === passed ? '' : ` (${passedStricter} with stricter checks)`;
   return `${passed} of ${tests} tests pass${strictly}: ${done} in ${seconds(elapsedMs)}${go}`;
 }
 

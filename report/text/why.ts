@@ -1,6 +1,5 @@
 import type { Trace, TraceRecord } from '../../sim/index.ts';
-import { causesOf } from '../trace/causes.ts';
-import type { EventWithNotes } from '../trace/event-groups.ts';
+import { causesOf, type EventWithNotes } from '../trace/event-groups.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
 import { Messages } from '../trace/messages.ts';

@@ -18,8 +18,12 @@ import { intermediateName } from '../../mapreduce/names.ts';
 import { encode } from '../../mapreduce/pairs.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { firstFailure } from '../../testing/first-failure.ts';
-import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
+import {
+  firstFailure,
+  findDiscrepancies,
+  withTitles,
+  type BrokenCase,
+} from '../../testing/broken-code.ts';
 import { bulkPorts } from './bulk.ts';
 
 const registry = new Registry(packs);
@@ -120,17 +124,22 @@ const inPlace = ports({
 const OUTPUT = 'the output is that of the sequential run';
 const LEAVES = 'nobody leaves before the job is done';
 
-const cases: Guard[] = [
+const cases: BrokenCase[] = [
   {
-    broken: 'pairs that get lost',
+    broken: 'a worker that drops pairs',
     scenario: 'mapreduce/wc',
     layers: forgetful,
     check: OUTPUT,
     says: /has \d+ lines, and the expected output has \d+\. .* line \d+ is .* instead of /,
   },
-  { broken: 'a line too many', scenario: 'mapreduce/wc', layers: talkative, check: OUTPUT },
   {
-    broken: 'a piece that is left out',
+    broken: 'a worker that writes an extra line',
+    scenario: 'mapreduce/wc',
+    layers: talkative,
+    check: OUTPUT,
+  },
+  {
+    broken: 'a worker that skips part of its input',
     scenario: 'mapreduce/job-count',
     layers: careless,
     check: 'each map task is run once',
@@ -147,53 +156,53 @@ const cases: Guard[] = [
     says: /only 1 of the 2/,
   },
   {
-    broken: 'one task at a time',
+    broken: 'a coordinator that assigns one task at a time',
     scenario: 'mapreduce/map-parallelism',
     layers: inTurn,
     check: 'map tasks run in parallel',
   },
   {
-    broken: 'one task at a time',
+    broken: 'a coordinator that assigns one task at a time',
     scenario: 'mapreduce/reduce-parallelism',
     layers: inTurn,
     check: 'reduce tasks run in parallel',
     says: /0 reduce calls overlapped/,
   },
   ...['mapreduce/job-count', 'mapreduce/long-job'].map((scenario) => ({
-    broken: 'backups of everything',
+    broken: 'a coordinator that backs up every task',
     scenario,
     layers: eager,
     check: 'each map task is run once',
     class: 'performance' as const,
   })),
   {
-    broken: 'a job that is done when its last task is handed out',
+    broken: 'a coordinator that is done once its last task is assigned',
     scenario: 'mapreduce/early-exit',
     layers: early,
     check: LEAVES,
     says: /output files were still missing/,
   },
   {
-    broken: 'outputs that are there before their content',
+    broken: 'output files that exist before their content does',
     scenario: 'mapreduce/early-exit',
     layers: premature,
     check: 'outputs are final when the first one leaves',
   },
   {
-    broken: 'workers that leave at once',
+    broken: 'workers that exit early',
     scenario: 'mapreduce/crash',
     layers: lazy,
     check: LEAVES,
   },
   {
-    broken: 'a coordinator that waits for the dead',
+    broken: 'a coordinator that waits for a dead worker',
     scenario: 'mapreduce/crash',
     layers: patient,
     check: 'the job is done in time',
     class: 'liveness',
   },
   {
-    broken: 'a coordinator that waits for the dead',
+    broken: 'a coordinator that waits for a dead worker',
     scenario: 'mapreduce/dead-worker',
     layers: patient,
     check: 'the job is done in time',
@@ -208,31 +217,33 @@ const cases: Guard[] = [
     class: 'performance',
   },
   ...['chaos-shared', 'chaos-local'].map((name) => ({
-    broken: 'a coordinator that waits for the dead',
+    broken: 'a coordinator that waits for a dead worker',
     scenario: `mapreduce/${name}`,
     layers: patient,
     check: 'the job is done once the world has healed',
     class: 'liveness' as const,
     seeds: 10,
   })),
-  ...['chaos-shared', 'chaos-local', 'power-cuts', 'moved-outputs'].flatMap((name): Guard[] => {
+  ...['chaos-shared', 'chaos-local', 'power-cuts', 'moved-outputs'].flatMap(
+    (name): BrokenCase[] => {
+      const scenario = `mapreduce/${name}`;
+      return [
+        {
+          broken: 'outputs that change',
+          scenario,
+          layers: inPlace,
+          check: 'outputs are written once',
+        },
+        { broken: 'a worker that drops pairs', scenario, layers: forgetful, check: OUTPUT },
+        { broken: 'workers that exit early', scenario, layers: lazy, check: LEAVES },
+      ];
+    },
+  ),
+  ...['word-count', 'inverted-index', 'grep', 'sort'].flatMap((name): BrokenCase[] => {
     const scenario = `mapreduce/${name}`;
     return [
-      {
-        broken: 'outputs that change',
-        scenario,
-        layers: inPlace,
-        check: 'outputs are written once',
-      },
-      { broken: 'pairs that get lost', scenario, layers: forgetful, check: OUTPUT },
-      { broken: 'workers that leave at once', scenario, layers: lazy, check: LEAVES },
-    ];
-  }),
-  ...['word-count', 'inverted-index', 'grep', 'sort'].flatMap((name): Guard[] => {
-    const scenario = `mapreduce/${name}`;
-    return [
-      { broken: 'pairs that get lost', scenario, layers: forgetful, check: OUTPUT },
-      { broken: 'workers that leave at once', scenario, layers: lazy, check: LEAVES },
+      { broken: 'a worker that drops pairs', scenario, layers: forgetful, check: OUTPUT },
+      { broken: 'workers that exit early', scenario, layers: lazy, check: LEAVES },
     ];
   }),
 ];
@@ -252,7 +263,7 @@ const scattered: object = {
 };
 cases.push(
   {
-    broken: 'lines that go to any reduce task',
+    broken: 'a sort without range partitioning',
     scenario: 'mapreduce/sort',
     layers: scattered,
     check: 'the outputs one after the other are in order',
@@ -266,7 +277,7 @@ cases.push(
     says: /100 of 100 output files/,
   },
   {
-    broken: 'a coordinator that waits for the dead',
+    broken: 'a coordinator that waits for a dead worker',
     scenario: 'mapreduce/cluster-sort',
     layers: rules({ hasExpired: () => false, wantsBackup: () => false }),
     check: 'the job is done in time',
@@ -290,11 +301,11 @@ test('a worker does not use map output that a crash has torn', async () => {
     },
   });
   const scenario = registry.scenario('mapreduce/chaos-shared');
-  const { broken, ours } = await firstFailure(scenario, { layers, seeds: 20 });
+  const { broken, correct } = await firstFailure(scenario, { layers, seeds: 20 });
 
   expect(broken).toMatchObject({ verdict: 'crash', check: 'uncaught error' });
   expect(broken?.reason).toContain('an intermediate file is truncated');
-  expect(ours).toMatchObject({ verdict: 'pass' });
+  expect(correct).toMatchObject({ verdict: 'pass' });
 });
 
 test('every scenario of lab 1 has a failing case here', () => {

@@ -1,11 +1,15 @@
 /** Ports of the course's tests of lab 1: test-mr.sh until 2025, and mr/mr_test.go in 2026. */
 import { z } from 'zod';
-import { invertedIndex, wordCount, type MakeApplication } from '../../mapreduce/index.ts';
+import {
+  invertedIndex,
+  wordCount,
+  type MakeApplication,
+  type MapReduceLayers,
+} from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
-import { hasCourseRules, rulesField } from '../../harness/define/rules-field.ts';
-import type { MapReduceLayers } from '../../mapreduce/index.ts';
+import { hasCourseRules, rulesField } from '../../harness/define/params.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';

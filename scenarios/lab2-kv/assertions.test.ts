@@ -18,7 +18,7 @@ import {
 } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
 
 const registry = new Registry(packs);
 
@@ -89,7 +89,7 @@ const HOLDER = 'the holder can write the protected key';
 const END = 'the run comes to an end';
 const HEALED = 'clients finish once the world has healed';
 
-const kvCases: readonly Guard<Partial<KvLayers>>[] = [
+const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
   {
     broken: 'a server that refuses to create a key',
     scenario: 'kv/reliable-put',
@@ -126,52 +126,52 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     says: /version 1 returned ErrVersion; expected ErrNoKey/,
   },
   {
-    broken: 'a get with another value',
+    broken: 'a get that returns a wrong value',
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, value: `${reply.value}!` })),
     check: GET,
     says: /after one put .* get returned .*6\.5840!/,
   },
   {
-    broken: 'a get with another version',
+    broken: 'a get that returns a wrong version',
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, version: reply.version + 1 })),
     check: GET,
     says: /"version":2/,
   },
   {
-    broken: 'a get that says ErrNoKey of a key that is there',
+    broken: 'a get that returns ErrNoKey for an existing key',
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, err: 'ErrNoKey' })),
     check: GET,
   },
   {
-    broken: 'a get that takes ErrNoKey for an empty value',
+    broken: 'a get that returns OK for a missing key',
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, err: 'OK' })),
     check: GET,
     says: /a key that does not exist returned OK/,
   },
   {
-    broken: 'a get that invents a value for a key that is not there',
+    broken: 'a get that invents a value for a missing key',
     scenario: 'kv/reliable-put',
     layers: gets((reply) => (reply.err === 'OK' ? reply : { ...reply, value: 'ghost' })),
     check: 'linearizable',
   },
   {
-    broken: 'a put that does not move the version',
+    broken: 'a put that does not increment the version',
     scenario: 'kv/put-concurrent-reliable',
     layers: server({ written: (_entry, { value, version }) => ({ value, version }) }),
     check: 'the version counts the successful puts',
   },
   {
-    broken: 'a put that moves the version by two',
+    broken: 'a put that increments the version by two',
     scenario: 'kv/put-concurrent-reliable',
     layers: server({ written: (_entry, { value, version }) => ({ value, version: version + 2 }) }),
     check: 'the version counts the successful puts',
   },
   {
-    broken: 'one get with an old version and the present value',
+    broken: 'one get with a stale version and the current value',
     scenario: 'kv/put-concurrent-reliable',
     layers: gets((reply, _key, n) =>
       n === 400 ? { ...reply, version: reply.version - 1 } : reply,
@@ -193,7 +193,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     says: /at the right version answered "ErrVersion"/,
   },
   {
-    broken: 'a clerk that says ErrMaybe and never tried again',
+    broken: 'a clerk that returns ErrMaybe without retrying',
     scenario: 'kv/unreliable-net',
     layers: hasty,
     check: 'a put happens once',
@@ -224,14 +224,14 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     says: /put 2050 answered "ErrVersion"/,
   },
   {
-    broken: 'clerks that lose patience',
+    broken: 'clerks that give up',
     scenario: 'kv/long-outage',
     layers: hasty,
     check: 'clerks do not give up',
     says: /^the putter's call returned \d+ ms before it could reach any server$/,
   },
   {
-    broken: 'a server that takes ErrNoKey for an empty value',
+    broken: 'a server that returns OK for a missing key',
     scenario: 'kv/chaos',
     layers: gets((reply) => ({ ...reply, err: 'OK' })),
     check: 'linearizable',
@@ -254,7 +254,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     seeds: 20,
   },
   {
-    broken: 'a server that takes a version that the key has not come to',
+    broken: 'a server that accepts a future version',
     scenario: 'kv/any-version',
     layers: server({
       judgePut: (entry, args) =>
@@ -265,7 +265,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     check: 'linearizable',
   },
   {
-    broken: 'a server that takes ErrNoKey for an empty value',
+    broken: 'a server that returns OK for a missing key',
     scenario: 'kv/in-memory',
     layers: gets((reply) => ({ ...reply, err: 'OK' })),
     check: 'linearizable',
@@ -278,7 +278,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     seeds: 20,
   },
   {
-    broken: 'a clerk that waits for ever for a lost reply',
+    broken: 'a clerk that waits forever for a lost reply',
     scenario: 'kv/chaos',
     layers: patient,
     check: HEALED,
@@ -302,7 +302,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
     says: /more than 20 requests within 100 ms/,
   },
   {
-    broken: 'a clerk that doubts whatever it has asked twice',
+    broken: 'a clerk that returns ErrMaybe after every retry',
     scenario: 'kv/chaos',
     layers: clerk({ outcome: (err, { sent }) => (sent > 1 ? 'ErrMaybe' : err) }),
     check: 'a clerk says what the server said',
@@ -318,7 +318,7 @@ const kvCases: readonly Guard<Partial<KvLayers>>[] = [
   },
 ];
 
-const lockCases: readonly Guard<Partial<KvLayers>>[] = [
+const lockCases: readonly BrokenCase<Partial<KvLayers>>[] = [
   {
     broken: 'an acquire that never returns',
     scenario: 'lock/basic',
@@ -335,7 +335,7 @@ const lockCases: readonly Guard<Partial<KvLayers>>[] = [
     class: 'liveness',
   },
   {
-    broken: 'a lock that lives in one key for all names',
+    broken: 'a lock that uses one key for all names',
     scenario: 'lock/nested',
     layers: locks({ keyOf: () => 'lock' }),
     check: 'every client comes to its end',
@@ -343,7 +343,7 @@ const lockCases: readonly Guard<Partial<KvLayers>>[] = [
     says: /had not finished after 115000 ms/,
   },
   ...['lock/one-client-reliable', 'lock/one-client-unreliable'].flatMap(
-    (scenario): Guard<Partial<KvLayers>>[] => [
+    (scenario): BrokenCase<Partial<KvLayers>>[] => [
       {
         broken: 'a server that loses the protected key',
         scenario,

@@ -6,7 +6,7 @@ import {
 } from '../../porcupine-ts/index.ts';
 import { linearizable } from '../../harness/judge/linearizable.ts';
 import type { Check } from '../../harness/judge/check.ts';
-import { hasCourseRules } from '../../harness/define/rules-field.ts';
+import { hasCourseRules } from '../../harness/define/params.ts';
 import { canGiveUp } from '../../harness/workload/clients.ts';
 
 const inAll: Check = linearizable(versionedKvModel, {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { rulesField } from '../../harness/define/rules-field.ts';
+import { rulesField } from '../../harness/define/params.ts';
 import { keysOf, readBack } from '../../harness/workload/keyed.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';

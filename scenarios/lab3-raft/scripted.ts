@@ -3,7 +3,7 @@ import type { RaftLayers } from '../../raft/index.ts';
 import type { Decisions } from '../../harness/define/plan.ts';
 import { defineScenario, type DrawStream, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
-import { viewField } from '../../harness/define/view-field.ts';
+import { viewField } from '../../harness/define/params.ts';
 import { Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { promises, type Promises } from './invariants/watch.ts';

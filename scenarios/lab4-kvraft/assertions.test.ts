@@ -35,7 +35,7 @@ import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
-import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 
 const registry = new Registry(packs);
@@ -153,16 +153,16 @@ const wrongValue = answers(
     done(result.err === 'OK' ? { ...result, result: { value: 7 } } : result),
 );
 
-const rsmCases: readonly Guard[] = [
+const rsmCases: readonly BrokenCase[] = [
   {
-    broken: 'a layer that answers with something else',
+    broken: 'a state machine layer that returns a wrong result',
     scenario: 'rsm/basic',
     layers: wrongValue,
     check: VALUE,
     says: /inc returned 7 when the counter was 0/,
   },
   {
-    broken: 'a server that never carries anything out',
+    broken: 'a server that never applies requests',
     scenario: 'rsm/basic',
     layers: applying((env, apply, message) => {
       if (env.id !== 's2') void apply(message);
@@ -180,7 +180,7 @@ const rsmCases: readonly Guard[] = [
     class: 'liveness',
   },
   {
-    broken: 'a Raft that hands entries over twice',
+    broken: 'a Raft that delivers entries twice',
     scenario: 'rsm/basic',
     layers: applying((_env, apply, message) => {
       void apply(message);
@@ -190,13 +190,13 @@ const rsmCases: readonly Guard[] = [
     says: /s\d applied index 1 after index 1/,
   },
   {
-    broken: 'a layer that answers all alike',
+    broken: 'a state machine layer that gives every request the same result',
     scenario: 'rsm/concurrent',
     layers: wrongValue,
     check: 'every request has an answer of its own',
   },
   {
-    broken: 'servers of which only one ever wants to lead',
+    broken: 'a cluster in which only one server starts elections',
     scenario: 'rsm/leader-failure',
     layers: {
       makeRaft: raftOf({
@@ -208,7 +208,7 @@ const rsmCases: readonly Guard[] = [
     class: 'liveness',
   },
   {
-    broken: 'servers that do not ask each other',
+    broken: 'servers that do not replicate requests',
     scenario: 'rsm/leader-partition',
     layers: { makeRsm: perfectRsm(1) },
     check: 'what a minority was asked is not carried out',
@@ -236,14 +236,14 @@ const rsmCases: readonly Guard[] = [
     says: /\d+ of 100 calls on the deposed leader did not return/,
   },
   {
-    broken: 'a leader that looks at indices only',
+    broken: 'a leader that matches requests by index only',
     scenario: 'rsm/leader-partition',
     layers: rsm({ isSame: () => true }),
     check: 'a request is answered when it is carried out',
     says: /^s\d returned OK for .*"dec".* with index \d+, but the request applied .*"inc"/,
   },
   {
-    broken: 'a deposed leader that gives up in words of its own',
+    broken: 'a deposed leader that returns a nonstandard error',
     scenario: 'rsm/leader-partition',
     layers: answers((_env, done) => (result) => {
       done(result.err === 'OK' ? result : ({ err: 'ErrTimeout' } as never));
@@ -251,14 +251,14 @@ const rsmCases: readonly Guard[] = [
     check: 'a deposed leader answers with an error',
   },
   {
-    broken: 'a server that is mute after a restart',
+    broken: 'a server that stops replying after a restart',
     scenario: 'rsm/restart-replay',
     layers: answers((env, done) => (env.incarnation === 1 ? done : () => {})),
     check: IN_10_S,
     class: 'liveness',
   },
   {
-    broken: 'a server that is mute after a restart',
+    broken: 'a server that stops replying after a restart',
     scenario: 'rsm/shutdown',
     layers: answers((env, done) => (env.incarnation === 1 ? done : () => {})),
     check: 'all requests return within 11 s of a shutdown',
@@ -266,7 +266,7 @@ const rsmCases: readonly Guard[] = [
     says: /100 of 200 calls to Submit did not return/,
   },
   {
-    broken: 'a server that is mute after a second restart',
+    broken: 'a server that stops replying after a second restart',
     scenario: 'rsm/restart-submit',
     layers: answers((env, done) => (env.incarnation <= 2 ? done : () => {})),
     check: 'all requests return within 11 s of a shutdown',
@@ -282,15 +282,15 @@ const rsmCases: readonly Guard[] = [
   },
 ];
 
-const kvCases: readonly Guard[] = [
+const kvCases: readonly BrokenCase[] = [
   {
-    broken: 'a put that moves the version by two',
+    broken: 'a put that increments the version by two',
     scenario: 'kvraft/basic',
     layers: machine({ written: (_entry, { value, version }) => ({ value, version: version + 2 }) }),
     check: VERSIONS,
   },
   {
-    broken: 'a clerk that is unsure without a reason',
+    broken: 'a clerk that returns ErrMaybe without a reason',
     scenario: 'kvraft/concurrent',
     layers: clerk({ outcome: (err) => (err === 'OK' ? 'ErrMaybe' : err) }),
     check: 'a clerk says what the server said',
@@ -311,13 +311,13 @@ const kvCases: readonly Guard[] = [
     class: 'performance',
   },
   {
-    broken: 'a server that takes snapshots unasked',
+    broken: 'a server that takes snapshots although they are disabled',
     scenario: 'kvraft/concurrent',
     layers: eager,
     check: 'no snapshots unless they are asked for',
   },
   {
-    broken: 'a get with another version',
+    broken: 'a get that returns a wrong version',
     scenario: 'kvraft/concurrent',
     layers: wrappedClerk((_env, own) => ({
       ...own,
@@ -348,7 +348,7 @@ const kvCases: readonly Guard[] = [
     says: /put 500 answered "ErrVersion"/,
   },
   {
-    broken: 'a clerk that takes its time',
+    broken: 'a slow clerk',
     scenario: 'kvraft/speed',
     layers: wrappedClerk((env, own) => ({
       ...own,
@@ -362,7 +362,7 @@ const kvCases: readonly Guard[] = [
     says: /1000 puts took \d+ ms, but the limit is 33333 ms/,
   },
   {
-    broken: 'a get with another value',
+    broken: 'a get that returns a wrong value',
     scenario: 'kvraft/snapshot-speed',
     layers: wrappedClerk((_env, own) => ({
       ...own,
@@ -371,19 +371,19 @@ const kvCases: readonly Guard[] = [
     check: GOT,
   },
   {
-    broken: 'a server that reads by itself',
+    broken: 'a server that serves gets locally',
     scenario: 'kvraft/one-partition',
     layers: localReads,
     check: 'no progress in a minority',
   },
   {
-    broken: 'a leader that reads by itself',
+    broken: 'a leader that serves gets locally',
     scenario: 'kvraft/old-leader',
     layers: readsOfLeaders,
     check: 'linearizable',
   },
   {
-    broken: 'a server that looks after requests for ever',
+    broken: 'a server that leaks a timer per request',
     scenario: 'kvraft/steady-load',
     layers: lookingForEver,
     check: 'a request leaves no work behind',
@@ -399,14 +399,14 @@ const kvCases: readonly Guard[] = [
     seeds: 5,
   },
   {
-    broken: 'a server that reads by itself',
+    broken: 'a server that serves gets locally',
     scenario: 'kvraft/persist-partition',
     layers: localReads,
     check: 'linearizable',
     seeds: 12,
   },
   {
-    broken: 'a clerk that takes a lost leader for a refusal',
+    broken: 'a clerk that treats lost leadership as a rejection',
     scenario: 'kvraft/persist-concurrent-unreliable',
     layers: clerk({ mayHaveHappened: () => false }),
     check: VERSIONS,
@@ -429,7 +429,7 @@ const kvCases: readonly Guard[] = [
     says: /expected 1 to 500/,
   },
   {
-    broken: 'a snapshot that is no text',
+    broken: 'a snapshot that is not a string',
     scenario: 'kvraft/snapshot-rpc',
     layers: machine({ snapshotOf: () => undefined as unknown as string }),
     check: 'a snapshot is a string',
@@ -505,7 +505,7 @@ describe('a faulty state machine is reported with its node, index and request:',
     readonly says: RegExp;
   }[] = [
     {
-      wrong: 'a request that it does not know',
+      wrong: 'an unknown request',
       layers: {
         makeReplicatedKvServer: replicatedKvServer({
           ...replicatedServerPorts,
@@ -516,7 +516,7 @@ describe('a faulty state machine is reported with its node, index and request:',
       says: /of s\d fails at index 1 on \{"op":"increment","key":"k".*\}: unknown operation/,
     },
     {
-      wrong: 'no request at all',
+      wrong: 'a value that is not a request',
       layers: {
         makeReplicatedKvServer: replicatedKvServer({
           ...replicatedServerPorts,
@@ -527,7 +527,7 @@ describe('a faulty state machine is reported with its node, index and request:',
       says: /the state machine of s\d fails at index 1 on nothing: /,
     },
     {
-      wrong: 'one that throws',
+      wrong: 'a state machine that throws',
       layers: onMachine(() =>
         changed((work, n) => {
           if (n === 5) throw new Error('out of memory');
@@ -538,7 +538,7 @@ describe('a faulty state machine is reported with its node, index and request:',
       says: /the state machine of s\d fails at index 6 on \{"op":.*\}: out of memory$/,
     },
     {
-      wrong: 'one that answers differently on another replica',
+      wrong: 'a state machine whose results differ between replicas',
       layers: (() => {
         let machines = 0;
         return onMachine(() => {
@@ -564,7 +564,7 @@ describe('a faulty state machine is reported with its node, index and request:',
       says: /index 1: s\d applied \{.*\} and returned .*!.*, but s\d applied \{/,
     })),
     {
-      wrong: 'one whose answers differ at their end only, however long they are',
+      wrong: 'a state machine whose long results differ only at the end',
       layers: (() => {
         let machines = 0;
         return onMachine(() => {
@@ -576,19 +576,19 @@ describe('a faulty state machine is reported with its node, index and request:',
       says: /index 7: .* returned \.\.\.=+\d"\}, but s\d applied \{.* returned \.\.\.=+\d"\}$/,
     },
     {
-      wrong: 'one that answers with what cannot travel',
+      wrong: 'a state machine whose result cannot be sent in a message',
       layers: onMachine(() => changed((work, n) => (n === 6 ? { say: () => work() } : work()))),
       verdict: 'crash',
       says: /of s\d fails at index 7 on \{"op":.*\}: a message cannot carry a function$/,
     },
     {
-      wrong: 'one that answers later, which it cannot',
+      wrong: 'a state machine that returns a promise',
       layers: onMachine(() => changed(async (work) => work())),
       verdict: 'crash',
       says: /of s\d fails at index 1 on \{"op":.*\}: a message cannot carry a Promise/,
     },
     {
-      wrong: 'one that answers nothing',
+      wrong: 'a state machine that returns nothing',
       layers: onMachine(() => changed((work, n) => (n === 6 ? void work() : work()))),
       verdict: 'violation',
       says: /^s\d applied \{"op":.*\} at index 7, but its state machine returned no result$/,

@@ -28,7 +28,7 @@ import { replicatedClerkRules } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
-import { findDiscrepancies, withTitles, type Guard } from '../../testing/guard.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
 import type { Lab5Layers } from './cluster.ts';
 
 const registry = new Registry(packs);
@@ -218,23 +218,23 @@ const renamed = (state: string): Map<string, { value: string; version: number }>
 
 const liveness = { class: 'liveness' } as const;
 
-const changes: readonly Guard[] = [
+const changes: readonly BrokenCase[] = [
   {
-    broken: 'a controller that tells of another configuration',
+    broken: 'a controller that reports a wrong configuration',
     scenario: 'shardkv/init-query',
     layers: ctrler((own) => ({ query: async () => ({ ...(await own.query()), num: 2 }) })),
     check: 'the first configuration is the one that was given',
     says: /^query returned configuration 2 with shard owners 1 1 1/,
   },
   {
-    broken: 'a controller that never comes to an end',
+    broken: 'a controller that never finishes a change',
     scenario: 'shardkv/join-basic',
     layers: stuck,
     check: 'a change comes to its end',
     ...liveness,
   },
   {
-    broken: 'a controller that does not know what it has made',
+    broken: 'a controller that returns ErrMaybe for its own change',
     scenario: 'shardkv/join-basic',
     layers: answering(() => ({ err: 'ErrMaybe' })),
     check: 'a change that nobody else disturbs succeeds',
@@ -247,7 +247,7 @@ const changes: readonly Guard[] = [
     check: 'the configuration is what was asked for',
   },
   {
-    broken: 'a controller that writes down other servers',
+    broken: 'a controller that stores the wrong servers',
     scenario: 'shardkv/join-basic',
     layers: making((config) => ({ ...config, groups: { ...config.groups, 9: ['g9.s0'] } })),
     check: 'the configuration is what was asked for',
@@ -304,25 +304,25 @@ const changes: readonly Guard[] = [
     check: 'the change was left half-done',
   },
   {
-    broken: 'a controller that only says that it has finished',
+    broken: 'a controller that reports a recovery without doing it',
     scenario: 'shardkv/recover-ctrler',
     layers: ctrler(() => ({ initController: async () => true })),
     check: 'configurations go on',
   },
   {
-    broken: 'a controller that takes back what was begun',
+    broken: 'a controller that undoes an interrupted change',
     scenario: 'shardkv/recover-ctrler',
     layers: takesBack,
     check: 'members are those that the change asked for',
   },
   {
-    broken: 'a controller that takes back what was begun',
+    broken: 'a controller that undoes an interrupted change',
     scenario: 'shardkv/partition-ctrler-join',
     layers: takesBack,
     check: 'the group is a member',
   },
   {
-    broken: 'a controller that does not own up to its change',
+    broken: 'a controller that does not report its change as successful',
     scenario: 'shardkv/partition-ctrler-join',
     layers: ctrler((own, { id }) => ({
       async changeConfigTo(config) {
@@ -333,7 +333,7 @@ const changes: readonly Guard[] = [
     check: 'a change that others have finished is made',
   },
   {
-    broken: 'controllers to whom everything is a success',
+    broken: 'controllers that always return OK',
     scenario: 'shardkv/concurrent-ctrlers',
     layers: ok,
     check: 'every number belongs to one change',
@@ -346,7 +346,7 @@ const changes: readonly Guard[] = [
     says: /no change to configuration 3 returned OK or ErrMaybe$/,
   },
   {
-    broken: 'a controller that tells of changes that nobody has made',
+    broken: 'a controller that reports changes that never happened',
     scenario: 'shardkv/concurrent-ctrlers',
     layers: boaster('ctrler2.0'),
     check: 'no change is lost',
@@ -373,7 +373,7 @@ const changes: readonly Guard[] = [
     seeds: 20,
   },
   {
-    broken: 'a controller to whom everything is a success',
+    broken: 'a controller that always returns OK',
     scenario: 'shardkv/chaos-3',
     layers: ok,
     check: 'every number belongs to one change',
@@ -381,7 +381,7 @@ const changes: readonly Guard[] = [
     from: 3,
   },
   {
-    broken: 'a controller that tells of changes that nobody has made',
+    broken: 'a controller that reports changes that never happened',
     scenario: 'shardkv/chaos-3',
     layers: boaster('ctrl0'),
     check: 'no change is lost',
@@ -389,7 +389,7 @@ const changes: readonly Guard[] = [
     from: 3,
   },
   {
-    broken: 'a controller that never comes to an end',
+    broken: 'a controller that never finishes a change',
     scenario: 'shardkv/chaos-3',
     layers: stuck,
     check: 'all is as it should be once the world has healed',
@@ -399,7 +399,7 @@ const changes: readonly Guard[] = [
   },
 ];
 
-const data: readonly Guard[] = [
+const data: readonly BrokenCase[] = [
   {
     broken: 'a group that refuses puts',
     scenario: 'shardkv/static-one-group',
@@ -408,21 +408,21 @@ const data: readonly Guard[] = [
     says: /^client's put of the new key k0 with version 0 returned ErrVersion/,
   },
   {
-    broken: 'a state that loses a key on its way',
+    broken: 'a shard transfer that loses a key',
     scenario: 'shardkv/join-leave-basic',
     layers: losesFirst,
     check: 'what is acknowledged is kept',
     says: /^no group stores version 1 of k\d+, .*g2\.s\d: shard \d+ is serving .* 2\)$/,
   },
   {
-    broken: 'a closed group whose state loses a key on its way',
+    broken: 'a group without a view that loses a key in a transfer',
     scenario: 'shardkv/join-leave-basic',
     layers: closed(losesFirst),
     check: 'data is intact',
     says: /^k\d+ was put once, but get returned ErrNoKey with version 0 and value ""/,
   },
   {
-    broken: 'a clerk that remembers what others have read',
+    broken: 'clerks that share a stale cache',
     scenario: 'shardkv/join-basic',
     layers: remembers(),
     check: 'gets of a group that is down hang',
@@ -435,21 +435,21 @@ const data: readonly Guard[] = [
     ...liveness,
   },
   {
-    broken: 'servers that are mute after a restart',
+    broken: 'servers that stop replying after a restart',
     scenario: 'shardkv/join-basic',
     layers: mute,
     check: 'a group that is back answers',
     ...liveness,
   },
   {
-    broken: 'a clerk that takes its time',
+    broken: 'a slow clerk',
     scenario: 'shardkv/progress-shutdown',
     layers: slowGets(100),
     check: 'gets of live groups finish in 2 s',
     ...liveness,
   },
   {
-    broken: 'a clerk that takes its time',
+    broken: 'a slow clerk',
     scenario: 'shardkv/progress-join',
     layers: slowGets(50),
     check: 'shards that do not move are served',
@@ -471,7 +471,7 @@ const data: readonly Guard[] = [
     check: 'both groups have taken snapshots',
   },
   {
-    broken: 'a clerk that never looks where a shard has gone to',
+    broken: 'a clerk that never rereads the configuration',
     scenario: 'shardkv/lost-reply',
     layers: stubborn,
 
@@ -479,7 +479,7 @@ const data: readonly Guard[] = [
     ...liveness,
   },
   {
-    broken: 'a closed group that loses a part of a state',
+    broken: 'a group without a view that loses a piece of a shard',
     scenario: 'shardkv/long-shard',
     layers: closed(
       group({ entriesOf: (state) => new Map([...groupRules.entriesOf(state)].slice(0, 10)) }),
@@ -488,27 +488,27 @@ const data: readonly Guard[] = [
     says: /a get of long\d+ returned 0 characters with version 0/,
   },
   {
-    broken: 'a group that takes no long requests',
+    broken: 'a group that ignores large requests',
     scenario: 'shardkv/long-shard',
     layers: mutedAt(100_000),
     check: 'a long shard moves',
     ...liveness,
   },
   {
-    broken: 'a clerk that remembers what others have read',
+    broken: 'clerks that share a stale cache',
     scenario: 'shardkv/late-requests',
     layers: remembers(),
     check: 'late requests change nothing',
   },
   {
-    broken: 'a group that shows nothing, and freezes whatever the number',
+    broken: 'a group without a view that ignores the number of a freeze',
     scenario: 'shardkv/late-requests',
     layers: closed(group({ judgeFreeze: () => 'OK' })),
     check: 'late requests stop nobody',
     ...liveness,
   },
   {
-    broken: 'a state that changes on its way',
+    broken: 'a shard transfer that changes a value',
     scenario: 'shardkv/lost-reply',
     layers: group({ entriesOf: renamed }),
     check: 'a put moves with its shard',
@@ -516,9 +516,9 @@ const data: readonly Guard[] = [
   },
 ];
 
-const owners: readonly Guard[] = [
+const owners: readonly BrokenCase[] = [
   {
-    broken: 'a controller that installs a shard where it was, too',
+    broken: 'a controller that also installs a shard at its source',
     scenario: 'shardkv/join-basic',
     layers: {
       ...group({ judgeInstall: () => 'OK' }),
@@ -537,7 +537,7 @@ const owners: readonly Guard[] = [
     says: /^groups 2 and 1 both served shard \d+ in configuration 2/,
   },
   {
-    broken: 'a group that goes on instead of deleting',
+    broken: 'a group that resumes serving instead of deleting',
     scenario: 'shardkv/join-basic',
     layers: group({ deleted: (shard, num) => ({ ...shard, status: 'serving', num: num + 1 }) }),
     check: 'one group serves a shard',
@@ -614,9 +614,9 @@ const FILES = [
 ];
 
 /** Bugs that only the linearizability check can detect. */
-const histories: readonly Guard[] = [
+const histories: readonly BrokenCase[] = [
   {
-    broken: 'a leader that reads by itself',
+    broken: 'a leader that serves gets locally',
     scenario: 'shardkv/old-owner',
     layers: readsOfLeaders,
     check: 'linearizable',

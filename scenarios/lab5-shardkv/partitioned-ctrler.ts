@@ -1,5 +1,5 @@
 import { type Gid, gidsOf, joined, left, type ShardConfig } from '../../shardkv/index.ts';
-import { hasCourseRules } from '../../harness/define/rules-field.ts';
+import { hasCourseRules } from '../../harness/define/params.ts';
 import { FIRST_GID } from './cluster.ts';
 import {
   addGroup,

@@ -13,8 +13,7 @@ import {
 } from '../../shardkv/index.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
-import { viewField } from '../../harness/define/view-field.ts';
-import { hasCourseRules, rulesField } from '../../harness/define/rules-field.ts';
+import { viewField, hasCourseRules, rulesField } from '../../harness/define/params.ts';
 import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import {

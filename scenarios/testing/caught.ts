@@ -1,10 +1,12 @@
 /** The registry used to test that scenarios catch the labs' known bugs. */
 import { expect } from 'vitest';
+import { loadUserCode, packageFile } from '../../harness/user-code/node-user-code.ts';
+import { withSpecimen } from '../../harness/define/implementation.ts';
 import { packs } from '../catalogue.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Specimen } from '../../harness/define/specimen.ts';
-import { runReference } from '../../testing/first-failure.ts';
+import { findDiscrepancies } from '../../testing/broken-code.ts';
 import { userModules } from '../node-catalogue.ts';
 import { Target } from '../../harness/run/node-target.ts';
 
@@ -284,16 +286,20 @@ export const rows: readonly Row[] = specimens.flatMap((specimen) =>
  */
 export async function expectCaught({ id, specimen, scenario }: Row): Promise<void> {
   const [within, check, known = 1] = CAUGHT[id]![scenario]!;
-  const wrong = await open(scenario, id);
+  const { edit } = specimen;
+  const implementation =
+    edit === undefined
+      ? withSpecimen(specimen)
+      : await loadUserCode(packageFile(edit.file), userModules, edit);
   // A change to the plan generator can invalidate the recorded seed, so try the other seeds too.
   const others = Array.from({ length: within }, (_, i) => i + 1).filter((seed) => seed !== known);
-  for (const seed of [known, ...others]) {
-    const { plan, result } = await wrong.run({ from: { seed: String(seed) }, isTraced: false });
-    if (result.verdict === 'pass') continue;
-    expect(result).toMatchObject({ verdict: 'violation', class: specimen.class });
-    expect(result.check).toMatch(check);
-    expect((await runReference(registry.scenario(scenario), plan)).verdict).toBe('pass');
-    return;
-  }
-  expect.fail(`${id} passes ${within} seeds of ${scenario}`);
+  const discrepancies = await findDiscrepancies(registry.scenario(scenario), {
+    broken: id,
+    scenario,
+    implementation,
+    seeds: [known, ...others],
+    check,
+    class: specimen.class,
+  });
+  expect(discrepancies).toEqual([]);
 }

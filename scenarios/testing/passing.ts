@@ -6,7 +6,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { Target } from '../../harness/run/node-target.ts';
 import type { SweepSummary } from '../../report/sweep/summary.ts';
 import { summarise } from '../../report/sweep/tally.ts';
-import { runReference } from '../../testing/first-failure.ts';
+import { runReference } from '../../testing/broken-code.ts';
 import { userModules } from '../node-catalogue.ts';
 import { registry } from './caught.ts';
 

@@ -1,8 +1,7 @@
 import type { DiskEffect } from '../disk/disk-effect.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import { hashString } from '../kernel/digest.ts';
-import { derive } from '../random/derive.ts';
-import { scale } from '../random/bits.ts';
+import { derive, scale } from '../random/bits.ts';
 import type { FaultBase, FaultSite, Lift } from './fault-kind.ts';
 import { nodesOf, type NodeTarget } from './target.ts';
 

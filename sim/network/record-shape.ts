@@ -85,7 +85,7 @@ function compiled(keys: readonly string[], copy: Copy): RecordShape['copy'] | un
     (key) => `${JSON.stringify(key)}: copy(record[${JSON.stringify(key)}], d)`,
   );
   try {
-    // oxlint-disable-next-line typescript/no-implied-eval -- keys stand in it as literals only
+    // oxlint-disable-next-line typescript/no-implied-eval -- keys are only string literals
     const make = new Function('copy', `return (record, d) => ({ ${fields.join(', ')} });`);
     return (make as (copy: Copy) => RecordShape['copy'])(copy);
   } catch {

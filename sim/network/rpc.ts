@@ -10,7 +10,6 @@ import { LaterReply } from './later-reply.ts';
 import type { WayBack } from './link.ts';
 import { waitUs, type Network } from './network.ts';
 import { pack, weighted, type Payload } from './payload.ts';
-import { UNKNOWN } from './unknown.ts';
 
 /** labrpc checks every 100 ms whether the server of a running call is still reachable. */
 const POLL_US = 100_000;
@@ -404,3 +403,9 @@ export class Rpc implements Landing {
     this.giveUp(call);
   }
 }
+
+/**
+ * Returned by a handler that does not recognise the caller or the request. The request is dropped
+ * as if there were no handler, and the call fails.
+ */
+export const UNKNOWN: unique symbol = Symbol('unknown');

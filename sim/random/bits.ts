@@ -29,3 +29,13 @@ export function exponential(draw: number, mean: number): number {
   const ln = 2 * t * (1 + t2 * (1 / 3 + t2 * (1 / 5 + t2 * (1 / 7 + t2 / 9))));
   return Math.floor((k * Math.LN2 - ln) * mean);
 }
+
+/**
+ * Derives a 32-bit number from a draw and a list of keys. Used for decisions that must give the
+ * same result however often, and in whatever order, they are requested.
+ */
+export function derive(draw: number, ...what: readonly number[]): number {
+  let h = draw;
+  for (const word of what) h = avalanche(Math.imul(h ^ word, 0x9e3779b1));
+  return h >>> 0;
+}

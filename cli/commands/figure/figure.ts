@@ -1,3 +1,4 @@
+import { alignColumns } from '../../../report/text/table.ts';
 import type { Figure } from '../../../harness/define/figure.ts';
 import type { Pack } from '../../../harness/define/pack.ts';
 import { inOrder } from '../../../harness/workers/in-order.ts';
@@ -57,11 +58,12 @@ function allFigures(of: readonly Pack[] = packs): { name: string; figure: Figure
 
 function listFigures({ json = false }: FigureOptions): number {
   const all = allFigures(listedPacks());
-  const width = Math.max(...all.map(({ name }) => name.length));
-  for (const { name, figure } of all) {
-    const { title, source } = figure;
-    if (json) printJson({ format: 1, figure: name, title, source });
-    else print(`${name.padEnd(width)}  ${title}`);
+  if (json) {
+    for (const { name, figure } of all) {
+      printJson({ format: 1, figure: name, title: figure.title, source: figure.source });
+    }
+  } else {
+    print(alignColumns(all.map(({ name, figure }) => [name, figure.title])).join('\n'));
   }
   return ExitCode.asExpected;
 }

@@ -1,5 +1,5 @@
 import { topics, type Topic, type Trace } from '../../../sim/index.ts';
-import { causesOf } from '../../../report/trace/causes.ts';
+import { causesOf } from '../../../report/trace/event-groups.ts';
 import { statesAt } from '../../../report/trace/state-at.ts';
 import { eventLines, eventRecords } from '../../../report/text/event.ts';
 import { stateLines } from '../../../report/text/state.ts';

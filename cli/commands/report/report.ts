@@ -1,14 +1,15 @@
-import { existsSync, rmSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
+import { join, basename, dirname } from 'node:path';
 import { worstExitCode } from '../../../report/exit-code.ts';
 import { runFolder } from '../../../report/store/node-output-folder.ts';
-import type { StoredSweep } from '../../../report/store/node-sweep-file.ts';
+import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
 import { drifted, type SweepSummary } from '../../../report/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
 import { reporterOf, type ReporterOptions } from '../../reporters/by-name.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
-import { storedSweeps } from './stored-sweeps.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
+import { FileError } from '../../../harness/files/file-error.ts';
+import { orFileError } from '../../../report/store/node-file-errors.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */
 export function showReport(paths: readonly string[], options: ReporterOptions): number {
@@ -64,4 +65,22 @@ function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<str
     return [seed, join(dirname(path), basename(runFolder('', seed)))];
   });
   return new Map(kept.filter(([, folder]) => existsSync(folder)));
+}
+
+/**
+ * Opens the given sweep files, and the sweep files in the given folders in name order.
+ * @throws FileError if a folder contains none
+ */
+export function storedSweeps(paths: readonly string[]): StoredSweep[] {
+  return paths.flatMap(filesIn).map((path) => StoredSweep.open(path));
+}
+
+function filesIn(path: string): string[] {
+  const isFolder = orFileError(path, () => statSync(path).isDirectory(), 'read');
+  if (!isFolder) return [path];
+  const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
+    .filter((name) => /(^|[/\\])sweep(-\d+-of-\d+)?(\.\d)?\.jsonl$/.test(name))
+    .toSorted();
+  if (names.length > 0) return names.map((name) => join(path, name));
+  throw new FileError(path, 'this folder contains no saved sweep');
 }

@@ -1,7 +1,7 @@
 import { identityOf } from '../../../harness/judge/result.ts';
 import { seedCount, seedsIn, type SeedRange } from '../../../harness/define/seed-range.ts';
 import type { SweepHeader } from '../../../harness/files/sweep-file.ts';
-import type { EndedSweep } from '../../../report/sweep/ended-sweep.ts';
+import { type EndedSweep, drifted, type SweepSummary } from '../../../report/sweep/summary.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { Lock } from '../../../report/store/node-lock.ts';
 import {
@@ -10,7 +10,6 @@ import {
   SweepWriter,
   type StoredSweep,
 } from '../../../report/store/node-sweep-file.ts';
-import { drifted, type SweepSummary } from '../../../report/sweep/summary.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { failedSeeds } from './failed.ts';

@@ -5,7 +5,7 @@ import { defineScenario, type Scenario } from '../../../harness/define/scenario.
 import type { Probe } from '../../../harness/judge/check.ts';
 import { seen, withFault } from '../../../harness/judge/probes.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField } from '../../../harness/define/view-field.ts';
+import { viewField } from '../../../harness/define/params.ts';
 import { drawAppends } from './chaos-plan.ts';
 import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
 import { Cluster, raftLayers } from '../cluster.ts';

@@ -9,7 +9,7 @@ import { phaseFields, settableMs, throughPhases } from '../../../harness/define/
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { ClientPlan } from '../../../harness/define/plan.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField } from '../../../harness/define/view-field.ts';
+import { viewField } from '../../../harness/define/params.ts';
 import { drawRaftChaos, type ChaosParams, type Storage } from './chaos-plan.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 

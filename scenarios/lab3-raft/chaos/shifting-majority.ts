@@ -4,7 +4,7 @@ import { phaseFields, settableMs } from '../../../harness/define/phases.ts';
 import type { ClientPlan } from '../../../harness/define/plan.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import { seen } from '../../../harness/judge/probes.ts';
-import { viewField } from '../../../harness/define/view-field.ts';
+import { viewField } from '../../../harness/define/params.ts';
 import { MajorityShifter } from './majority-shifter.ts';
 import { DISKS, drawAppends } from './chaos-plan.ts';
 import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';

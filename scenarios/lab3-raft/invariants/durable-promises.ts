@@ -1,7 +1,7 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { AppendEntriesArgs, RequestVoteArgs } from '../../../raft/index.ts';
 import type { ObservedServer } from './observed-server.ts';
-import type { MessageInvariant } from './message-invariant.ts';
+import type { MessageInvariant } from './invariant.ts';
 import { isPositive, termOf, type ObservedMessage } from './observed-message.ts';
 
 /** State that a server has sent to its peers and must therefore recover after a crash. */

@@ -1,5 +1,6 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { Observation, ObservedServer } from './observed-server.ts';
+import type { ObservedMessage } from './observed-message.ts';
 
 /**
  * A cluster-wide property that is checked throughout a run, such as those in Figure 3 of the paper.
@@ -12,4 +13,11 @@ export interface RaftInvariant {
    * @returns a description of the violation, or undefined if the invariant holds
    */
   look(look: Observation, servers: ReadonlyMap<string, ObservedServer>): Problem | undefined;
+}
+
+/** A property that is checked for each message that a server sends or receives. */
+export interface MessageInvariant {
+  readonly name: string;
+  /** Returns a description of the violation, or undefined if the invariant holds. */
+  onMessage(server: ObservedServer, message: ObservedMessage): Problem | undefined;
 }

@@ -1,7 +1,6 @@
 import type { Problem } from '../../../sim/index.ts';
-import type { RaftInvariant } from './invariant.ts';
+import type { RaftInvariant, MessageInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
-import type { MessageInvariant } from './message-invariant.ts';
 import type { ObservedMessage } from './observed-message.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { MessageInvariant } from './message-invariant.ts';
+import type { MessageInvariant } from './invariant.ts';
 import { termOf } from './observed-message.ts';
 
 /**

@@ -2,8 +2,7 @@ import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { SubmitResult } from '../../../raft/index.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField } from '../../../harness/define/view-field.ts';
-import { hasCourseRules, rulesField } from '../../../harness/define/rules-field.ts';
+import { viewField, hasCourseRules, rulesField } from '../../../harness/define/params.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 import { stricter } from '../../stricter.ts';
 

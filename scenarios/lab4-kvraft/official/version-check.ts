@@ -2,7 +2,7 @@ import type { Env } from '../../../sim/index.ts';
 import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
 import type { HistoryLine } from '../../../harness/define/history.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { hasCourseRules } from '../../../harness/define/rules-field.ts';
+import { hasCourseRules } from '../../../harness/define/params.ts';
 import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
 import { addRecordedClerk, type KvReplicas } from '../cluster.ts';
 

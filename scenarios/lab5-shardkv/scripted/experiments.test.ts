@@ -20,9 +20,8 @@ import {
 import { closedGroup } from '../../../shardkv/testing/closed-group.ts';
 import { packs } from '../../catalogue.ts';
 import { Registry } from '../../../harness/define/registry.ts';
-import type { ViolationClass } from '../../../harness/judge/verdict.ts';
 import { withCtrlerPort, withCtrlerRule, withGroup } from '../bugs/parts.ts';
-import { firstFailure } from '../../../testing/first-failure.ts';
+import { type BrokenCase, findDiscrepancies, withTitles } from '../../../testing/broken-code.ts';
 import { expectPass, results } from '../../testing/passing.ts';
 import { experiments } from './experiments.ts';
 
@@ -37,15 +36,6 @@ test.each(experiments.filter(({ atLeast }) => atLeast !== undefined))(
   },
 );
 
-/** A buggy variant, with the scenario, violation class and check that must catch it. */
-type Row = readonly [
-  name: string,
-  kind: ViolationClass,
-  check: string,
-  what: string,
-  layers: Partial<ShardLayers>,
-];
-
 /** Caches one clerk per gid, even if the group's servers change. */
 function keptByGid(groups: GroupClerks): GroupClerks {
   const kept = new Map<Gid, GroupClerk>();
@@ -56,53 +46,49 @@ function keptByGid(groups: GroupClerks): GroupClerks {
   };
 }
 
-const WRONG: readonly Row[] = [
-  [
-    'shardkv/join-leave-move',
-    'safety',
-    'whoever owns a shard serves it',
-    'a controller that forgets the last move of a change',
-    withCtrlerPort({
+const WRONG: readonly BrokenCase<Partial<ShardLayers>>[] = [
+  {
+    broken: 'a controller that forgets the last move of a change',
+    scenario: 'shardkv/join-leave-move',
+    check: 'whoever owns a shard serves it',
+    layers: withCtrlerPort({
       async moveAll(_env, moves, moveOne) {
         await Promise.all(moves.slice(0, Math.max(1, moves.length - 1)).map(moveOne));
       },
     }),
-  ],
-  [
-    'shardkv/join-leave-move',
-    'safety',
-    'what is acknowledged is kept',
-    'a group that installs a shard without its keys',
-    withGroup({ entriesOf: () => new Map() }),
-  ],
-  [
-    'shardkv/missed-changes',
-    'safety',
-    'replicas answer alike',
-    'a snapshot that does not hold who owns what',
-    withGroup({
+  },
+  {
+    broken: 'a group that installs a shard without its keys',
+    scenario: 'shardkv/join-leave-move',
+    check: 'what is acknowledged is kept',
+    layers: withGroup({ entriesOf: () => new Map() }),
+  },
+  {
+    broken: 'a snapshot that omits shard ownership',
+    scenario: 'shardkv/missed-changes',
+    check: 'replicas answer alike',
+    layers: withGroup({
       shardsOf: (snapshot, born) =>
         groupRules.shardsOf(snapshot, born).map(({ entries }, i) => ({ ...born[i]!, entries })),
     }),
-  ],
-  [
-    'shardkv/missed-changes',
-    'liveness',
-    'a group that was away answers',
-    'a clerk that waits for long once nobody leads a group',
-    {
+  },
+  {
+    broken: 'a clerk that pauses for seconds when a group has no leader',
+    scenario: 'shardkv/missed-changes',
+    class: 'liveness',
+    check: 'a group that was away answers',
+    layers: {
       makeGroupClerk: groupClerk(replicatedClerkRules, {
         ...groupClerkPorts,
         pause: (env) => env.sleep(5000),
       }),
     },
-  ],
-  [
-    'shardkv/eight-ctrlers',
-    'safety',
-    'no change is lost',
-    'a controller that throws a group out',
-    {
+  },
+  {
+    broken: 'a controller that drops a group',
+    scenario: 'shardkv/eight-ctrlers',
+    check: 'no change is lost',
+    layers: {
       makeShardCtrler(env, store, groups) {
         const own = makeShardCtrler(env, store, groups);
         const without = (config: ShardConfig): ShardConfig =>
@@ -115,59 +101,56 @@ const WRONG: readonly Row[] = [
         };
       },
     },
-  ],
-  [
-    'shardkv/eight-ctrlers',
-    'safety',
-    'one owner a shard and configuration',
-    'a controller that puts its own configuration in the place of the one that is posted',
-    withCtrlerRule({
+  },
+  {
+    broken: 'a controller that overwrites the stored next configuration with its own',
+    scenario: 'shardkv/eight-ctrlers',
+    check: 'one owner a shard and configuration',
+    layers: withCtrlerRule({
       claim(config, both, isMaybe) {
         const claim = ctrlerRules.claim(config, both, isMaybe);
         return both.next.config?.num === config.num && claim !== 'posted' ? 'free' : claim;
       },
     }),
-  ],
-  [
-    'shardkv/eight-ctrlers',
-    'liveness',
-    'every controller gets its changes in',
-    'a controller that never gets beyond configuration 5',
-    withCtrlerRule({
+  },
+  {
+    broken: 'a controller that never gets beyond configuration 5',
+    scenario: 'shardkv/eight-ctrlers',
+    class: 'liveness',
+    check: 'every controller gets its changes in',
+    layers: withCtrlerRule({
       claim: (config, both, isMaybe) =>
         config.num > 5
           ? { err: 'ErrTaken', reason: 'enough is enough' }
           : ctrlerRules.claim(config, both, isMaybe),
     }),
-  ],
-  [
-    'shardkv/half-moved',
-    'safety',
-    'linearizable',
-    'a closed group that serves what it has frozen',
-    {
+  },
+  {
+    broken: 'a group without a view that serves frozen shards',
+    scenario: 'shardkv/half-moved',
+    check: 'linearizable',
+    layers: {
       makeShardGroup: closedGroup(
         shardGroup({ ...groupRules, mayServe: ({ status }) => status !== 'absent' }, groupPorts),
       ),
     },
-  ],
-  [
-    'shardkv/half-moved',
-    'safety',
-    'a change waits for a group that is down',
-    'a controller that lets a move be once it takes long',
-    withCtrlerPort({
+  },
+  {
+    broken: 'a controller that abandons a slow move',
+    scenario: 'shardkv/half-moved',
+    check: 'a change waits for a group that is down',
+    layers: withCtrlerPort({
       async moveAll(env, moves, moveOne) {
         await Promise.race([Promise.all(moves.map(moveOne)), env.sleep(500)]);
       },
     }),
-  ],
-  [
-    'shardkv/half-moved',
-    'liveness',
-    'shards that do not move are served',
-    'a group that serves nothing while it has frozen anything',
-    withGroup(
+  },
+  {
+    broken: 'a group that serves no shard while any shard is frozen',
+    scenario: 'shardkv/half-moved',
+    class: 'liveness',
+    check: 'shards that do not move are served',
+    layers: withGroup(
       {},
       {
         submit: (rsm, request, machine) =>
@@ -177,82 +160,78 @@ const WRONG: readonly Row[] = [
             : groupPorts.submit(rsm, request, machine),
       },
     ),
-  ],
-  [
-    'shardkv/half-moved',
-    'liveness',
-    'shards that have moved are served before the change is over',
-    'a clerk that looks for a shard where it was before the change',
-    {
+  },
+  {
+    broken: 'a clerk that looks for a shard where it was before the change',
+    scenario: 'shardkv/half-moved',
+    class: 'liveness',
+    check: 'shards that have moved are served before the change is over',
+    layers: {
       makeShardClerk: (env, directory, groups, options) =>
         makeShardClerk(env, { query: () => directory.query() }, groups, options),
     },
-  ],
-  [
-    'shardkv/half-moved',
-    'liveness',
-    'a change ends when the group is back',
-    'a controller that pauses after a move that took long',
-    withCtrlerPort({
+  },
+  {
+    broken: 'a controller that pauses after a move that took long',
+    scenario: 'shardkv/half-moved',
+    class: 'liveness',
+    check: 'a change ends when the group is back',
+    layers: withCtrlerPort({
       async moveOne(env, move, steps) {
         const from = env.now();
         await ctrlerPorts.moveOne(env, move, steps);
         if (env.now() - from > 2000) await env.sleep(10_000);
       },
     }),
-  ],
-  [
-    'shardkv/gid-again',
-    'liveness',
-    'a clerk finds the servers that a gid has now',
-    'a clerk that keeps ways to groups by gid alone',
-    {
+  },
+  {
+    broken: 'a clerk that caches group clerks by gid alone',
+    scenario: 'shardkv/gid-again',
+    class: 'liveness',
+    check: 'a clerk finds the servers that a gid has now',
+    layers: {
       makeShardClerk: (env, directory, groups, options) =>
         makeShardClerk(env, directory, keptByGid(groups), options),
     },
-  ],
-  [
-    'shardkv/gid-again',
-    'liveness',
-    'a change comes to its end',
-    'a controller that keeps ways to groups by gid alone',
-    {
+  },
+  {
+    broken: 'a controller that caches group clerks by gid alone',
+    scenario: 'shardkv/gid-again',
+    class: 'liveness',
+    check: 'a change comes to its end',
+    layers: {
       makeShardCtrler: (env, store, groups) => makeShardCtrler(env, store, keptByGid(groups)),
     },
-  ],
-  [
-    'shardkv/deletion-bound',
-    'performance',
-    'moved shards are deleted',
-    'a controller that deletes nothing',
-    withCtrlerPort({
+  },
+  {
+    broken: 'a controller that deletes nothing',
+    scenario: 'shardkv/deletion-bound',
+    class: 'performance',
+    check: 'moved shards are deleted',
+    layers: withCtrlerPort({
       async moveOne(_env, move, steps) {
         const state = await steps.freeze(move);
         if (state !== undefined) await steps.install(move, state);
       },
     }),
-  ],
-  [
-    'shardkv/deletion-bound',
-    'performance',
-    'a group without shards keeps nothing',
-    'a group that keeps one key of what is deleted',
-    withGroup({
+  },
+  {
+    broken: 'a group that keeps one key of a deleted shard',
+    scenario: 'shardkv/deletion-bound',
+    class: 'performance',
+    check: 'a group without shards keeps nothing',
+    layers: withGroup({
       deleted: (shard, num) => ({
         status: 'absent',
         num,
         entries: new Map([...shard.entries].filter(([key]) => key === 'k7')),
       }),
     }),
-  ],
+  },
 ];
 
-test.each(WRONG)(
-  '%s reports a %s violation of "%s" for %s',
-  async (name, kind, check, _what, layers) => {
-    const { broken, ours } = await firstFailure(registry.scenario(name), { layers, seeds: 5 });
+test.each(withTitles(WRONG))('%s', async (_title, each) => {
+  const scenario = registry.scenario(each.scenario);
 
-    expect([broken?.verdict, broken?.class, broken?.check]).toEqual(['violation', kind, check]);
-    expect([ours?.verdict, ours?.reason]).toEqual(['pass', undefined]);
-  },
-);
+  expect(await findDiscrepancies(scenario, { ...each, seeds: 5 })).toEqual([]);
+});
