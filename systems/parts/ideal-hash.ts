@@ -1,11 +1,11 @@
 /**
- * A hash without collisions: equal contents have equal ones, all others differ. As anybody can
- * compute a hash, all nodes share this table.
+ * A hash function without collisions: two values have the same hash only if their JSON is equal.
+ * Any node can compute any hash, so all nodes of a run share one instance.
  */
 export class IdealHash {
   private readonly hashes = new Map<string, string>();
 
-  /** @param content plain data; a field that is undefined counts as absent */
+  /** Returns the hash of a plain JSON value. A field that is undefined counts as absent. */
   of(content: unknown): string {
     const text = JSON.stringify(content);
     let hash = this.hashes.get(text);

@@ -1,20 +1,21 @@
-/** A message that its receiver can show to others. */
+/** A message with its author's signature, which lets the receiver prove its origin to others. */
 export interface Signed<Content> {
   readonly by: string;
   readonly content: Content;
   readonly signature: number;
 }
 
-/** Signs for its owner; nobody else may have it. */
+/** Signs a message in one node's name. Give this function only to that node. */
 export type Sign = <Content>(type: string, content: Content) => Signed<Content>;
 
 /**
- * Signatures that nobody can forge: all nodes share this table of what was signed, and each has a
- * {@link Sign} of its own.
+ * Unforgeable signatures. All nodes of a run share one instance, which records everything that has
+ * been signed. Each node gets its own {@link Sign} function.
  */
 export class Signatures {
   private readonly signed: string[] = [];
 
+  /** Returns the function that signs in the name of `by`. */
   signer(by: string): Sign {
     return (type, content) => {
       const signature = this.signed.push(JSON.stringify([type, by, content])) - 1;
@@ -22,7 +23,11 @@ export class Signatures {
     };
   }
 
-  /** @param type what it was signed as: a vote for one thing is none for another */
+  /**
+   * Returns true if `by` signed this content.
+   * @param type the type under which it must have been signed, so that a signature on one kind of
+   *   message cannot be reused for another
+   */
   verify(type: string, { by, content, signature }: Signed<unknown>): boolean {
     return this.signed[signature] === JSON.stringify([type, by, content]);
   }

@@ -1,32 +1,41 @@
 import type { Env } from '../../sim/index.ts';
 import type { Sign, Signed } from '../parts/signatures.ts';
+import type { Group } from './contract.ts';
 import type { Reply } from './messages.ts';
-import { type Group, pbftRules } from './proofs.ts';
+import type { PbftRules } from './rules.ts';
 
-/** A client: it asks the primary, and then everybody (§4.1). It cannot tell who lies. */
+/** A client (§4.1). It sends a request to the primary, and after a timeout to all replicas. */
 export class Client {
   private readonly env: Env;
   private readonly group: Group;
   private readonly sign: Sign;
-  private readonly rules: typeof pbftRules;
+  private readonly rules: PbftRules;
   private readonly repeatMs: number;
   private t = 0;
-  /** The view in which it was answered last. */
+  /** The view of the last accepted reply, which identifies the likely primary. */
   private view = 0;
   private replies: Signed<Reply>[] = [];
   private done: ((result: string) => void) | undefined;
 
-  constructor(env: Env, group: Group, sign: Sign, rules: typeof pbftRules, repeatMs: number) {
+  constructor(env: Env, group: Group, sign: Sign, rules: PbftRules, repeatMs: number) {
     this.env = env;
     this.group = group;
     this.sign = sign;
     this.rules = rules;
     this.repeatMs = repeatMs;
-    env.receive({ reply: (reply: Signed<Reply>) => this.reply(reply) });
+    env.receive({ reply: (reply: Signed<Reply>) => this.onReply(reply) });
   }
 
-  /** Read a text, or add something to its end; resolves with the text as it was. */
-  ask(key: string, text?: string): Promise<string> {
+  get(key: string): Promise<string> {
+    return this.invoke(key);
+  }
+
+  append(key: string, text: string): Promise<string> {
+    return this.invoke(key, text);
+  }
+
+  /** Sends a request, and resolves with the key's value before the operation. */
+  private invoke(key: string, text?: string): Promise<string> {
     const { env, group } = this;
     const { replicas } = group;
     const t = ++this.t;
@@ -42,7 +51,7 @@ export class Client {
     return new Promise((done) => (this.done = done));
   }
 
-  private reply(reply: Signed<Reply>): void {
+  private onReply(reply: Signed<Reply>): void {
     const { done, rules, group } = this;
     const { t, result, view } = reply.content;
     if (t !== this.t || done === undefined || !group.keys.verify('reply', reply)) return;

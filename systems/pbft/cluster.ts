@@ -1,70 +1,68 @@
+/** The setup of a run: the keys, the liars, and the creation of replicas and clients. */
 import { z } from 'zod';
-import { addFleet, addTextClient, fleet, type Tester } from '../../harness/index.ts';
+import { type EventSource, fleet, type Report, type Tester } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
 import { Client } from './client.ts';
-import { Ledger } from './invariants.ts';
-import { LIES, lying } from './liar.ts';
-import { type Group, type PbftRules } from './proofs.ts';
-import { Replica, type Times } from './replica.ts';
+import type { Group, PbftEvent } from './contract.ts';
+import { type Lie, LIES, lying } from './liar.ts';
+import type { PbftLayers } from './reference.ts';
 
-export interface PbftLayers {
-  readonly rules: PbftRules;
-}
-
-export interface PbftParams extends Times {
+export interface GroupParams {
   readonly f: number;
   readonly checkpointEvery: number;
+  readonly timeoutMs: number;
+  readonly repeatMs: number;
 }
 
-/** The replicas, and what honest ones have said. */
-export interface Cluster {
-  readonly replicas: ReadonlyMap<string, Replica>;
-  readonly ledger: Ledger;
-  readonly connect: (env: Env) => Client;
-}
-
-/** The replicas of so many faults. */
+/** Returns the names of the 3f + 1 replicas. */
 export function replicasOf(f: number): string[] {
   return fleet('r', 3 * f + 1);
 }
 
-/** A lie that a replica tells, as it stands in a plan. */
-const lie = z.strictObject({ op: z.enum(LIES) });
+const lieIntent = z.strictObject({ op: z.enum(LIES) });
 
-/**
- * Replicas, liars among them, and clients. A client of the plan with a replica's name is a liar.
- */
-export function addReplicas(t: Tester<PbftParams, PbftLayers>): Cluster {
-  const { f, checkpointEvery, repeatMs } = t.params;
-  const replicas = replicasOf(f);
-  const hash = new IdealHash();
-  const [keys, clientKeys] = [new Signatures(), new Signatures()];
-  const group: Group = { replicas, f, checkpointEvery, hash, keys, clientKeys };
-  const running = new Map<string, Replica>();
-  const liars = new Map(
-    t.clients
-      .filter(({ id }) => replicas.includes(id))
-      .map((client) => [client.id, t.intentsOf(client, lie).map(({ op }) => op)]),
-  );
-  addFleet(t, replicas, running, (env) => {
-    const sign = keys.signer(env.id);
-    const lies = liars.get(env.id);
-    const own = lies === undefined ? env : lying(env, lies, group, sign);
-    return new Replica(own, group, sign, t.layers(env).rules, t.params);
-  });
-  const connect = (env: Env): Client =>
-    new Client(env, group, clientKeys.signer(env.id), t.layers(env).rules, 2 * repeatMs);
-  for (const client of t.clients) {
-    if (liars.has(client.id)) continue;
-    addTextClient(t, client, (env) => {
-      const replicated = connect(env);
-      return {
-        get: (key) => replicated.ask(key),
-        append: (key, text) => replicated.ask(key, text),
-      };
-    });
+/** The state that the nodes and invariants of one run share. */
+export class PbftObserver {
+  readonly group: Group;
+  /** The lies of each Byzantine replica. A plan lists such a replica among its clients. */
+  readonly liars: ReadonlyMap<string, readonly Lie[]>;
+  private readonly t: Tester<GroupParams, unknown>;
+  private readonly keys = new Signatures();
+  private readonly clientKeys = new Signatures();
+
+  constructor(t: Tester<GroupParams, unknown>) {
+    const { f, checkpointEvery } = t.params;
+    const { keys, clientKeys } = this;
+    const replicas = replicasOf(f);
+    this.t = t;
+    this.group = { replicas, f, checkpointEvery, hash: new IdealHash(), keys, clientKeys };
+    this.liars = new Map(
+      t.clients
+        .filter(({ id }) => replicas.includes(id))
+        .map((liar) => [liar.id, t.intentsOf(liar, lieIntent).map(({ op }) => op)]),
+    );
   }
-  return { connect, replicas: running, ledger: new Ledger(group, new Set(liars.keys())) };
+
+  /** Starts a replica. The events of a liar are discarded, because they prove nothing. */
+  startReplica(env: Env, { makePbftReplica, rules }: PbftLayers, report: Report<PbftEvent>): void {
+    const { group } = this;
+    const { timeoutMs, repeatMs } = this.t.params;
+    const sign = this.keys.signer(env.id);
+    const lies = this.liars.get(env.id);
+    const config = { group, sign, timeoutMs, repeatMs, report };
+    if (lies === undefined) makePbftReplica(env, config, rules);
+    else makePbftReplica(lying(env, lies, group, sign), { ...config, report: () => {} }, rules);
+  }
+
+  connect(env: Env, { rules }: PbftLayers): Client {
+    const sign = this.clientKeys.signer(env.id);
+    return new Client(env, this.group, sign, rules, 2 * this.t.params.repeatMs);
+  }
+
+  /** Passes the progress of each sequence number to the cluster view. */
+  onEvent(event: PbftEvent, { node }: EventSource): void {
+    if ('view' in event && 'n' in event) this.t.reveal('votes', node, () => event);
+  }
 }

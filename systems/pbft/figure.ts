@@ -1,43 +1,48 @@
 import { z } from 'zod';
 import { defineScenario, type Figure, type Scenario, settableMs } from '../../harness/index.ts';
-import { addReplicas, type PbftLayers, replicasOf } from './cluster.ts';
-import { pbftRules } from './proofs.ts';
+import type { Env } from '../../sim/index.ts';
+import { PbftObserver, replicasOf } from './cluster.ts';
+import { pbftLayers } from './reference.ts';
 
-/** The time that a message takes under the profile `steady`. */
+/** The latency of the network profile `steady`. */
 const DELAY_MS = 0.5;
 
-const params = z.object({
-  f: z.int().min(1).max(5).default(1).describe('faulty replicas that 3f + 1 can bear'),
-  silent: z.int().min(0).max(5).default(0).describe('how many of the first primaries say nothing'),
-  checkpointEvery: z.int().min(2).default(100).describe('requests between two checkpoints'),
-  timeoutMs: settableMs(1, 1000, 'how long a replica waits for a request'),
-  repeatMs: settableMs(1, 5, 'who waits asks for what it lacks after this time'),
-});
-
-/** Figure 1 of the paper, and what becomes of it if primaries are silent. */
-export const oneRequest: Scenario = defineScenario<typeof params, PbftLayers>({
+/** The paper's Figure 1, optionally with silent primaries. */
+export const oneRequest: Scenario = defineScenario({
   name: 'pbft/one-request',
-  description: 'messages and time that one request takes',
-  params,
-  layers: { rules: pbftRules },
+  description: 'counts the messages and the time that one request takes',
+  params: z.object({
+    f: z.int().min(1).max(5).default(1).describe('number of faults that 3f + 1 replicas tolerate'),
+    silent: z.int().min(0).max(5).default(0).describe('number of silent primaries in a row'),
+    checkpointEvery: z.int().min(2).default(100).describe('requests between two checkpoints'),
+    timeoutMs: settableMs(1, 1000, 'how long a replica waits for a request to execute'),
+    repeatMs: settableMs(1, 5, 'how long a stuck replica waits before asking for retransmissions'),
+  }),
+  layers: pbftLayers,
   plan: (_stream, { f, silent }) => ({
     profile: 'steady',
     clients: replicasOf(f)
       .slice(0, silent)
       .map((id) => ({ id, settings: {}, intents: [{ op: 'silent' }] })),
   }),
-  setup: (t) => addReplicas(t),
-  async run(t, { connect }) {
-    const { silent, repeatMs } = t.params;
+  setup(t) {
+    const cluster = new PbftObserver(t);
+    const start = (env: Env): void => cluster.startReplica(env, t.layers(env), () => {});
+    t.addNodes(cluster.group.replicas, start, { isSynchronous: true });
+    return cluster;
+  },
+  async run(t, cluster) {
+    const { f, silent, repeatMs } = t.params;
+    if (silent > f) return t.refuse(`silent: ${silent} is more than f (${f}); lower it or raise f`);
     const { world } = t;
     let tookMs = 0;
     t.addClient('c', async (env) => {
-      await connect(env).ask('k', 'x');
+      await cluster.connect(env, t.layers(env)).append('k', 'x');
       tookMs = world.now();
     });
     await t.clientsDone();
     t.count('message delays', Math.round(tookMs / DELAY_MS));
-    // The other backups hear of a request when its client has lost patience with the primary.
+    // The backups' timers start only when the client retransmits to all replicas.
     if (silent > 0) t.count('ms', Math.round(tookMs - 2 * repeatMs));
     await t.sleep(10);
     const sent = ['request', 'pre-prepare', 'prepare', 'commit', 'reply'];
@@ -47,6 +52,7 @@ export const oneRequest: Scenario = defineScenario<typeof params, PbftLayers>({
 
 const figure = (own: Omit<Figure, 'scenario' | 'runs'>): Figure => ({
   ...own,
+  kind: 'formula',
   scenario: oneRequest.name,
   runs: 1,
 });
@@ -54,7 +60,8 @@ const figure = (own: Omit<Figure, 'scenario' | 'runs'>): Figure => ({
 export const figures: readonly Figure[] = [
   figure({
     name: 'messages',
-    title: 'Messages of one request',
+    brokenBy: 'PB9',
+    title: 'Messages per request',
     source: 'counted from Figure 1 of Castro and Liskov, OSDI 1999',
     measure: 'messages',
     axes: { x: 'f', y: 'messages' },
@@ -73,7 +80,8 @@ export const figures: readonly Figure[] = [
   }),
   figure({
     name: 'delays',
-    title: 'Messages in a row until a request is answered',
+    brokenBy: 'PB3',
+    title: 'Message delays until the client has its result',
     source: 'Castro and Liskov, OSDI 1999, §5.1',
     measure: 'message delays',
     axes: { x: 'f', y: 'message delays' },
@@ -82,8 +90,10 @@ export const figures: readonly Figure[] = [
   }),
   figure({
     name: 'silent-primaries',
-    title: 'Wait for the first primary that is not silent',
-    source: 'follows from §4.5.2 of Castro and Liskov, OSDI 1999: each time-out is twice the last',
+    brokenBy: 'PB10',
+    title: 'Time until a working primary replies',
+    source:
+      'follows from §4.5.2 of Castro and Liskov, OSDI 1999: each timeout is twice the previous one',
     measure: 'ms',
     axes: { x: 'silent primaries in a row', y: 'ms' },
     vary: 'silent',

@@ -1,134 +1,215 @@
-import type { ClusterInvariant } from '../../harness/index.ts';
-import type { ShownState } from '../../sim/index.ts';
-import type { Checkpoint, Vote } from './messages.ts';
-import type { Group } from './proofs.ts';
+/** The claims of §4.2 to §4.4, checked on the events that correct replicas report. */
+import type { EventInvariant } from '../../harness/index.ts';
+import type { Problem } from '../../sim/index.ts';
+import type { PbftObserver } from './cluster.ts';
+import type { PbftEvent, Vote } from './contract.ts';
 
-/** What honest replicas have said since the beginning. Liars show nothing. */
-export class Ledger {
-  private readonly group: Group;
-  private readonly liars: ReadonlySet<string>;
-  /** The last stable checkpoint that a replica has: no later view can change what is before it. */
-  stable = 0;
-  /** By replica and number: the highest view in which something has prepared there. */
-  readonly prepared: Map<string, Map<number, number>> = new Map();
-  /** By replica: the last view that it has asked for. */
-  readonly wanted: Map<string, number> = new Map();
-  /** By what was said: who has said it. */
-  private readonly sayers = new Map<string, Set<string>>();
-  /** By what it is about: the digest that was named first. */
-  private readonly digests = new Map<string, string>();
+type Invariant = EventInvariant<PbftEvent, PbftObserver>;
 
-  constructor(group: Group, liars: ReadonlySet<string>) {
-    this.group = group;
-    this.liars = liars;
-  }
+const describe = ({ view, n, digest }: Vote): string => `${digest} as number ${n} in view ${view}`;
 
-  isHonest(node: string): boolean {
-    return !this.liars.has(node);
-  }
+/** Remembers the first digest that was reported for each subject. */
+class Digests {
+  private readonly first = new Map<string, string>();
 
-  note(node: string, what: string): void {
-    const sayers = this.sayers.get(what) ?? new Set();
-    this.sayers.set(what, sayers.add(node));
-  }
-
-  /** Some f + 1 honest replicas: each quorum of others meets one of them. */
-  isKept(what: string): boolean {
-    return (this.sayers.get(what)?.size ?? 0) > this.group.f;
-  }
-
-  /** p = v mod |R| (§4) */
-  isPrimary(node: string, view: number): boolean {
-    const { replicas } = this.group;
-    return replicas.indexOf(node) === view % replicas.length;
-  }
-
-  /** What is wrong if two replicas name different digests. */
-  differs(node: string, about: string, digest: string): string | undefined {
-    const first = this.digests.get(about) ?? digest;
-    this.digests.set(about, first);
-    return first === digest ? undefined : `${about}: ${digest} at ${node}, ${first} elsewhere`;
+  /** Returns a problem if an earlier report about `subject` had a different digest. */
+  conflict(node: string, subject: string, digest: string): Problem | undefined {
+    const first = this.first.get(subject);
+    if (first === undefined) this.first.set(subject, digest);
+    if (first === undefined || first === digest) return undefined;
+    return {
+      message: `${subject}: ${node} has digest ${digest}, but ${first} was reported earlier`,
+      kind: `${subject}: ${digest} at ${node}, ${first} elsewhere`,
+    };
   }
 }
 
-interface Shown {
-  readonly accepted: Vote & { readonly by: string };
-  readonly prepared: Vote;
-  readonly wanted: { readonly view: number; readonly prepared: readonly Vote[] };
-  readonly committed: Vote;
-  readonly checkpoint: Checkpoint;
-  readonly stable: Checkpoint;
+/** Counts the correct replicas that have reported each claim. */
+class Supporters {
+  private readonly nodes = new Map<string, Set<string>>();
+
+  add(claim: string, node: string): void {
+    this.nodes.set(claim, (this.nodes.get(claim) ?? new Set<string>()).add(node));
+  }
+
+  count(claim: string): number {
+    return this.nodes.get(claim)?.size ?? 0;
+  }
 }
 
-function whenever<K extends keyof Shown>(
-  field: K,
+/** A replica that has sent a view change accepts no more messages of earlier views (§4.4). */
+const silentAfterLeaving: Invariant = {
+  name: 'who has left a view is silent in it',
+  needs: ['accepted', 'entered'],
+  start() {
+    const entered = new Map<string, number>();
+    const requested = new Map<string, number>();
+    return (event, { node }) => {
+      const { type } = event;
+      if (type === 'entered') entered.set(node, event.view);
+      if (type === 'view-change') requested.set(node, event.view);
+      if (type !== 'accepted' && type !== 'prepared' && type !== 'committed') return undefined;
+      const next = requested.get(node) ?? 0;
+      const current = entered.get(node) ?? 0;
+      if (event.view >= next && event.view === current) return undefined;
+      const state =
+        event.view < next ? `after asking for view ${next}` : `while in view ${current}`;
+      return {
+        message: `${node} ${type} ${describe(event)} ${state}`,
+        kind: `${node} accepts ${describe(event)}, and is not in that view`,
+      };
+    };
+  },
+};
+
+const onlyPrimaryProposes: Invariant = {
+  name: 'only the primary of a view proposes',
+  needs: ['accepted'],
+  start:
+    ({ group: { replicas } }) =>
+    (event, { node }) =>
+      event.type !== 'accepted' || event.by === replicas[event.view % replicas.length]
+        ? undefined
+        : `${node} accepts ${describe(event)} from ${event.by}`,
+};
+
+const oneDigestAccepted: Invariant = {
+  name: 'a replica sticks to what it has accepted',
+  needs: ['accepted'],
+  start() {
+    const digests = new Digests();
+    return (event, { node }) =>
+      event.type === 'accepted'
+        ? digests.conflict(node, `number ${event.n} of view ${event.view} at ${node}`, event.digest)
+        : undefined;
+  },
+};
+
+const oneDigestProposed: Invariant = {
+  name: 'an honest primary sticks to its proposals',
+  needs: ['accepted'],
+  start({ liars }) {
+    const digests = new Digests();
+    return (event, { node }) => {
+      if (event.type !== 'accepted' || liars.has(event.by)) return undefined;
+      const { view, n, by, digest } = event;
+      return digests.conflict(node, `number ${n} of view ${view}, says ${by}`, digest);
+    };
+  },
+};
+
+/**
+ * Returns an invariant for the end of a phase. A quorum of 2f + 1 includes f + 1 correct replicas,
+ * so that many must have completed the previous phase. Only one digest may complete this one.
+ */
+function phaseInvariant(
   name: string,
-  problem: (said: Shown[K], ledger: Ledger, node: string, state: ShownState) => string | undefined,
-): ClusterInvariant<{ readonly ledger: Ledger }> {
+  [previous, phase]: readonly ['accepted', 'prepared'] | readonly ['prepared', 'committed'],
+  subjectOf: (vote: Vote) => string,
+  lack: string,
+): Invariant {
   return {
     name,
-    watches: [field],
-    check: (state, { node, fields }, { ledger }) =>
-      problem((fields as unknown as Shown)[field], ledger, node, state),
+    needs: [previous, phase],
+    start({ group: { f } }) {
+      const supporters = new Supporters();
+      const digests = new Digests();
+      let stable = 0;
+      return (event, { node }) => {
+        if (event.type === 'stable') stable = Math.max(stable, event.n);
+        if (event.type === previous) supporters.add(describe(event), node);
+        if (event.type !== phase) return undefined;
+        // A replica may skip the phases of numbers that a stable checkpoint covers.
+        if (event.n > stable && supporters.count(describe(event)) <= f) {
+          return `${describe(event)} ${phase} at ${node}: ${lack}`;
+        }
+        return digests.conflict(node, subjectOf(event), event.digest);
+      };
+    },
   };
 }
 
-const textOf = ({ view, n, digest }: Vote): string => `${digest} as number ${n} in view ${view}`;
+const viewChangeIsComplete: Invariant = {
+  name: 'a view change tells of all that has prepared',
+  needs: ['prepared', 'entered'],
+  start() {
+    /** By replica and sequence number: the highest view in which the number prepared. */
+    const prepared = new Map<string, Map<number, number>>();
+    let stable = 0;
+    return (event, { node }) => {
+      if (event.type === 'stable') stable = Math.max(stable, event.n);
+      if (event.type === 'prepared') {
+        const own = prepared.get(node) ?? new Map<number, number>();
+        prepared.set(node, own.set(event.n, event.view));
+      }
+      if (event.type !== 'view-change') return undefined;
+      const listed = new Map(event.prepared.map(({ n, view }) => [n, view]));
+      const own = [...(prepared.get(node) ?? [])];
+      const lost = own.find(([n, view]) => n > stable && view > (listed.get(n) ?? -1));
+      if (lost === undefined) return undefined;
+      const [n, view] = lost;
+      return {
+        message: `the view change of ${node} omits number ${n}, which prepared there in view ${view}`,
+        kind: `${node} forgets what has prepared there as number ${n} in view ${view}`,
+      };
+    };
+  },
+};
 
-/** The lemmas of §4.2 and §4.3. */
-export const invariants: readonly ClusterInvariant<{ readonly ledger: Ledger }>[] = [
-  whenever('accepted', 'who has left a view is silent in it', (vote, ledger, node, state) => {
-    ledger.note(node, `accepted ${textOf(vote)}`);
-    const shown = state.get(node)!;
-    const isThere = shown.get('view') === vote.view && shown.get('phase') !== 'view change';
-    const isLeft = vote.view < (ledger.wanted.get(node) ?? 0);
-    return isThere && !isLeft
-      ? undefined
-      : `${node} accepts ${textOf(vote)}, and is not in that view`;
-  }),
-  whenever('accepted', 'only the primary of a view proposes', ({ by, ...vote }, ledger, node) =>
-    ledger.isPrimary(by, vote.view) ? undefined : `${node} accepts ${textOf(vote)} from ${by}`,
+const sameState: Invariant = {
+  name: 'replicas have the same state',
+  needs: ['checkpoint'],
+  start() {
+    const digests = new Digests();
+    return (event, { node }) =>
+      event.type === 'checkpoint'
+        ? digests.conflict(node, `state after ${event.n} requests`, event.digest)
+        : undefined;
+  },
+};
+
+const stableStateIsKept: Invariant = {
+  name: 'f + 1 honest replicas keep a stable state',
+  needs: ['checkpoint', 'stable'],
+  start({ group: { f } }) {
+    const supporters = new Supporters();
+    return (event, { node }) => {
+      if (event.type !== 'checkpoint' && event.type !== 'stable') return undefined;
+      const state = `${event.n} ${event.digest}`;
+      if (event.type === 'checkpoint') supporters.add(state, node);
+      if (event.type === 'checkpoint' || supporters.count(state) > f) return undefined;
+      return {
+        message: `${node} considers checkpoint ${event.n} stable, but fewer than f + 1 correct replicas have its state`,
+        kind: `${node} forgets the messages up to ${event.n}, and fewer have that state`,
+      };
+    };
+  },
+};
+
+/** The invariants of the three phases (§4.2). */
+export const phaseInvariants: readonly Invariant[] = [
+  onlyPrimaryProposes,
+  oneDigestAccepted,
+  oneDigestProposed,
+  phaseInvariant(
+    'one request prepares for a number of a view',
+    ['accepted', 'prepared'],
+    ({ view, n }) => `number ${n} of view ${view}`,
+    'fewer than f + 1 honest replicas agree',
   ),
-  whenever('accepted', 'a replica sticks to what it has accepted', (vote, ledger, node) =>
-    ledger.differs(node, `number ${vote.n} of view ${vote.view} at ${node}`, vote.digest),
+  phaseInvariant(
+    'one request is committed for a number',
+    ['prepared', 'committed'],
+    ({ n }) => `number ${n}`,
+    'it has not prepared at f + 1 honest replicas',
   ),
-  whenever(
-    'accepted',
-    'an honest primary sticks to its proposals',
-    ({ by, ...vote }, ledger, node) =>
-      ledger.isHonest(by)
-        ? ledger.differs(node, `number ${vote.n} of view ${vote.view}, says ${by}`, vote.digest)
-        : undefined,
-  ),
-  whenever('prepared', 'one request prepares for a number of a view', (vote, ledger, node) => {
-    ledger.note(node, `prepared ${textOf(vote)}`);
-    const own = ledger.prepared.get(node) ?? new Map<number, number>();
-    ledger.prepared.set(node, own.set(vote.n, vote.view));
-    if (vote.n > ledger.stable && !ledger.isKept(`accepted ${textOf(vote)}`)) {
-      return `${textOf(vote)} prepared at ${node}: fewer than f + 1 honest replicas agree`;
-    }
-    return ledger.differs(node, `number ${vote.n} of view ${vote.view}`, vote.digest);
-  }),
-  whenever('wanted', 'a view change tells of all that has prepared', (wanted, ledger, node) => {
-    ledger.wanted.set(node, wanted.view);
-    const told = new Map(wanted.prepared.map(({ n, view }) => [n, view]));
-    const own = [...(ledger.prepared.get(node) ?? [])];
-    const lost = own.find(([n, view]) => n > ledger.stable && view > (told.get(n) ?? -1));
-    return lost && `${node} forgets what has prepared there as number ${lost.join(' in view ')}`;
-  }),
-  whenever('committed', 'one request is committed for a number', (vote, ledger, node) => {
-    if (vote.n > ledger.stable && !ledger.isKept(`prepared ${textOf(vote)}`)) {
-      return `${textOf(vote)} committed at ${node}: it has not prepared at f + 1 honest replicas`;
-    }
-    return ledger.differs(node, `number ${vote.n}`, vote.digest);
-  }),
-  whenever('checkpoint', 'replicas have the same state', ({ n, digest }, ledger, node) => {
-    ledger.note(node, `state ${n} ${digest}`);
-    return ledger.differs(node, `state after ${n} requests`, digest);
-  }),
-  whenever('stable', 'f + 1 honest replicas keep a stable state', ({ n, digest }, ledger, node) => {
-    ledger.stable = Math.max(ledger.stable, n);
-    if (ledger.isKept(`state ${n} ${digest}`)) return undefined;
-    return `${node} forgets the messages up to ${n}, and fewer have that state`;
-  }),
+];
+
+/** The invariants of checkpoints (§4.3). */
+export const checkpointInvariants: readonly Invariant[] = [sameState, stableStateIsKept];
+
+/** The invariants of view changes (§4.4). */
+export const viewChangeInvariants: readonly Invariant[] = [
+  silentAfterLeaving,
+  viewChangeIsComplete,
 ];

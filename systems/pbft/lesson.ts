@@ -1,52 +1,107 @@
-import type { Lesson } from '../../harness/index.ts';
+import type { Challenge, Lesson, Move } from '../../harness/index.ts';
 
-/** What each of the three phases rules out, and where the guarantee ends. */
+const delayPrepareFrom = (from: string): Move => ({
+  do: 'delay',
+  from,
+  to: 'r3',
+  type: 'prepare',
+  n: 0,
+});
+
+const challenge: Challenge = {
+  title: 'Make a replica vote in a view that it has left',
+  text:
+    'These replicas still process prepares during a view change, and their timeout is 50 ms. Make ' +
+    'one of them send a commit for view 0 after it has asked for view 1.',
+  run: { scenario: 'pbft/quiet', seed: '1', params: { timeoutMs: 50, repeatMs: 200 } },
+  bug: 'PB8',
+  goal: { check: 'who has left a view is silent in it' },
+  maxMoves: 3,
+  hints: [
+    'A backup starts its timer when it accepts the pre-prepare. Let that timer expire.',
+    'Delay both prepares that are on their way to r3.',
+  ],
+  diff: {
+    file: 'systems/pbft/replica.ts',
+    correct: 'if (view < log.view || !proofs.isInRange(n, log.h)) return;',
+    buggy: 'if (!proofs.isInRange(n, log.h)) return;',
+  },
+  solution: [delayPrepareFrom('r1'), delayPrepareFrom('r2')],
+  debrief:
+    'The view change of r3 said that nothing had prepared, but r3 then sent a commit. With such ' +
+    'commits a request can execute in view 0, while view 1 gives its number to another request.',
+};
+
 export const twoFacedPrimary: Lesson = {
   name: 'two-faced-primary',
-  title: 'A primary with two faces',
+  title: 'A primary that proposes two requests for one number',
   source: 'PBFT §4.2, §4.4',
   text:
-    'Four replicas execute requests in the order that their primary gives them. What if it ' +
-    'tells one replica that a request is number 2, and another one that a different request is? ' +
-    'It signs both, and nobody can see that from what he has got himself.',
+    'Four replicas execute requests in the order that their primary chooses. A faulty primary can ' +
+    'sign different orders for different backups, and no backup can detect that on its own.',
   run: { scenario: 'pbft/two-faced', seed: '1' },
   steps: [
     {
       act: 'Follow one request',
-      change: { scenario: 'pbft/one-request' },
+      change: { scenario: 'pbft/quiet' },
+      ask: {
+        question: 'One of the four replicas may lie. How many equal replies does the client need?',
+        options: ['One', 'Two', 'Three'],
+        answer: 'Two',
+      },
+      windowMs: [0, 2.6],
       say:
-        'r0 proposes it, the others tell each other that they agree, and then that they know of ' +
-        'the agreement. After four messages in a row all execute it; with the fifth the client ' +
-        'has two equal answers, one of them from an honest replica.',
-      windowMs: [0, 3],
+        'The request passed the pre-prepare, prepare and commit phases, and every replica has ' +
+        'replied. Two equal replies suffice, because one of them comes from a correct replica.',
+      highlight: [{ message: 'reply' }, { panel: 'Phases' }],
       shows: [{ node: 'r3', fields: { executed: 1 }, byMs: 2 }],
     },
     {
       act: 'Let the primary lie',
+      ask: {
+        question:
+          'r0 sends different requests for one number to its backups. What is the worst outcome?',
+        options: ['Replicas execute different requests', 'Execution stalls until r0 is replaced'],
+        answer: 'Execution stalls until r0 is replaced',
+      },
+      windowMs: [0, 400],
       say:
-        'r0 proposes different requests for one number. Neither gets the agreement of two ' +
-        'backups, so nothing is executed there, and the others lose patience: at 397 ms r1 ' +
-        'begins view 1 with what had been agreed on.',
-      windowMs: [380, 410],
+        'Only a request that two backups accept can prepare, so correct replicas never diverge. ' +
+        'When no request gets enough votes, their timers expire, and r1 starts view 1.',
+      highlight: [{ node: 'r1', note: 'new primary' }, { message: 'new-view' }],
       shows: [{ node: 'r1', fields: { view: 1, phase: 'primary' }, byMs: 398 }],
     },
     {
-      act: 'Agree with both proposals',
+      act: 'Let a backup accept both requests',
       change: { specimen: 'PB5' },
-      say:
-        'A backup that agrees twice completes both quorums. Any two of them have an honest ' +
-        'replica in common, and that only helps if it sticks to what it has said.',
+      ask: {
+        question: 'A backup now sends prepares for both requests. Can both reach a quorum?',
+        options: ['Yes', 'No, because quorums overlap'],
+        answer: 'Yes',
+      },
       windowMs: [0, 3],
+      say:
+        'Any two quorums share a correct replica, but that helps only if it votes once. The ' +
+        'checker stops the run as soon as a backup accepts a second request for number 2.',
+      highlight: [{ panel: 'Sequence numbers', indexes: [2] }],
       reason: 'number 2 of view 0',
     },
     {
       act: 'Add a second liar',
       change: { scenario: 'pbft/one-liar-too-many' },
-      say:
-        'Now the code is right, and two of four replicas lie. What two quorums have in common ' +
-        'may be the liars alone. No protocol can help: f liars need 3f + 1 replicas.',
+      ask: {
+        question:
+          'Two of four replicas lie. How many correct replicas does a quorum of three need?',
+        options: ['One', 'Two'],
+        answer: 'One',
+      },
       windowMs: [0, 1],
+      say:
+        'The liars and one correct replica form a quorum. The liars can do the same with the ' +
+        'other correct replica for another request, so tolerating two liars takes seven replicas.',
+      highlight: [{ panel: 'Phases' }],
       reason: 'fewer than f + 1 honest replicas agree',
     },
   ],
+  challenge,
 };

@@ -1,28 +1,31 @@
 /**
- * Replicas that lie. Each runs the honest program, and changes what that says. It may say anything,
- * to everybody something else; but it can sign for itself alone.
+ * Byzantine replicas. A liar runs the implementation under test, and rewrites the messages that it
+ * sends. It may send different messages to different nodes, but can sign only in its own name.
  */
 import type { Env, MessageHandler } from '../../sim/index.ts';
 import type { Sign, Signed } from '../parts/signatures.ts';
+import type { Group } from './contract.ts';
 import type * as messages from './messages.ts';
-import { type Group, pbftRules, Proofs } from './proofs.ts';
+import { Proofs } from './proofs.ts';
+import { pbftRules } from './rules.ts';
 
+/** The kinds of Byzantine behaviour. A plan lists them as the intents of a replica. */
 export const LIES = ['silent', 'silent to some', 'two-faced', 'stale', 'wrong replies'] as const;
 export type Lie = (typeof LIES)[number];
 
-type Said = readonly [type: string, message: unknown];
+type Outgoing = readonly [type: string, message: unknown];
 type Proposal = Signed<messages.PrePrepare>;
 
-/** What a replica uses in place of its env, if it tells some of these lies. */
+/** Returns an `env` that makes the replica which uses it tell the given lies. */
 export function lying(env: Env, lies: readonly Lie[], group: Group, sign: Sign): Env {
   const liar = new Liar(env, group, sign);
   const ignored = env.random.shuffle(group.replicas).slice(0, group.replicas.length / 2);
   const does = (lie: Lie): boolean => lies.includes(lie);
-  const say = (to: string, said: readonly Said[]): void => {
+  const sendAll = (to: string, outgoing: readonly Outgoing[]): void => {
     if (does('silent') || (does('silent to some') && ignored.includes(to))) return;
-    for (const [type, message] of said) env.send(to, type, message);
+    for (const [type, message] of outgoing) env.send(to, type, message);
   };
-  const replaced = (type: string, message: unknown): readonly Said[] | undefined => {
+  const replaced = (type: string, message: unknown): readonly Outgoing[] | undefined => {
     if (type === 'reply') return does('wrong replies') ? liar.reply(message) : undefined;
     if (type === 'pre-prepare') return does('two-faced') ? liar.prePrepare(message) : undefined;
     return does('stale') ? liar.stale(type, message) : undefined;
@@ -30,8 +33,8 @@ export function lying(env: Env, lies: readonly Lie[], group: Group, sign: Sign):
   const receive: Env['receive'] = (handlers) => {
     const take = (type: string, handle: MessageHandler): MessageHandler => {
       return (message, from) => {
-        if (does('two-faced')) say(from, liar.agree(type, message, from));
-        if (does('stale') && type === 'status') say(from, liar.copies());
+        if (does('two-faced')) sendAll(from, liar.agree(type, message, from));
+        if (does('stale') && type === 'status') sendAll(from, liar.copies());
         return handle(message, from);
       };
     };
@@ -42,8 +45,8 @@ export function lying(env: Env, lies: readonly Lie[], group: Group, sign: Sign):
   return Object.assign(Object.create(env) as Env, {
     receive,
     send: (to: string, type: string, message: unknown) =>
-      say(to, replaced(type, message) ?? [[type, message]]),
-    // What it believes is of no interest.
+      sendAll(to, replaced(type, message) ?? [[type, message]]),
+    // The views keep showing the node as a liar.
     show: () => {},
   });
 }
@@ -54,12 +57,13 @@ class Liar {
   private readonly sign: Sign;
   private readonly proofs: Proofs;
   private readonly requests: Signed<messages.Request>[] = [];
-  /** What others have proposed, and by view and number what it proposes to some of them. */
-  private readonly heard: Proposal[] = [];
+  /** The pre-prepares that the liar has received. */
+  private readonly received: Proposal[] = [];
+  /** The liar's second pre-prepare for each view and number. */
   private readonly proposals = new Map<string, Proposal>();
   private readonly viewChanges: Signed<messages.ViewChange>[] = [];
-  /** By view: how it begins that, and tells everybody the same. */
-  private readonly newViews = new Map<number, readonly Said[]>();
+  /** The liar's messages that start each view. All replicas get the same ones. */
+  private readonly newViews = new Map<number, readonly Outgoing[]>();
   private readonly agreed = new Set<string>();
   private checkpoint: messages.Checkpoint = { n: 0, digest: '' };
 
@@ -70,7 +74,7 @@ class Liar {
     this.proofs = new Proofs(group, pbftRules);
   }
 
-  /** In its own name twice, and in those of others, where its signature is wrong. */
+  /** Signs a message twice in the liar's name, and adds forgeries in the names of `others`. */
   private inNamesOf<T>(others: readonly string[], type: string, content: T): Signed<T>[] {
     const own = this.sign(type, content);
     return [own, this.sign(type, content), ...others.map((by) => ({ ...own, by }))];
@@ -80,29 +84,30 @@ class Liar {
     return this.inNamesOf(this.group.replicas, type, content);
   }
 
-  private often(type: string, content: unknown): Said[] {
+  /** Returns a message twice in the liar's name, and once with a forged signature. */
+  private duplicated(type: string, content: unknown): Outgoing[] {
     const other = this.env.random.pick(this.group.replicas);
     return this.inNamesOf([other], type, content).map((one) => [type, one]);
   }
 
   // --- two-faced --------------------------------------------------------------------------------
 
-  /** Two different requests get the same number; some replicas hear of one, some of both. */
-  prePrepare(message: unknown): readonly Said[] {
+  /** Gives one number to two requests. A receiver gets either pre-prepare, or both. */
+  prePrepare(message: unknown): readonly Outgoing[] {
     const honest = message as Proposal;
     const { view, n, digest } = honest.content;
     const key = `${view} ${n}`;
     const other =
       this.proposals.get(key) ?? this.sign('pre-prepare', this.propose(view, n, digest));
     this.proposals.set(key, other);
-    const said = this.env.random.pick([[honest], [other], [honest, other], [other, honest]]);
-    return said.map((one) => ['pre-prepare', one]);
+    const outgoing = this.env.random.pick([[honest], [other], [honest, other], [other, honest]]);
+    return outgoing.map((one) => ['pre-prepare', one]);
   }
 
-  /** An old request, one that no client has made, none at all, or one with a wrong digest. */
+  /** Proposes an old, forged or null request, sometimes with the wrong digest. */
   private propose(view: number, n: number, other?: string): messages.PrePrepare {
     const { random } = this.env;
-    const before = this.heard.find(({ content }) => content.n === n)?.content.request ?? null;
+    const before = this.received.find(({ content }) => content.n === n)?.content.request ?? null;
     const known = random.pick([before, ...this.requests.slice(-10)]);
     const invented = known && { ...known, content: { ...known.content, text: 'invented ' } };
     const request = random.pick([known, known, invented]);
@@ -110,30 +115,30 @@ class Liar {
     return { view, n, digest: random.pick([right, right, other ?? right]), request };
   }
 
-  /** Whatever somebody says, it agrees with him; and it has a proposal of its own. */
-  agree(type: string, message: unknown, from: string): readonly Said[] {
+  /** Votes for whatever the sender voted for, and sometimes sends pre-prepares out of turn. */
+  agree(type: string, message: unknown, from: string): readonly Outgoing[] {
     const { random } = this.env;
     if (type === 'request') return this.invent(message as Signed<messages.Request>);
-    if (type === 'pre-prepare') this.heard.push(message as Proposal);
+    if (type === 'pre-prepare') this.received.push(message as Proposal);
     if (!['pre-prepare', 'prepare', 'commit', 'checkpoint'].includes(type)) return [];
     const { request: _, ...content } = (message as Proposal).content;
     const key = `${type} ${from} ${JSON.stringify(content)}`;
     if (this.agreed.has(key)) return [];
     this.agreed.add(key);
-    if (type === 'checkpoint') return this.often(type, content);
+    if (type === 'checkpoint') return this.duplicated(type, content);
     if (type !== 'commit') {
-      return [...this.often('prepare', content), ...this.often('commit', content)];
+      return [...this.duplicated('prepare', content), ...this.duplicated('commit', content)];
     }
     if (!random.chance(1, 4)) return [];
     const next = this.inAllNames(
       'pre-prepare',
       this.propose(content.view, content.n + random.below(2)),
     );
-    return [random.pick([...this.heard, ...next]), ...next].map((one) => ['pre-prepare', one]);
+    return [random.pick([...this.received, ...next]), ...next].map((one) => ['pre-prepare', one]);
   }
 
-  /** A request that its client has not made: whoever believes it waits for ever. */
-  private invent(request: Signed<messages.Request>): readonly Said[] {
+  /** Sometimes sends a forged request. A replica that trusts it waits for it forever. */
+  private invent(request: Signed<messages.Request>): readonly Outgoing[] {
     const { env, group } = this;
     this.requests.push(request);
     const content = { ...request.content, t: request.content.t + 1, text: 'invented ' };
@@ -145,15 +150,15 @@ class Liar {
 
   // --- wrong replies ----------------------------------------------------------------------------
 
-  reply(message: unknown): readonly Said[] {
+  reply(message: unknown): readonly Outgoing[] {
     const { content } = message as Signed<messages.Reply>;
-    return this.often('reply', { ...content, result: `${content.result}invented ` });
+    return this.duplicated('reply', { ...content, result: `${content.result}invented ` });
   }
 
   // --- stale: old and invented proofs -----------------------------------------------------------
 
-  /** Undefined: this message proves nothing. */
-  stale(type: string, message: unknown): readonly Said[] | undefined {
+  /** Returns the lies that replace a message, or undefined if the message contains no proof. */
+  stale(type: string, message: unknown): readonly Outgoing[] | undefined {
     if (type === 'checkpoint') {
       this.checkpoint = (message as Signed<messages.Checkpoint>).content;
       const digest = this.group.hash.of('invented');
@@ -162,19 +167,19 @@ class Liar {
     }
     if (type === 'copy') return this.copies(message as messages.Copy);
     if (type === 'view-change') {
-      const said = this.lie((message as Signed<messages.ViewChange>).content);
-      return [[type, this.sign(type, said)]];
+      const outgoing = this.viewChange((message as Signed<messages.ViewChange>).content);
+      return [[type, this.sign(type, outgoing)]];
     }
     if (type !== 'new-view' || message === undefined) return undefined;
     const { content } = message as Signed<messages.NewView>;
-    const said = this.newViews.get(content.view) ?? this.newView(content);
-    this.newViews.set(content.view, said);
-    return said;
+    const outgoing = this.newViews.get(content.view) ?? this.newView(content);
+    this.newViews.set(content.view, outgoing);
+    return outgoing;
   }
 
-  /** A state that nobody has had, with the right proof of another one, or a wrong one. */
-  copies(honest?: messages.Copy): readonly Said[] {
-    const copy = JSON.stringify([[['k0', 'invented ']], []]);
+  /** Returns copies of an invented state, with a forged proof or the proof of another state. */
+  copies(honest?: messages.Copy): readonly Outgoing[] {
+    const copy = JSON.stringify({ texts: { k0: 'invented ' }, replies: {} });
     const digest = this.group.hash.of(copy);
     const n = this.checkpoint.n + this.group.checkpointEvery;
     const invented = this.inAllNames('checkpoint', { n, digest });
@@ -185,65 +190,68 @@ class Liar {
     );
   }
 
-  /** It takes the place of a proposal that was accepted, and changes nothing. */
-  private nothing(view: number, n: number): Proposal {
+  /** Returns a pre-prepare of the null request, to displace a real one. */
+  private nullProposal(view: number, n: number): Proposal {
     return this.sign('pre-prepare', { view, n, digest: this.group.hash.of(null), request: null });
   }
 
   /**
-   * Nothing has prepared; or something else has in a later view, when it was primary itself; or
-   * there is a checkpoint that nobody has reached.
+   * Falsifies a view change. It claims that nothing has prepared, that a null request prepared
+   * while the liar was primary, or that a checkpoint is stable which no replica has reached.
    */
-  private lie(content: messages.ViewChange): messages.ViewChange {
-    const forgets = { ...content, prepared: [] };
+  private viewChange(content: messages.ViewChange): messages.ViewChange {
+    const empty = { ...content, prepared: [] };
     const n = this.checkpoint.n + this.group.checkpointEvery;
     const views = Array.from({ length: content.view }, (_, view) => view);
     const own = views.findLast((view) => this.proofs.primaryOf(view) === this.env.id) ?? 0;
     const replaced = (votes: number): messages.Prepared[] =>
       content.prepared.map(({ prePrepare: honest }) => {
-        const prePrepare = this.nothing(own, honest.content.n);
+        const prePrepare = this.nullProposal(own, honest.content.n);
         const { view, n, digest } = prePrepare.content;
         const prepares = this.inAllNames('prepare', { view, n, digest }).slice(0, votes);
         return { prePrepare, prepares };
       });
     return this.env.random.pick([
-      forgets,
-      { ...forgets, stable: [] },
-      { ...forgets, stable: this.inAllNames('checkpoint', { n, digest: '' }) },
+      empty,
+      { ...empty, stable: [] },
+      { ...empty, stable: this.inAllNames('checkpoint', { n, digest: '' }) },
       { ...content, prepared: replaced(1) },
       { ...content, prepared: replaced(Infinity) },
     ]);
   }
 
-  /** As new primary it begins without what was committed, if it can, and uses the numbers again. */
-  private newView({ view, viewChanges, prePrepares }: messages.NewView): readonly Said[] {
-    const forgets = { view, stable: [], prepared: [] };
-    const own = this.sign('view-change', forgets);
+  /** Falsifies a new-view message so that it drops committed requests and reuses their numbers. */
+  private newView({ view, viewChanges, prePrepares }: messages.NewView): readonly Outgoing[] {
+    const empty = { view, stable: [], prepared: [] };
+    const own = this.sign('view-change', empty);
     const others = viewChanges.filter(({ by }) => by !== this.env.id);
-    const again = prePrepares.map(({ content: { n } }) => this.nothing(view, n));
-    const follows = (shown: typeof viewChanges): Proposal[] =>
-      this.proofs.follows(view, shown).map((one) => this.sign('pre-prepare', one));
-    const begins = (shown: typeof viewChanges, proposals = follows(shown)): messages.NewView => ({
+    const again = prePrepares.map(({ content: { n } }) => this.nullProposal(view, n));
+    const follows = (evidence: typeof viewChanges): Proposal[] =>
+      this.proofs.prePreparesFor(view, evidence).map((one) => this.sign('pre-prepare', one));
+    const startsWith = (
+      evidence: typeof viewChanges,
+      proposals = follows(evidence),
+    ): messages.NewView => ({
       view,
-      viewChanges: shown,
+      viewChanges: evidence,
       prePrepares: proposals,
     });
     const honest = [own, ...others];
-    const said = this.env.random.pick([
-      begins(honest, again),
-      begins(
+    const outgoing = this.env.random.pick([
+      startsWith(honest, again),
+      startsWith(
         honest,
         follows(honest).map((one) => ({ ...one, signature: -1 })),
       ),
-      begins([own, ...others.slice(1)]),
-      begins(viewChanges.map(() => own)),
-      begins([own, ...this.viewChanges.slice(0, others.length)]),
-      begins(this.inAllNames('view-change', forgets)),
+      startsWith([own, ...others.slice(1)]),
+      startsWith(viewChanges.map(() => own)),
+      startsWith([own, ...this.viewChanges.slice(0, others.length)]),
+      startsWith(this.inAllNames('view-change', empty)),
     ]);
     this.viewChanges.push(...others);
     return [
-      ['new-view', this.sign('new-view', said)],
-      ...again.map((one): Said => ['pre-prepare', one]),
+      ['new-view', this.sign('new-view', outgoing)],
+      ...again.map((one): Outgoing => ['pre-prepare', one]),
     ];
   }
 }

@@ -3,75 +3,75 @@ import type { Signed } from '../parts/signatures.ts';
 import type { Checkpoint, NewView, Prepared, PrePrepare, Vote } from './messages.ts';
 import { numberOf } from './proofs.ts';
 
-/** What a replica has on one number. */
+/** A replica's messages for one sequence number. */
 export interface Slot {
-  /** The pre-prepare that it has accepted in the present view. */
+  /** The pre-prepare that was accepted in the current view. */
   accepted?: Signed<PrePrepare> | undefined;
-  /** What has prepared here, in the highest view. */
+  /** The proof from the highest view in which this number has prepared. */
   prepared?: Prepared | undefined;
   committed?: PrePrepare | undefined;
   readonly prepare: Signed<Vote>[];
   readonly commit: Signed<Vote>[];
 }
 
-interface View {
+interface SavedView {
   readonly view: number;
-  /** What began the last view that has begun; the first one needs nothing. */
-  readonly begun?: Signed<NewView> | undefined;
+  /** The message that started the last entered view. Undefined for view 0. */
+  readonly newView?: Signed<NewView> | undefined;
 }
 
 const VIEW = 'view';
 const STABLE = 'stable checkpoint';
 
 /**
- * All that a replica must remember, on its disk before it says anything that follows from it:
- * whoever forgets what he has said is one of the f (ours: in the paper replicas do not restart).
+ * A replica's persistent state. The replica saves it before sending any message that depends on it.
+ * The paper has no restarts, and a replica that forgot its votes would count as faulty.
  */
 export class Log {
-  /** The numbers above the stable checkpoint. */
+  /** The slots above the stable checkpoint, by sequence number. */
   readonly slots: Map<number, Slot> = new Map();
-  /** The state at checkpoints, from the stable one on. */
+  /** The service's snapshots at the stable checkpoint and at later ones, by sequence number. */
   readonly copies: Map<number, string> = new Map();
   /** The proof of the last stable checkpoint. */
   stable: readonly Signed<Checkpoint>[];
-  private present: View;
+  private current: SavedView;
   private readonly env: Env;
 
   constructor(env: Env) {
     this.env = env;
     const { disk } = env;
     this.stable = disk.load(STABLE, []);
-    this.present = disk.load<View>(VIEW, { view: 0 });
+    this.current = disk.load<SavedView>(VIEW, { view: 0 });
     for (const file of disk.list()) {
       const [what, number] = file.split(' ');
       const n = Number(number);
       if (what === 'copy') this.copies.set(n, String(disk.read(file)));
       if (what === 'request' && n > this.h) Object.assign(this.slot(n), disk.load(file, {}));
     }
-    this.accept(this.begun);
+    this.resetAccepted(this.newView);
   }
 
-  /** `h` */
+  /** The low water mark: the sequence number of the stable checkpoint. */
   get h(): number {
     return numberOf(this.stable);
   }
 
   get view(): number {
-    return this.present.view;
+    return this.current.view;
   }
 
-  get begun(): Signed<NewView> | undefined {
-    return this.present.begun;
+  get newView(): Signed<NewView> | undefined {
+    return this.current.newView;
   }
 
-  /** The last view that has begun. */
-  get begunView(): number {
-    return this.begun?.content.view ?? 0;
+  /** The last view that the replica has entered. */
+  get enteredView(): number {
+    return this.newView?.content.view ?? 0;
   }
 
-  /** Has the replica left a view, and the next one has not begun? */
+  /** True if the replica has left a view, and has not entered the next one. */
   get isChanging(): boolean {
-    return this.view > this.begunView;
+    return this.view > this.enteredView;
   }
 
   slot(n: number): Slot {
@@ -80,19 +80,19 @@ export class Log {
     return slot;
   }
 
-  save(n: number): void {
+  saveSlot(n: number): void {
     this.env.point('replica:before-save');
     const { accepted, prepared } = this.slot(n);
     this.env.disk.save(`request ${n}`, JSON.stringify({ accepted, prepared }));
   }
 
-  keep(n: number, copy: string): void {
+  saveCopy(n: number, copy: string): void {
     this.copies.set(n, copy);
     this.env.disk.save(`copy ${n}`, copy);
   }
 
-  /** What 2f + 1 replicas have executed needs no messages any more. */
-  cut(stable: readonly Signed<Checkpoint>[]): void {
+  /** Records a stable checkpoint, and discards the messages and snapshots before it. */
+  truncate(stable: readonly Signed<Checkpoint>[]): void {
     this.stable = stable;
     this.env.disk.save(STABLE, JSON.stringify(stable));
     for (const n of [...this.copies.keys()].filter((one) => one < this.h)) {
@@ -105,27 +105,28 @@ export class Log {
     }
   }
 
-  change(view: number): void {
-    this.saveView({ view, begun: this.begun });
+  /** Leaves the current view, and waits for `view` to start. */
+  leaveFor(view: number): void {
+    this.saveView({ view, newView: this.newView });
   }
 
-  begin(begun: Signed<NewView>): void {
-    this.saveView({ view: begun.content.view, begun });
-    this.accept(begun);
+  enterView(newView: Signed<NewView>): void {
+    this.saveView({ view: newView.content.view, newView });
+    this.resetAccepted(newView);
   }
 
-  private saveView(present: View): void {
+  private saveView(current: SavedView): void {
     this.env.point('replica:before-view');
-    this.present = present;
-    this.env.disk.save(VIEW, JSON.stringify(present));
+    this.current = current;
+    this.env.disk.save(VIEW, JSON.stringify(current));
   }
 
-  /** A view accepts nothing of earlier ones but what it begins with. */
-  private accept(begun: Signed<NewView> | undefined): void {
+  /** Replaces the accepted pre-prepares of earlier views with those of the new-view message. */
+  private resetAccepted(newView: Signed<NewView> | undefined): void {
     for (const slot of this.slots.values()) {
       if (slot.accepted?.content.view !== this.view) slot.accepted = undefined;
     }
-    for (const message of begun?.content.prePrepares ?? []) {
+    for (const message of newView?.content.prePrepares ?? []) {
       const { view, n } = message.content;
       if (view === this.view && n > this.h) this.slot(n).accepted = message;
     }

@@ -1,83 +1,77 @@
+/** The messages of PBFT. The letters in the comments are the paper's. */
 import type { Signed } from '../parts/signatures.ts';
 
-/** What a client asks for: `o`, with its time stamp `t`, which rises (§4.1). */
+/** A client's operation `o`, with a timestamp `t` that increases with each request (§4.1). */
 export interface Request {
   readonly t: number;
   readonly key: string;
-  /** Added to the end of the text; absent in reads. */
+  /** The string to append. Undefined for a read. */
   readonly text?: string | undefined;
 }
 
-/** `r`, the text before the operation. */
+/** The reply to request `t`. The result `r` is the key's value before the operation. */
 export interface Reply {
   readonly view: number;
   readonly t: number;
   readonly result: string;
 }
 
-/** A request has the number `n` in a view. */
+/** A prepare or commit: the request with this digest has sequence number `n` in a view (§4.2). */
 export interface Vote {
   readonly view: number;
   readonly n: number;
   readonly digest: string;
 }
 
-/** The same from the primary, with the request; null changes nothing (§4.4). */
+/** The primary's proposal, with the request. A null request changes nothing (§4.4). */
 export interface PrePrepare extends Vote {
   readonly request: Signed<Request> | null;
 }
 
-/** The digest of a replica's state after the request `n` (§4.3). */
+/** The digest of a replica's state after it has executed sequence number `n` (§4.3). */
 export interface Checkpoint {
   readonly n: number;
   readonly digest: string;
 }
 
-/** Proof that a request prepared at a replica: 2f backups agree with the primary. */
+/** Proof that a request prepared: a pre-prepare, and matching prepares from 2f backups. */
 export interface Prepared {
   readonly prePrepare: Signed<PrePrepare>;
   readonly prepares: readonly Signed<Vote>[];
 }
 
-/** "Let us go on in this view": with all that may have been committed before (§4.4). */
+/** A request to move to `view`, with everything that may have committed earlier (§4.4). */
 export interface ViewChange {
   readonly view: number;
-  /** `C`: proof of the last stable checkpoint; empty if there is none yet. */
+  /** `C`: the proof of the sender's last stable checkpoint. Empty if it has none yet. */
   readonly stable: readonly Signed<Checkpoint>[];
-  /** `P`: what has prepared here since then. */
+  /** `P`: a proof for each later sequence number that has prepared at the sender. */
   readonly prepared: readonly Prepared[];
 }
 
-/** The new primary begins its view (§4.4). */
+/** The message with which a new primary starts its view (§4.4). */
 export interface NewView {
   readonly view: number;
-  /** `V`. */
+  /** `V`: the view changes of 2f + 1 replicas. */
   readonly viewChanges: readonly Signed<ViewChange>[];
-  /** `O`, which follows from `V`. */
+  /** `O`: the pre-prepares that follow from `V`. */
   readonly prePrepares: readonly Signed<PrePrepare>[];
 }
 
-/** Messages that are signed, by type. */
-export interface Messages {
-  request: Request;
-  'pre-prepare': PrePrepare;
-  prepare: Vote;
-  commit: Vote;
-  checkpoint: Checkpoint;
-  'view-change': ViewChange;
-  'new-view': NewView;
-}
-
-/** How far a replica is that waits (ours). */
+/** The progress of a replica that is stuck, so that others can retransmit. Not in the paper. */
 export interface Status {
   readonly view: number;
+  /** True if the replica has asked for `view`, but has not entered it. */
   readonly isChanging: boolean;
+  /** The sequence number of its last stable checkpoint. */
   readonly stable: number;
+  /** The last sequence number that it has executed. */
   readonly executed: number;
 }
 
-/** The state at a stable checkpoint, for a replica that is behind it. */
+/** A state transfer to a replica that is behind a stable checkpoint (§4.3). */
 export interface Copy {
   readonly stable: readonly Signed<Checkpoint>[];
+  /** The service's snapshot at that checkpoint. */
   readonly copy: string;
 }

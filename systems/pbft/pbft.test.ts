@@ -1,27 +1,31 @@
 import { expect, test } from 'vitest';
+import { makePlan } from '../../harness/run/make-plan.ts';
 import { runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
+import { testSystem } from '../testing/system-tests.ts';
 import { oneRequest } from './figure.ts';
 import { pbft } from './system.ts';
 
-const { scenarios } = pbft;
+testSystem(pbft, { seeds: 1, firstSeeds: { PB4: 3 } });
 
-testScenarios(scenarios, (scenario) => ({ seeds: 4, atLeast: scenario.atLeast }));
+test('a primary that crashes before it saves a pre-prepare may propose another request', async () => {
+  const quiet = pbft.scenarios.find(({ name }) => name === 'pbft/quiet')!;
+  const point = { node: 'r0', point: 'replica:before-save', nth: 1, downMs: 1 };
+  const faults = [{ id: 'crash', kind: 'crash-point', atMs: 0, ...point }] as const;
+  const plan = makePlan(quiet, '1', { params: { clients: 4 }, faults });
 
-testMistakes(pbft, 40, { from: { PB4: 3 } });
-
-test('a primary that crashes before it sends a proposal goes back on nothing', async () => {
-  const chaos = scenarios.find(({ isChaos }) => isChaos)!;
-
-  expect((await runScenario(chaos, 421)).result.verdict).toBe('pass');
+  const { result } = await runScenario(quiet, plan);
+  expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
 });
 
-test('seven replicas answer with 92 messages, five of them in a row', async () => {
+test('seven replicas need 92 messages and five message delays', async () => {
   const { result } = await runScenario(oneRequest, 1, { params: { f: 2 } });
 
   expect(result.activity).toMatchObject({ messages: 92, 'message delays': 5 });
 });
 
-test('three replicas cannot be asked for', async () => {
-  await expect(runScenario(oneRequest, 1, { params: { f: 0 } })).rejects.toThrow('f');
+test.each([
+  [{ f: 0 }, 'f'],
+  [{ silent: 2 }, 'silent: 2 is more than f (1)'],
+])('the settings %j are rejected', async (params, message) => {
+  await expect(runScenario(oneRequest, 1, { params })).rejects.toThrow(message);
 });

@@ -1,44 +1,13 @@
 /**
- * What one replica can show to others, and how they check it: Castro and Liskov, §4.3 and §4.4. Of
- * 3f + 1 replicas f may lie, so nothing counts that a replica says alone.
+ * The validation of messages and proofs (§4.2 to §4.4). Any single replica may be faulty, so a claim
+ * counts only if it carries enough signatures.
  */
-import type { IdealHash } from '../parts/ideal-hash.ts';
-import type { Signatures, Signed } from '../parts/signatures.ts';
+import type { Signed } from '../parts/signatures.ts';
+import type { Group } from './contract.ts';
 import type { Checkpoint, NewView, PrePrepare, ViewChange, Vote } from './messages.ts';
+import type { PbftRules } from './rules.ts';
 
-/** What all replicas know. */
-export interface Group {
-  readonly replicas: readonly string[];
-  /** How many of them may be faulty. */
-  readonly f: number;
-  /** `K`: there is a checkpoint after so many requests. */
-  readonly checkpointEvery: number;
-  readonly hash: IdealHash;
-  /** The keys of the replicas. */
-  readonly keys: Signatures;
-  readonly clientKeys: Signatures;
-}
-
-/** The decisions of a replica. A known mistake is one of them replaced. */
-export const pbftRules = {
-  /** How many say it? One that repeats itself counts once. */
-  count: (messages: readonly Signed<unknown>[]): number =>
-    new Set(messages.map(({ by }) => by)).size,
-  /** May a replica accept this digest, when it has accepted another one for the number? */
-  accepts: (digest: string, accepted: string | undefined): boolean =>
-    accepted === undefined || digest === accepted,
-  /** Is a request committed that prepared here, if so many replicas have it prepared? */
-  isCommitted: (replicas: number, f: number): boolean => replicas > 2 * f,
-  /** Does a client believe a result that so many replicas report? */
-  isCertain: (replicas: number, f: number): boolean => replicas > f,
-  /** Does the new view begin with what follows from its view changes? */
-  beginsRight: (begins: string, follows: string): boolean => begins === follows,
-  /** Does a view change tell of what prepared in this view, when another one ends? */
-  remembers: (_prepared: Vote, _ended: number): boolean => true,
-};
-export type PbftRules = typeof pbftRules;
-
-/** How one group judges what its members show. */
+/** Validates the messages of one group of replicas. */
 export class Proofs {
   private readonly group: Group;
   private readonly rules: PbftRules;
@@ -48,18 +17,18 @@ export class Proofs {
     this.rules = rules;
   }
 
-  /** p = v mod |R| */
+  /** Returns the primary of a view: p = v mod |R|. */
   primaryOf(view: number): string {
     const { replicas } = this.group;
     return replicas[view % replicas.length]!;
   }
 
-  /** `h` < n <= `H`: so that a liar cannot use up all numbers. */
+  /** Returns true if h < n <= H. The limit keeps a faulty primary from exhausting the numbers. */
   isInRange(n: number, stable: number): boolean {
     return n > stable && n <= stable + 2 * this.group.checkpointEvery;
   }
 
-  /** Is it a proposal that this view's primary may make? */
+  /** Returns true if the view's primary signed the message, and a client signed its request. */
   isPrePrepare(message: Signed<PrePrepare>): boolean {
     const { view, digest, request } = message.content;
     const { keys, clientKeys, hash } = this.group;
@@ -71,15 +40,13 @@ export class Proofs {
     );
   }
 
-  /** Do 2f backups agree with a proposal? Its primary has said so by making it. */
+  /** Returns true if 2f backups agree with a pre-prepare. The primary's own vote is implied. */
   isPrepared({ content, by }: Signed<PrePrepare>, prepares: readonly Signed<Vote>[]): boolean {
     const backups = matching(content, prepares).filter((prepare) => prepare.by !== by);
     return this.rules.count(backups) >= 2 * this.group.f;
   }
 
-  /**
-   * Have 2f + 1 replicas had the same state at a checkpoint? Some f + 1 are honest, and keep it.
-   */
+  /** Returns true if 2f + 1 replicas signed the same checkpoint, so f + 1 correct ones have it. */
   isStable(checkpoints: readonly Signed<Checkpoint>[]): boolean {
     const { keys, f } = this.group;
     const [first] = checkpoints;
@@ -92,6 +59,7 @@ export class Proofs {
     return this.rules.count(same) > 2 * f;
   }
 
+  /** Returns true if a view change and all proofs in it are valid. */
   isViewChange(message: Signed<ViewChange>): boolean {
     const { view, stable, prepared } = message.content;
     const { keys } = this.group;
@@ -109,26 +77,26 @@ export class Proofs {
     );
   }
 
-  /** Do 2f + 1 replicas want the view, and does it begin with what they have prepared? */
+  /** Returns true if 2f + 1 replicas asked for the view, and `O` follows from their messages. */
   isNewView(message: Signed<NewView>): boolean {
     const { view, viewChanges, prePrepares } = message.content;
     const { keys, hash } = this.group;
-    const begins = prePrepares.map(({ content }) => content);
+    const received = prePrepares.map(({ content }) => content);
     return (
       message.by === this.primaryOf(view) &&
       keys.verify('new-view', message) &&
       viewChanges.every((one) => one.content.view === view && this.isViewChange(one)) &&
       this.rules.count(viewChanges) > 2 * this.group.f &&
       prePrepares.every((one) => this.isPrePrepare(one)) &&
-      this.rules.beginsRight(hash.of(begins), hash.of(this.follows(view, viewChanges)))
+      this.rules.beginsRight(hash.of(received), hash.of(this.prePreparesFor(view, viewChanges)))
     );
   }
 
   /**
-   * What a new view begins with: each number that may have been committed keeps its request. Of
-   * several the one of the highest view counts, and a number without any gets null.
+   * Computes `O`, the pre-prepares that start a view. Each number gets the request that prepared in
+   * the highest view, which preserves any committed request. Gaps get the null request.
    */
-  follows(view: number, viewChanges: readonly Signed<ViewChange>[]): PrePrepare[] {
+  prePreparesFor(view: number, viewChanges: readonly Signed<ViewChange>[]): PrePrepare[] {
     const prepared = viewChanges
       .flatMap(({ content }) => content.prepared.map(({ prePrepare }) => prePrepare.content))
       .toSorted((a, b) => b.view - a.view);
@@ -142,7 +110,7 @@ export class Proofs {
   }
 }
 
-/** The votes for a proposal. */
+/** Returns the votes that have the given view, number and digest. */
 export function matching(
   { view, n, digest }: Vote,
   votes: readonly Signed<Vote>[],
@@ -152,12 +120,12 @@ export function matching(
   );
 }
 
-/** The number of a checkpoint that is proven; 0: the beginning needs no proof. */
+/** Returns the sequence number of a checkpoint proof. The empty proof stands for 0. */
 export function numberOf(stable: readonly Signed<Checkpoint>[]): number {
   return stable[0]?.content.n ?? 0;
 }
 
-/** Of several view changes the highest proof. */
+/** Returns the proof of the highest stable checkpoint in the view changes. */
 export function latestStable(
   viewChanges: readonly Signed<ViewChange>[],
 ): readonly Signed<Checkpoint>[] {

@@ -1,107 +1,107 @@
 /**
- * Practical Byzantine fault tolerance: Castro and Liskov, OSDI 1999, §4. Of 3f + 1 replicas f may
- * do anything at all. The three phases: a *pre-prepare* gives a request its number, *prepares* rule
- * out that another request gets the same one in this view, and *commits* that a later view forgets
- * it.
- *
- * "Ours" marks what the paper leaves to links that deliver in the end, and to replicas that never
- * restart.
+ * A replica: Castro and Liskov, *Practical Byzantine Fault Tolerance*, OSDI 1999, §4. Up to f of
+ * the 3f + 1 replicas may behave arbitrarily. A *pre-prepare* assigns a sequence number to a request.
+ * *Prepares* ensure that no other request gets that number in this view, and *commits* ensure that
+ * later views keep it.
  */
 import type { Env } from '../../sim/index.ts';
-import type { Sign, Signed } from '../parts/signatures.ts';
+import type { Signed } from '../parts/signatures.ts';
+import type { Group, PbftConfig } from './contract.ts';
 import { Log, type Slot } from './log.ts';
 import type * as messages from './messages.ts';
-import { Patience } from './patience.ts';
-import { type Group, latestStable, matching, numberOf, type PbftRules, Proofs } from './proofs.ts';
+import { latestStable, matching, numberOf, Proofs } from './proofs.ts';
+import type { PbftRules } from './rules.ts';
 import { Service } from './service.ts';
-
-export interface Times {
-  /** `T`: how long a replica waits for a request to be executed. */
-  readonly timeoutMs: number;
-  /** Who waits says so after this time, and the others repeat what it lacks (ours). */
-  readonly repeatMs: number;
-}
+import { ViewTimer } from './view-timer.ts';
 
 export class Replica {
+  protected readonly config: PbftConfig;
+  protected readonly log: Log;
   private readonly env: Env;
   private readonly group: Group;
-  private readonly sign: Sign;
   private readonly rules: PbftRules;
-  private readonly times: Times;
   private readonly proofs: Proofs;
-  private readonly log: Log;
   private readonly service = new Service();
-  /** The number of the last request that was executed. */
+  private readonly timer: ViewTimer;
+  /** The last sequence number that has been executed. */
   private executed = 0;
+  /** The checkpoint messages above the stable checkpoint. */
   private checkpoints: readonly Signed<messages.Checkpoint>[] = [];
-  private readonly patience: Patience;
-  /** The last one of each replica. */
+  /** The last view change from each replica. */
   private readonly viewChanges = new Map<string, Signed<messages.ViewChange>>();
 
-  constructor(env: Env, group: Group, sign: Sign, rules: PbftRules, times: Times) {
+  constructor(
+    env: Env,
+    config: PbftConfig,
+    rules: PbftRules,
+    proofs: Proofs = new Proofs(config.group, rules),
+  ) {
     this.env = env;
-    this.group = group;
-    this.sign = sign;
+    this.config = config;
+    this.group = config.group;
     this.rules = rules;
-    this.times = times;
-    this.proofs = new Proofs(group, rules);
+    this.proofs = proofs;
     this.log = new Log(env);
-    this.patience = new Patience(env, times.timeoutMs, this.service, () =>
-      this.changeView(this.log.view + 1),
+    this.timer = new ViewTimer(
+      env,
+      this.service,
+      (viewChanges) => rules.timeoutMs(config.timeoutMs, viewChanges),
+      () => this.startViewChange(this.log.view + 1),
     );
     env.receive({
-      request: (message: Signed<messages.Request>, from) => this.request(message, from),
-      'pre-prepare': (message: Signed<messages.PrePrepare>) => this.prePrepare(message),
-      prepare: (message: Signed<messages.Vote>) => this.voted('prepare', message),
-      commit: (message: Signed<messages.Vote>) => this.voted('commit', message),
-      checkpoint: (message: Signed<messages.Checkpoint>) => this.checkpoint(message),
-      'view-change': (message: Signed<messages.ViewChange>) => this.viewChange(message),
-      'new-view': (message: Signed<messages.NewView>) => this.newView(message),
-      status: (status: messages.Status, from) => this.repeatFor(status, from),
-      copy: (copy: messages.Copy) => this.copy(copy),
+      request: (message: Signed<messages.Request>, from) => this.onRequest(message, from),
+      'pre-prepare': (message: Signed<messages.PrePrepare>) => this.onPrePrepare(message),
+      prepare: (message: Signed<messages.Vote>) => this.onVote('prepare', message),
+      commit: (message: Signed<messages.Vote>) => this.onVote('commit', message),
+      checkpoint: (message: Signed<messages.Checkpoint>) => this.onCheckpoint(message),
+      'view-change': (message: Signed<messages.ViewChange>) => this.onViewChange(message),
+      'new-view': (message: Signed<messages.NewView>) => this.onNewView(message),
+      status: (status: messages.Status, from) => this.onStatus(status, from),
+      copy: (copy: messages.Copy) => this.onCopy(copy),
     });
-    this.restart();
-    this.watch('');
+    this.recover();
+    this.checkProgress('');
   }
 
   // --- §4.1: requests ---------------------------------------------------------------------------
 
-  private request(request: Signed<messages.Request>, from: string): void {
+  private onRequest(request: Signed<messages.Request>, from: string): void {
     const { env, group, service, proofs, log } = this;
     const { by: client, content } = request;
     if (!group.clientKeys.verify('request', request)) return;
     if (service.hasExecuted(client, content.t)) return this.reply(client);
-    // A client that asks everybody may have been ignored by the primary.
-    if (from === client && !this.isPrimary)
+    // A client contacts a backup only after a timeout, so the primary may have missed the request.
+    if (from === client && !this.isPrimary) {
       env.send(proofs.primaryOf(log.view), 'request', request);
-    this.patience.expect(request, log.isChanging);
+    }
+    this.timer.expect(request, log.isChanging);
     this.propose();
   }
 
   private reply(client: string): void {
     const reply = { view: this.log.view, ...this.service.lastReply(client) };
-    this.env.send(client, 'reply', this.sign('reply', reply));
+    this.env.send(client, 'reply', this.config.sign('reply', reply));
   }
 
-  /** The primary gives each request the next number. */
+  /** Assigns the next sequence numbers to the waiting requests, if this replica is the primary. */
   private propose(): void {
     const { group, log } = this;
     if (!this.isPrimary || log.isChanging) return;
     const numbered = [...log.slots.values()].flatMap(({ accepted }) => accepted?.content ?? []);
     let n = Math.max(log.h, ...numbered.map((one) => one.n));
-    for (const request of this.patience.waiting.values()) {
+    for (const request of this.timer.waiting.values()) {
       const digest = group.hash.of(request);
       if (numbered.some((one) => one.digest === digest)) continue;
       if (!this.proofs.isInRange(++n, log.h)) return;
-      const message = this.sign('pre-prepare', { view: log.view, n, digest, request });
+      const message = this.config.sign('pre-prepare', { view: log.view, n, digest, request });
       this.accept(message);
-      this.tell('pre-prepare', message);
+      this.multicast('pre-prepare', message);
     }
   }
 
   // --- §4.2: three phases -----------------------------------------------------------------------
 
-  private prePrepare(message: Signed<messages.PrePrepare>): void {
+  private onPrePrepare(message: Signed<messages.PrePrepare>): void {
     const { log, proofs } = this;
     const { view, n, digest } = message.content;
     if (view !== log.view || log.isChanging || !proofs.isInRange(n, log.h)) return;
@@ -110,60 +110,58 @@ export class Replica {
     if (digest !== accepted && this.rules.accepts(digest, accepted)) this.accept(message);
   }
 
-  private accept(message: Signed<messages.PrePrepare>): void {
-    const { env, log } = this;
+  protected accept(message: Signed<messages.PrePrepare>): void {
+    const { config, log } = this;
     const { n, request } = message.content;
     const slot = log.slot(n);
     slot.accepted = message;
-    log.save(n);
-    // Shown once it is saved: who crashes earlier has told nobody, and may accept another one.
-    env.show({ accepted: { ...voteFor(message), by: message.by } });
-    if (request !== null) this.patience.expect(request, log.isChanging);
-    // The primary has said it with its pre-prepare.
+    log.saveSlot(n);
+    config.report({ type: 'accepted', ...voteFor(message), by: message.by });
+    if (request !== null) this.timer.expect(request, log.isChanging);
+    // The primary sends no prepare, because its pre-prepare is its vote.
     if (!this.isPrimary) this.vote('prepare', message);
     this.advance(slot);
   }
 
-  private vote(type: 'prepare' | 'commit', proposal: Signed<messages.PrePrepare>): void {
-    const vote = voteFor(proposal);
-    // Shown as it is said: from here on it must not be forgotten.
-    if (type === 'commit') this.env.show({ prepared: vote });
-    const message = this.sign(type, vote);
+  protected vote(type: 'prepare' | 'commit', proposal: Signed<messages.PrePrepare>): void {
+    const message = this.config.sign(type, voteFor(proposal));
     this.log.slot(proposal.content.n)[type].push(message);
-    this.tell(type, message);
+    this.multicast(type, message);
   }
 
-  private voted(type: 'prepare' | 'commit', message: Signed<messages.Vote>): void {
+  /** Logs a prepare or commit. A replica that has left a view ignores that view's votes (§4.4). */
+  protected onVote(type: 'prepare' | 'commit', message: Signed<messages.Vote>): void {
     const { log, proofs, group } = this;
     const { view, n } = message.content;
     if (view < log.view || !proofs.isInRange(n, log.h)) return;
     if (!group.keys.verify(type, message)) return;
     const slot = log.slot(n);
     slot[type].push(message);
-    this.advance(slot);
+    if (!log.isChanging) this.advance(slot);
   }
 
-  /** Go on to the next phase, if enough replicas agree. */
-  private advance(slot: Slot): void {
-    const { env, log, rules } = this;
+  /** Moves a sequence number to the next phase if enough replicas agree. */
+  protected advance(slot: Slot): void {
+    const { env, log, rules, config } = this;
     const { accepted } = slot;
-    if (accepted === undefined || log.isChanging) return;
+    if (accepted === undefined) return;
     if (slot.prepared?.prePrepare !== accepted) {
       if (!this.proofs.isPrepared(accepted, slot.prepare)) return;
       slot.prepared = { prePrepare: accepted, prepares: matching(accepted.content, slot.prepare) };
       env.point('replica:after-prepared');
-      log.save(accepted.content.n);
+      log.saveSlot(accepted.content.n);
       env.point('replica:before-commit');
+      config.report({ type: 'prepared', ...voteFor(accepted) });
       this.vote('commit', accepted);
     }
     const commits = rules.count(matching(accepted.content, slot.commit));
     if (slot.committed !== undefined || !rules.isCommitted(commits, this.group.f)) return;
     slot.committed = accepted.content;
-    env.show({ committed: voteFor(accepted) });
+    config.report({ type: 'committed', ...voteFor(accepted) });
     this.execute();
   }
 
-  /** Execute what is committed, in the order of its numbers. */
+  /** Executes the committed requests in the order of their sequence numbers. */
   private execute(): void {
     const { env, log, service } = this;
     for (;;) {
@@ -172,30 +170,30 @@ export class Replica {
       this.executed++;
       env.show({ executed: this.executed });
       if (next.request !== null) {
-        if (service.execute(next.request)) this.patience.renew();
+        if (service.doOp(next.request)) this.timer.onExecuted();
         this.reply(next.request.by);
       }
       if (next.n % this.group.checkpointEvery === 0) this.takeCheckpoint();
     }
-    this.patience.look(log.isChanging);
+    this.timer.update(log.isChanging);
   }
 
   // --- §4.3: checkpoints ------------------------------------------------------------------------
 
   private takeCheckpoint(): void {
-    const copy = this.service.copy();
-    this.log.keep(this.executed, copy);
+    const copy = this.service.snapshot();
+    this.log.saveCopy(this.executed, copy);
     const message = this.checkpointOf(this.executed, copy);
-    this.env.show({ checkpoint: message.content });
-    this.tell('checkpoint', message);
-    this.checkpoint(message);
+    this.config.report({ type: 'checkpoint', ...message.content });
+    this.multicast('checkpoint', message);
+    this.onCheckpoint(message);
   }
 
   private checkpointOf(n: number, copy: string): Signed<messages.Checkpoint> {
-    return this.sign('checkpoint', { n, digest: this.group.hash.of(copy) });
+    return this.config.sign('checkpoint', { n, digest: this.group.hash.of(copy) });
   }
 
-  private checkpoint(message: Signed<messages.Checkpoint>): void {
+  private onCheckpoint(message: Signed<messages.Checkpoint>): void {
     const { n, digest } = message.content;
     if (n <= this.log.h) return;
     this.checkpoints = [...this.checkpoints, message];
@@ -205,22 +203,24 @@ export class Replica {
     if (this.proofs.isStable(same)) this.stabilize(same);
   }
 
+  /** Advances the low water mark `h`, which makes room for more sequence numbers. */
   private stabilize(stable: readonly Signed<messages.Checkpoint>[]): void {
     const { env, log } = this;
     if (numberOf(stable) <= log.h) return;
-    env.show({ stable: stable[0]!.content });
-    log.cut(stable);
+    env.show({ stable: numberOf(stable) });
+    this.config.report({ type: 'stable', ...stable[0]!.content });
+    log.truncate(stable);
     this.checkpoints = this.checkpoints.filter(({ content }) => content.n > log.h);
     this.propose();
   }
 
-  /** The state at a stable checkpoint, from anybody: 2f + 1 replicas have signed its digest. */
-  private copy({ stable, copy }: messages.Copy): void {
+  /** Installs a state from any replica. It is trusted because 2f + 1 have signed its digest. */
+  private onCopy({ stable, copy }: messages.Copy): void {
     if (!this.proofs.isStable(stable)) return;
     this.stabilize(stable);
     const { n, digest } = stable[0]!.content;
     if (n <= this.executed || this.group.hash.of(copy) !== digest) return;
-    this.log.keep(n, copy);
+    this.log.saveCopy(n, copy);
     this.restore(n, copy);
     this.execute();
   }
@@ -228,109 +228,115 @@ export class Replica {
   private restore(n: number, copy: string): void {
     this.service.restore(copy);
     this.executed = n;
-    this.env.show({ executed: n, checkpoint: { n, digest: this.group.hash.of(copy) } });
+    this.env.show({ executed: n });
+    this.config.report({ type: 'checkpoint', n, digest: this.group.hash.of(copy) });
   }
 
   // --- §4.4: view changes -----------------------------------------------------------------------
 
-  private changeView(view: number): void {
-    this.patience.end();
-    this.log.change(view);
+  private startViewChange(view: number): void {
+    this.timer.onViewLeft();
+    this.log.leaveFor(view);
     this.env.show({ view, phase: 'view change' });
     const message = this.viewChangeOf();
-    this.tell('view-change', message);
-    this.viewChange(message);
+    this.multicast('view-change', message);
+    this.onViewChange(message);
   }
 
   private viewChangeOf(): Signed<messages.ViewChange> {
-    const { view, stable, slots, begunView } = this.log;
-    const prepared = [...slots.values()]
-      .flatMap((slot) => slot.prepared ?? [])
-      .filter(({ prePrepare }) => this.rules.remembers(prePrepare.content, begunView));
+    const { view, stable } = this.log;
+    const prepared = this.preparedProofs();
     const votes = prepared.map(({ prePrepare }) => voteFor(prePrepare));
-    this.env.show({ wanted: { view, prepared: votes } });
-    return this.sign('view-change', { view, stable, prepared });
+    this.config.report({ type: 'view-change', view, prepared: votes });
+    return this.config.sign('view-change', { view, stable, prepared });
   }
 
-  private viewChange(message: Signed<messages.ViewChange>): void {
+  /** Returns `P`: a proof for each number above `h` that has prepared here, in any view. */
+  protected preparedProofs(): messages.Prepared[] {
+    return [...this.log.slots.values()].flatMap((slot) => slot.prepared ?? []);
+  }
+
+  private onViewChange(message: Signed<messages.ViewChange>): void {
     const { rules, group, viewChanges } = this;
     const { view, isChanging } = this.log;
     if (message.content.view < view || !this.proofs.isViewChange(message)) return;
     viewChanges.set(message.by, message);
     const all = [...viewChanges.values()].filter(({ content }) => content.view >= view);
-    // One of f + 1 is honest: its reason will do (§4.5.2).
+    // If f + 1 replicas want a later view, at least one of them is correct, so join them (§4.5.2).
     const later = all.filter(({ content }) => content.view > view);
     if (rules.count(later) > group.f) {
-      return this.changeView(Math.min(...later.map(({ content }) => content.view)));
+      return this.startViewChange(Math.min(...later.map(({ content }) => content.view)));
     }
-    // Who is further on has been here, though its message for this view may be lost (ours).
+    // A replica in a later view also counts, because its view change for this one may be lost.
     if (!isChanging || rules.count(all) <= 2 * group.f) return;
-    this.patience.start();
+    this.timer.start();
     const others = all.filter(({ by, content }) => by !== this.env.id && content.view === view);
     if (!this.isPrimary || rules.count(others) < 2 * group.f) return;
-    this.beginView([...others, this.viewChangeOf()]);
+    this.sendNewView([...others, this.viewChangeOf()]);
   }
 
-  private beginView(viewChanges: readonly Signed<messages.ViewChange>[]): void {
+  private sendNewView(viewChanges: readonly Signed<messages.ViewChange>[]): void {
     const { view } = this.log;
     const prePrepares = this.proofs
-      .follows(view, viewChanges)
-      .map((content) => this.sign('pre-prepare', content));
-    const message = this.sign('new-view', { view, viewChanges, prePrepares });
+      .prePreparesFor(view, viewChanges)
+      .map((content) => this.config.sign('pre-prepare', content));
+    const message = this.config.sign('new-view', { view, viewChanges, prePrepares });
     this.env.point('primary:before-new-view');
-    this.begin(message);
-    this.tell('new-view', message);
+    this.enterView(message);
+    this.multicast('new-view', message);
     this.propose();
   }
 
-  private newView(message: Signed<messages.NewView>): void {
-    const { begunView, view } = this.log;
+  private onNewView(message: Signed<messages.NewView>): void {
+    const { enteredView, view } = this.log;
     const { content } = message;
-    if (content.view <= begunView || content.view < view) return;
-    if (this.proofs.isNewView(message)) this.begin(message);
+    if (content.view <= enteredView || content.view < view) return;
+    if (this.proofs.isNewView(message)) this.enterView(message);
   }
 
-  /** Everybody begins the view with the same proposals, which then go through all phases. */
-  private begin(message: Signed<messages.NewView>): void {
+  /** Enters a view. Its initial pre-prepares go through all three phases again. */
+  private enterView(message: Signed<messages.NewView>): void {
     const { view, viewChanges, prePrepares } = message.content;
-    this.log.begin(message);
+    this.log.enterView(message);
     this.env.show({ view, phase: this.isPrimary ? 'primary' : 'backup' });
+    this.config.report({ type: 'entered', view });
     this.stabilize(latestStable(viewChanges));
     for (const one of prePrepares) if (one.content.n > this.log.h) this.accept(one);
-    this.patience.begin();
+    this.timer.onViewEntered();
   }
 
-  // --- ours: messages get lost, and replicas restart --------------------------------------------
+  // --- not in the paper: retransmissions and restarts -------------------------------------------
 
-  /** Go on where the last life has ended, and say again what it has said. */
-  private restart(): void {
+  /** Resumes from the saved log, and sends the votes of the previous incarnation again. */
+  private recover(): void {
     const { log } = this;
     const [n, copy] = [...log.copies].toSorted(([a], [b]) => b - a)[0] ?? [0];
     if (copy !== undefined) this.restore(n, copy);
     const phase = log.isChanging ? 'view change' : this.isPrimary ? 'primary' : 'backup';
     this.env.show({ view: log.view, phase });
+    if (log.isChanging) return this.onViewChange(this.viewChangeOf());
+    this.config.report({ type: 'entered', view: log.view });
     for (const { accepted } of log.slots.values()) {
       if (accepted !== undefined) this.accept(accepted);
     }
-    if (log.isChanging) this.viewChange(this.viewChangeOf());
   }
 
-  /** Who has waited in vain tells how far it is. */
-  private watch(before: string): void {
-    const { log, executed, patience } = this;
+  /** Periodically multicasts this replica's status, if it has work but has made no progress. */
+  private checkProgress(before: string): void {
+    const { log, executed, timer } = this;
     const { view, isChanging, h, slots } = log;
-    const place = `${view} ${executed}`;
+    const position = `${view} ${executed}`;
     const isWaiting =
-      isChanging || patience.waiting.size > 0 || slots.has(executed + 1) || executed < h;
-    if (isWaiting && place === before) {
-      this.tell('status', { view, isChanging, stable: h, executed });
-      if (isChanging) this.tell('view-change', this.viewChangeOf());
+      isChanging || timer.waiting.size > 0 || slots.has(executed + 1) || executed < h;
+    if (isWaiting && position === before) {
+      this.multicast('status', { view, isChanging, stable: h, executed });
+      if (isChanging) this.multicast('view-change', this.viewChangeOf());
     }
-    this.env.setTimer(this.times.repeatMs, () => this.watch(place));
+    this.env.setTimer(this.config.repeatMs, () => this.checkProgress(position));
   }
 
-  /** Repeat to another replica what it may have missed. */
-  private repeatFor({ view, isChanging, stable, executed }: messages.Status, to: string): void {
+  /** Retransmits what another replica may have missed. */
+  private onStatus({ view, isChanging, stable, executed }: messages.Status, to: string): void {
     const { env, log } = this;
     const copy = log.copies.get(log.h);
     if (copy !== undefined && Math.min(stable, executed) < log.h) {
@@ -341,21 +347,21 @@ export class Replica {
     }
     if (view > log.view) return;
     if (log.isChanging) return env.send(to, 'view-change', this.viewChangeOf());
-    if (view < log.view || isChanging) return env.send(to, 'new-view', log.begun);
+    if (view < log.view || isChanging) return env.send(to, 'new-view', log.newView);
     for (const [n, { accepted, prepared }] of log.slots) {
       if (n <= executed || accepted === undefined) continue;
       env.send(to, 'pre-prepare', accepted);
-      if (!this.isPrimary) env.send(to, 'prepare', this.sign('prepare', voteFor(accepted)));
+      if (!this.isPrimary) env.send(to, 'prepare', this.config.sign('prepare', voteFor(accepted)));
       if (prepared?.prePrepare !== accepted) continue;
-      env.send(to, 'commit', this.sign('commit', voteFor(accepted)));
+      env.send(to, 'commit', this.config.sign('commit', voteFor(accepted)));
     }
   }
 
-  private get isPrimary(): boolean {
+  protected get isPrimary(): boolean {
     return this.proofs.primaryOf(this.log.view) === this.env.id;
   }
 
-  private tell(type: string, message: unknown): void {
+  private multicast(type: string, message: unknown): void {
     for (const id of this.group.replicas) {
       if (id !== this.env.id) this.env.send(id, type, message);
     }

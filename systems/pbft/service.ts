@@ -1,40 +1,36 @@
+import { JsonMachine } from '../parts/json-machine.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { Reply, Request } from './messages.ts';
 
-/** What is replicated: texts that clients read and append to. */
-export class Service {
-  private texts = new Map<string, string>();
-  /** By client. They belong to the state, since every replica must repeat the same ones. */
-  private replies = new Map<string, Omit<Reply, 'view'>>();
+interface State {
+  readonly texts: Record<string, string>;
+  /** The last reply to each client. It is replicated, because all replicas must repeat the same. */
+  readonly replies: Record<string, Omit<Reply, 'view'>>;
+}
 
-  lastReply(client: string): Omit<Reply, 'view'> | undefined {
-    return this.replies.get(client);
+/** The replicated service: strings that clients read and append to. */
+export class Service extends JsonMachine<State> {
+  constructor() {
+    super({ texts: {}, replies: {} });
   }
 
+  /** Returns the timestamp and the result of the client's last executed request. */
+  lastReply(client: string): Omit<Reply, 'view'> | undefined {
+    return this.state.replies[client];
+  }
+
+  /** Returns true if the client's request `t`, or a later one, has been executed. */
   hasExecuted(client: string, t: number): boolean {
     return t <= (this.lastReply(client)?.t ?? 0);
   }
 
-  /** @returns false if it was executed before, and nothing has changed */
-  execute({ by: client, content }: Signed<Request>): boolean {
-    const { t, key, text } = content;
+  /** Executes a request. Returns false, and changes nothing, if it has already been executed. */
+  doOp({ by: client, content: { t, key, text } }: Signed<Request>): boolean {
     if (this.hasExecuted(client, t)) return false;
-    const result = this.texts.get(key) ?? '';
-    if (text !== undefined) this.texts.set(key, result + text);
-    this.replies.set(client, { t, result });
+    const { texts, replies } = this.state;
+    const result = texts[key] ?? '';
+    if (text !== undefined) texts[key] = result + text;
+    replies[client] = { t, result };
     return true;
-  }
-
-  copy(): string {
-    return JSON.stringify([[...this.texts], [...this.replies]]);
-  }
-
-  restore(copy: string): void {
-    const [texts, replies] = JSON.parse(copy) as [
-      [string, string][],
-      [string, Omit<Reply, 'view'>][],
-    ];
-    this.texts = new Map(texts);
-    this.replies = new Map(replies);
   }
 }

@@ -1,0 +1,209 @@
+/** The scenarios that PBFT has in addition to the standard ones. */
+import {
+  type ClientLoad,
+  type ClientPlan,
+  type DrawStream,
+  drawTextClients,
+  healToLan,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { type GroupParams, type PbftObserver, replicasOf } from './cluster.ts';
+import type { PbftEvent } from './contract.ts';
+import { type Lie, LIES } from './liar.ts';
+import type { PbftLayers } from './reference.ts';
+
+type Params = SystemParams<GroupParams, ClientLoad>;
+type PbftScenario = SystemScenario<Params, PbftLayers, PbftObserver, PbftEvent>;
+
+/** Completes a scenario. The network becomes fast after the fault phase, but liars keep lying. */
+function pbft(scenario: PbftScenario): PbftScenario {
+  return { atLeast: { operations: 75 }, run: healToLan, ...scenario };
+}
+
+/** Draws liars, each with some of `lies`. Shrinking removes a lie like any other intent. */
+export function drawLiars(
+  stream: DrawStream,
+  { f }: GroupParams,
+  lies: readonly Lie[] = LIES,
+  count: number = f,
+): ClientPlan[] {
+  const random = stream('liars');
+  return random
+    .shuffle(replicasOf(f))
+    .slice(0, count)
+    .map((id) => {
+      const chosen = random.shuffle(lies).slice(random.below(lies.length));
+      return { id, settings: {}, intents: chosen.map((op) => ({ op })) };
+    });
+}
+
+const chaos: PbftScenario = {
+  name: 'pbft/chaos',
+  description: 'f replicas lie, while others crash and the network fails',
+  run: healToLan,
+};
+
+const quiet = pbft({
+  name: 'pbft/quiet',
+  description: 'one client sends one request, without any faults or liars',
+  defaults: { clients: 1, operations: 1, keys: 1 },
+  atLeast: { operations: 1 },
+  plan: () => ({ profile: 'steady' }),
+});
+
+/** A request needs five message delays, which is longer than the timeout on these networks. */
+const viewChanges = pbft({
+  name: 'pbft/view-changes',
+  description: 'views end before any request executes, and a liar falsifies the view changes',
+  defaults: { timeoutMs: 15 },
+  plan: (stream, params) => ({
+    profile: stream('network').pick(['madsim', 'vopr']),
+    clients: [
+      ...drawTextClients(stream, params),
+      ...drawLiars(stream, params, ['stale', 'two-faced']),
+    ],
+  }),
+});
+
+/** The liar repeatedly becomes primary just after some replica has missed a committed request. */
+const lyingSuccessor = pbft({
+  name: 'pbft/lying-successor',
+  description: 'one primary after another is cut off, and r1 lies about what has prepared',
+  defaults: { timeoutMs: 40 },
+  plan(stream, params) {
+    const random = stream('faults');
+    const honest = replicasOf(params.f).filter((id) => id !== 'r1');
+    return {
+      profile: 'lan',
+      clients: [
+        ...drawTextClients(stream, params),
+        { id: 'r1', settings: {}, intents: [{ op: 'stale' }] },
+      ],
+      faults: Array.from({ length: 16 }, (_, i): FaultAction[] => {
+        const atMs = 100 * (i + 1) + random.below(50);
+        const [from, to] = [honest[i % honest.length]!, honest[(i + 2) % honest.length]!];
+        return [
+          { id: `deaf${i}`, kind: 'cut', atMs: atMs - 20, untilMs: atMs + 40, to },
+          { id: `mute${i}`, kind: 'cut', atMs, untilMs: atMs + 90, from },
+        ];
+      }).flat(),
+    };
+  },
+});
+
+/** Each replica in turn receives nothing for a while, and then needs a state transfer. */
+const behind = pbft({
+  name: 'pbft/behind',
+  description: 'replicas that were cut off catch up, and a liar offers them an invented state',
+  plan: (stream, params) => ({
+    profile: 'lan',
+    clients: [...drawTextClients(stream, params), ...drawLiars(stream, params, ['stale'])],
+    faults: replicasOf(params.f).map((to, i): FaultAction => {
+      const atMs = 50 + 300 * i;
+      return { id: `deaf ${to}`, kind: 'cut', atMs, untilMs: atMs + 250, to };
+    }),
+  }),
+});
+
+/** A replica crashes at each point, on a random one of its first this many visits. */
+const POINTS = {
+  'replica:before-save': 40,
+  'replica:before-view': 3,
+  'replica:after-prepared': 40,
+  'replica:before-commit': 40,
+  'primary:before-new-view': 1,
+};
+
+const crashPoints = pbft({
+  name: 'pbft/crash-points',
+  description: 'replicas crash at the named crash points, and recover from their disks',
+  atLeast: { operations: 75, crashes: 5 },
+  plan(stream, params) {
+    const liars = drawLiars(stream, params, LIES);
+    const crashes = Object.entries(POINTS).flatMap(([point, last]) =>
+      replicasOf(params.f).map((node): FaultAction => {
+        const random = stream(`${point} of ${node}`);
+        const nth = random.between(1, last);
+        const downMs = random.between(1, 300);
+        return { id: `${node} ${point}`, kind: 'crash-point', node, point, nth, atMs: 0, downMs };
+      }),
+    );
+    // A replica that loses its disk counts as faulty, so only a liar may lose it.
+    const node = liars.map(({ id }) => id);
+    const wipe = { id: 'wiped', kind: 'crash', node, atMs: 500, untilMs: 510, wipe: true } as const;
+    return {
+      profile: 'madsim',
+      clients: [...drawTextClients(stream, params), ...liars],
+      faults: [...crashes, wipe],
+    };
+  },
+});
+
+const twoFaced = pbft({
+  name: 'pbft/two-faced',
+  description: 'the first primary gives one number to two requests, and is replaced',
+  plan: (stream, params) => ({
+    profile: 'steady',
+    clients: [
+      ...drawTextClients(stream, params),
+      { id: 'r0', settings: {}, intents: [{ op: 'two-faced' }] },
+    ],
+  }),
+});
+
+/** The pre-prepares arrive in time, but one kind of vote arrives after the backup's timeout. */
+const lateVotes = pbft({
+  name: 'pbft/late-votes',
+  description: "a backup's prepares or commits arrive after it has started a view change",
+  // A stable checkpoint would discard the sequence numbers that the late votes refer to. The
+  // clients must finish early, because each new request restarts the backup's timer.
+  defaults: { checkpointEvery: 1000, operations: 3 },
+  atLeast: { operations: 12 },
+  plan(stream, { f, timeoutMs }) {
+    const random = stream('faults');
+    const to = random.pick(replicasOf(f).slice(1));
+    const types = [random.pick(['prepare', 'commit'])];
+    const atMs = random.between(0, 20);
+    return {
+      faults: [{ id: 'late', kind: 'clog', to, types, atMs, untilMs: atMs + 3 * timeoutMs }],
+    };
+  },
+});
+
+const shortTimeout = pbft({
+  name: 'pbft/short-timeout',
+  description: 'every message takes longer than the first timeout, so timeouts must grow',
+  defaults: { timeoutMs: 15, clients: 1, operations: 2, keys: 1, convergeMs: 10_000 },
+  atLeast: { operations: 2 },
+  plan: () => ({ network: { latencyUs: [20_000, 20_000] } }),
+  run: (_, cluster) => cluster.healAndFinish(0),
+});
+
+const conspiracy = pbft({
+  name: 'pbft/one-liar-too-many',
+  description: 'f + 1 replicas lie, so two requests get the same number',
+  expect: 'violation',
+  atLeast: {},
+  plan: (stream, params) => ({
+    profile: 'lan',
+    clients: [
+      ...drawTextClients(stream, params),
+      ...drawLiars(stream, params, ['two-faced'], params.f + 1),
+    ],
+  }),
+});
+
+export const scenarios: readonly PbftScenario[] = [
+  chaos,
+  quiet,
+  viewChanges,
+  lyingSuccessor,
+  behind,
+  crashPoints,
+  twoFaced,
+  lateVotes,
+  shortTimeout,
+  conspiracy,
+];

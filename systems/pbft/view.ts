@@ -1,0 +1,157 @@
+import {
+  type ClusterState,
+  type ClusterView,
+  clusterView,
+  type FieldsView,
+  type LogCell,
+  type MessagesView,
+  type NodeState,
+  type PackView,
+  type Sent,
+  type Tone,
+} from '../../harness/index.ts';
+import type { Signed } from '../parts/signatures.ts';
+import type { PbftEvent } from './contract.ts';
+import type * as messages from './messages.ts';
+import { numberOf } from './proofs.ts';
+
+/** The fields that a replica shows. */
+interface ShownReplica {
+  readonly phase: 'primary' | 'backup' | 'view change' | 'liar';
+  readonly view: number;
+  readonly executed: number;
+}
+
+type VoteEvent = Extract<PbftEvent, messages.Vote>;
+
+const TONES: Readonly<Record<ShownReplica['phase'], Tone>> = {
+  primary: 'strong',
+  backup: 'quiet',
+  'view change': 'warn',
+  liar: 'bad',
+};
+
+const votesOf = (replica: NodeState<ShownReplica>): readonly VoteEvent[] =>
+  replica.revealed<VoteEvent>('votes');
+
+/** Returns one cell per sequence number, with the digest that the replica accepted last. */
+function cellsOf(replica: NodeState<ShownReplica>): LogCell[] {
+  const cells = new Map<number, LogCell>();
+  for (const { type, view, n, digest } of votesOf(replica)) {
+    const isFinal = type === 'committed' || cells.get(n)?.isFinal === true;
+    const detail = `${type} in view ${view}`;
+    cells.set(n, { index: n, text: digest, color: Number(digest.slice(1)) + 1, isFinal, detail });
+  }
+  return [...cells.values()].toSorted((a, b) => a.index - b.index);
+}
+
+/** Returns the vote with the highest view, and within that view the highest number. */
+function latestVote({ servers }: ClusterState<ShownReplica>): VoteEvent | undefined {
+  const recent = servers.flatMap((replica) => votesOf(replica).slice(-10));
+  return recent.toSorted((a, b) => a.view - b.view || a.n - b.n).at(-1);
+}
+
+const replicas: ClusterView = clusterView<ShownReplica>({
+  layout: 'ring',
+  background: ['status', 'checkpoint'],
+  isHidden: (id) => id === 'auditor',
+  playground: { scenario: 'pbft/quiet', seed: '1', params: { operations: 5, chaosMs: 5000 } },
+  node({ isClient, fields: { phase, view } }) {
+    if (isClient || phase === undefined) return {};
+    const detail = view === undefined ? undefined : `view ${view}`;
+    return { role: phase, tone: TONES[phase], detail };
+  },
+  narrate({ id, fields: { phase, view, executed } }, before) {
+    if (before.phase === undefined) return undefined;
+    if (phase !== before.phase || view !== before.view) {
+      if (phase === 'view change') return `${id} leaves its view, and asks for view ${view}.`;
+      return `${id} enters view ${view} as ${phase === 'primary' ? 'the primary' : 'a backup'}.`;
+    }
+    return executed === before.executed ? undefined : `${id} executes number ${executed}.`;
+  },
+  requests: [
+    { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
+    { label: 'Read k0', intent: { op: 'get', key: 'k0', thinkMs: 0 } },
+  ],
+  panels: [
+    {
+      kind: 'log',
+      title: 'Sequence numbers',
+      caption: "box = a request's digest, solid = committed; liars are not shown",
+      read: ({ servers }) => ({
+        rows: servers.map((replica) => ({ id: replica.id, cells: cellsOf(replica) })),
+      }),
+    },
+    {
+      kind: 'quorum',
+      title: 'Phases',
+      caption: 'the correct replicas that have reached each phase for the latest number',
+      read(state) {
+        const latest = latestVote(state);
+        if (latest === undefined) return { counters: [] };
+        const { view, n, digest } = latest;
+        const isMatch = (vote: VoteEvent): boolean =>
+          vote.view === view && vote.n === n && vote.digest === digest;
+        const counters = (['accepted', 'prepared'] as const).map((type) => ({
+          label: `${type} ${digest} as number ${n}`,
+          members: state.servers.map(({ id }) => id),
+          yes: state.servers
+            .filter((replica) => votesOf(replica).some((v) => v.type === type && isMatch(v)))
+            .map(({ id }) => id),
+          needed: 2 * Number(state.params['f']) + 1,
+        }));
+        return { counters };
+      },
+    },
+  ],
+});
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Replicas',
+  fields: [
+    { name: 'view' },
+    { name: 'phase' },
+    { name: 'lies' },
+    { name: 'executed' },
+    { name: 'stable', title: 'stable checkpoint' },
+  ],
+  strip: { field: 'phase', tones: TONES, beside: { name: 'view' } },
+  story: [{ field: 'phase', becomes: 'primary', words: 'is primary', beside: { name: 'view' } }],
+};
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    request: ({ by, content }: Signed<messages.Request>) =>
+      `${by}: ${content.text === undefined ? 'get' : 'append to'} ${content.key}`,
+    'pre-prepare': ({ content }: Signed<messages.PrePrepare>, { to }: Sent) => ({
+      short: `pre-prepare ${content.n} ${content.digest}`,
+      told: `proposes request ${content.digest} to ${to} as number ${content.n}`,
+    }),
+    prepare: ({ content }: Signed<messages.Vote>) => `prepare ${content.n} ${content.digest}`,
+    commit: ({ content }: Signed<messages.Vote>) => `commit ${content.n} ${content.digest}`,
+    reply: ({ content }: Signed<messages.Reply>) => `reply ${content.t}`,
+    checkpoint: ({ content }: Signed<messages.Checkpoint>) =>
+      `checkpoint ${content.n} ${content.digest}`,
+    'view-change': ({ content }: Signed<messages.ViewChange>, { to }: Sent) => {
+      const numbers = content.prepared.map(({ prePrepare }) => prePrepare.content.n);
+      const known = numbers.length === 0 ? 'nothing' : `numbers ${numbers.join(', ')}`;
+      const since = `${known} prepared after checkpoint ${numberOf(content.stable)}`;
+      return {
+        short: `view change to ${content.view}`,
+        told: `asks ${to} for view ${content.view}, and reports that ${since}`,
+      };
+    },
+    'new-view': ({ content }: Signed<messages.NewView>, { to }: Sent) => ({
+      short: `new view ${content.view}`,
+      told:
+        `announces view ${content.view} to ${to}, with the view changes of ` +
+        content.viewChanges.map(({ by }) => by).join(', '),
+    }),
+    status: ({ executed }: messages.Status) => `stuck at ${executed}`,
+    copy: ({ stable }: messages.Copy) => `state at ${numberOf(stable)}`,
+  },
+};
+
+export const views: readonly PackView[] = [replicas, timeline, messageLabels];
