@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { inspectCode } from '../harness/run/node-target.ts';
 import { loaders, userModules } from '../scenarios/node-catalogue.ts';
+import { inferOutcome } from './clients.ts';
 import { idCountersIn } from './node-counters.ts';
 import { watchRetries } from './retry-watch.ts';
 import { decodeServiceSnapshot, encodeServiceSnapshot } from './saver.ts';
 import { edited, fixedLeader, hasGo, labsOf2024, open, run } from './testing/node-solutions.ts';
+import type { ShardConfig } from '../shardkv/index.ts';
 import type { Peer } from '../sim/index.ts';
 
 const RAFT = 'raft1/raft.go';
@@ -74,6 +76,15 @@ test.each([
 ])('detects id counters in %j used as %j', (declaration, use, expected) => {
   const source = `${declaration}\nfunc MakeClerk() {\n\t${use}\n}\n`;
   expect(idCountersIn(source).map(({ name, type }) => `${name} ${type}`)).toEqual(expected);
+});
+
+test('a change counts as rejected only if another configuration has its number', () => {
+  const config = (num: number, gid: number): ShardConfig => {
+    return { num, shards: [gid], groups: { [gid]: [`g${gid}.s0`] } };
+  };
+  const current = [config(2, 7), config(2, 8), config(1, 1), config(3, 8)];
+  const outcomes = current.map((one) => inferOutcome(config(2, 7), one).err);
+  expect(outcomes).toEqual(['OK', 'ErrTaken', 'ErrMaybe', 'ErrMaybe']);
 });
 
 test('persists binary snapshots without loss, and keeps text readable', () => {

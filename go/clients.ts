@@ -2,6 +2,7 @@ import type { KvClerk, KvLayers, PutOutcome } from '../kvsrv/index.ts';
 import { perRun } from '../harness/define/per-run.ts';
 import {
   configText,
+  type ChangeResult,
   type MakeGroupClerk,
   type ShardConfig,
   type ShardCtrler,
@@ -108,13 +109,10 @@ class Client {
         if (!isInitialized) await initialize('initController');
         await this.ask('changeConfigTo', id, JSON.stringify(config));
         if (choosesOwners) return { err: 'OK' };
-        // ChangeConfigTo returns nothing, so the outcome is derived from a query.
-        const present = await query();
-        if (configText(present) === configText(config)) return { err: 'OK', isUntold: true };
+        const outcome = inferOutcome(config, await query());
         // A controller that has lost against another one may stay passive. The course replaces it.
-        isInitialized = false;
-        if (present.num > config.num) return { err: 'ErrMaybe', isUntold: true };
-        return { err: 'ErrTaken', reason: `configuration ${present.num} is the present one` };
+        if (outcome.err !== 'OK') isInitialized = false;
+        return outcome;
       },
       initController: async () => {
         const before = await query();
@@ -137,6 +135,18 @@ class Client {
       );
     });
   }
+}
+
+/**
+ * Infers the outcome of ChangeConfigTo, which returns nothing.
+ * @param current the configuration that a query has returned after the call
+ */
+export function inferOutcome(requested: ShardConfig, current: ShardConfig): ChangeResult {
+  if (configText(current) === configText(requested)) return { err: 'OK', isUntold: true };
+  // An older configuration proves nothing: the controller may have stored its change for another
+  // controller to finish.
+  if (current.num !== requested.num) return { err: 'ErrMaybe', isUntold: true };
+  return { err: 'ErrTaken', reason: `a different configuration has number ${current.num}` };
 }
 
 /** Factories for the client layers. Go clerks retry forever, so they take no options. */
