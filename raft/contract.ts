@@ -101,6 +101,8 @@ export interface RaftView {
   readonly log: LogView;
   /** On a leader, the highest index known to be replicated on each server. Optional. */
   readonly matchIndex?: readonly number[];
+  /** When the election timer expires, in ms of `env.monotonic()`. Optional, for the viewer. */
+  readonly electionDeadline?: number;
   /**
    * For a Raft whose service takes snapshots that the tester cannot observe. Registers a function
    * to call in the middle of an event, before entries that were added in that event are compacted.

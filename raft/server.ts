@@ -25,8 +25,6 @@ class Server {
   private readonly storage: Storage;
   private readonly core: Core;
   private readonly outbox = new Outbox();
-  /** When the election timer expires, in ms on this node's monotonic clock. */
-  private electionDeadline = 0;
 
   constructor(
     env: Env,
@@ -122,7 +120,7 @@ class Server {
 
   private restartElectionTimer(): void {
     const { env, ports } = this;
-    this.electionDeadline = ports.elapsedMs(env) + ports.electionTimeoutMs(env);
+    this.core.state.electionDeadline = ports.elapsedMs(env) + ports.electionTimeoutMs(env);
   }
 
   /**
@@ -130,9 +128,10 @@ class Server {
    */
   private watchElectionTimer(): void {
     const { env, ports } = this;
-    const left = this.electionDeadline - ports.elapsedMs(env);
+    const { state } = this.core;
+    const left = state.electionDeadline - ports.elapsedMs(env);
     env.setTimer(ports.napMs(left), () => {
-      if (ports.elapsedMs(env) >= this.electionDeadline) this.take({ type: 'ElectionTimeout' });
+      if (ports.elapsedMs(env) >= state.electionDeadline) this.take({ type: 'ElectionTimeout' });
       this.watchElectionTimer();
     });
   }

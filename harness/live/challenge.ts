@@ -14,7 +14,7 @@ export interface Challenge {
    */
   readonly text: string;
   /**
-   * The run that the user starts from, without the bug. With the bug and no moves, it must pass.
+   * The run that the user starts from, without the bug. With the bug it must still pass. Its own `moves` set the scene, and do not count as the user's.
    */
   readonly run: RunSpec;
   /** The ID of the known bug. It must replace `layers`, because a browser cannot edit sources. */
@@ -68,7 +68,8 @@ type Outcome = Pick<RunResult, 'verdict' | 'check' | 'reason'>;
 
 /** Returns the run of an attempt, with the bug enabled. */
 export function attemptSpec({ run, bug }: Challenge, moves: readonly Move[]): RunSpec {
-  return { ...run, specimen: bug, ...(moves.length > 0 && { moves }) };
+  const all = [...(run.moves ?? []), ...moves];
+  return { ...run, specimen: bug, ...(all.length > 0 && { moves: all }) };
 }
 
 /**
@@ -86,6 +87,7 @@ export async function gradeAttempt(
   const { check = result.check, reason = '' } = challenge.goal;
   const isGoal = result.check === check && (result.reason ?? '').includes(reason);
   if (result.verdict !== 'violation' || !isGoal) return 'other-failure';
-  if ((await run({ ...challenge.run, moves })).verdict !== 'pass') return 'not-the-bug';
+  const { specimen: _bug, ...correct } = attemptSpec(challenge, moves);
+  if ((await run(correct)).verdict !== 'pass') return 'not-the-bug';
   return moves.length > (challenge.maxMoves ?? Infinity) ? 'too-many-moves' : 'solved';
 }

@@ -60,6 +60,8 @@ export class State implements RaftView {
 
   /** The leader of the current term, if known. */
   leaderId: number | undefined = undefined;
+  /** When the election timer expires, in ms on the node's monotonic clock. The server sets it. */
+  electionDeadline = 0;
 
   /** On a candidate, the servers that have granted their vote in the current term. */
   votes: Set<number> = new Set();

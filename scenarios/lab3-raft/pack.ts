@@ -41,6 +41,7 @@ import { figure8 } from './lessons/figure-8.ts';
 import { splitVote } from './lessons/split-vote.ts';
 import { votesAreKept } from './lessons/votes-are-kept.ts';
 import { hints } from './hints.ts';
+import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
 
 const official = [...tests3A, ...tests3B, ...tests3C, ...tests3D].map(officialScenario);
@@ -97,7 +98,7 @@ export const lab3: Pack = {
   specimens: lab3Specimens,
   figures: [figure16],
   lessons: [votesAreKept, splitVote, figure8],
-  views: raftViews,
+  views: [...raftViews, raftCluster],
   courseFigures,
   // The extra scenarios, each with the earliest lab part after which a solution can pass it. For
   // example, election tests need no log, and replication tests need no persistence.

@@ -22,6 +22,11 @@ export interface DrawnMessage {
   readonly ended: number;
 }
 
+function isLostOnArrival({ data, flights }: RunModel, flight: number): boolean {
+  const [arrival, loss] = [flights.ended[flight]!, flights.ended[flight + 1]!];
+  return flights.fateOf(flight + 1) === 'lost' && data.event[arrival] === data.event[loss];
+}
+
 /** Returns the messages of a run whose sender and receiver are both drawn. */
 export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): DrawnMessage[] {
   const { data, flights } = model;
@@ -33,12 +38,15 @@ export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): Draw
     const sent = flights.sent[flight]!;
     const [from, to] = [data.string(data.from[sent]!), data.string(data.to[sent]!)];
     if (from === to || !drawn.has(from) || !drawn.has(to)) continue;
+    // A message to a crashed node is recorded as arriving, and then as lost. Draw only the loss.
+    if (flights.sent[flight + 1] === sent && isLostOnArrival(model, flight)) continue;
     const type = data.string(data.label[sent]!);
     const label = data.labelOf(sent) || `${withoutReply(type)} reply`;
     const request = isReply(type)
       ? requests.get(`${to} ${from} ${withoutReply(type)}`)?.findLast(({ ended }) => ended < sent)
       : undefined;
-    const isRoutine = background.has(type) || background.has(label) || request?.isBackground;
+    const isRefusal = type.endsWith('.refused');
+    const isRoutine = isRefusal || background.has(type) || background.has(label) || request?.isBackground;
     const message: DrawnMessage = {
       flight,
       from,
@@ -48,7 +56,7 @@ export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): Draw
       sent,
       n: data.n[sent]!,
       hue: model.messageHues[model.typeOf[data.label[sent]!]!]!,
-      isReply: isReply(type),
+      isReply: isRefusal || isReply(type),
       isBackground: isRoutine === true && data.sentenceOf(sent) === '',
       fate: flights.fateOf(flight),
       ended: flights.ended[flight]!,

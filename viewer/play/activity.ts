@@ -1,5 +1,6 @@
 import type { AttemptOutcome } from '../../harness/live/challenge.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
+import type { Move } from '../../harness/live/moves.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
 
 /** What the user is doing in the playground. */
@@ -33,6 +34,14 @@ export const FREE_PLAY: FreePlay = { kind: 'free' };
 /** Returns the run of a lesson step. */
 export function stepSpec({ run, steps }: Lesson, step: number): RunSpec {
   return { ...run, ...steps[step]!.change };
+}
+
+/** Returns the moves of a run that the user added to those of the lesson step or challenge. */
+export function userMovesOf({ moves = [] }: RunSpec, activity: Activity): readonly Move[] {
+  if (activity.kind === 'free') return moves;
+  const { lesson } = activity;
+  const given = activity.kind === 'lesson' ? stepSpec(lesson, activity.step) : lesson.challenge!.run;
+  return moves.slice(given.moves?.length ?? 0);
 }
 
 /** Returns true if two specs describe the same run, regardless of the order of their fields. */

@@ -17,7 +17,7 @@ import { sameUntil } from '../live/same-until.ts';
 import { loadScript } from '../live/scripts.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel, type RunModel } from '../model/run-model.ts';
-import { FREE_PLAY, isSameSpec, stepSpec, type Activity } from './activity.ts';
+import { FREE_PLAY, isSameSpec, userMovesOf, type Activity } from './activity.ts';
 import { saveProgress } from './progress.ts';
 
 export interface SessionState {
@@ -108,11 +108,9 @@ export class Session {
     return this.shown;
   }
 
-  /** The moves that the user has added to those of the lesson step. */
+  /** The moves that the user has added to those of the lesson step or challenge. */
   get userMoves(): readonly Move[] {
-    const { spec, activity } = this.state;
-    const given = activity.kind === 'lesson' ? stepSpec(activity.lesson, activity.step).moves : [];
-    return spec.moves?.slice(given?.length ?? 0) ?? [];
+    return userMovesOf(this.state.spec, this.state.activity);
   }
 
   get canUndo(): boolean {
@@ -254,7 +252,7 @@ export class Session {
       const isRelated = spec.scenario === this.state.spec.scenario;
       return isRelated ? { ...activity, phase: 'done' } : FREE_PLAY;
     }
-    const attempt = attemptSpec(activity.lesson.challenge!, spec.moves ?? []);
+    const attempt = attemptSpec(activity.lesson.challenge!, userMovesOf(spec, activity));
     return isSameSpec(spec, attempt) ? { ...activity, outcome: undefined } : FREE_PLAY;
   }
 
@@ -277,7 +275,7 @@ export class Session {
     const { result } = this.player.app.model.data.about;
     const run = async (other: RunSpec): Promise<Pick<VerdictReply, 'verdict'>> =>
       (await this.verdictOf(other)) ?? { verdict: 'unknown' };
-    const outcome = await gradeAttempt(lesson.challenge!, spec.moves ?? [], result, run);
+    const outcome = await gradeAttempt(lesson.challenge!, userMovesOf(spec, activity), result, run);
     if (request !== this.requests) return;
     if (outcome === 'solved') saveProgress(lesson.name, { isSolved: true });
     this.store.set({ activity: { ...activity, outcome } });

@@ -100,7 +100,17 @@ export class Watch {
     this.look(server);
     const missing = this.promises.missing(server);
     if (missing !== undefined) this.broken(this.promises.name, missing);
-    this.t.world.observe(id, () => this.look(server));
+    let deadline: number | undefined;
+    const revealTimer = (): void => {
+      if (view.electionDeadline === deadline) return;
+      deadline = view.electionDeadline;
+      this.t.reveal('timer', id, () => ({ fromMs: this.t.world.now(), untilMs: deadline }));
+    };
+    revealTimer();
+    this.t.world.observe(id, () => {
+      this.look(server);
+      revealTimer();
+    });
     // Skip single-server clusters, which can commit an entry and then crash before saving it.
     if (this.ids.length > 1) view.beforeCuts?.(() => this.look(server));
   }

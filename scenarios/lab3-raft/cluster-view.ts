@@ -1,0 +1,109 @@
+/** The cluster view of Raft. Labs 4 and 5 reuse its parts. */
+import { clusterView, type ClusterState, type ClusterView, type LogRow, type NodeLook, type NodeState, type NodeTimer, type Panel, type QuorumCounter } from '../../harness/index.ts';
+import type { RequestVoteArgs, RequestVoteReply, Role } from '../../raft/index.ts';
+
+/** The fields that the invariant checker shows for each Raft server. */
+export interface RaftFields {
+  readonly role: Role;
+  readonly term: number;
+  readonly lastIndex: number;
+  readonly commitIndex: number;
+  readonly snapshotIndex: number;
+}
+
+type Server = NodeState<RaftFields>;
+
+export function raftLook(server: Server): NodeLook {
+  const { role, term } = server.fields;
+  if (role === undefined || term === undefined) return {};
+  const timer = server.revealed<Omit<NodeTimer, 'label'>>('timer').at(-1);
+  return {
+    role,
+    detail: `term ${term}`,
+    color: term,
+    tone: role === 'leader' ? 'strong' : 'quiet',
+    timer: role === 'leader' ? undefined : timer && { label: 'election timeout', ...timer },
+  };
+}
+
+/** Describes the changes of a server's role. */
+export function narrateLeadership({ id, fields }: Server, before: Partial<RaftFields>): string | undefined {
+  const { role, term } = fields;
+  if (before.role === undefined) return undefined;
+  if (role === 'candidate' && term !== before.term) {
+    return `${id} timed out, and asks for votes in term ${term}.`;
+  }
+  if (role === before.role) return undefined;
+  if (role === 'leader') return `${id} has a majority of the votes, and leads term ${term}.`;
+  return before.role === 'leader' ? `${id} learned of term ${term}, and stepped down.` : undefined;
+}
+
+/** Describes the changes of a server's role and log. */
+export function narrateRaft(server: Server, before: Partial<RaftFields>): string | undefined {
+  const { id, fields } = server;
+  const { role, lastIndex = 0, commitIndex = 0 } = fields;
+  const leadership = narrateLeadership(server, before);
+  if (leadership !== undefined || before.lastIndex === undefined) return leadership;
+  if (role === 'leader' && commitIndex > (before.commitIndex ?? 0)) {
+    return `${id} committed entry ${commitIndex}, because a majority has stored it.`;
+  }
+  if (lastIndex <= before.lastIndex) return undefined;
+  if (role === 'leader') return `${id} appended a client's command as entry ${lastIndex}.`;
+  return `${id} stored entry ${lastIndex} (term ${server.log('log').at(-1)?.group ?? 0}).`;
+}
+
+function logRow(server: Server): LogRow {
+  // A restart resets the commit index, but the entries are still committed.
+  const committed = server.updates.reduce((max, { fields }) => Math.max(max, fields.commitIndex ?? 0), 0);
+  return {
+    id: server.id,
+    snapshot: server.fields.snapshotIndex,
+    cells: server.log('log').map(({ index, group: term, text }) => {
+      return { index, text: String(term), color: term, isFinal: index <= committed, detail: text };
+    }),
+  };
+}
+
+export const logsPanel: Panel<RaftFields> = {
+  kind: 'log',
+  title: 'Logs',
+  caption: 'number = term · solid = committed · dashed = not yet',
+  read: ({ servers }) => ({ rows: servers.map(logRow) }),
+};
+
+/** Returns the vote count of each candidate of the latest term. */
+function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCounter[] {
+  const term = Math.max(0, ...servers.map(({ fields }) => fields.term ?? 0));
+  const members = servers.map(({ id }) => id);
+  const replies = messages.filter(
+    ({ type, request }) =>
+      type === 'RequestVote.reply' && (request as RequestVoteArgs | undefined)?.term === term,
+  );
+  const voters = (candidate: string, isGranted: boolean): string[] =>
+    replies
+      .filter(({ to, content }) => to === candidate && (content as RequestVoteReply).voteGranted === isGranted)
+      .map(({ from }) => from);
+  return servers
+    .filter(({ updates }) => updates.some(({ fields }) => fields.term === term && fields.role !== 'follower'))
+    .map(({ id }) => ({
+      label: `Votes for ${id} in term ${term}`,
+      members,
+      yes: [id, ...voters(id, true)],
+      no: voters(id, false),
+      needed: Math.floor(members.length / 2) + 1,
+    }));
+}
+
+export const raftCluster: ClusterView = clusterView<RaftFields>({
+  // The clients call the servers directly, so they have no messages to draw.
+  isHidden: (id) => !/^s\d+$/.test(id),
+  background: ['heartbeat'],
+  node: raftLook,
+  narrate: narrateRaft,
+  panels: [logsPanel, { kind: 'quorum', title: 'Election', read: (state) => ({ counters: elections(state) }) }],
+  playground: {
+    scenario: 'raft/quiet',
+    seed: '1',
+    params: { servers: 5, operations: 4, thinkMs: 900, chaosMs: 8000 },
+  },
+});
