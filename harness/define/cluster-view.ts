@@ -70,6 +70,8 @@ export interface ClusterView<F = Fields> {
   readonly layout?: Layout;
   /** Returns the title of a server's box in a `groups` or `regions` layout, such as `Group 1`. */
   groupOf?(id: string): string | undefined;
+  /** Returns true for a client. Default: the plan's clients, and nodes that record operations. */
+  isClient?(id: string): boolean;
   /** Returns true for a node that is not drawn, such as an auditor. Its messages are hidden too. */
   isHidden?(id: string): boolean;
   /**

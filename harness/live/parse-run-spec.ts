@@ -9,6 +9,13 @@ const choice = z.string().optional();
 const atMs = z.number().min(0).max(3_600_000);
 const nodes = z.array(z.string());
 
+const intent = z.object({ op: z.string() }).catchall(z.json());
+const client = z.strictObject({
+  id: z.string(),
+  settings: z.record(z.string(), z.json()),
+  intents: z.array(intent),
+});
+
 const move = z.discriminatedUnion('do', [
   z.strictObject({ do: z.enum(['crash', 'restart', 'pause', 'resume']), node: z.string(), atMs }),
   z.strictObject({ do: z.literal('partition'), sides: z.tuple([nodes, nodes]), atMs }),
@@ -23,7 +30,7 @@ const move = z.discriminatedUnion('do', [
   }),
   z.strictObject({
     do: z.literal('request'),
-    intent: z.object({ op: z.string() }).catchall(z.json()).optional(),
+    intent: intent.optional(),
     atMs,
   }),
 ]);
@@ -37,6 +44,8 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
   world: z.strictObject(Object.fromEntries(worldChoices.map((name) => [name, choice]))).optional(),
   edits: z
     .strictObject({
+      withoutFaults: z.boolean().optional(),
+      clients: z.array(client).optional(),
       gone: z.array(z.string()).optional(),
       faults: z.array(faultAction).optional(),
       messages: z.array(messageOverride).optional(),

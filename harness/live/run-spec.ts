@@ -1,5 +1,5 @@
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
-import type { JsonObject, Plan } from '../define/plan.ts';
+import type { ClientPlan, JsonObject, Plan } from '../define/plan.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import { keyOf, type Move } from './moves.ts';
 
@@ -20,6 +20,10 @@ export interface RunSpec {
 
 /** A user's changes to the plan that a seed produces. */
 export interface Edits {
+  /** If true, removes all faults that the seed drew, which makes a chaos scenario a quiet one. */
+  readonly withoutFaults?: boolean | undefined;
+  /** Replaces the plan's clients and their operations. */
+  readonly clients?: readonly ClientPlan[] | undefined;
   /** IDs of the faults to remove. */
   readonly gone?: readonly string[] | undefined;
   /** Faults to add. Each replaces any existing fault with the same ID. */
@@ -37,13 +41,15 @@ export class RunSpecError extends Error {
 }
 
 /** Returns a copy of the plan with the edits applied. */
-export function edited(plan: Plan, { gone = [], faults = [], messages = [] }: Edits): Plan {
+export function edited(plan: Plan, edits: Edits): Plan {
+  const { withoutFaults, clients = plan.clients, gone = [], faults = [], messages = [] } = edits;
   const changed = new Map(faults.map((action) => [action.id, action]));
-  const kept = plan.faults.filter(({ id }) => !gone.includes(id));
+  const kept = plan.faults.filter(({ id }) => withoutFaults !== true && !gone.includes(id));
   const ids = new Set(kept.map(({ id }) => id));
   const decided = new Set(messages.map(keyOf));
   return {
     ...plan,
+    clients,
     faults: [
       ...kept.map((action) => changed.get(action.id) ?? action),
       ...faults.filter(({ id }) => !ids.has(id)),

@@ -74,10 +74,11 @@ export function clusterData(report: JobReport, views: readonly View[]): ClusterD
   const clients = new Set(history.map(({ client }) => client));
   for (const { id } of plan?.clients ?? []) clients.add(id);
   const ids = nodeIds(report.trace).filter((id) => id !== TESTER && view.isHidden?.(id) !== true);
+  const isClient = (id: string): boolean => view.isClient?.(id) ?? clients.has(id);
   const state = new ReplayedState(
     { trace, history, revealed: picture?.revealed ?? [], params: plan?.params ?? {} },
-    ids.filter((id) => !clients.has(id)),
-    ids.filter((id) => clients.has(id)),
+    ids.filter((id) => !isClient(id)),
+    ids.filter(isClient),
   );
   const recorder = new Recorder(view, state);
   const isDue = sampler(trace.length);

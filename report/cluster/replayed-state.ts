@@ -192,7 +192,9 @@ export class ReplayedState implements ClusterState {
         touch(node).status = 'down';
         break;
       case 'restart':
-        Object.assign(touch(node), { status: 'up', fields: {} });
+        // Clear the fields first, so that their loss does not count as a change to narrate.
+        this.node(node ?? '').fields = {};
+        touch(node).status = 'up';
         break;
       case 'pause':
       case 'resume': {

@@ -14,7 +14,7 @@ const LIGHT = `
   --hue-purple: #a8487f; --hue-sky: #2a8fc7; --hue-yellow: #8f7d00; --hue-grey: #6a737d;
   --fill-0: #b9d9f7; --fill-1: #f9d29d; --fill-2: #b0e3c2; --fill-3: #f0c4e0; --fill-4: #bdebf0;
   --fill-5: #efe8a0; --fill-6: #f9c2b0; --fill-7: #dfe3e8;
-  --mark: #7b2fbf; --island: #fbf6ea; --island-edge: #e2cf9f;
+  --mark: #7b2fbf;
   --shade: rgb(190 80 10 / .11); --shade-edge: rgb(179 54 10 / .55); --veil: rgb(246 247 248 / .72);
   --shadow: 0 6px 24px rgb(20 30 40 / .18);`;
 
@@ -28,7 +28,7 @@ const DARK = `
   --hue-purple: #e08fbd; --hue-sky: #86cdf5; --hue-yellow: #e8da55; --hue-grey: #97a1ab;
   --fill-0: #1f4a70; --fill-1: #6b4715; --fill-2: #1c5540; --fill-3: #633253; --fill-4: #1b525c;
   --fill-5: #57511a; --fill-6: #70341f; --fill-7: #363d45;
-  --mark: #d0a3ff; --island: #29271f; --island-edge: #5e5433;
+  --mark: #d0a3ff;
   --shade: rgb(255 140 70 / .13); --shade-edge: rgb(255 154 108 / .6); --veil: rgb(19 22 25 / .72);
   --shadow: 0 6px 24px rgb(0 0 0 / .5);`;
 

@@ -1,47 +1,93 @@
-import type { Lesson } from '../../harness/live/lesson.ts';
+import type { Lesson } from '../../harness/index.ts';
+import { smallJob } from './cluster-view.ts';
 
-/** A lesson on §3.3: the master reassigns the tasks of workers that stop responding. */
+const crash = [{ do: 'crash', node: 'w2', atMs: 150 }] as const;
+
+/** A lesson on §3.3: the coordinator reassigns the tasks of workers that stop responding. */
 export const lastTask: Lesson = {
   name: 'last-task',
-  title: 'Is the job done when the last task has been assigned?',
-  source: 'MapReduce §3.1, §3.3; lab 1',
+  title: 'When is a task done?',
+  source: 'MapReduce §3.1, §3.3',
   text:
-    'A worker asks for a task, but every remaining task is already in progress. Telling the ' +
-    'worker to exit looks harmless, because the other workers will finish the job. What could ' +
-    'go wrong?',
-  run: { scenario: 'mapreduce/early-exit', seed: '1' },
+    'Three workers ask a coordinator for tasks: three map tasks, and then two reduce tasks. The ' +
+    'coordinator cannot see whether a worker is alive.',
+  run: smallJob,
   steps: [
     {
-      act: 'Watch a job',
-      say:
-        'Seven of the ten reduce tasks finish quickly, and the other three take three seconds. ' +
-        'The coordinator tells the idle worker w3 to wait, so w3 keeps asking for a task.',
-      windowMs: [0, 3200],
-      shows: [{ node: 'coordinator', fields: { reduces: '10/10' }, byMs: 3100 }],
-    },
-    {
-      act: 'Crash w0 in the middle of its task',
-      change: {
-        edits: {
-          faults: [{ id: 'mine-1', kind: 'crash', node: 'w0', atMs: 600, untilMs: 20_000 }],
-        },
+      act: 'Run the map tasks',
+      ask: {
+        question: 'w0 will finish its map task first. Does it then get a reduce task?',
+        options: ['Yes', 'No, it must wait'],
+        answer: 'No, it must wait',
       },
+      windowMs: [0, 100],
       say:
-        'The coordinator is not notified of the crash. After ten seconds without a completion ' +
-        'report, it assumes that w0 is dead and reassigns the task to w2, which is still asking ' +
-        'for work.',
-      windowMs: [0, 13_200],
-      shows: [{ node: 'coordinator', fields: { reduces: '10/10' }, byMs: 13_100 }],
+        'Every reduce task reads the output of every map task, so none can start until all ' +
+        'three are done.',
+      highlight: [
+        { message: 'assign.reply', to: 'w0', note: 'wait' },
+        { panel: 'Tasks', ids: ['map 1', 'map 2'], note: 'still running' },
+      ],
+      shows: [{ node: 'coordinator', fields: { maps: '1/3' }, byMs: 100 }],
     },
     {
-      act: 'Let workers exit when no task is left to assign',
-      change: { specimen: 'MR5' },
+      act: 'Crash w2 in the middle of its task',
+      change: { moves: crash },
+      ask: {
+        question: 'How does the coordinator find out that map 1 will never finish?',
+        options: ['w2 reports the crash', 'A timeout expires'],
+        answer: 'A timeout expires',
+      },
+      windowMs: [140, 1070],
       say:
-        'w3 exits while three tasks are still in progress. If their workers crash, no worker is ' +
-        'left to rerun them. A task is complete only when a worker has reported it, not when it ' +
-        'has been assigned.',
-      windowMs: [0, 20],
-      reason: 'w3 exited while 3 of 10 output files were still missing',
+        'A crashed worker sends nothing. After one second without a report, the coordinator ' +
+        'gives map 1 to w0. This is safe even if w2 was only slow, because only the first ' +
+        'report counts.',
+      highlight: [
+        { message: 'assign.reply', to: 'w0' },
+        { panel: 'Tasks', ids: ['map 1'], note: 'second attempt' },
+      ],
+    },
+    {
+      act: 'Let idle workers exit early',
+      change: { specimen: 'MR5' },
+      ask: {
+        question: 'With this bug, a worker exits as soon as all tasks are assigned. Is that safe?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [285, 360],
+      say:
+        'w1 exits while both reduce tasks are still running. If their workers crashed now, no ' +
+        'worker would be left to repeat them. A task is done only when it has been reported.',
+      highlight: [
+        { message: 'assign.reply', to: 'w1' },
+        { panel: 'Tasks', ids: ['reduce 0', 'reduce 1'], note: 'assigned, but not done' },
+      ],
+      reason: 'w1 exited while 2 of 2 output files',
     },
   ],
+  challenge: {
+    title: 'Make the job hang',
+    text:
+      'This coordinator counts every completion report that it receives. Keep the job from ' +
+      'ever finishing.',
+    run: smallJob,
+    bug: 'MR13',
+    goal: { check: 'the job is done once the world has healed' },
+    maxMoves: 1,
+    hints: [
+      'The coordinator waits until its count of completed tasks equals the total.',
+      'Press Step until a "done" message is in flight, and click it.',
+    ],
+    diff: {
+      file: 'mapreduce/rules.ts',
+      correct: 'counts: ({ completed }) =>\n  completed === undefined,',
+      buggy: 'counts: () => true,',
+    },
+    solution: [{ do: 'duplicate', from: 'w0', to: 'coordinator', type: 'complete', n: 0 }],
+    debrief:
+      'One task was counted twice, so the count no longer matches the tasks. Retries make ' +
+      'duplicate reports normal, so the coordinator must handle each report idempotently.',
+  },
 };

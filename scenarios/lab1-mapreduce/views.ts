@@ -1,4 +1,5 @@
 import type { View } from '../../harness/define/view.ts';
+import { mapReduceCluster } from './cluster-view.ts';
 import { mapReduceWords } from './words.ts';
 
 /** The viewer's panels for a job. */
@@ -20,4 +21,5 @@ export const mapReduceViews: readonly View[] = [
     columns: [{ name: 'state' }, { name: 'worker' }, { name: 'attempts' }],
   },
   mapReduceWords,
+  mapReduceCluster,
 ];

@@ -1,60 +1,116 @@
-import type { Lesson } from '../../harness/live/lesson.ts';
-import type { Edits } from '../../harness/live/run-spec.ts';
+import type { Challenge, Lesson, Move } from '../../harness/index.ts';
+import { scriptedClient } from './cluster-view.ts';
 
-/** Returns plan edits that drop the first message of a type on a link. */
-function without(link: string, type: string): Edits {
-  return { messages: [{ link, type, n: 0, fate: 'drop' }] };
-}
+const dropRequest: Move = { do: 'drop', from: 'c0', to: 'server', type: 'put', n: 0 };
+const dropReply: Move = { do: 'drop', from: 'server', to: 'c0', type: 'put.reply', n: 0 };
+
+const challenge: Challenge = {
+  title: 'Give one lock to two clients',
+  text:
+    'Two clients race for a lock, which each takes with a conditional put. This lock treats ' +
+    'ErrMaybe as success. Make both clients hold it at once.',
+  run: {
+    scenario: 'lock/chaos',
+    seed: '1',
+    params: { chaosMs: 600 },
+    world: { profile: 'steady' },
+    edits: {
+      withoutFaults: true,
+      clients: ['c0', 'c1'].map((id) => {
+        return { id, settings: {}, intents: [{ op: 'hold', locks: ['l0'], holdMs: 300 }] };
+      }),
+    },
+  },
+  bug: 'LK1',
+  goal: { check: 'mutual exclusion' },
+  maxMoves: 1,
+  hints: [
+    'A clerk returns ErrMaybe when a retransmitted put is rejected.',
+    'Press Step until both puts are in flight, and make one client retransmit its put.',
+  ],
+  diff: {
+    file: 'kvsrv/lock-rules.ts',
+    correct: "hasAcquired: (outcome) =>\n  outcome === 'OK',",
+    buggy: "hasAcquired: (outcome) =>\n  outcome === 'OK' ||\n  outcome === 'ErrMaybe',",
+  },
+  solution: [dropRequest],
+  debrief:
+    'The retransmitted put was rejected because the other client had taken the lock. After ' +
+    'ErrMaybe, a client must read the key to see who holds the lock.',
+};
 
 /** A lesson on why a clerk must return ErrMaybe after it has retransmitted a put. */
 export const errMaybe: Lesson = {
   name: 'err-maybe',
-  title: 'Why a put can return ErrMaybe',
-  source: 'Lab 2, key/value server with dropped messages',
+  title: 'Why a put may return "maybe"',
+  source: 'Lab 2',
   text:
-    'A put carries the version that it expects, so the server applies it at most once, no ' +
-    'matter how often it arrives. Why can a client still not always know whether its put was ' +
-    'applied?',
+    'A put names the version that it expects, so the server applies it at most once, however ' +
+    'often it arrives. A client that gets no reply sends the put again.',
   run: {
-    scenario: 'kv/unreliable-net',
+    scenario: 'kv/chaos',
     seed: '1',
-    params: { rounds: 1 },
+    params: { chaosMs: 300 },
     world: { profile: 'steady' },
+    edits: { withoutFaults: true, clients: [scriptedClient('c0', 10, 'put k0', 'get k0')] },
   },
   steps: [
     {
-      act: 'Watch a put',
-      say:
-        'The key does not exist yet, so its version is 0. The put creates it with version 1, ' +
-        'and a get reads it back.',
-      windowMs: [0, 2],
-    },
-    {
       act: 'Lose the request',
-      change: { edits: without('c0>server', 'put') },
+      change: { moves: [dropRequest] },
+      ask: {
+        question: 'The put of c0 is lost, so c0 sends it again. What does the server reply?',
+        options: ['OK', 'ErrVersion'],
+        answer: 'OK',
+      },
+      windowMs: [0, 152],
       say:
-        'c0 receives no reply and resends the put. The server sees the put for the first time, ' +
-        'applies it and replies OK.',
-      windowMs: [0, 153],
+        'The server sees the put for the first time. It applies the put, which creates version ' +
+        '1.',
+      highlight: [
+        { message: 'put' },
+        { message: 'put.reply' },
+        { panel: 'Keys on the server', ids: ['k0'] },
+      ],
     },
     {
       act: 'Lose the reply',
-      change: { edits: without('server>c0', 'put.reply') },
+      change: { moves: [dropReply] },
+      ask: {
+        question:
+          'Now the put arrives, but its reply is lost. What does the server reply to the ' +
+          'second put?',
+        options: ['OK', 'ErrVersion'],
+        answer: 'ErrVersion',
+      },
+      windowMs: [0, 152],
       say:
-        'c0 again receives no reply and resends the put. This time the first put was applied, ' +
-        "so the server rejects the second with ErrVersion. Another client's put would cause the " +
-        'same error, so c0 can only return ErrMaybe.',
-      windowMs: [0, 154],
+        'The first put created version 1, so the second is rejected. But another client could ' +
+        'also have created that version. c0 cannot tell which happened, so its clerk returns ' +
+        'ErrMaybe.',
+      highlight: [
+        { message: 'put' },
+        { message: 'put.reply' },
+        { panel: 'Client operations', ids: ['c0'], note: 'the outcome is unknown to c0' },
+      ],
     },
     {
-      act: 'Return ErrVersion after a retry',
-      change: { specimen: 'KV1', edits: without('server>c0', 'put.reply') },
+      act: 'Return ErrVersion instead',
+      change: { specimen: 'KV1', moves: [dropReply] },
+      ask: {
+        question:
+          'With this bug, the clerk returns the ErrVersion that it receives. Is the history ' +
+          'linearizable?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [0, 400],
       say:
-        'The clerk reports that the put failed, although the key has the new value. If the put ' +
-        'had acquired a lock, the client would hold the lock without knowing it. ErrVersion ' +
-        'proves that a put failed only if it is the reply to the first attempt.',
-      windowMs: [0, 154],
-      reason: 'answered "ErrVersion"',
+        'ErrVersion promises that the put had no effect, and yet the next get returns its ' +
+        'value. That promise is true only if the first transmission was rejected.',
+      highlight: [{ panel: 'Client operations', ids: ['c0'], note: 'a rejected put is visible' }],
+      reason: 'read version 1 of key "k0"',
     },
   ],
+  challenge,
 };

@@ -13,6 +13,7 @@ import { lockOfficial } from './lock-official.ts';
 import { lockLostPuts } from './lost-puts.ts';
 import { hints } from './hints.ts';
 import { errMaybe } from './lesson.ts';
+import { kvClusters } from './cluster-view.ts';
 import { keysView } from './views.ts';
 import { kvWords } from './words.ts';
 
@@ -41,7 +42,7 @@ export const lab2: Pack = definePack({
   lab: 2,
   scenarios,
   bugs,
-  views: [keysView, kvWords],
+  views: [keysView, kvWords, ...kvClusters],
   courseFigures,
   beyond: [
     { scenario: 'lock/lost-puts', part: '2' },

@@ -1,5 +1,15 @@
 /** The cluster view of Raft. Labs 4 and 5 reuse its parts. */
-import { clusterView, type ClusterState, type ClusterView, type LogRow, type NodeLook, type NodeState, type NodeTimer, type Panel, type QuorumCounter } from '../../harness/index.ts';
+import {
+  clusterView,
+  type ClusterState,
+  type ClusterView,
+  type LogRow,
+  type NodeLook,
+  type NodeState,
+  type NodeTimer,
+  type Panel,
+  type QuorumCounter,
+} from '../../harness/index.ts';
 import type { RequestVoteArgs, RequestVoteReply, Role } from '../../raft/index.ts';
 
 /** The fields that the invariant checker shows for each Raft server. */
@@ -27,7 +37,10 @@ export function raftLook(server: Server): NodeLook {
 }
 
 /** Describes the changes of a server's role. */
-export function narrateLeadership({ id, fields }: Server, before: Partial<RaftFields>): string | undefined {
+export function narrateLeadership(
+  { id, fields }: Server,
+  before: Partial<RaftFields>,
+): string | undefined {
   const { role, term } = fields;
   if (before.role === undefined) return undefined;
   if (role === 'candidate' && term !== before.term) {
@@ -54,7 +67,10 @@ export function narrateRaft(server: Server, before: Partial<RaftFields>): string
 
 function logRow(server: Server): LogRow {
   // A restart resets the commit index, but the entries are still committed.
-  const committed = server.updates.reduce((max, { fields }) => Math.max(max, fields.commitIndex ?? 0), 0);
+  const committed = server.updates.reduce(
+    (max, { fields }) => Math.max(max, fields.commitIndex ?? 0),
+    0,
+  );
   return {
     id: server.id,
     snapshot: server.fields.snapshotIndex,
@@ -81,10 +97,15 @@ function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCount
   );
   const voters = (candidate: string, isGranted: boolean): string[] =>
     replies
-      .filter(({ to, content }) => to === candidate && (content as RequestVoteReply).voteGranted === isGranted)
+      .filter(
+        ({ to, content }) =>
+          to === candidate && (content as RequestVoteReply).voteGranted === isGranted,
+      )
       .map(({ from }) => from);
   return servers
-    .filter(({ updates }) => updates.some(({ fields }) => fields.term === term && fields.role !== 'follower'))
+    .filter(({ updates }) =>
+      updates.some(({ fields }) => fields.term === term && fields.role !== 'follower'),
+    )
     .map(({ id }) => ({
       label: `Votes for ${id} in term ${term}`,
       members,
@@ -100,7 +121,11 @@ export const raftCluster: ClusterView = clusterView<RaftFields>({
   background: ['heartbeat'],
   node: raftLook,
   narrate: narrateRaft,
-  panels: [logsPanel, { kind: 'quorum', title: 'Election', read: (state) => ({ counters: elections(state) }) }],
+  panels: [
+    logsPanel,
+    { kind: 'quorum', title: 'Election', read: (state) => ({ counters: elections(state) }) },
+  ],
+  requests: [{ label: 'Append a command', intent: { op: 'append', thinkMs: 0 } }],
   playground: {
     scenario: 'raft/quiet',
     seed: '1',

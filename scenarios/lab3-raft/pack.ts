@@ -97,7 +97,7 @@ export const lab3: Pack = {
   ],
   specimens: lab3Specimens,
   figures: [figure16],
-  lessons: [votesAreKept, splitVote, figure8],
+  lessons: [splitVote, votesAreKept, figure8],
   views: [...raftViews, raftCluster],
   courseFigures,
   // The extra scenarios, each with the earliest lab part after which a solution can pass it. For

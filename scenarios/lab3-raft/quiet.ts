@@ -20,7 +20,7 @@ export const quiet: Scenario = defineScenario({
   params: z.object({
     servers: z.int().min(1).max(9).default(3).describe('number of servers'),
     clients: z.int().min(1).max(50).default(1).describe('number of clients'),
-    operations: z.int().min(1).max(10_000).default(6).describe('commands per client'),
+    operations: z.int().min(0).max(10_000).default(6).describe('commands per client'),
     thinkMs: settableMs(0, 600, 'maximum pause between commands'),
     snapshotEvery: z
       .int()

@@ -1,35 +1,98 @@
-import type { Lesson } from '../../harness/live/lesson.ts';
+import type { Lesson, Move } from '../../harness/index.ts';
+import { quietService } from './cluster-view.ts';
+
+const split: Move = {
+  do: 'partition',
+  sides: [
+    ['s0', 'c0'],
+    ['s1', 's2', 'c1'],
+  ],
+  atMs: 700,
+};
 
 /** Raft §8: "read-only operations ... would run the risk of returning stale data". */
 export const readsAreLogged: Lesson = {
   name: 'reads-are-logged',
-  title: 'Why a leader cannot serve a get from its own state',
-  source: 'Raft §8; lab 4',
+  title: 'Why reads go through the log',
+  source: 'Raft §8',
   text:
-    'The leader has every committed entry, so it seems that it could serve a get by looking up ' +
-    'the key, without the log, messages or the disk. But how does it know that it is still the ' +
-    'leader?',
-  run: { scenario: 'kvraft/one-partition', seed: '1' },
+    'A leader has every committed entry, so it seems that it could reply to a get from its own ' +
+    'state. But how does it know that it is still the leader?',
+  run: { ...quietService, moves: [split] },
   steps: [
     {
-      act: 'Cut off the leader, with two clients',
+      act: 'Cut off the leader',
+      ask: {
+        question: 's0 and c0 are about to be cut off. Will s0 notice when the others replace it?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [690, 1420],
       say:
-        'The leader s4 is partitioned together with s0. The other servers elect s3, and c1 puts ' +
-        '"14" there. Meanwhile, c3 asks s4 for the same key. s4 still believes that it is the ' +
-        'leader, but cannot commit the get without a majority, so c3 waits until the partition ' +
-        'ends.',
-      windowMs: [600, 3700],
-      shows: [{ node: 's3', fields: { role: 'leader' }, byMs: 1900 }],
+        'The majority elects a leader for term 2. No message reaches s0, so it still acts as ' +
+        'the leader of term 1.',
+      highlight: [{ node: 's0', note: 'deposed, but unaware' }],
     },
     {
-      act: 'Let the leader answer from its own state',
-      change: { specimen: 'K11' },
+      act: 'Read from the old leader',
+      ask: {
+        question:
+          'c0 sends a get to s0, while c1 writes a new value on the other side. What does c0 read?',
+        options: ['The old value', 'The new value', 'Nothing yet'],
+        answer: 'Nothing yet',
+      },
+      windowMs: [1420, 2800],
       say:
-        'c3 immediately reads "13", although c1 has already read "14". This is a stale read. ' +
-        'Only a majority can confirm that a leader has not been replaced, so a get must go ' +
-        'through the log or wait for a round of heartbeats.',
-      windowMs: [1900, 2062],
-      reason: 'a request to the minority partition completed',
+        's0 appends the get to its log like any command, and cannot commit it without a ' +
+        'majority. c0 waits until the partition heals, which is correct.',
+      highlight: [
+        { panel: 'Logs', ids: ['s0'], indexes: [3], note: "c0's get is never committed" },
+      ],
+    },
+    {
+      act: 'Let the leader reply from its own state',
+      change: { specimen: 'K11' },
+      ask: {
+        question:
+          'With this bug, a leader replies to gets at once. What does c0 read after the write ' +
+          'of c1 has finished?',
+        options: ['The old value', 'The new value'],
+        answer: 'The old value',
+      },
+      windowMs: [2700, 3300],
+      say:
+        'c0 reads version 1 after version 2 was acknowledged, so the history is not ' +
+        'linearizable. Only a majority can confirm that a leader has not been replaced.',
+      highlight: [
+        { message: 'get.reply', to: 'c0' },
+        { panel: 'Keys on each replica', ids: ['s0'], note: 's0 is stale' },
+      ],
+      reason: 'k0',
     },
   ],
+  challenge: {
+    title: 'Lose an acknowledged write',
+    text:
+      'This service acknowledges a put as soon as the leader has appended it. Make an ' +
+      'acknowledged put disappear.',
+    run: quietService,
+    bug: 'K33',
+    goal: {},
+    maxMoves: 2,
+    startMs: 600,
+    hints: [
+      'An entry that only the leader has can be overwritten by the next leader.',
+      'c1 writes again at about 1.8 s. Let it reach the leader, but keep the leader from its ' +
+        'followers.',
+    ],
+    diff: {
+      file: 'kvsrv/replicated/server.ts',
+      correct: 'submit: (rsm, request) =>\n  throughTheLog(rsm, request),',
+      buggy: "submit(rsm, request) {\n  throughTheLog(rsm, request);\n  return { err: 'OK' };\n}",
+    },
+    solution: [{ do: 'partition', sides: [['s0'], ['s1', 's2']], atMs: 700 }],
+    debrief:
+      "The put was only in the old leader's log, and the new leader overwrote it. A server may " +
+      'reply only after the entry is committed and applied.',
+  },
 };

@@ -18,6 +18,7 @@ import { rsmGivenUp, rsmIndexAgain } from './scripted/deposed-leader.ts';
 import { snapshot4C, tests4A } from './official/rsm-official.ts';
 import { hints } from './hints.ts';
 import { readsAreLogged } from './lesson.ts';
+import { kvRaftCluster } from './cluster-view.ts';
 import { keysView } from '../lab2-kv/views.ts';
 import { kvWords } from '../lab2-kv/words.ts';
 import { raftViews } from '../lab3-raft/views.ts';
@@ -46,7 +47,7 @@ export const lab4: Pack = definePack({
   lab: 4,
   scenarios: [...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others],
   bugs,
-  views: [...raftViews, keysView, kvWords],
+  views: [...raftViews, keysView, kvWords, kvRaftCluster],
   courseFigures,
   beyond: [
     { scenario: 'kvraft/old-leader', part: '4B' },

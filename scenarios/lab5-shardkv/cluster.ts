@@ -35,6 +35,7 @@ import { Moves } from './shard-moves.ts';
 import { FirstConfigGate } from './first-config.ts';
 import { Ownership } from './ownership.ts';
 import type { StepsUnderWay } from './ctrler-steps.ts';
+import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 
 /** The layers of lab 5, plus those of labs 2 and 4 that store the configurations. */
@@ -136,6 +137,7 @@ export class ShardCluster {
     this.moves = new Moves(t);
     this.ownership = new Ownership(t, this.acknowledged, (gid, shard, now, before) => {
       timeline.changed(gid, shard, now, before);
+      t.reveal('shards', '', (): ShardChange => ({ gid, shard, status: now.status, num: now.num }));
       if (now.status === 'serving') this.moves.add(gid, shard, now.num);
     });
     this.replicas = store === 'replicated' ? this.addReplicatedStore() : undefined;

@@ -1,45 +1,104 @@
-import type { Lesson } from '../../harness/live/lesson.ts';
+import type { Lesson, RunSpec } from '../../harness/index.ts';
+import { groupJoins } from './cluster-view.ts';
+
+/** Each group has one server, so that the moves of the shards are easy to follow. */
+const run: RunSpec = groupJoins(1);
 
 /** Lab 5A: freeze at the source, install at the destination, delete at the source. */
 export const movingShard: Lesson = {
   name: 'moving-shard',
   title: 'Where is a shard while it moves?',
-  source: 'Lab 5A, moving shards',
+  source: 'Lab 5A',
   text:
-    'Group 2 joins and takes over half of the shards from group 1. The controller asks group 1 ' +
-    "to freeze each shard, and the reply contains the shard's keys. Does group 1 still need to " +
-    'store them after that?',
-  run: { scenario: 'shardkv/join-basic', seed: '1' },
+    'Group 2 joins, and takes shards 2 and 3 from group 1. The controller moves each shard in ' +
+    'three steps: freeze, install and delete.',
+  run,
   steps: [
     {
-      act: 'Watch six shards move',
-      say:
-        'Each shard moves in three steps: group 1 freezes it, group 2 installs it, and group 1 ' +
-        'deletes it. No group serves the shard between the freeze and the install, and both ' +
-        'groups store it between the install and the delete.',
-      windowMs: [808, 826],
-    },
-    {
-      act: 'Lose the reply to a freeze',
-      change: {
-        edits: {
-          messages: [{ link: 'g1.s1>ctrler', type: 'freezeShard.reply', n: 0, fate: 'drop' }],
-        },
+      act: 'Freeze the shards at group 1',
+      ask: {
+        question:
+          'Group 1 returns the keys of each shard that it freezes. Which group serves shard 2 ' +
+          'then?',
+        options: ['Group 1', 'Group 2', 'Neither'],
+        answer: 'Neither',
       },
+      windowMs: [1005, 1006.8],
       say:
-        'The controller receives no reply and resends the request. Group 1 has already frozen ' +
-        'the shard, and replies with the same keys again.',
-      windowMs: [808, 1000],
+        'Group 1 rejects requests for a frozen shard, because the copy in transit would miss ' +
+        'any later write.',
+      highlight: [
+        { message: 'freezeShard.reply', note: 'OK, with the keys' },
+        { panel: 'Shards', ids: ['2', '3'], note: 'stored, but not served' },
+      ],
     },
     {
-      act: 'Discard the keys after replying to the freeze',
-      change: { specimen: 'S29' },
+      act: 'Install them at group 2',
+      ask: {
+        question: 'After the install, how many groups store shard 2?',
+        options: ['One', 'Two'],
+        answer: 'Two',
+      },
+      windowMs: [1006.8, 1007.8],
       say:
-        'The reply is now the only copy of the keys. The network can lose it, and the ' +
-        'controller can crash after receiving it. A group may delete a shard only after the ' +
-        'next owner has stored it.',
-      windowMs: [808, 813],
-      reason: 'although that put was acknowledged',
+        'Group 2 now serves the shards. Group 1 keeps its frozen copies until the controller ' +
+        'knows that the install succeeded.',
+      highlight: [
+        { message: 'installShard' },
+        { panel: 'Shards', ids: ['2', '3'], note: 'two copies, one served' },
+      ],
+    },
+    {
+      act: 'Delete them at group 1',
+      windowMs: [1007.8, 1009],
+      say:
+        'The move is complete. At every moment, at least one group stored each shard, and at ' +
+        'most one served it.',
+      highlight: [{ message: 'deleteShard' }, { panel: 'Shards', ids: ['Group 2'] }],
+    },
+    {
+      act: 'Discard the keys when freezing',
+      change: { specimen: 'S29' },
+      ask: {
+        question:
+          'With this bug, group 1 discards the keys as it returns them. Where is the only copy ' +
+          'then?',
+        options: ['At group 2', 'In a message'],
+        answer: 'In a message',
+      },
+      windowMs: [1005, 1007],
+      say:
+        'If that reply is lost or the controller crashes, the keys are gone. The checker ' +
+        'reports this at once, because no group stores an acknowledged write.',
+      highlight: [{ message: 'freezeShard' }],
+      reason: 'no group stores version 1',
     },
   ],
+  challenge: {
+    title: 'Erase a write with a late message',
+    text:
+      'This group installs a shard whenever it is asked to, even if it has the shard already. ' +
+      'Make it lose a write. The key k3 is in shard 3.',
+    run,
+    bug: 'S3',
+    goal: { check: 'what is acknowledged is kept' },
+    maxMoves: 2,
+    startMs: 1005,
+    hints: [
+      'If an install is slow, the controller sends it again. The first one can still arrive later.',
+      'Delay "install shard 3" by 1000 ms, and send a put before it arrives.',
+    ],
+    diff: {
+      file: 'shardkv/group-rules.ts',
+      correct: "if (num < seen) return 'ErrOldConfig';\nreturn num === seen ? 'done' : 'OK';",
+      buggy: "return 'OK';",
+    },
+    solution: [
+      { do: 'delay', from: 'ctrl0', to: 'g2.s0', type: 'installShard', n: 0, delayMs: 1000 },
+      { do: 'request', intent: { op: 'put', key: 'k3', thinkMs: 0 }, atMs: 1500 },
+    ],
+    debrief:
+      'The late install replaced the shard with its old contents. A group must compare each ' +
+      "request's configuration number with the one that it has stored for the shard.",
+  },
 };

@@ -1,6 +1,7 @@
 import type { View } from '../../harness/define/view.ts';
 import { kvWords } from '../lab2-kv/words.ts';
 import { raftViews } from '../lab3-raft/views.ts';
+import { shardCluster } from './cluster-view.ts';
 import { shardWords } from './words.ts';
 
 /** The viewer's panels for shards and their groups. */
@@ -9,4 +10,5 @@ export const shardViews: readonly View[] = [
   ...raftViews,
   kvWords,
   shardWords,
+  shardCluster,
 ];

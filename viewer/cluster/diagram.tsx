@@ -51,29 +51,30 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
       {size.width > 0 && (
         <svg class="cluster" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Nodes">
           {network}
-          {[...servers, ...clients].map((node) => (
-            <NodeMark
-              key={node.id}
-              id={node.id}
-              name={player.named(node.id)}
-              isClient={node.isClient}
-              place={places.get(node.id)!}
-              look={lookOf(node)}
-              status={scene.statusAfter(node.id, record)}
-              isIsolated={sides.length > 1 && sides.some((side) => side.join() === node.id)}
-              nowMs={player.cursorUs / 1000}
-              ring={rings.get(node.id)}
-              width={width}
-              onPick={onPick && ((target) => onPick({ node: node.id }, target))}
-            />
-          ))}
           <MessageMarks
             visible={visibleMessages(player)}
             arrangement={arrangement}
             isStill={!player.state.isPlaying}
             named={(text) => player.named(text)}
             onPick={onPick && ((message, target) => onPick({ message }, target))}
-          />
+          >
+            {[...servers, ...clients].map((node) => (
+              <NodeMark
+                key={node.id}
+                id={node.id}
+                name={player.named(node.id)}
+                isClient={node.isClient}
+                place={places.get(node.id)!}
+                look={lookOf(node)}
+                status={scene.statusAfter(node.id, record)}
+                isIsolated={sides.length > 1 && sides.some((side) => side.join() === node.id)}
+                nowMs={player.cursorUs / 1000}
+                ring={rings.get(node.id)}
+                width={width}
+                onPick={onPick && ((target) => onPick({ node: node.id }, target))}
+              />
+            ))}
+          </MessageMarks>
         </svg>
       )}
     </div>

@@ -1,6 +1,8 @@
 /** Finds the things on screen that a lesson's highlights or a violation refer to. */
 import type { MessageHighlight } from '../../harness/live/lesson.ts';
+import { groupBy } from '../../report/lists.ts';
 import type { VisibleMessage } from './message-marks.tsx';
+import type { DrawnMessage } from './messages.ts';
 import type { Ring } from './member-mark.tsx';
 import type { Emphasis, Player } from './player.ts';
 import type { Scene } from './scene.ts';
@@ -41,20 +43,26 @@ export function visibleMessages({ scene, state }: Player): VisibleMessage[] {
   return visible;
 }
 
-/** Returns the last message on each link that matches a highlight. Routine ones are a fallback. */
+/** Returns the last messages on each link that match a highlight. Routine ones are a fallback. */
 function pinnedMessages(
   { messages, model }: Scene,
   { message: type, from, to, note }: MessageHighlight,
   { fromUs, untilUs }: Emphasis,
 ): VisibleMessage[] {
-  const byLink = new Map<string, VisibleMessage>();
-  for (const message of messages) {
-    const sentUs = model.data.timeUs[message.sent]!;
-    if (message.type !== type || sentUs < fromUs || sentUs > untilUs) continue;
-    if ((from ?? message.from) !== message.from || (to ?? message.to) !== message.to) continue;
-    const link = `${message.from} ${message.to}`;
-    if (message.isBackground && byLink.get(link)?.message.isBackground === false) continue;
-    byLink.set(link, { message, label: note ?? message.label, progress: undefined });
-  }
-  return [...byLink.values()];
+  const sentUs = ({ sent }: DrawnMessage): number => model.data.timeUs[sent]!;
+  const matching = messages
+    .filter(
+      (message) => message.type === type && sentUs(message) >= fromUs && sentUs(message) <= untilUs,
+    )
+    .filter(
+      (message) => (from ?? message.from) === message.from && (to ?? message.to) === message.to,
+    );
+  return [...groupBy(matching, (message) => `${message.from} ${message.to}`).values()].flatMap(
+    (onLink) => {
+      const last = onLink.findLast(({ isBackground }) => !isBackground) ?? onLink.at(-1)!;
+      const batch = onLink.filter((message) => sentUs(message) === sentUs(last));
+      const byLabel = new Map(batch.map((message) => [note ?? message.label, message]));
+      return [...byLabel].map(([label, message]) => ({ message, label, progress: undefined }));
+    },
+  );
 }

@@ -83,7 +83,9 @@ function arrangeServers(
     layout === 'chain' ? place !== undefined : layout !== 'ring' && group !== undefined,
   );
   if (layout !== 'chain' && inside.length === 0) {
-    return { places: ring(idsOf(servers), area), boxes: [], chain: [] };
+    // One or two servers sit high up, which leaves room for their messages to the clients.
+    const height = servers.length <= 2 ? area.height * 0.6 : area.height;
+    return { places: ring(idsOf(servers), { ...area, height }), boxes: [], chain: [] };
   }
   const outside = idsOf(servers.filter((server) => !inside.includes(server)));
   const top = outside.length > 0 ? Math.max(TOP_ROW, area.height * 0.24) : 0;
@@ -95,9 +97,13 @@ function arrangeServers(
   }
   const groups = [...groupBy(inside, ({ group }) => group!)];
   const columns = layout === 'regions' ? groups.length : columnsFor(groups.length, rest);
-  const cells = grid(groups.length, columns, rest);
+  // A single group below other servers is a row, so that no member hides another from them.
+  const isRow = groups.length === 1 && outside.length > 0 && inside.length <= 5;
+  const isFlat = isRow || groups.every(([, members]) => members.length === 1);
+  const cells = grid(groups.length, columns, rest, isFlat ? 200 : 400);
   const places = groups.flatMap(([, members], i) => {
     const cell = cells[i]!;
+    if (isRow) return row(idsOf(members), cell, MAX_RADIUS, 230);
     return ring(idsOf(members), {
       ...cell,
       y: cell.y + TITLE / 2,
@@ -120,9 +126,9 @@ function columnsFor(count: number, { width, height }: Box): number {
   return choices.reduce((best, columns) => (side(columns) >= side(best) ? columns : best));
 }
 
-function grid(count: number, columns: number, area: Box): Box[] {
+function grid(count: number, columns: number, area: Box, maxHeight: number): Box[] {
   const rows = Math.ceil(count / columns);
-  const [width, height] = [area.width / columns, Math.min(area.height / rows, 400)];
+  const [width, height] = [area.width / columns, Math.min(area.height / rows, maxHeight)];
   const top = area.y + (area.height - height * rows) / 2;
   return Array.from({ length: count }, (_, i) => {
     const line = Math.floor(i / columns);
@@ -156,13 +162,19 @@ function row(
 function ring(ids: readonly string[], area: Box): Places {
   const count = ids.length;
   if (count === 1 || (count === 2 && area.width > area.height * 0.8)) {
-    return row(ids, area, Math.min(MAX_RADIUS, area.height / 2 - MARGIN / 2), 320);
+    return row(
+      ids,
+      area,
+      Math.min(MAX_RADIUS, area.height / 2 - MARGIN / 2),
+      320,
+      area.height > 170,
+    );
   }
   const angles = ids.map((_, i) => (2 * Math.PI * i) / count);
   // With an odd number of nodes, the lowest ones are above the bottom of the ellipse.
   const depth = Math.max(...angles.map((angle) => -Math.cos(angle)));
   const reach = Math.max(0.5, ...angles.map(Math.sin));
-  const radius = Math.min(MAX_RADIUS, (Math.min(area.width, area.height) * 0.85) / (count + 3.4));
+  const radius = Math.min(MAX_RADIUS, (Math.min(area.width, area.height) * 0.85) / (count + 4));
   const fitX = (area.width / 2 - radius - MARGIN * 0.7) / reach;
   const fitY = (area.height - 2 * (radius + MARGIN)) / (1 + depth);
   const [radiusX, radiusY] = [Math.min(fitX, fitY * 1.3, 300), Math.min(fitY, fitX * 1.15, 230)];

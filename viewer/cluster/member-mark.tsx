@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import type { NodeLook, NodeTimer } from '../../harness/define/cluster-view.ts';
 import type { Status } from '../model/states.ts';
 import { buttonProps, fitted, styleClass, textWidth } from './drawing.ts';
-import type { Place } from './layout.ts';
+import type { Box, Place } from './layout.ts';
 
 /** A ring around a node, with an optional note. */
 export interface Ring {
@@ -27,6 +27,9 @@ interface NodeProps {
   readonly onPick: ((target: Element) => void) | undefined;
 }
 
+/** The attributes of an SVG rectangle that follows a node's shape. */
+type Outline = Box & { readonly rx: number };
+
 const STATUS_TEXT = { up: undefined, down: 'crashed', paused: 'paused' } as const;
 
 /** One node of the diagram: a circle for a server, and a rounded square for a client. */
@@ -37,18 +40,25 @@ export function NodeMark(props: NodeProps): VNode {
   const caption = fitted(STATUS_TEXT[status] ?? role, 13, 170);
   const detail = isClient ? undefined : look.detail;
   const label = [name, caption, look.detail].filter(Boolean).join(', ');
-  const namePx = Math.min(radius * (isClient ? 0.7 : 0.5), (radius * 1.6) / textWidth(name, 1.1));
+  const fittingPx = (radius * 1.6) / textWidth(name, 1.1);
+  const namePx = Math.max(12, Math.min(radius * (isClient ? 0.7 : 0.5), fittingPx));
+  // A node with a long name is wider than it is high.
+  const stretch = Math.max(0, textWidth(name, namePx * 1.1) / 2 + 7 - radius);
   const detailPx = Math.max(9, Math.min(12.5, (radius * 1.6) / textWidth(detail ?? ' ', 1)));
   const captionY = isCaptionAbove ? -radius - 18 : radius + (isClient ? 19 : 27);
   const inside = (text: string): number => {
     const half = textWidth(text, 13.5) / 2 + 4;
     return Math.min(Math.max(x, half), width - half) - x;
   };
-  const shape = (grow: number, className: string): VNode => {
+  const outline = (grow: number): Outline => {
     const r = radius + grow;
-    return (
-      <rect class={className} x={-r} y={-r} width={2 * r} height={2 * r} rx={isClient ? 10 : r} />
-    );
+    return {
+      x: -r - stretch,
+      y: -r,
+      width: 2 * (r + stretch),
+      height: 2 * r,
+      rx: isClient ? 10 : r,
+    };
   };
   return (
     <g
@@ -59,10 +69,12 @@ export function NodeMark(props: NodeProps): VNode {
         ? { role: 'img', 'aria-label': label }
         : buttonProps(label, onPick))}
     >
-      {ring !== undefined && shape(isClient ? 5 : 10, ring.isBad ? 'ring is-bad' : 'ring')}
-      {shape(0, 'body')}
+      {ring !== undefined && (
+        <rect class={ring.isBad ? 'ring is-bad' : 'ring'} {...outline(isClient ? 5 : 10)} />
+      )}
+      <rect class="body" {...outline(0)} />
       {look.timer !== undefined && status !== 'down' && (
-        <TimerArc timer={look.timer} nowMs={nowMs} radius={radius + 5.5} />
+        <TimerArc timer={look.timer} nowMs={nowMs} outline={outline(5.5)} />
       )}
       <text class="name" y={detail === undefined ? namePx * 0.35 : -1} font-size={namePx}>
         {name}
@@ -98,17 +110,17 @@ function noteY({ y, radius }: Place, captionY: number, caption: string): number 
 interface TimerProps {
   readonly timer: NodeTimer;
   readonly nowMs: number;
-  readonly radius: number;
+  readonly outline: Outline;
 }
 
 /** An arc whose length is the share of a timer that remains. */
-function TimerArc({ timer, nowMs, radius }: TimerProps): VNode | null {
+function TimerArc({ timer, nowMs, outline }: TimerProps): VNode | null {
   const { label, fromMs, untilMs } = timer;
   const left = Math.min(1, (untilMs - nowMs) / (untilMs - fromMs));
   if (!(left > 0)) return null;
   return (
-    <circle class="timer" r={radius} pathLength={1} stroke-dasharray={`${left} 1`}>
+    <rect class="timer" {...outline} pathLength={1} stroke-dasharray={`${left} 1`}>
       <title>{`${label}: ${Math.round(untilMs - nowMs)} ms left`}</title>
-    </circle>
+    </rect>
   );
 }

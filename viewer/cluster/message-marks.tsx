@@ -1,4 +1,4 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { buttonProps, fitted, textWidth } from './drawing.ts';
 import type { Arrangement, Box, Place, Point } from './layout.ts';
 import type { DrawnMessage } from './messages.ts';
@@ -16,6 +16,8 @@ interface MarksProps {
   readonly arrangement: Arrangement;
   /** If true, labels move aside so that they do not overlap. During playback they would jitter. */
   readonly isStill: boolean;
+  /** The nodes, which are drawn above the lines and below the labels. */
+  readonly children: ComponentChildren;
   readonly named: (text: string) => string;
   readonly onPick: ((message: DrawnMessage, target: Element) => void) | undefined;
 }
@@ -28,7 +30,8 @@ const PILL_HEIGHT = 22;
 const LOST_AT = 0.5;
 
 /** The messages of the diagram: a line along the link, and a label or a dot that moves on it. */
-export function MessageMarks({ visible, arrangement, isStill, named, onPick }: MarksProps): VNode {
+export function MessageMarks(props: MarksProps): VNode {
+  const { visible, arrangement, isStill, named, onPick, children } = props;
   const { places } = arrangement;
   const hasRoom = visible.filter(({ message }) => !message.isBackground).length <= MAX_LABELS;
   const taken: Box[] = [...places.values()].map(({ x, y, radius }) => {
@@ -59,6 +62,7 @@ export function MessageMarks({ visible, arrangement, isStill, named, onPick }: M
           </g>
         ),
       )}
+      {children}
       {marks.map(({ message, label, text, width, x, y, isLost, className }) => {
         const { from, to, type, n } = message;
         const name = named(`${label} from ${from} to ${to}${isLost ? ', lost' : ''}`);

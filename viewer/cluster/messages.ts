@@ -18,7 +18,7 @@ export interface DrawnMessage {
   readonly fate: Fate;
   /** The record in which the message was sent. */
   readonly sent: number;
-  /** The record in which it arrived or was lost, or -1 if it was in flight when the run ended. */
+  /** The record in which it arrived or was lost, or -1 if neither happened. */
   readonly ended: number;
 }
 
@@ -46,7 +46,8 @@ export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): Draw
       ? requests.get(`${to} ${from} ${withoutReply(type)}`)?.findLast(({ ended }) => ended < sent)
       : undefined;
     const isRefusal = type.endsWith('.refused');
-    const isRoutine = isRefusal || background.has(type) || background.has(label) || request?.isBackground;
+    const isRoutine =
+      isRefusal || background.has(type) || background.has(label) || request?.isBackground;
     const message: DrawnMessage = {
       flight,
       from,

@@ -107,11 +107,15 @@ function operationSentences(
   drawn: ReadonlySet<string>,
 ): Sentence[] {
   const sentences: Sentence[] = [];
+  const clients = new Set(
+    data.cluster.nodes.filter(({ isClient }) => isClient).map(({ id }) => id),
+  );
   let started = 0;
   for (let i = 0; i < data.length; i++) {
     const operation = data.kindAt(i) === 'invocation' ? operations.all[started++] : undefined;
     if (operation === undefined || !drawn.has(operation.client)) continue;
     const { client, text, result, line } = operation;
+    if (!clients.has(client)) continue;
     sentences.push([data.event[i]!, `${client} started: ${text}.`]);
     if (line.event === undefined) continue;
     const outcome = line.status === 'failed' ? ', which had no effect' : result && ` → ${result}`;

@@ -15,6 +15,9 @@ interface NetworkProps {
 /** With more cut links than this, only the sides of the partition are drawn. */
 const MAX_CUT_LINKS = 12;
 
+/** The palette indexes of the sides of a partition, from the largest side on. */
+const SIDE_HUES = [7, 1, 4, 3];
+
 /** The background of the diagram: groups, the chain, the sides of a partition and cut links. */
 export function NetworkMarks(props: NetworkProps): VNode {
   const { arrangement, sides, clients, cuts, isRegions } = props;
@@ -49,7 +52,10 @@ export function NetworkMarks(props: NetworkProps): VNode {
       {chain.slice(1).map((id, i) => (
         <path key={id} class="chain-link" d={lineBetween(place(chain[i]!), place(id))} />
       ))}
-      {isSplit && areas.map((side) => <Side key={side.join()} places={side.map(place)} />)}
+      {isSplit &&
+        areas.map((side, i) => (
+          <Side key={side.join()} hue={SIDE_HUES[i % SIDE_HUES.length]!} places={side.map(place)} />
+        ))}
       {links
         .filter(([a, b]) => isCut(a, b))
         .slice(0, MAX_CUT_LINKS)
@@ -75,18 +81,18 @@ function lineBetween(a: Place, b: Place): string {
 }
 
 /** One side of a partition: an island that covers its nodes and the shortest links between them. */
-function Side({ places }: { readonly places: readonly Place[] }): VNode {
+function Side({ places, hue }: { readonly places: readonly Place[]; readonly hue: number }): VNode {
   const bridges = spanningTree(places).map(([a, b]) => `M${a.x} ${a.y}L${b.x} ${b.y}`);
   const layer = (name: string, grow: number): VNode => (
     <g class={name}>
-      <path d={bridges.join('')} stroke-width={46 + 2 * grow} />
+      <path d={bridges.join('')} stroke-width={38 + 2 * grow} />
       {places.map(({ x, y, radius }) => (
         <circle key={`${x} ${y}`} cx={x} cy={y} r={radius + 12 + grow} />
       ))}
     </g>
   );
   return (
-    <g class="side">
+    <g class={`side color-${hue}`}>
       {layer('shore', 1.5)}
       {layer('land', 0)}
     </g>

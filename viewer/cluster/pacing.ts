@@ -87,7 +87,9 @@ export class Pacing {
   /** Returns the positions between which a message is drawn. */
   spanOf(message: DrawnMessage): readonly [from: number, until: number] {
     const from = this.positionOf(message.sent);
-    const until = message.ended < 0 ? this.length + FLIGHT_S : this.positionOf(message.ended);
+    // A reply never arrives if its caller has crashed or given up.
+    const until =
+      message.ended < 0 ? from + flightSeconds(message) : this.positionOf(message.ended);
     // A lost message is drawn for longer than it exists, so that its loss can be seen.
     return [from, message.fate === 'lost' ? Math.max(until, from + flightSeconds(message)) : until];
   }

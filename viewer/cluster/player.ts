@@ -158,7 +158,10 @@ export class Player {
   play(clip?: Clip): void {
     if (clip === undefined && this.isAtEnd) this.seek(0);
     const playback = ++this.playback;
-    const until = clip?.until ?? this.scene.pacing.length;
+    const { pacing, model } = this.scene;
+    // Stop at a violation, even if the run continues after it.
+    const failure = pacing.positionOf(model.violation ?? Infinity);
+    const until = clip?.until ?? (this.state.position < failure ? failure : pacing.length);
     const boost = Math.max(1, (until - this.state.position) / (clip?.maxSeconds ?? Infinity));
     const isStepwise = prefersReducedMotion();
     let waited = 0;

@@ -83,18 +83,15 @@ function otherMessages({ edits }: RunSpec, message: MessageOverride): readonly M
 export function withSeed({ edits, moves, plan: _plan, ...spec }: RunSpec, seed: string): RunSpec {
   const faults = edits?.faults?.filter(({ id }) => USER_FAULT.test(id)) ?? [];
   const timed = moves?.filter((move) => !isMessageMove(move)) ?? [];
-  return {
-    ...spec,
-    seed,
-    ...(faults.length > 0 && { edits: { faults } }),
-    ...(timed.length > 0 && { moves: timed }),
-  };
+  const { withoutFaults, clients } = edits ?? {};
+  const reseeded = { ...spec, seed, ...(timed.length > 0 && { moves: timed }) };
+  return withEdits(reseeded, { withoutFaults, clients, faults });
 }
 
 /** Replaces some lists of edits, and omits empty lists so that URLs stay short. */
 function withEdits(spec: RunSpec, change: Edits): RunSpec {
-  const edits = Object.entries({ ...spec.edits, ...change }).filter(
-    ([, list]) => (list ?? []).length > 0,
+  const edits = Object.entries({ ...spec.edits, ...change }).filter(([, value]) =>
+    Array.isArray(value) ? value.length > 0 : value === true,
   );
   const { edits: _before, ...rest } = spec;
   return edits.length === 0 ? rest : { ...rest, edits: Object.fromEntries(edits) };

@@ -19,11 +19,7 @@ export function Guide({ session }: { readonly session: Session }): VNode {
       {activity.kind === 'free' && (
         <>
           <p class="eyebrow">Free play</p>
-          <h2>
-            {bug === undefined
-              ? `Try to break ${system?.title ?? 'it'}`
-              : `Bug ${bug.id}: ${bug.title}`}
-          </h2>
+          <h2>{bug === undefined ? 'Try to break it' : `Bug ${bug.id}: ${bug.title}`}</h2>
           <p>
             {bug?.lesson ??
               'Click a node to crash it, or a message to drop it. The real implementation ' +

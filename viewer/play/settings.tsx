@@ -16,7 +16,12 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
     if (await session.change(changed, FREE_PLAY)) session.player.seekTime(0);
   };
   // Moves and edits name nodes and messages that a cluster of another size may not have.
-  const { moves: _moves, edits: _edits, plan: _plan, ...unchanged } = spec;
+  const { moves: _moves, edits, plan: _plan, ...rest } = spec;
+  const { withoutFaults, clients } = edits ?? {};
+  const unchanged = { ...rest, edits: { withoutFaults, clients } };
+  const sizes = sizesOf(scenario?.sizes ?? [], params).filter(
+    (name) => name !== 'clients' || clients === undefined,
+  );
   return (
     <div class="settings">
       <label>
@@ -33,7 +38,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
         </select>
       </label>
       <p class="legend">{scenario?.description}</p>
-      {sizesOf(scenario?.sizes ?? [], params).map((name) => (
+      {sizes.map((name) => (
         <label key={name}>
           Number of {name}
           <input

@@ -1,70 +1,209 @@
-import type { Lesson } from '../../../harness/live/lesson.ts';
+import type { Challenge, Lesson, Move, RunSpec } from '../../../harness/index.ts';
 
-const nodes = ['s0', 's1', 's2'];
+const [S1, S2, S3, S4, S5] = ['s0', 's1', 's2', 's3', 's4'] as const;
 
-/**
- * The lesson on Figure 8. The paper's servers S1 to S5 are s4, s0, s1, s3 and s2, in that order.
- */
+/** With this seed, the election timers expire in the order that the figure needs. */
+const run: RunSpec = {
+  scenario: 'raft/quiet',
+  seed: '8',
+  params: { servers: 5, operations: 1, thinkMs: 0, chaosMs: 6000 },
+  world: { profile: 'steady' },
+};
+
+/** S3 leads term 1 and commits entry 1. S1 then leads term 2, and reaches only S2. */
+const a: readonly Move[] = [
+  { do: 'crash', node: S3, atMs: 640 },
+  { do: 'restart', node: S3, atMs: 650 },
+  {
+    do: 'partition',
+    sides: [
+      [S1, S2],
+      [S3, S4, S5],
+    ],
+    atMs: 1220,
+  },
+  { do: 'request', atMs: 1225 },
+];
+
+const b: readonly Move[] = [
+  ...a,
+  { do: 'crash', node: S1, atMs: 1240 },
+  { do: 'heal', atMs: 1240 },
+  { do: 'partition', sides: [[S5], [S1, S2, S3, S4]], atMs: 1730 },
+  { do: 'request', atMs: 1735 },
+];
+
+const c: readonly Move[] = [
+  ...b,
+  { do: 'crash', node: S5, atMs: 1750 },
+  { do: 'heal', atMs: 1750 },
+  { do: 'restart', node: S1, atMs: 1750 },
+  // The delayed request tells S1 about term 3, so that its first election is for term 4.
+  { do: 'delay', from: S5, to: S1, type: 'RequestVote', n: 0, delayMs: 36 },
+  { do: 'partition', sides: [[S4], [S1]], atMs: 2164.2 },
+  { do: 'partition', sides: [[S1], [S2, S3, S4, S5]], atMs: 2170 },
+  { do: 'request', atMs: 2175 },
+];
+
+/** S5 restarts, and learns of term 4 from a delayed request. */
+const returnOfS5: readonly Move[] = [
+  { do: 'restart', node: S5, atMs: 2190 },
+  { do: 'delay', from: S1, to: S5, type: 'RequestVote', n: 1, delayMs: 32 },
+];
+
+const d: readonly Move[] = [
+  ...c,
+  ...returnOfS5,
+  { do: 'crash', node: S1, atMs: 2190 },
+  { do: 'heal', atMs: 2190 },
+  { do: 'restart', node: S1, atMs: 2700 },
+];
+
+const e: readonly Move[] = [
+  ...c,
+  ...returnOfS5,
+  { do: 'heal', atMs: 2190 },
+  { do: 'partition', sides: [[S1], [S4, S5]], atMs: 2200 },
+  { do: 'crash', node: S1, atMs: 2400 },
+  { do: 'heal', atMs: 2400 },
+];
+
+const challenge: Challenge = {
+  title: 'Lose a committed entry',
+  text:
+    'This Raft commits entries of earlier terms by counting replicas, so S1 has just committed ' +
+    'entry 2. Get a server that lacks that entry elected.',
+  run: { ...run, moves: c },
+  bug: 'R13',
+  goal: { check: 'Leader Completeness' },
+  maxMoves: 4,
+  startMs: 2180,
+  hints: [
+    'Voters compare the terms of the last log entries. Whose last entry beats term 2?',
+    'S5 must restart, catch up with the current term, and then time out before the others.',
+    'S1 is cut off, so the others will hold an election. If S2 would win it, pause S2.',
+  ],
+  diff: {
+    file: 'raft/core/rules.ts',
+    correct: 'return log.term(n) === currentTerm\n  ? n : commitIndex;',
+    buggy: 'return n;',
+  },
+  solution: [
+    { do: 'restart', node: S5, atMs: 2190 },
+    { do: 'pause', node: S2, atMs: 2200 },
+  ],
+  debrief:
+    'S1 reported entry 2 as committed, and yet S5 became leader without it. A majority protects ' +
+    'an entry only once an entry of the current term is on that majority too.',
+};
+
+/** Figure 8 of the Raft paper, with the paper's server names and terms. */
 export const figure8: Lesson = {
   name: 'figure-8',
-  title: 'Figure 8: an entry on a majority can still be lost',
+  title: 'Figure 8: on a majority, and still lost',
   source: 'Raft §5.4.2, Figure 8',
   text:
-    'A leader normally commits an entry once a majority of the servers has stored it. Section ' +
-    '5.4.2 makes an exception for entries from earlier terms. This run reproduces Figure 8. ' +
-    'What would go wrong without the exception?',
-  // Check only Figure 3, so that the run continues until the bug's consequence is visible.
-  run: { scenario: 'raft/figure-8-by-hand', seed: '1', params: { promises: 'figure 3' } },
+    'A leader commits an entry once a majority stores it, unless the entry is from an earlier ' +
+    'term. These five steps replay Figure 8 to show why that exception is needed.',
+  run,
+  names: { [S1]: 'S1', [S2]: 'S2', [S3]: 'S3', [S4]: 'S4', [S5]: 'S5' },
   steps: [
     {
-      act: '(a) An entry reaches one follower',
+      act: '(a) Entry 2 reaches only S2',
+      change: { moves: a },
+      ask: {
+        question: 'S1 leads term 2, but can reach only S2. Will it commit a new command?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [1222, 1230],
       say:
-        's4 is the leader of term 1. Three servers are partitioned away, so the next command, ' +
-        'at index 2, reaches only s0.',
-      windowMs: [1085, 1110],
-      nodes,
-      shows: [{ node: 's0', fields: { lastIndex: 2 }, byMs: 1100 }],
+        'Entry 2 is on S1 and S2. Two of five servers are not a majority, so it is not ' +
+        'committed.',
+      highlight: [{ panel: 'Logs', ids: [S1, S2], indexes: [2], note: 'on 2 of 5 servers' }],
+      shows: [{ node: S2, fields: { term: 2, lastIndex: 2 }, byMs: 1230 }],
     },
     {
-      act: '(b) Another leader appends an entry at the same index',
+      act: '(b) S1 crashes, and S5 takes over',
+      change: { moves: b },
+      ask: {
+        question: 'S5 lacks entry 2. If S1 crashes, can S5 still win an election?',
+        options: ['Yes', 'No'],
+        answer: 'Yes',
+      },
+      windowMs: [1235, 1740],
       say:
-        'The other three servers elect s2 in term 2. It appends a different command at index 2, ' +
-        'and is partitioned away before it can replicate that entry.',
-      windowMs: [1530, 1790],
-      nodes,
-      shows: [{ node: 's2', fields: { role: 'leader' }, byMs: 1540 }],
+        'S2 rejects S5, but the votes of S3 and S4 are enough for term 3. S5 accepts a different ' +
+        'command at index 2, and is cut off before it can replicate it.',
+      highlight: [{ panel: 'Logs', ids: [S5], indexes: [2], note: 'a different entry at index 2' }],
+      shows: [{ node: S5, fields: { role: 'leader', term: 3, lastIndex: 2 }, byMs: 1740 }],
     },
     {
-      act: '(c) The first entry reaches a majority',
+      act: '(c) Entry 2 reaches a majority',
+      change: { moves: c },
+      ask: {
+        question:
+          'S5 crashes. S1 restarts, wins term 4 and copies entry 2 to S3. Does it then commit ' +
+          'entry 2?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [1745, 2180],
       say:
-        's0 becomes the leader of term 3 and replicates the entry from term 1 to s1. Three of ' +
-        'the five servers now store the entry, but the log of s0 shows that it is not ' +
-        'committed. Is s0 too cautious?',
-      windowMs: [2210, 2225],
-      nodes,
-      shows: [{ node: 's1', fields: { lastIndex: 2 }, byMs: 2220 }],
+        'Three of five servers store entry 2, but it is from term 2 and S1 leads term 4. S1 does ' +
+        'not commit it. The next step shows why.',
+      highlight: [
+        {
+          panel: 'Logs',
+          ids: [S1, S2, S3],
+          indexes: [2],
+          note: 'on 3 of 5 servers, not committed',
+        },
+      ],
+      shows: [
+        { node: S3, fields: { term: 4, lastIndex: 2 }, byMs: 2180 },
+        { node: S1, fields: { role: 'leader', term: 4, lastIndex: 3 }, byMs: 2180 },
+      ],
     },
     {
-      act: '(d) It is overwritten',
+      act: '(d) Entry 2 is overwritten',
+      change: { moves: d },
+      ask: {
+        question: 'Suppose that S1 crashes now and S5 restarts. Can entry 2 still be overwritten?',
+        options: ['Yes', 'No'],
+        answer: 'Yes',
+      },
+      windowMs: [2185, 2710],
       say:
-        's2 reconnects. Its last entry is from term 2, and the last entry of s1 is from term 1, ' +
-        'so the log of s2 is more up-to-date and s1 votes for it. As leader, s2 overwrites the ' +
-        'entry on s1. This is safe, because the entry was never committed.',
-      windowMs: [3455, 3470],
-      nodes,
-      shows: [{ node: 's2', fields: { role: 'leader' }, byMs: 3470 }],
+        "S5's last entry is from term 3, which beats term 2, so S2, S3 and S4 vote for it. S5 " +
+        'then overwrites index 2 everywhere. No client loses anything, because the old entry ' +
+        'was never committed.',
+      highlight: [{ panel: 'Logs', indexes: [2], note: "replaced by S5's entry from term 3" }],
+      shows: [{ node: S5, fields: { role: 'leader', term: 5 }, byMs: 2710 }],
     },
     {
-      act: 'Also commit old entries by counting replicas',
-      change: { specimen: 'R13' },
+      act: '(e) An entry of the current term protects it',
+      change: { moves: e },
+      ask: {
+        question:
+          'Back to (c). This time S1 copies entry 3, from term 4, to S2 and S3 before it ' +
+          'crashes. Can S5 win now?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [2185, 2705],
       say:
-        's0 commits the entry in step (c) and replies to its client. Then s2 becomes leader ' +
-        'without that entry, which violates Leader Completeness. If a majority had stored an ' +
-        'entry from term 3, s2 could not have won. A leader therefore waits until it can commit ' +
-        'an entry from its own term, which also commits all earlier entries.',
-      windowMs: [2210, 3470],
-      nodes,
-      reason: 's2 is the leader of term 6, but its log lacks the committed entry',
+        'S1 commits entry 3, and entry 2 with it. S2 and S3 now end in term 4, so they reject ' +
+        'S5. Every future leader must have both entries.',
+      highlight: [
+        { panel: 'Logs', ids: [S1, S2, S3], indexes: [2, 3], note: 'committed together' },
+        { message: 'RequestVote.reply', to: S5 },
+      ],
+      shows: [
+        { node: S1, fields: { commitIndex: 3 }, byMs: 2400 },
+        { node: S5, fields: { role: 'candidate', term: 5 }, byMs: 2705 },
+      ],
     },
   ],
+  challenge,
 };

@@ -1,52 +1,89 @@
-import type { MessageOverride } from '../../../sim/index.ts';
-import type { Lesson } from '../../../harness/live/lesson.ts';
+import type { Lesson, Move } from '../../../harness/index.ts';
 
-/** Delays the first vote requests of the first two candidates by 300 ms. */
-const slow = ['s0>s1', 's0>s2', 's2>s0', 's2>s1'].map((link): MessageOverride => {
-  return { link, type: 'RequestVote', n: 0, fate: { delayUs: 300_000 } };
-});
+/** Delays the first vote requests of the first two candidates. */
+const slowRequests = [
+  ['s0', 's1'],
+  ['s0', 's2'],
+  ['s2', 's0'],
+  ['s2', 's1'],
+].map(([from = '', to = '']): Move => ({
+  do: 'delay',
+  from,
+  to,
+  type: 'RequestVote',
+  n: 0,
+  delayMs: 300,
+}));
 
 /** "Raft uses randomized election timeouts to ensure that split votes are rare" (§5.2). */
 export const splitVote: Lesson = {
   name: 'split-vote',
-  title: 'A split vote, and why election timeouts are random',
+  title: 'Elections, and why timeouts are random',
   source: 'Raft §5.2',
   text:
-    'A candidate needs votes from a majority. If several servers become candidates at the same ' +
-    'time, they can split the votes so that none wins. How does Raft break the tie without a ' +
-    'coordinator?',
-  run: { scenario: 'raft/quiet', seed: '1' },
+    'A follower that hears from no leader becomes a candidate when its election timer expires. ' +
+    'The arc around each server shows how much of its timer is left.',
+  run: { scenario: 'raft/quiet', seed: '1', params: { operations: 0 } },
   steps: [
     {
-      act: 'Watch an election',
+      act: 'Hold an election',
+      ask: {
+        question: 'Look at the timers. Which server will become leader?',
+        options: ['s0', 's1', 's2'],
+        answer: 's0',
+      },
+      windowMs: [380, 472],
       say:
-        'The election timeout of s0 expires first, after 469 ms. Its vote requests arrive ' +
-        'within a millisecond, long before any other server times out.',
-      windowMs: [465, 475],
-      shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 470 }],
+        'The timer of s0 expires first. Its requests arrive within a millisecond, long before ' +
+        'any other timer expires, so both servers vote for it.',
+      highlight: [{ node: 's0' }, { message: 'RequestVote.reply' }],
+      shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 472 }],
     },
     {
-      act: 'Let the first requests take 300 ms',
-      change: { edits: { messages: slow } },
+      act: 'Split the vote',
+      change: { moves: slowRequests },
+      ask: {
+        question: 'Now the vote requests of s0 and s2 take 300 ms. Who wins term 1?',
+        options: ['s0', 's1', 'No server'],
+        answer: 'No server',
+      },
+      windowMs: [460, 900],
       say:
-        'By the time the requests arrive, all three servers are candidates in term 1 and have ' +
-        'voted for themselves, so every request is denied. Each server then waits for a new ' +
-        'random timeout. This time s0 times out well before the others, and wins term 2.',
-      windowMs: [460, 1140],
-      shows: [
-        { node: 's1', fields: { role: 'candidate', term: 1 }, byMs: 800 },
-        { node: 's0', fields: { role: 'leader' }, byMs: 1200 },
-      ],
+        'Before those requests arrive, all three servers have become candidates and voted for ' +
+        'themselves. Every request is rejected, so term 1 has no leader.',
+      highlight: [{ panel: 'Election', note: 'one vote each, and two are needed' }],
+      shows: [{ node: 's1', fields: { role: 'candidate', term: 1 }, byMs: 900 }],
+    },
+    {
+      act: 'Break the tie',
+      change: { moves: slowRequests },
+      ask: {
+        question: 'Each candidate drew a new random timeout. Will the vote split again?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [900, 1140],
+      say:
+        'The new timeouts differ, so s0 starts term 2 alone and wins. No server had to ' +
+        'coordinate this.',
+      highlight: [{ node: 's0' }, { message: 'RequestVote.reply', to: 's0' }],
+      shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 1140 }],
     },
     {
       act: 'Give all servers the same timeout',
       change: { specimen: 'R3' },
+      ask: {
+        question: 'With this bug, every timeout is exactly 500 ms. When is a leader elected?',
+        options: ['In term 1', 'After a few terms', 'Never'],
+        answer: 'Never',
+      },
+      windowMs: [400, 1510],
       say:
-        'All servers start an election at 500 ms, again at 1000 ms, and so on, and they split ' +
-        'the vote every time. Safety is not violated, but nothing is ever committed. Try other ' +
-        'seeds: only a lucky network delay can break the tie, and that is rare.',
-      windowMs: [490, 2010],
-      reason: 'They applied: s0 0, s1 0, s2 0',
+        'All three timers expire together, so every server votes for itself in every term. ' +
+        'Nothing wrong is committed, but nothing is committed at all.',
+      highlight: [{ panel: 'Election', note: 'the third split vote in a row' }],
+      shows: [{ node: 's0', fields: { role: 'candidate', term: 3 }, byMs: 1510 }],
+      reason: 's0 0, s1 0, s2 0',
     },
   ],
 };

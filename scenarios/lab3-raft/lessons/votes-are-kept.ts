@@ -1,62 +1,110 @@
-import type { FaultAction } from '../../../sim/index.ts';
-import type { Lesson } from '../../../harness/live/lesson.ts';
+import type { Lesson, Move, RunSpec } from '../../../harness/index.ts';
 
-const cut: FaultAction = {
-  id: 'mine-1',
-  kind: 'cut',
-  between: ['s0', 's2'],
-  atMs: 460,
-  untilMs: 3000,
-};
-const crash: FaultAction = { id: 'mine-2', kind: 'crash', node: 's1', atMs: 480, untilMs: 590 };
+const run: RunSpec = { scenario: 'raft/quiet', seed: '1', params: { operations: 0 } };
+
+const cut: Move = { do: 'partition', sides: [['s0'], ['s2']], atMs: 400 };
+const reboot: readonly Move[] = [
+  { do: 'crash', node: 's1', atMs: 500 },
+  { do: 'restart', node: 's1', atMs: 520 },
+];
 
 /** Figure 2: votedFor is "updated on stable storage before responding to RPCs". */
 export const votesAreKept: Lesson = {
   name: 'votes-are-kept',
   title: 'Why a server must remember its vote',
-  source: 'Raft §5.1, §5.2, Figure 2',
+  source: 'Raft §5.2, Figure 2',
   text:
-    'Figure 2 requires a server to write votedFor to stable storage before it replies. A disk ' +
-    'write for every vote is slow. What could go wrong if a server stored its vote only in ' +
-    'memory?',
-  run: { scenario: 'raft/quiet', seed: '1' },
+    'Raft writes each vote to disk before it replies, which is slow. What could go wrong if a ' +
+    'server kept its vote only in memory?',
+  run,
   steps: [
     {
-      act: 'Watch an election',
-      say:
-        's0 starts the election for term 1, receives both other votes and becomes leader. Two ' +
-        'of the three votes would have been enough: its own and the vote of s1.',
-      windowMs: [465, 475],
-      shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 470 }],
-    },
-    {
       act: 'Cut the link between s0 and s2',
-      change: { edits: { faults: [cut] } },
+      change: { moves: [cut] },
+      ask: {
+        question: 's0 is about to start an election that s2 will never hear of. Can s0 win it?',
+        options: ['Yes', 'No'],
+        answer: 'Yes',
+      },
+      windowMs: [420, 480],
+      say: 'Its own vote and that of s1 are a majority, so s0 leads term 1. s2 is still in term 0.',
+      highlight: [
+        { message: 'RequestVote.reply', from: 's1' },
+        { node: 's2', note: 'missed the election' },
+      ],
+      shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 480 }],
+    },
+    {
+      act: 'Reboot s1 after its vote',
+      change: { moves: [cut, ...reboot] },
+      ask: {
+        question:
+          's1 crashes and restarts. Then s2 asks for its vote, also in term 1. What does s1 reply?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [490, 600],
       say:
-        's2 never learns of the election, so it times out and also becomes a candidate for term ' +
-        '1. s1 denies its request, because s1 has already voted for s0 in that term.',
-      windowMs: [460, 600],
+        's1 lost its memory, but it reads term 1 and its vote for s0 from its disk. It rejects ' +
+        's2.',
+      highlight: [{ message: 'RequestVote.reply', from: 's1', note: 'no, I voted for s0' }],
       shows: [{ node: 's2', fields: { role: 'candidate', term: 1 }, byMs: 600 }],
     },
     {
-      act: 'Crash s1 after its vote',
-      change: { edits: { faults: [cut, crash] } },
+      act: 'Keep the vote only in memory',
+      change: { specimen: 'R2', moves: [cut, ...reboot] },
+      ask: {
+        question: 'With this bug, s1 does not save its vote. How many leaders will term 1 have?',
+        options: ['None', 'One', 'Two'],
+        answer: 'Two',
+      },
+      windowMs: [490, 600],
       say:
-        's1 loses its memory in the crash, and restarts just before the request from s2 ' +
-        'arrives. It reads term 1 and its vote for s0 from disk, so it still denies the request.',
-      windowMs: [460, 600],
-      shows: [{ node: 's2', fields: { role: 'candidate', term: 1 }, byMs: 600 }],
-    },
-    {
-      act: 'Do not write the vote to disk',
-      change: { specimen: 'R2', edits: { faults: [cut, crash] } },
-      say:
-        's1 votes a second time in term 1, now for s2. Both s0 and s2 have a majority and are ' +
-        'leaders of the same term, so they can commit different entries at the same index. A ' +
-        'vote must hold for the whole term, even across a crash. Try moving the crash, or ' +
-        'enabling other bugs.',
-      windowMs: [460, 600],
+        's1 votes a second time, so s0 and s2 each have a majority. Both could now commit ' +
+        'different entries at the same index. A vote is a promise for the whole term, and a ' +
+        'crash does not end the term.',
+      highlight: [
+        { node: 's1', note: 'voted twice' },
+        { message: 'RequestVote.reply', from: 's1' },
+      ],
       reason: 'two leaders in term 1: s0 and s2',
     },
   ],
+  challenge: {
+    title: 'Elect two leaders',
+    text:
+      'This Raft does not save its vote, and now it has five servers. Make it elect two ' +
+      'leaders in one term.',
+    run: { ...run, params: { servers: 5, operations: 0 } },
+    bug: 'R2',
+    goal: { check: 'Election Safety' },
+    maxMoves: 4,
+    startMs: 300,
+    hints: [
+      'Two majorities of five share at least one server. That server must vote twice.',
+      'Before the first election, split the network into two pairs, and leave one server on ' +
+        'both sides.',
+      'Crash and restart the shared server after it has voted, and before the other pair times ' +
+        'out.',
+    ],
+    diff: {
+      file: 'raft/core/step.ts',
+      correct: 'vote: isVoteChanged\n  ? { currentTerm, votedFor }\n  : undefined,',
+      buggy: 'vote: isVoteChanged\n  ? { currentTerm }\n  : undefined,',
+    },
+    solution: [
+      {
+        do: 'partition',
+        sides: [
+          ['s0', 's4'],
+          ['s2', 's3'],
+        ],
+        atMs: 300,
+      },
+      ...reboot,
+    ],
+    debrief:
+      'Any two majorities overlap, and Raft relies on the shared server to remember its vote. ' +
+      'Without that, the overlap protects nothing.',
+  },
 };

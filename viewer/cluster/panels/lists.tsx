@@ -26,7 +26,8 @@ export function QuorumPanel({ content, highlights, named }: PanelProps<QuorumCou
             <p>
               <span>{named(label)}</span>
               <b class={count >= needed ? 'good' : 'dim'}>
-                {count >= needed ? `✓ ${count}, needs ${needed}` : `${count}, needs ${needed}`}
+                {count >= needed && '✓ '}
+                {count} <span class="dim">(needs {needed})</span>
               </b>
             </p>
             <ul>

@@ -8,88 +8,113 @@ const HEADER = 22;
 const GAP = 7;
 const MIN_COLUMNS = 4;
 
-/** Draws one row of boxes per replica. If the columns do not fit, the first ones are omitted. */
-export function LogPanel(props: PanelProps<LogGrid>): VNode {
-  const { content, highlights, width, named, isDown } = props;
-  const { rows } = content;
+/** The columns of a log grid, and the sizes of its cells in px. */
+interface Grid {
+  /** The log index of each column. */
+  readonly columns: readonly number[];
+  readonly step: number;
+  readonly rowStep: number;
+  readonly fontPx: number;
+  readonly xOf: (index: number) => number;
+}
+
+/** Chooses the columns that fit. If there are too many, the first ones are omitted. */
+function gridOf({ content: { rows }, width, named }: PanelProps<LogGrid>): Grid {
   const cells = rows.flatMap((row) => row.cells);
   const left = Math.max(24, ...rows.map(({ id }) => textWidth(named(id), 15))) + 14;
   const minStep = Math.max(32, ...cells.map(({ text }) => textWidth(text, 12) + 8 + GAP));
-  const indexes = cells.map(({ index }) => index);
-  const snapshots = rows.map(({ snapshot = 0 }) => snapshot);
-  const last = Math.max(0, ...indexes, ...snapshots);
-  const lowest = Math.min(last + 1, ...indexes, ...snapshots.filter((index) => index > 0));
-  const first = Math.max(lowest, last + 1 - Math.max(1, Math.floor((width - left) / minStep)));
-  const count = Math.max(
-    Math.min(MIN_COLUMNS, Math.floor((width - left) / minStep)),
-    last - first + 1,
-  );
+  const room = Math.max(1, Math.floor((width - left) / minStep));
+  const snapshots = rows.map(({ snapshot = 0 }) => snapshot).filter((index) => index > 0);
+  const indexes = [...cells.map(({ index }) => index), ...snapshots];
+  const last = Math.max(0, ...indexes);
+  const first = Math.max(Math.min(last + 1, ...indexes), last + 1 - room);
+  const count = Math.max(Math.min(MIN_COLUMNS, room), last - first + 1);
   const step = Math.min(Math.max(56, minStep + 8), (width - left - 4) / count);
-  const rowStep = rows.length > 6 ? 34 : Math.min(50, step);
-  const xOf = (index: number): number => left + (index - first) * step;
-  const box = { width: step - GAP, height: rowStep - GAP, rx: 6 };
-  const fontPx = Math.min(17, ...cells.map(({ text }) => (box.width - 6) / textWidth(text, 1)));
-  const columns = Array.from({ length: count }, (_, i) => first + i);
-  const label = rows.map(
-    (row) => `${named(row.id)}: ${row.cells.map(({ text }) => text).join(' ')}`,
+  return {
+    columns: Array.from({ length: count }, (_, i) => first + i),
+    step,
+    rowStep: rows.length > 6 ? 34 : Math.min(rows.length > 3 ? 48 : 44, step),
+    fontPx: Math.min(17, ...cells.map(({ text }) => (step - GAP - 6) / textWidth(text, 1))),
+    xOf: (index) => left + (index - first) * step,
+  };
+}
+
+/** Draws one row of boxes per replica. */
+export function LogPanel(props: PanelProps<LogGrid>): VNode {
+  const { content, highlights, width, named, isDown } = props;
+  const { rows } = content;
+  const grid = gridOf(props);
+  const { columns, step, rowStep, xOf } = grid;
+  const summary = rows.map(
+    ({ id, cells }) => `${named(id)}: ${cells.map(({ text }) => text).join(' ')}`,
   );
+  const outlines = highlights.flatMap((highlight) => outlinesOf(highlight, rows, columns));
   return (
     <svg
       width={width}
-      height={HEADER + rows.length * rowStep + 2}
+      height={HEADER + rows.length * rowStep}
       role="img"
-      aria-label={label.join('; ') || 'No logs'}
+      aria-label={summary.join('; ') || 'No logs'}
     >
       {columns.map((index) => (
-        <text key={index} class="axis-label middle" x={xOf(index) + box.width / 2} y={12}>
+        <text key={index} class="axis-label middle" x={xOf(index) + (step - GAP) / 2} y={12}>
           {index}
         </text>
       ))}
-      {rows.map(({ id, cells: own, snapshot = -1 }, i) => (
+      {rows.map((row, i) => (
         <g
-          key={id}
-          class={isDown(id) ? 'log-row down' : 'log-row'}
+          key={row.id}
+          class={isDown(row.id) ? 'log-row down' : 'log-row'}
           transform={`translate(0 ${HEADER + i * rowStep})`}
         >
-          <text class="row-label" y={box.height / 2 + 5}>
-            {named(id)}
+          <text class="row-label" y={(rowStep - GAP) / 2 + 5}>
+            {named(row.id)}
           </text>
-          {columns.map((index) => {
-            const cell = own.find((each) => each.index === index);
-            const isCompacted = cell === undefined && snapshot > 0 && index <= snapshot;
-            const kind =
-              cell === undefined ? (isCompacted ? 'compacted' : 'vacant') : styleClass(cell);
-            return (
-              <g key={index} class={`cell ${kind}${cell?.isFinal ? ' final' : ''}`}>
-                <title>{isCompacted ? 'in the snapshot' : cell?.detail}</title>
-                <rect x={xOf(index)} {...box} />
-                <text
-                  class="middle"
-                  x={xOf(index) + box.width / 2}
-                  y={box.height / 2 + fontPx * 0.35}
-                  font-size={fontPx}
-                >
-                  {isCompacted ? '▪' : fitted(cell?.text ?? '', fontPx, box.width)}
-                </text>
-              </g>
-            );
-          })}
+          {columns.map((index) => (
+            <Cell key={index} {...{ grid, row, index }} />
+          ))}
         </g>
       ))}
-      {highlights
-        .flatMap((highlight) => outlinesOf(highlight, rows, columns))
-        .map(({ top, bottom, from, until }, i) => (
-          <rect
-            key={i}
-            class="outline"
-            x={xOf(from) - GAP / 2}
-            y={HEADER + top * rowStep - GAP / 2}
-            width={(until - from + 1) * step}
-            height={(bottom - top + 1) * rowStep}
-            rx={9}
-          />
-        ))}
+      {outlines.map(({ top, bottom, from, until }, i) => (
+        <rect
+          key={i}
+          class="outline"
+          x={xOf(from) - GAP / 2}
+          y={HEADER + top * rowStep - GAP / 2}
+          width={(until - from + 1) * step}
+          height={(bottom - top + 1) * rowStep}
+          rx={9}
+        />
+      ))}
     </svg>
+  );
+}
+
+interface CellProps {
+  readonly grid: Grid;
+  readonly row: LogRow;
+  readonly index: number;
+}
+
+function Cell({ grid: { step, rowStep, fontPx, xOf }, row, index }: CellProps): VNode {
+  const { cells, snapshot = 0 } = row;
+  const cell = cells.find((each) => each.index === index);
+  const isCompacted = cell === undefined && snapshot > 0 && index <= snapshot;
+  const kind = cell === undefined ? (isCompacted ? 'compacted' : 'vacant') : styleClass(cell);
+  const [width, height] = [step - GAP, rowStep - GAP];
+  return (
+    <g class={`cell ${kind}${cell?.isFinal ? ' final' : ''}`}>
+      <title>{isCompacted ? 'in the snapshot' : cell?.detail}</title>
+      <rect x={xOf(index)} width={width} height={height} rx={6} />
+      <text
+        class="middle"
+        x={xOf(index) + width / 2}
+        y={height / 2 + fontPx * 0.35}
+        font-size={fontPx}
+      >
+        {isCompacted ? '▪' : fitted(cell?.text ?? '', fontPx, width)}
+      </text>
+    </g>
   );
 }
 

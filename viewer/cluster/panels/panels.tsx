@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { PanelKind } from '../../../harness/define/panels.ts';
 import type { ClusterPanel } from '../../../report/cluster/cluster-data.ts';
 import { useStore } from '../../app/hooks.ts';
@@ -54,6 +54,13 @@ function Panel({
   const down = scene.servers
     .map(({ id }) => id)
     .filter((id) => scene.statusAfter(id, record) === 'down');
+  useEffect(() => {
+    // Scroll only the list of panels. `scrollIntoView` would also scroll a page around the frame.
+    const section = body.current!.parentElement!;
+    const list = section.parentElement!;
+    const hidden = section.getBoundingClientRect().bottom - list.getBoundingClientRect().bottom;
+    if (highlights.length > 0 && hidden > 0) list.scrollTop += hidden + 8;
+  }, [emphasis, width]);
   // Only the intervals panel changes between events.
   const nowMs = kind === 'intervals' ? player.cursorUs / 1000 : 0;
   const drawn = useMemo(() => {

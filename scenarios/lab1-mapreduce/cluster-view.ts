@@ -1,0 +1,106 @@
+/** The cluster view of a job. It reads the coordinator's messages, so it works for any solution. */
+import {
+  clusterView,
+  type ClusterState,
+  type ClusterView,
+  type Graph,
+  type GraphVertex,
+  type NodeLook,
+  type NodeState,
+  type RunSpec,
+} from '../../harness/index.ts';
+import type { AssignReply, Attempt } from '../../mapreduce/index.ts';
+
+interface CoordinatorFields {
+  /** The completed and total tasks of each kind, such as `2/3`. */
+  readonly maps: string;
+  readonly reduces: string;
+}
+
+type State = ClusterState<CoordinatorFields>;
+
+/** The maximum number of tasks of each kind in the graph. */
+const MAX_TASKS = 10;
+
+/** A small job with three workers and no faults. */
+export const smallJob: RunSpec = {
+  scenario: 'mapreduce/chaos-shared',
+  seed: '1',
+  params: { workers: 3, files: 3, reduces: 2, backups: false, expiryMs: 1000, chaosMs: 2500 },
+  world: { profile: 'steady', disk: 'perfect', clocks: 'perfect' },
+  edits: { withoutFaults: true },
+};
+
+const nameOf = ({ kind, task }: Pick<Attempt, 'kind' | 'task'>): string => `${kind} ${task}`;
+
+/** Returns the latest worker of each assigned task, and whether the task was reported as done. */
+function tasksOf({ messages }: State): Map<string, { worker: string; isDone: boolean }> {
+  const tasks = new Map<string, { worker: string; isDone: boolean }>();
+  for (const { type, from, to, content } of messages) {
+    if (type !== 'complete' && type !== 'assign.reply') continue;
+    const attempt = content as Attempt | undefined;
+    if (attempt?.task === undefined || tasks.get(nameOf(attempt))?.isDone === true) continue;
+    const isDone = type === 'complete';
+    tasks.set(nameOf(attempt), { worker: isDone ? from : to, isDone });
+  }
+  return tasks;
+}
+
+function taskGraph(state: State): Graph {
+  const tasks = tasksOf(state);
+  const { maps = '', reduces = '' } = state.node('coordinator').fields;
+  const column = (kind: Attempt['kind'], progress: string): GraphVertex[] =>
+    Array.from({ length: Math.min(MAX_TASKS, Number(progress.split('/')[1] ?? 0)) }, (_, task) => {
+      const id = nameOf({ kind, task });
+      const { worker, isDone } = tasks.get(id) ?? {};
+      if (worker === undefined) return { id, detail: 'idle' };
+      if (isDone === true) return { id, detail: `done by ${worker}`, tone: 'good' };
+      const isLost = state.node(worker).status === 'down';
+      return {
+        id,
+        detail: `${isLost ? 'lost with' : 'running on'} ${worker}`,
+        tone: isLost ? 'bad' : 'warn',
+      };
+    });
+  const [left, right] = [column('map', maps), column('reduce', reduces)];
+  const edges = left.flatMap(({ id: from, tone }) =>
+    right.map(({ id: to }) => ({ from, to, tone: tone === 'good' ? tone : ('quiet' as const) })),
+  );
+  return { vertices: [...left, ...right], edges };
+}
+
+function look({ id, fields }: NodeState<CoordinatorFields>, { messages }: State): NodeLook {
+  if (id === 'coordinator') {
+    const { maps, reduces } = fields;
+    return { role: maps && `maps ${maps}, reduces ${reduces}`, tone: 'strong' };
+  }
+  const last = messages.findLast(
+    ({ type, from, to }) =>
+      (type === 'assign.reply' && to === id) || (type === 'complete' && from === id),
+  );
+  const reply =
+    last?.type === 'assign.reply' ? (last.content as AssignReply | undefined) : undefined;
+  if (reply?.kind === 'map' || reply?.kind === 'reduce')
+    return { role: `runs ${nameOf(reply)}`, tone: 'warn' };
+  return { role: reply?.kind === 'exit' ? 'exited' : 'idle' };
+}
+
+export const mapReduceCluster: ClusterView = clusterView<CoordinatorFields>({
+  layout: 'groups',
+  groupOf: (id) => (id === 'coordinator' ? undefined : 'Workers'),
+  // The readers only verify that they never see a partial output file.
+  isHidden: (id) => id.startsWith('reader'),
+  isClient: () => false,
+  background: ['assign', 'wait', 'changes'],
+  node: look,
+  panels: [
+    {
+      kind: 'graph',
+      title: 'Tasks',
+      caption: 'Every reduce task reads a file from every map task.',
+      read: taskGraph,
+    },
+  ],
+  requests: [],
+  playground: smallJob,
+});

@@ -1,0 +1,124 @@
+/** The cluster view of the key/value server and its lock. Labs 4 and 5 reuse its parts. */
+import {
+  clusterView,
+  type ClientPlan,
+  type ClientRequest,
+  type ClusterState,
+  type ClusterView,
+  type DataCell,
+  type NodeLook,
+  type NodeState,
+  type Panel,
+} from '../../harness/index.ts';
+import type { PutArgs } from '../../kvsrv/index.ts';
+
+/** Returns a client that performs operations such as `put k0`, with a pause after each. */
+export function scriptedClient(
+  id: string,
+  thinkMs: number,
+  ...operations: readonly string[]
+): ClientPlan {
+  const intents = operations.map((operation) => {
+    const [op = '', key = ''] = operation.split(' ');
+    return { op, key, thinkMs };
+  });
+  return { id, settings: {}, intents };
+}
+
+/** Returns the requests that put or get each of the keys. */
+export function keyRequests(...keys: readonly string[]): ClientRequest[] {
+  return keys.flatMap((key) => [
+    { label: `Put ${key}`, intent: { op: 'put', key, thinkMs: 0 } },
+    { label: `Get ${key}`, intent: { op: 'get', key, thinkMs: 0 } },
+  ]);
+}
+
+function operationText(input: unknown): string {
+  const { op, key, name } = input as { op: string; key?: string; name?: string };
+  return `${op} ${key ?? name ?? ''}`;
+}
+
+/** Captions a client with the lock that it holds or the operation that it waits for. */
+export function clientLook(
+  { id, fields }: NodeState<object>,
+  { operations }: ClusterState<object>,
+): NodeLook {
+  const [held] = Object.entries(fields).find(([, value]) => value === 'held') ?? [];
+  if (held !== undefined) return { role: `holds ${held}`, tone: 'good' };
+  const last = operations.findLast(({ client }) => client === id);
+  return {
+    role: last !== undefined && last.untilMs === undefined ? operationText(last.input) : 'idle',
+  };
+}
+
+function resultCell(output: unknown): DataCell {
+  const { err = 'OK', value } = (output ?? {}) as { err?: string; value?: string };
+  const text = err === 'OK' && value !== undefined ? `"${value}"` : err;
+  return { text, tone: err === 'OK' ? 'good' : err === 'ErrVersion' ? 'bad' : 'warn' };
+}
+
+/** The last operations of the clients, with their results. */
+export const operationsPanel: Panel<object> = {
+  kind: 'table',
+  title: 'Client operations',
+  read: ({ operations, clients }) => ({
+    columns: ['client', 'operation', 'result'],
+    rows: operations
+      .filter(({ client }) => clients.some(({ id }) => id === client))
+      .slice(-5)
+      .map(({ client, input, untilMs, output }) => {
+        const { value } = input as Partial<PutArgs>;
+        const operation = operationText(input) + (value === undefined ? '' : ` = "${value}"`);
+        return {
+          id: client,
+          cells: [operation, untilMs === undefined ? 'pending' : resultCell(output)],
+        };
+      }),
+  }),
+};
+
+const keysPanel: Panel<object> = {
+  kind: 'table',
+  title: 'Keys on the server',
+  read: (state) => ({
+    columns: ['key', 'version', 'value'],
+    rows: [...state.node('server').table('keys')].map(([id, { version = 0, value = '' }]) => {
+      return { id, cells: [{ text: `v${version}`, color: version }, `"${value}"`] };
+    }),
+  }),
+};
+
+const common = {
+  // The reader only reads the final state for the checker.
+  isHidden: (id: string) => id.startsWith('reader'),
+  node: (node: NodeState<object>, state: ClusterState<object>): NodeLook =>
+    node.isClient ? clientLook(node, state) : { role: 'key/value store', tone: 'strong' },
+  panels: [keysPanel, operationsPanel],
+};
+
+export const kvClusters: readonly ClusterView[] = [
+  clusterView({
+    ...common,
+    scenarios: ['lock/chaos'],
+    requests: [{ label: 'Take the lock', intent: { op: 'hold', locks: ['l0'], holdMs: 50 } }],
+  }),
+  clusterView({
+    ...common,
+    scenarios: ['kv/chaos'],
+    requests: keyRequests('k0', 'k1'),
+    playground: {
+      scenario: 'kv/chaos',
+      seed: '1',
+      params: { chaosMs: 1500 },
+      world: { profile: 'steady' },
+      edits: {
+        withoutFaults: true,
+        clients: [
+          scriptedClient('c0', 300, 'put k0', 'get k0', 'put k0', 'get k0'),
+          scriptedClient('c1', 200, 'get k0', 'get k0', 'put k0', 'put k1'),
+        ],
+      },
+    },
+  }),
+  clusterView(common),
+];

@@ -1,0 +1,57 @@
+import {
+  clusterView,
+  type ClusterView,
+  type DataCell,
+  type Panel,
+  type RunSpec,
+} from '../../harness/index.ts';
+import { clientLook, keyRequests, scriptedClient } from '../lab2-kv/cluster-view.ts';
+import { logsPanel, narrateRaft, raftLook, type RaftFields } from '../lab3-raft/cluster-view.ts';
+
+/**
+ * Three replicas without faults, and two clients: one reads a key, and the other writes it twice.
+ */
+export const quietService: RunSpec = {
+  scenario: 'kvraft/chaos-3',
+  seed: '1',
+  params: { chaosMs: 5000, maxRaftState: -1 },
+  world: { profile: 'steady', disk: 'perfect', clocks: 'perfect' },
+  edits: {
+    withoutFaults: true,
+    clients: [
+      scriptedClient('c0', 900, 'get k0', 'get k0', 'get k0', 'get k0', 'get k0'),
+      scriptedClient('c1', 1200, 'put k0', 'put k0'),
+    ],
+  },
+};
+
+/** The maximum number of keys in the table of replicas. */
+const MAX_KEYS = 3;
+
+const replicasPanel: Panel<RaftFields> = {
+  kind: 'table',
+  title: 'Keys on each replica',
+  read({ servers }) {
+    const all = new Set(servers.flatMap((server) => [...server.table('keys').keys()]));
+    const keys = [...all].toSorted().slice(0, MAX_KEYS);
+    const rows = servers.map((server) => ({
+      id: server.id,
+      cells: keys.map((key): DataCell => {
+        const { value, version = 0 } = server.table('keys').get(key) ?? {};
+        return value === undefined ? '' : { text: `"${value}" v${version}`, color: version };
+      }),
+    }));
+    return { columns: ['server', ...keys], rows: keys.length === 0 ? [] : rows };
+  },
+};
+
+/** The cluster view of the replicated key/value service. */
+export const kvRaftCluster: ClusterView = clusterView<RaftFields>({
+  isHidden: (id) => id.startsWith('reader'),
+  background: ['heartbeat', 'ErrWrongLeader'],
+  node: (node, state) => (node.isClient ? clientLook(node, state) : raftLook(node)),
+  narrate: narrateRaft,
+  panels: [logsPanel, replicasPanel],
+  requests: keyRequests('k0', 'k1'),
+  playground: quietService,
+});

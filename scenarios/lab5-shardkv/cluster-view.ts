@@ -1,0 +1,89 @@
+import {
+  clusterView,
+  type ClusterState,
+  type ClusterView,
+  type OwnedShard,
+  type RunSpec,
+  type ShardOwners,
+} from '../../harness/index.ts';
+import type { Gid, ShardView } from '../../shardkv/index.ts';
+import {
+  clientLook,
+  keyRequests,
+  operationsPanel,
+  scriptedClient,
+} from '../lab2-kv/cluster-view.ts';
+import { narrateLeadership, raftLook, type RaftFields } from '../lab3-raft/cluster-view.ts';
+
+/** A change of a shard's state in one group, which the scenario reveals as `shards`. */
+export interface ShardChange extends Pick<ShardView, 'status' | 'num'> {
+  readonly gid: Gid;
+  readonly shard: number;
+}
+
+/** Returns a run in which a client writes two keys, and then group 2 joins. */
+export function groupJoins(servers: number): RunSpec {
+  const intents = [{ op: 'toggle', gid: 2, thinkMs: 0 }];
+  return {
+    scenario: 'shardkv/chaos-3',
+    seed: '1',
+    params: { groups: 2, servers, shards: 4, ctrlers: 1, keys: 4, chaosMs: 4000, maxRaftState: -1 },
+    world: { profile: 'steady', disk: 'perfect', clocks: 'perfect' },
+    edits: {
+      withoutFaults: true,
+      // The controller waits until the groups have leaders and the keys are written.
+      faults: [{ id: 'wait', kind: 'pause', node: 'ctrl0', atMs: 0, untilMs: 1000 }],
+      clients: [
+        scriptedClient('c0', 0, 'put k0', 'put k2'),
+        { id: 'ctrl0', settings: {}, intents },
+      ],
+    },
+  };
+}
+
+function groupOf(id: string): string | undefined {
+  const gid = /^g(\d+)\./.exec(id)?.[1];
+  return gid && `Group ${gid}`;
+}
+
+function shardOwners(state: ClusterState<RaftFields>): ShardOwners {
+  const groups = new Map<string, Map<number, OwnedShard>>();
+  for (const group of state.servers.flatMap(({ id }) => groupOf(id) ?? []))
+    groups.set(group, new Map());
+  for (const { gid, shard, status } of state.node('').revealed<ShardChange>('shards')) {
+    const shards = groups.get(`Group ${gid}`);
+    const chip = { id: String(shard), detail: status, color: gid, isInactive: status === 'frozen' };
+    if (status === 'absent') shards?.delete(shard);
+    else shards?.set(shard, chip);
+  }
+  const owners = [...groups].map(([id, shards]) => {
+    return { id, shards: [...shards].toSorted(([a], [b]) => a - b).map(([, chip]) => chip) };
+  });
+  return { owners };
+}
+
+/** The cluster view of the sharded service. Raft's own messages are drawn as dots. */
+export const shardCluster: ClusterView = clusterView<RaftFields>({
+  layout: 'groups',
+  groupOf,
+  // The other nodes only set up the run and check its final state.
+  isHidden: (id) => !/^(g\d|store|c\d|ctrl)/.test(id),
+  background: [
+    'AppendEntries',
+    'RequestVote',
+    'ErrWrongLeader',
+    'get config/current',
+    'get config/next',
+  ],
+  node(node, state) {
+    if (node.id.startsWith('ctrl')) return { role: 'controller' };
+    if (node.id.startsWith('store')) return { role: 'configuration store' };
+    if (node.isClient) return clientLook(node, state);
+    // A server has the colour of its group's shards.
+    return { ...raftLook(node), color: groupOf(node.id) };
+  },
+  narrate: narrateLeadership,
+  panels: [{ kind: 'shards', title: 'Shards', read: shardOwners }, operationsPanel],
+  requests: keyRequests('k1', 'k3'),
+  playground: groupJoins(3),
+});
