@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
-/** Cases of each property that does not say how many it needs. */
+/** The default number of cases per property test. */
 const numRuns = { fast: 50, deep: 2000 };
 
-// The fast tests are a function of the commit: their properties draw the same cases each time, and
-// a failure belongs to a change. The deep tests draw new ones; a failure prints its seed.
+// The fast tests use a fixed seed, so that only a code change can make them fail. The deep tests
+// use a new seed each time, and print it on failure.
 if (process.env['FAULTLAB_DEEP'] === '1') fc.configureGlobal({ numRuns: numRuns.deep });
 else fc.configureGlobal({ numRuns: numRuns.fast, seed: 65_840 });

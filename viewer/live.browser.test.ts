@@ -78,7 +78,7 @@ describePages('a page that runs worlds', (pages) => {
   test('a mistake that is switched on is shown at a seed where it shows', async () => {
     const page = await opened('Try');
     await page.getByLabel('Mistake in the code').selectOption('R13');
-    await says(page, 'header', 'commits index 2 of term 1 by counting replicas');
+    await says(page, 'header', 'committed index 2 by counting replicas');
     await says(page, 'header', 'raft/figure-8-by-hand');
     await page.getByRole('button', { name: /^Try 60/ }).click();
     await page.getByRole('button', { name: 'seed 2: violation, Commit Rule' }).click();

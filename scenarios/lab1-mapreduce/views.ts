@@ -1,6 +1,6 @@
 import type { View } from '../../harness/define/view.ts';
 import { mapReduceCluster } from './cluster-view.ts';
-import { mapReduceWords } from './words.ts';
+import { mapReduceWords } from './message-labels.ts';
 
 /** The viewer's panels for a job. */
 export const mapReduceViews: readonly View[] = [

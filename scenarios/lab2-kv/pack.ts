@@ -15,7 +15,7 @@ import { hints } from './hints.ts';
 import { errMaybe } from './lesson.ts';
 import { kvClusters } from './cluster-view.ts';
 import { keysView } from './views.ts';
-import { kvWords } from './words.ts';
+import { kvWords } from './message-labels.ts';
 
 const scenarios: readonly Scenario[] = [
   reliablePut,

@@ -1,5 +1,5 @@
 import type { View } from '../../harness/define/view.ts';
-import { raftWords } from './words.ts';
+import { raftWords } from './message-labels.ts';
 
 /** The viewer's panels for a Raft server. */
 export const raftViews: readonly View[] = [

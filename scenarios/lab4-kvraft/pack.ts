@@ -20,7 +20,7 @@ import { hints } from './hints.ts';
 import { readsAreLogged } from './lesson.ts';
 import { kvRaftCluster } from './cluster-view.ts';
 import { keysView } from '../lab2-kv/views.ts';
-import { kvWords } from '../lab2-kv/words.ts';
+import { kvWords } from '../lab2-kv/message-labels.ts';
 import { raftViews } from '../lab3-raft/views.ts';
 
 /** The scenarios that have no counterpart among the course's tests. */

@@ -1,8 +1,8 @@
 import type { View } from '../../harness/define/view.ts';
-import { kvWords } from '../lab2-kv/words.ts';
+import { kvWords } from '../lab2-kv/message-labels.ts';
 import { raftViews } from '../lab3-raft/views.ts';
 import { shardCluster } from './cluster-view.ts';
-import { shardWords } from './words.ts';
+import { shardWords } from './message-labels.ts';
 
 /** The viewer's panels for shards and their groups. */
 export const shardViews: readonly View[] = [

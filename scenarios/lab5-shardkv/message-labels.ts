@@ -19,7 +19,7 @@ export const shardWords: MessagesView = {
     freezeShard: ({ shard }: FreezeArgs) => `freeze shard ${shard}`,
     'freezeShard.reply': answers('freezes'),
     installShard: ({ shard }: InstallArgs) => `install shard ${shard}`,
-    'installShard.reply': answers('takes over'),
+    'installShard.reply': answers('installs'),
     deleteShard: ({ shard }: DeleteArgs) => `delete shard ${shard}`,
     'deleteShard.reply': answers('deletes'),
   },

@@ -11,17 +11,17 @@ export const mapReduceWords: MessagesView = {
     'assign.reply': (reply: AssignReply, { to }: Sent): Said => {
       if (reply.kind === 'wait' || reply.kind === 'exit') return { short: reply.kind };
       const output = reply.kind === 'reduce' ? `, which writes mr-out-${reply.task}` : '';
-      return { short: formatTask(reply), told: `gives ${formatTask(reply)} to ${to}${output}` };
+      return { short: formatTask(reply), told: `assigns ${formatTask(reply)} to ${to}${output}` };
     },
     complete: (attempt: CompleteArgs) => `${formatTask(attempt)} done`,
     'complete.reply': ({ isFirst }: CompleteReply, { to, request }: Sent<CompleteArgs>): Said => {
-      if (isFirst) return { short: 'it counts' };
+      if (isFirst) return { short: 'accepted' };
       const told =
         `ignores the completion of ${formatTask(request)} by ${to}, because another attempt ` +
         'finished first';
       return { short: 'too late', told };
     },
-    changes: () => 'what counts?',
+    changes: () => 'valid outputs?',
     'changes.reply': () => 'changes',
   },
 };
