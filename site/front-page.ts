@@ -1,45 +1,60 @@
 import type { Pack } from '../harness/define/pack.ts';
-import { html } from '../report/page/document.ts';
-import { layout, PLAY, playing } from './layout.ts';
+import { html, type Markup } from '../report/page/document.ts';
+import { counted, FIRST_SYSTEM, layout, PLAY, playgroundFrame } from './layout.ts';
 
-/** The first page: what this is, something to try at once, and the way to the rest. */
+/** The home page: a running Raft cluster, followed by all systems with their lessons. */
 export function frontPage(packs: readonly Pack[]): string {
-  const lessons = packs.flatMap(({ lessons: own = [] }) => own);
-  const [lesson] = lessons;
+  const labs = packs.filter(({ lab }) => lab !== undefined);
+  const papers = packs.filter(({ lab }) => lab === undefined);
   const body = html`<h1>Break a distributed system</h1>
     <p class="lead">
-      Faultlab runs the systems of MIT's 6.5840 in one process, on a virtual clock and a network
-      that loses, delays and partitions. Everything below runs in this page: click on a server to
-      crash it, on a message to lose it, and see what comes of it. The same seed gives the same run,
-      bit for bit, here and on your machine.
+      This is a real Raft implementation, running in your browser on a simulated network. Click the
+      leader to crash it, and watch the others elect a new one.
     </p>
-    ${lesson && playing(`lesson=${lesson.name}`, lesson.title, '')}
-    <h2>Find out</h2>
-    <div class="cards">
-      ${lessons.map(
-        ({ name, title, source }) =>
-          html`<a class="card" href="${PLAY}#lesson=${name}">
-            <b>${title}</b> <span class="dim">${source}</span>
-          </a>`,
-      )}
-    </div>
-    <h2 id="systems">Systems</h2>
-    <div class="cards">
-      ${packs.map(
-        ({ name, title, scenarios, specimens }) =>
-          html`<a class="card" href="systems/${name}.html">
-            <b>${title}</b>
-            <span class="dim">
-              ${scenarios.length} experiments, ${specimens.length} known mistakes
-            </span>
-          </a>`,
-      )}
-    </div>
-    <h2>Your own code</h2>
-    <p>
-      Your solution of a lab, in Go or TypeScript, runs in the same worlds. What fails, fails again
-      from its seed, and shrinks to the few steps that matter: see the
-      <a href="docs/index.html">manual</a>.
-    </p>`;
-  return layout({ title: 'Faultlab: distributed systems to play with', body, up: '' });
+    ${playgroundFrame(`system=${FIRST_SYSTEM}`, 'A running Raft cluster', '')}
+    <h2 id="systems">The labs of MIT 6.5840</h2>
+    <div class="cards">${labs.map(systemCard)}</div>
+    <h2>The papers of its reading list</h2>
+    <div class="cards">${papers.map(systemCard)}</div>
+    <div class="prose">
+      <h2>Test your own code</h2>
+      <p>
+        Faultlab runs your lab solution, in Go or TypeScript, in the same simulator. Every failure
+        can be reproduced from its seed, and shrunk to the few faults that cause it. The
+        <a href="docs/index.html">manual</a> shows how.
+      </p>
+    </div>`;
+  return layout({ title: 'Faultlab: break a distributed system', body, up: '' });
+}
+
+function systemCard({
+  name,
+  title,
+  lessons = [],
+  scenarios,
+  specimens,
+  figures = [],
+}: Pack): Markup {
+  const counts = [
+    [scenarios.length, 'scenario'],
+    [specimens.length, 'known bug'],
+    [figures.length, 'figure'],
+  ] as const;
+  const summary = counts
+    .filter(([count]) => count > 0)
+    .map(([count, noun]) => counted(count, noun));
+  const link = (address: string, label: string): Markup =>
+    html`<li><a href="${PLAY}#${address}">${label}</a></li>`;
+  const lessonLinks = lessons.map((lesson) => link(`lesson=${lesson.name}`, lesson.title));
+  const challengeLinks = lessons.map(
+    ({ name: lesson, challenge }) =>
+      challenge && link(`challenge=${lesson}`, `Challenge: ${challenge.title}`),
+  );
+  return html`<div class="card">
+    <h3><a href="systems/${name}.html">${title}</a></h3>
+    <span class="dim">${summary.join(', ')}</span>
+    <ul>
+      ${lessonLinks} ${challengeLinks}
+    </ul>
+  </div>`;
 }

@@ -1,47 +1,84 @@
 import { html, Markup } from '../report/page/document.ts';
+import { SITE_LINKS } from '../report/page/site-links.ts';
 import { STYLE } from '../report/page/style.ts';
 
-/** The page in which worlds run: one file for all systems, addressed by `#lesson=...` and so on. */
+/** The playground. Its URL fragment selects what it shows, such as `#lesson=figure-8`. */
 export const PLAY = 'play.html';
 
-/** Where histories are pasted, and judged. */
+/** The page that checks a history. */
 export const CHECK = 'check.html';
 
 /** The pack that the home page and the playground show first. */
 export const FIRST_SYSTEM = 'lab3-raft';
 
-const OWN_STYLE = `
-body { max-width: 60rem; }
-nav { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; margin-bottom: 2rem; font-size: 14px; }
-nav a { text-decoration: none; }
-a { color: var(--select); }
-h1 { font-size: 1.8rem; margin-bottom: .5rem; }
-.lead { font-size: 1.1rem; max-width: 44rem; }
-.cards { display: grid; gap: .75rem; grid-template-columns: repeat(auto-fill, minmax(17rem, 1fr)); }
-.cards .card { margin: 0; padding: .75rem 1rem; color: var(--text); text-decoration: none; }
-.cards .card:hover { border-color: var(--select); }
-.card b { display: block; }
-iframe {
-  width: 100%; height: 34rem; border: 1px solid var(--line); border-radius: 8px; margin: 1rem 0;
+const SITE_STYLE = `
+body { max-width: none; padding: 0 0 4rem; }
+nav.site {
+  display: flex; flex-wrap: wrap; align-items: baseline; gap: .25rem 1.4rem; padding: 13px 20px;
+  border-bottom: 1px solid var(--line); background: var(--card); font-size: 14.5px;
 }
-figure { margin: 1rem 0 2rem; max-width: 45rem; }
-figure svg { border-radius: 8px; }
+nav.site a { color: var(--dim); text-decoration: none; }
+nav.site a:hover { color: var(--select); }
+nav.site a:first-child { color: var(--text); font-size: 17px; font-weight: 700; }
+main { max-width: 80rem; margin: 0 auto; padding: 1.5rem 20px 0; }
+a { color: var(--select); }
+h1 { font-size: 1.9rem; line-height: 1.2; margin-bottom: .4rem; }
+h2 { font-size: 1.3rem; }
+.lead { max-width: 62rem; font-size: 1.05rem; color: var(--dim); }
+.prose { max-width: 52rem; min-width: 0; overflow-wrap: break-word; }
+.prose p { margin: .7rem 0; }
+.prose img { max-width: 100%; height: auto; border: 1px solid var(--line); border-radius: 8px; }
+.cards { display: grid; gap: .75rem; grid-template-columns: repeat(auto-fill, minmax(14rem, 1fr)); }
+.cards .card { margin: 0; padding: .8rem 1rem; border-radius: 12px; }
+.card b, .card span { display: block; }
+.card span { font-size: 13px; }
+a.card { color: var(--text); text-decoration: none; }
+a.card:hover { border-color: var(--select); }
+.card ul { margin: .4rem 0 0; padding: 0; list-style: none; font-size: 14px; }
+.card li { margin-top: .3rem; }
+.card h3 { margin: 0; }
+.card h3 a { color: var(--text); }
+.card a:not(:hover) { text-decoration: none; }
+iframe {
+  display: block; width: 100%; height: clamp(35rem, 100vh - 13rem, 44rem); margin: 1rem 0;
+  border: 1px solid var(--line); border-radius: 14px;
+}
+figure.card { display: flex; flex-wrap: wrap; gap: .5rem 2rem; padding: .5rem; margin: 1rem 0; }
+figure.card > .scroll { flex: 0 1 600px; }
+figure.card figcaption { flex: 1 1 20rem; min-width: 0; padding: .5rem; font-size: 14px; }
+figure.card span { display: inline; font-size: inherit; }
+figure.card table { color: var(--text); }
+figure.card th { white-space: normal; }
+figure.card p a:not(:hover) { text-decoration: underline; }
+h2 a { color: inherit; text-decoration: none; }
+summary { margin: .5rem 0; color: var(--select); cursor: pointer; }
 blockquote { margin: .5rem 0; padding-left: 1rem; border-left: 3px solid var(--line); }
+td { vertical-align: top; }
 td code { white-space: nowrap; }
-@media (min-width: 70rem) { iframe { width: 68rem; margin-left: -5rem; } }
+.manual { display: grid; grid-template-columns: minmax(0, 1fr); gap: 1rem 3rem; }
+.manual nav ul { margin: 0; padding: 0; list-style: none; font-size: 14px; }
+.manual nav li { margin-bottom: .45rem; }
+.manual nav a { text-decoration: none; }
+.manual nav [aria-current] { color: var(--text); font-weight: 600; }
+@media (min-width: 62rem) {
+  .manual { grid-template-columns: 15rem minmax(0, 1fr); }
+  .manual nav { order: -1; padding-top: .5rem; }
+}
+@media (max-width: 40rem) { main { padding-inline: 10px; } iframe { height: 46rem; } }
 `;
 
 export interface Page {
   readonly title: string;
   readonly body: Markup;
-  /** How the page gets to the top of the site: '' or '../'. */
+  /** The relative path from the page to the root of the site: `''` or `'../'`. */
   readonly up: string;
 }
 
-/** A page of the site. It loads nothing but other pages beside it, and runs no script. */
+/** Renders a page of the site. It runs no script, and loads only other files of the site. */
 export function layout({ title, body, up }: Page): string {
-  // From a disk no page has an origin that "self" could mean.
-  const policy = "default-src 'none'; style-src 'unsafe-inline'; frame-src 'self' file:";
+  // A page on disk has no origin that 'self' could match, so `file:` is allowed too.
+  const policy =
+    "default-src 'none'; style-src 'unsafe-inline'; frame-src 'self' file:; img-src 'self' file:";
   return html`<!doctype html>
     <html lang="en">
       <head>
@@ -50,23 +87,28 @@ export function layout({ title, body, up }: Page): string {
         <meta http-equiv="Content-Security-Policy" content="${policy}" />
         <title>${title}</title>
         <style>
-          ${new Markup(STYLE + OWN_STYLE)}
+          ${new Markup(STYLE + SITE_STYLE)}
         </style>
       </head>
       <body>
-        <nav aria-label="Site">
-          <a href="${up}index.html"><b>Faultlab</b></a>
-          <a href="${up}${PLAY}">Playground</a>
-          <a href="${up}index.html#systems">Systems</a>
-          <a href="${up}${CHECK}">Check a history</a>
-          <a href="${up}docs/index.html">Manual</a>
+        <nav class="site" aria-label="Site">
+          ${SITE_LINKS.map(([label, href]) => html`<a href="${up}${href}">${label}</a>`)}
         </nav>
         <main>${body}</main>
       </body>
     </html> `.text;
 }
 
-/** The playground inside of a page: loaded when it comes into sight. */
-export function playing(address: string, title: string, up: string): Markup {
-  return html`<iframe loading="lazy" title="${title}" src="${up}${PLAY}#${address}"></iframe>`;
+/** Embeds the playground in a page. `address` is its URL fragment, such as `system=paxos`. */
+export function playgroundFrame(address: string, title: string, up: string): Markup {
+  return html`<iframe
+    title="${title}"
+    src="${up}${PLAY}#${address}"
+    allow="clipboard-write"
+  ></iframe>`;
+}
+
+/** Returns a count with its noun, such as `1 scenario` or `3 scenarios`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -2,17 +2,17 @@ import { Marked, type Tokens } from 'marked';
 import { escaped } from '../report/export/xml.ts';
 import { Markup } from '../report/page/document.ts';
 
-/** A page of ours as HTML, and its title. */
+/** A Markdown file as HTML, and its first heading. */
 export interface Rendered {
   readonly title: string;
   readonly body: Markup;
 }
 
 /**
- * Turn Markdown into HTML.
- * @param hrefOf where a link leads in the site; undefined = to nothing there, so that it stays text
+ * Converts Markdown to HTML.
+ * @param hrefOf translates a link's target. If it returns undefined, the link becomes plain text
  */
-export function rendered(text: string, hrefOf: (to: string) => string | undefined): Rendered {
+export function renderMarkdown(text: string, hrefOf: (to: string) => string | undefined): Rendered {
   let title = '';
   const ids = new Set<string>();
   const marked = new Marked({
@@ -25,9 +25,14 @@ export function rendered(text: string, hrefOf: (to: string) => string | undefine
         return `<h${depth}${own}>${this.parser.parseInline(tokens)}</h${depth}>\n`;
       },
       link({ href, tokens }: Tokens.Link) {
-        const words = this.parser.parseInline(tokens);
+        const content = this.parser.parseInline(tokens);
         const to = hrefOf(href);
-        return to === undefined ? words : `<a href="${escaped(to)}">${words}</a>`;
+        return to === undefined ? content : `<a href="${escaped(to)}">${content}</a>`;
+      },
+      image({ href, text: description }: Tokens.Image) {
+        const src = /^https?:/.test(href) ? undefined : hrefOf(href);
+        const alt = escaped(description);
+        return src === undefined ? alt : `<img src="${escaped(src)}" alt="${alt}">`;
       },
       table(token: Tokens.Table) {
         const cell = (one: Tokens.TableCell, name: string): string =>
@@ -35,9 +40,9 @@ export function rendered(text: string, hrefOf: (to: string) => string | undefine
         const head = token.header.map((one) => cell(one, 'th')).join('');
         const rows = token.rows.map((row) => row.map((one) => cell(one, 'td')).join(''));
         const body = rows.map((row) => `<tr>${row}</tr>`).join('\n');
-        return `<div class="scroll"><table><tr>${head}</tr>${body}</table></div>\n`;
+        return `<div class="scroll" tabindex="0"><table><tr>${head}</tr>${body}</table></div>\n`;
       },
-      // Our pages hold none; whatever looks like it is text.
+      // The docs contain no HTML, so anything that looks like a tag is text.
       html: ({ text: markup }: Tokens.HTML | Tokens.Tag) => escaped(markup),
     },
   });
@@ -45,7 +50,7 @@ export function rendered(text: string, hrefOf: (to: string) => string | undefine
   return { title, body: new Markup(html) };
 }
 
-/** As GitHub makes it of a heading, so that links work in both places. */
+/** Returns the anchor that GitHub generates for a heading, so that links work in both places. */
 export function anchorOf(heading: string): string {
   return heading
     .toLowerCase()

@@ -6,12 +6,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { checkerPage, playgroundFiles } from '../report/page/node-html-page.ts';
 import { CHECK, FIRST_SYSTEM, PLAY } from './layout.ts';
-import { pages } from './node-pages.ts';
+import { images, pages } from './node-pages.ts';
 
 const [out = path.join('.faultlab', 'site')] = process.argv.slice(2);
 const playground = playgroundFiles('Playground · Faultlab', FIRST_SYSTEM);
-const files = new Map([
+const files = new Map<string, string | Buffer>([
   ...pages(),
+  ...images(),
   ...playground.scripts,
   [PLAY, playground.page],
   [CHECK, checkerPage('Check a history · Faultlab')],

@@ -1,50 +1,65 @@
 import path from 'node:path/posix';
 import { html } from '../report/page/document.ts';
 import { layout } from './layout.ts';
-import { rendered } from './markdown.ts';
+import { renderMarkdown } from './markdown.ts';
 
-/** A text of the manual, by its path from the root of the project. */
+/** A Markdown file of the manual. */
 export interface Source {
+  /** The path from the root of the project. */
   readonly file: string;
   readonly text: string;
 }
 
-/** Where a text of the manual stands in the site: `docs/faults.md` in `docs/faults.html`. */
-function placeOf(file: string): string {
+/** Returns the path in the site of a Markdown file, such as `docs/faults.html`. */
+function pathOf(file: string): string {
   if (file === 'README.md') return 'docs/index.html';
   return `docs/${path.basename(file, '.md').toLowerCase()}.html`;
 }
 
-/** Every text as a page, by its place; links between them lead to pages. */
+/** Renders the manual, and returns each page by its path in the site. */
 export function manual(sources: readonly Source[]): Map<string, string> {
-  const places = new Map(sources.map(({ file }) => [file, placeOf(file)]));
   return new Map(
     sources.map(({ file, text }) => {
-      const { title, body } = rendered(text, (to) => hrefOf(file, to, places));
-      const others = html`<h2>The manual</h2>
-        <ul>
-          ${sources.map((other) => {
-            const href = path.basename(placeOf(other.file));
-            return html`<li><a href="${href}">${titleOf(other)}</a></li>`;
-          })}
-        </ul>`;
-      const page = { title: `${title}: Faultlab`, body: html`${body}${others}`, up: '../' };
-      return [placeOf(file), layout(page)];
+      const { title, body } = renderMarkdown(text, linkResolver(file, 'docs', sources));
+      const contents = sources.map((other) => {
+        const href = path.basename(pathOf(other.file));
+        const current = other.file === file ? html` aria-current="page"` : '';
+        return html`<li><a href="${href}" ${current}>${titleOf(other)}</a></li>`;
+      });
+      const page = html`<div class="manual">
+        <article class="prose">${body}</article>
+        <nav aria-label="Manual">
+          <ul>
+            ${contents}
+          </ul>
+        </nav>
+      </div>`;
+      return [pathOf(file), layout({ title: `${title} · Faultlab`, body: page, up: '../' })];
     }),
   );
 }
 
-/** Links to sources lead nowhere in the site: they stay text. */
-export function hrefOf(
+/** Matches the images of the docs, which have the same paths in the site. */
+export const IMAGE: RegExp = /^docs\/.+\.(png|svg)$/;
+
+/**
+ * Returns a function that translates a link in a Markdown file to a link in the site. It returns
+ * undefined for a target that the site does not have, such as a source file.
+ * @param folder the folder of the site that the rendered page is in
+ */
+export function linkResolver(
   from: string,
-  to: string,
-  places: ReadonlyMap<string, string>,
-): string | undefined {
-  if (/^https?:/.test(to) || to.startsWith('#')) return to;
-  const [file = '', anchor] = to.split('#');
-  const place = places.get(path.join(path.dirname(from), file));
-  if (place === undefined) return undefined;
-  return path.basename(place) + (anchor === undefined ? '' : `#${anchor}`);
+  folder: string,
+  sources: readonly Source[],
+): (href: string) => string | undefined {
+  return (href) => {
+    if (/^https?:/.test(href) || href.startsWith('#')) return href;
+    const [relative = '', anchor] = href.split('#');
+    const file = path.join(path.dirname(from), relative);
+    if (IMAGE.test(file)) return path.relative(folder, file);
+    if (!sources.some((source) => source.file === file)) return undefined;
+    return path.relative(folder, pathOf(file)) + (anchor === undefined ? '' : `#${anchor}`);
+  };
 }
 
 function titleOf({ text, file }: Source): string {

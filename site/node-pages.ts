@@ -1,21 +1,21 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
-import type { Figure } from '../harness/define/figure.ts';
+import path from 'node:path/posix';
 import type { Pack } from '../harness/define/pack.ts';
-import type { MeasuredCurve } from '../report/figure/measured.ts';
-import { figureSvg } from '../report/figure/svg.ts';
-import { Markup } from '../report/page/document.ts';
+import { packageFile } from '../harness/user-code/node-user-code.ts';
+import type { Markup } from '../report/page/document.ts';
 import { packs } from '../scenarios/catalogue.ts';
+import { figuresPage } from './figures.ts';
 import { frontPage } from './front-page.ts';
-import { manual, type Source } from './node-manual.ts';
-import { rendered } from './markdown.ts';
+import { renderMarkdown } from './markdown.ts';
+import { measuredFigures } from './node-figures.ts';
+import { IMAGE, linkResolver, manual, type Source } from './node-manual.ts';
 import { systemPage } from './system-page.ts';
 
 /** The pages that the manual lists first, in the order in which a new user needs them. */
 const FIRST_PAGES = [
   'README.md',
   'docs/tutorial.md',
+  'docs/playground.md',
   'docs/go.md',
   'docs/commands.md',
   'docs/glossary.md',
@@ -24,45 +24,44 @@ const FIRST_PAGES = [
 /** The pages about the project itself, which the manual lists last. */
 const LAST_PAGES = ['ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 
-/** All pages of the site that are there to be read, by their place. */
+/** Returns the pages of the site that run no script, by path. */
 export function pages(): ReadonlyMap<string, string> {
-  const files = new Map([['index.html', frontPage(packs)], ...manual(manualSources())]);
+  const figures = measuredFigures();
+  const sources = manualSources();
+  const files = new Map([
+    ['index.html', frontPage(packs)],
+    ['figures.html', figuresPage(figures)],
+    ...manual(sources),
+  ]);
   for (const pack of packs) {
-    const readme = readmeOf(path.dirname(pack.file ?? ''));
-    files.set(`systems/${pack.name}.html`, systemPage(pack, readme, plotsOf(pack)));
+    const own = figures.filter((figure) => figure.pack === pack);
+    files.set(`systems/${pack.name}.html`, systemPage(pack, readmeOf(pack, sources), own));
   }
   return files;
 }
 
-/** The figures of a system, as `npx faultlab figure NAME --json` has measured them. */
-function plotsOf({ name: pack, figures = [] }: Pack): ReadonlyMap<Figure, Markup> {
-  return new Map(
-    figures.flatMap((figure): [Figure, Markup][] => {
-      const file = packageFile(`docs/figures/${pack}-${figure.name}.json`);
-      if (!existsSync(file)) return [];
-      const { curves } = JSON.parse(readFileSync(file, 'utf8')) as Measured;
-      return [[figure, new Markup(figureSvg(figure, curves))]];
-    }),
-  );
-}
-
-interface Measured {
-  readonly curves: readonly MeasuredCurve[];
+/** Returns the images of the manual, by path. */
+export function images(): ReadonlyMap<string, Buffer> {
+  const files = readdirSync(packageFile('docs'), { recursive: true, encoding: 'utf8' })
+    .map((name) => `docs/${name.replaceAll('\\', '/')}`)
+    .filter((file) => IMAGE.test(file));
+  return new Map(files.map((file) => [file, readFileSync(packageFile(file))]));
 }
 
 function manualSources(): Source[] {
   const docs = readdirSync(packageFile('docs')).filter((name) => name.endsWith('.md'));
   const files = new Set([...FIRST_PAGES, ...docs.map((name) => `docs/${name}`), ...LAST_PAGES]);
-  return [...files].map(source);
+  return [...files].map(readSource);
 }
 
-function source(file: string): Source {
+function readSource(file: string): Source {
   return { file, text: readFileSync(packageFile(file), 'utf8') };
 }
 
-/** The page beside the code of a system, without its title. */
-function readmeOf(folder: string): Markup | undefined {
-  const file = `${folder}/README.md`;
+/** Renders the README in a pack's folder, without its title. */
+function readmeOf(pack: Pack, sources: readonly Source[]): Markup | undefined {
+  const file = `${path.dirname(pack.file ?? '')}/README.md`;
   if (!existsSync(packageFile(file))) return undefined;
-  return rendered(source(file).text.replace(/^# .+$/m, ''), () => undefined).body;
+  const text = readSource(file).text.replace(/^# .+$/m, '');
+  return renderMarkdown(text, linkResolver(file, 'systems', sources)).body;
 }

@@ -2,23 +2,24 @@ import path from 'node:path/posix';
 import { expect, test } from 'vitest';
 import { packs } from '../scenarios/catalogue.ts';
 import { CHECK, PLAY } from './layout.ts';
-import { rendered } from './markdown.ts';
-import { pages } from './node-pages.ts';
+import { renderMarkdown } from './markdown.ts';
+import { images, pages } from './node-pages.ts';
 
 const files = pages();
+const imageFiles = images();
 
-/** What pages link to and load, by the page. */
+/** The targets of all links, frames and images. */
 const links = [...files].flatMap(([from, text]) =>
   Array.from(text.matchAll(/ (?:href|src)="([^"]+)"/g), ([, to = '']) => ({ from, to })),
 );
 
-test('every link leads to something that is there', () => {
+test('every link has a target', () => {
   const dead = links.filter(({ from, to }) => {
     if (/^https?:/.test(to)) return false;
     const [file = '', anchor = ''] = to.split('#');
     const target = file === '' ? from : path.join(path.dirname(from), file);
     if (target === PLAY) return !isAddress(decodeURIComponent(anchor));
-    if (target === CHECK) return false;
+    if (target === CHECK || imageFiles.has(target)) return false;
     const text = files.get(target);
     return text === undefined || (anchor !== '' && !text.includes(` id="${anchor}"`));
   });
@@ -29,22 +30,24 @@ test('every link leads to something that is there', () => {
 function isAddress(address: string): boolean {
   if (address === '') return true;
   const [kind, name] = address.split('=');
-  return packs.some(({ lessons = [], specimens, scenarios }) => {
+  return packs.some(({ name: pack, lessons = [], specimens, scenarios }) => {
     if (kind === 'lesson') return lessons.some((lesson) => lesson.name === name);
-    if (kind === 'mistake') return specimens.some(({ id }) => id === name);
-    return kind === 'experiment' && scenarios.some((scenario) => scenario.name === name);
+    if (kind === 'system') return pack === name;
+    if (kind === 'challenge') return lessons.some((one) => one.name === name && one.challenge);
+    if (kind === 'bug') return specimens.some(({ id }) => id === name);
+    return kind === 'scenario' && scenarios.some((scenario) => scenario.name === name);
   });
 }
 
-test('no page loads anything from elsewhere, or runs a script', () => {
+test('no page runs a script or loads anything from another host', () => {
   for (const text of files.values()) {
     expect(text).not.toMatch(/<script|<link|src="http|url\(/);
     expect(text).toContain('Content-Security-Policy');
   }
 });
 
-test('markup in a text is text', () => {
-  const { body, title } = rendered(
+test('HTML in Markdown is escaped', () => {
+  const { body, title } = renderMarkdown(
     '# A `<b>`\n\nx <script>alert(1)</script> [y](z.md)\n',
     () => 'q',
   );

@@ -1,95 +1,93 @@
-import type { Figure } from '../harness/define/figure.ts';
 import type { Pack } from '../harness/define/pack.ts';
+import type { Specimen } from '../harness/define/specimen.ts';
 import { isSwitch } from '../harness/live/execute-spec.ts';
+import type { Lesson } from '../harness/live/lesson.ts';
+import { isPlayable } from '../harness/live/playground-spec.ts';
 import { html, type Markup } from '../report/page/document.ts';
-import { layout, PLAY, playing } from './layout.ts';
+import { figureCard, type MeasuredFigure } from './figures.ts';
+import { counted, layout, PLAY, playgroundFrame } from './layout.ts';
 
 /**
- * A system with its picture, lessons, known mistakes and experiments.
- * @param about the page beside its code
- * @param plots its figures, as far as they were measured
+ * The page of one system: the playground, its lessons, figures, known bugs and scenarios.
+ * @param readme the README in the system's folder
  */
 export function systemPage(
   pack: Pack,
-  about: Markup | undefined,
-  plots: ReadonlyMap<Figure, Markup>,
+  readme: Markup | undefined,
+  figures: readonly MeasuredFigure[],
 ): string {
-  const { title, lessons = [], specimens, scenarios, figures = [] } = pack;
-  const [lesson] = lessons;
-  const runnable = scenarios.filter(({ once }) => once !== true);
-  const first = runnable.find(({ isChaos }) => isChaos === true) ?? runnable[0];
-  const address = lesson === undefined ? `experiment=${first?.name}` : `lesson=${lesson.name}`;
+  const { name, title, lessons = [], specimens } = pack;
+  const address = lessons[0] === undefined ? `system=${name}` : `lesson=${lessons[0].name}`;
   const body = html`<h1>${title}</h1>
-    ${first === undefined ? '' : playing(address, `${title}, running`, '../')}
-    ${lessons.length > 0 ? html`<h2>Find out</h2>` : ''}
-    <div class="cards">
-      ${lessons.map(
-        ({ name, title: what, source }) =>
-          html`<a class="card" href="../${PLAY}#lesson=${name}">
-            <b>${what}</b> <span class="dim">${source}</span>
-          </a>`,
-      )}
-    </div>
-    ${specimens.length > 0 ? mistakes(pack) : ''}
-    ${figures.length > 0 ? figureList(pack, plots) : ''}
-    <h2>Experiments</h2>
-    <div class="scroll">
-      <table>
-        ${runnable.map(
-          ({ name, description }) =>
-            html`<tr>
-              <td><a href="../${PLAY}#experiment=${name}">${name}</a></td>
-              <td>${description}</td>
-            </tr>`,
-        )}
-      </table>
-    </div>
+    ${isPlayable(pack) ? playgroundFrame(address, `${title} in the playground`, '../') : ''}
+    ${lessons.length > 0 ? html`<h2>Lessons and challenges</h2>` : ''}
+    <div class="cards">${lessons.map(lessonCards)}</div>
+    ${figures.length > 0 ? html`<h2>Figures</h2>` : ''}
+    ${figures.map((figure) => figureCard(figure, '../'))}
+    ${specimens.length > 0 ? bugTable(specimens) : ''} ${scenarioTable(pack)}
     ${
-      about &&
-      html`<h2>About the code</h2>
-        ${about}`
+      readme &&
+      html`<div class="prose">
+        <h2>About the code</h2>
+        ${readme}
+      </div>`
     }`;
-  return layout({ title: `${title}: Faultlab`, body, up: '../' });
+  return layout({ title: `${title} · Faultlab`, body, up: '../' });
 }
 
-/** What somebody has got wrong before. Those that need a compiler are only told of. */
-function mistakes({ specimens }: Pack): Markup {
-  return html`<h2>Known mistakes</h2>
-    <p class="dim">Each opens at a run in which it shows.</p>
-    <div class="scroll">
-      <table>
-        ${specimens.map(
-          (specimen) =>
-            html`<tr>
-              <td>
-                ${
-                  isSwitch(specimen)
-                    ? html`<a href="../${PLAY}#mistake=${specimen.id}">${specimen.id}</a>`
-                    : specimen.id
-                }
-              </td>
-              <td>${specimen.title}</td>
-              <td class="dim">breaks: ${specimen.guarantee}</td>
-            </tr>`,
-        )}
-      </table>
-    </div>`;
+function lessonCards({ name, title, source, challenge }: Lesson): Markup {
+  const card = (address: string, heading: string, note: string): Markup =>
+    html`<a class="card" href="../${PLAY}#${address}"
+      ><b>${heading}</b> <span class="dim">${note}</span></a
+    >`;
+  return html`${card(`lesson=${name}`, title, source)}
+  ${challenge && card(`challenge=${name}`, challenge.title, 'Challenge')}`;
 }
 
-/** Lines are what was measured, rings what the paper has. */
-function figureList(
-  { name: pack, figures = [] }: Pack,
-  plots: ReadonlyMap<Figure, Markup>,
-): Markup {
-  return html`<h2>Measured again</h2>
-    <p class="dim">Lines are measured here; rings are what the source says.</p>
-    ${figures.map(
-      (figure) =>
-        html`<figure>
-          ${plots.get(figure) ?? figure.title}
-          <figcaption class="dim">
-            Beside ${figure.source}. <code>npx faultlab figure ${pack}/${figure.name}</code>
-          </figcaption>
-        </figure>`,
-    )}`;
+/** Lists the known bugs. Those that edit a source file cannot run in a browser and have no link. */
+function bugTable(bugs: readonly Specimen[]): Markup {
+  const rows = bugs.map((bug) => {
+    const id = isSwitch(bug) ? html`<a href="../${PLAY}#bug=${bug.id}">${bug.id}</a>` : bug.id;
+    return html`<tr>
+      <td>${id}</td>
+      <td>${bug.title}</td>
+      <td class="dim">${bug.guarantee}</td>
+    </tr>`;
+  });
+  return html`<h2>Known bugs</h2>
+    <p class="dim">
+      Each link enables the bug, and searches for a run in which it causes a failure.
+    </p>
+    ${table(counted(bugs.length, 'known bug'), ['ID', 'Bug', 'Violated guarantee'], rows)}`;
+}
+
+function scenarioTable({ scenarios }: Pack): Markup {
+  const rows = scenarios.map(({ name, description, once }) => {
+    const link = once === true ? name : html`<a href="../${PLAY}#scenario=${name}">${name}</a>`;
+    return html`<tr>
+      <td><code>${link}</code></td>
+      <td>${description}</td>
+    </tr>`;
+  });
+  return html`<h2>Scenarios</h2>
+    ${table(counted(scenarios.length, 'scenario'), ['Name', 'Description'], rows)}`;
+}
+
+/** A table with more rows than this is collapsed at first. */
+const MAX_OPEN_ROWS = 12;
+
+function table(summary: string, headings: readonly string[], rows: readonly Markup[]): Markup {
+  const content = html`<div class="scroll" tabindex="0">
+    <table>
+      <tr>
+        ${headings.map((heading) => html`<th>${heading}</th>`)}
+      </tr>
+      ${rows}
+    </table>
+  </div>`;
+  if (rows.length <= MAX_OPEN_ROWS) return content;
+  return html`<details>
+    <summary>Show ${summary}</summary>
+    ${content}
+  </details>`;
 }

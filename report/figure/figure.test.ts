@@ -28,7 +28,7 @@ const figure: Figure = {
   ],
 };
 
-test('each point has runs of its own, if x is a param', () => {
+test('each point has its own runs if x is a parameter', () => {
   expect(runsOf(figure).map(({ params }) => params)).toEqual([
     { kind: 'a', clients: 1 },
     { kind: 'b', clients: 1 },
@@ -76,13 +76,15 @@ describe('confidence intervals', () => {
   });
 });
 
-test('it is written as a table, as a picture, and as a page', () => {
+test('a figure is rendered as CSV, SVG and HTML', () => {
   const curves = measuredCurves(figure, [[100], [100], [120]]);
 
   expect(figureCsv(curves)).toContain('"far",2,120,');
   const svg = figureSvg(figure, curves);
   expect(svg).toContain('<title>Requests &amp; more</title>');
   expect(svg.match(/<polyline/g)).toHaveLength(2);
-  expect(svg.match(/<circle/g)).toHaveLength(3);
+  // Each of the three points has a dot and a ring, and so does the legend.
+  expect(svg.match(/<circle class="dot"/g)).toHaveLength(4);
+  expect(svg.match(/<circle class="reference"/g)).toHaveLength(4);
   expect(figurePage(figure, curves)).toContain('<svg xmlns="http://www.w3.org/2000/svg"');
 });

@@ -1,4 +1,4 @@
-import type { Figure } from '../../harness/define/figure.ts';
+import { describeKind, referenceLabel, type Figure } from '../../harness/define/figure.ts';
 import { html, htmlDocument, Markup } from '../page/document.ts';
 import type { MeasuredCurve } from './measured.ts';
 import { figureSvg } from './svg.ts';
@@ -6,35 +6,51 @@ import { percent, short, signed } from './text.ts';
 
 /** Renders a figure and its points as a self-contained HTML page. */
 export function figurePage(figure: Figure, curves: readonly MeasuredCurve[]): string {
-  const body = html`<h1>${figure.title}</h1>
-    <p class="dim">Compared with ${figure.source}</p>
-    <figure>${new Markup(figureSvg(figure, curves))}</figure>
-    ${curves.map((curve) => table(figure, curve))}`;
+  const body = html`<main>
+    <h1>${figure.title}</h1>
+    <p class="dim">${sourceSentence(figure)} ${describeKind(figure)}</p>
+    ${figureChart(figure, curves)}
+    ${curves.map(
+      (curve) =>
+        html`<h2>${curve.curve}</h2>
+          ${pointsTable(figure, curve)}`,
+    )}
+  </main>`;
   return htmlDocument(`Faultlab: ${figure.title}`, body);
 }
 
-function table(
-  { axes }: Figure,
-  { curve, points, worst, isWithin, tolerance }: MeasuredCurve,
-): Markup {
-  const most = tolerance.map(percent);
-  const verdict =
-    worst === undefined
-      ? html`<span class="dim">not checked</span>`
-      : html`<span class="${isWithin ? 'good' : 'bad'}">
-          ${isWithin ? 'within' : 'outside'} -${most[0]} to +${most[1]}
-        </span>`;
-  return html`<h2>${curve}</h2>
-    <p>${verdict}</p>
-    <div class="scroll">
+/** Returns a sentence that names the source of a figure's reference values. */
+export function sourceSentence({ source }: Figure): string {
+  return `Reference values: ${source.replace(/\.$/, '')}.`;
+}
+
+/** Renders the chart in a box that scrolls sideways if the screen is too narrow to read it. */
+export function figureChart(figure: Figure, curves: readonly MeasuredCurve[]): Markup {
+  return html`<div class="scroll" tabindex="0">${new Markup(figureSvg(figure, curves))}</div>`;
+}
+
+/** Renders whether a curve is within its tolerance. */
+export function toleranceVerdict({ worst, isWithin, tolerance }: MeasuredCurve): Markup {
+  if (worst === undefined) return html`<span class="dim">not checked</span>`;
+  const [below, above] = tolerance.map(percent);
+  const range = below === above ? above : `-${below} to +${above}`;
+  return html`<span class="${isWithin ? 'good' : 'bad'}"
+    >${isWithin ? 'within' : 'outside'} ${range}</span
+  >`;
+}
+
+/** Renders the measured and reference values of a curve. */
+export function pointsTable(figure: Figure, curve: MeasuredCurve): Markup {
+  return html`<p>${toleranceVerdict(curve)}</p>
+    <div class="scroll" tabindex="0">
       <table>
         <tr>
-          <th class="n">${axes.x}</th>
+          <th class="n">${figure.axes.x}</th>
           <th class="n">measured</th>
-          <th class="n">paper</th>
+          <th class="n">${referenceLabel(figure)}</th>
           <th class="n">deviation</th>
         </tr>
-        ${points.map(
+        ${curve.points.map(
           ({ x, measured, expected, deviation }) =>
             html`<tr>
               <td class="n">${x}</td>

@@ -40,8 +40,9 @@ pre {
 figure { margin: 0; }
 figcaption { font-size: 13px; color: var(--dim); }
 figcaption b { color: var(--text); font-weight: 600; }
-svg { display: block; width: 100%; height: 4rem; }
-svg rect { fill: var(--bar); }
+svg:not(.chart) { display: block; width: 100%; height: 4rem; }
+svg:not(.chart) rect { fill: var(--bar); }
+.chart { display: block; width: 100%; min-width: 480px; max-width: 600px; height: auto; }
 svg line { stroke: var(--line); }
 .row-culprit { color: var(--bad); font-weight: 600; }
 `;

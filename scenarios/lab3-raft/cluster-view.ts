@@ -83,7 +83,7 @@ function logRow(server: Server): LogRow {
 export const logsPanel: Panel<RaftFields> = {
   kind: 'log',
   title: 'Logs',
-  caption: 'number = term · solid = committed · dashed = not yet',
+  caption: 'number = term · solid = committed',
   read: ({ servers }) => ({ rows: servers.map(logRow) }),
 };
 

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { heightOf, type Frame, type PlacedRow } from '../canvas/frame.ts';
-import type { Place } from '../canvas/surface.ts';
+import { scrollsOuterPage, type Place } from '../canvas/surface.ts';
 import { AXIS_PX } from '../canvas/time-axis.ts';
 import type { App } from './app.ts';
 import { useValues } from './hooks.ts';
@@ -120,6 +120,7 @@ function Gutter<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
     <div
       class="gutter"
       onWheel={(event) => {
+        if (scrollsOuterPage(event)) return;
         event.preventDefault();
         app.scrollBy(event.deltaY);
       }}

@@ -44,6 +44,13 @@ const ZOOM_A_PIXEL = 0.0022;
 const CLICK_PX = 4;
 
 /**
+ * Returns true if the viewer is in a frame, where the wheel alone must scroll the page around it.
+ */
+export function scrollsOuterPage({ ctrlKey, shiftKey, altKey }: WheelEvent): boolean {
+  return globalThis.self !== globalThis.top && !ctrlKey && !shiftKey && !altKey;
+}
+
+/**
  * A canvas over a stretch of time: it follows the size of its element and the pixels of the screen,
  * draws when it is told to, at most once a frame, and makes zooming and panning of what a pointer
  * does. The wheel zooms at the pointer; with Shift, or turned sideways, it pans; a drag pans.
@@ -112,6 +119,7 @@ export class Surface {
   }
 
   private readonly onWheel = (event: WheelEvent): void => {
+    if (scrollsOuterPage(event)) return;
     event.preventDefault();
     const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? 16 : 1;
     const [dx, dy] = [event.deltaX * unit, event.deltaY * unit];

@@ -44,7 +44,9 @@ export function MessageMarks(props: MarksProps): VNode {
     const text = isDot ? '' : fitted(`${isLost ? '✕ ' : ''}${named(label)}`, FONT_PX, 190);
     const width = isDot ? 10 : textWidth(text, FONT_PX) + 18;
     const travelled = isLost ? LOST_AT * 0.7 : (progress ?? 0.5);
-    const share = isDot ? travelled : 0.16 + 0.68 * travelled;
+    // The labels of a broadcast start at different distances, so that they overlap less.
+    const start = 0.16 + 0.14 * (message.flight % 2);
+    const share = isDot ? travelled : start + (0.84 - start) * travelled;
     const size = { width, height: PILL_HEIGHT };
     const at = isStill && !isDot ? freeSpot(path, share, size, taken) : path.at(share);
     const x = Math.min(Math.max(at.x, width / 2), arrangement.width - width / 2);

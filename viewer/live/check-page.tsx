@@ -1,6 +1,7 @@
 import { render, type VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { PageFile } from '../../report/page/page-file.ts';
+import { SITE_LINKS } from '../../report/page/site-links.ts';
 import { showPage } from '../app/page.tsx';
 import { HistoryApp } from '../history/history-app.ts';
 import { HistoryData } from '../history/history-data.ts';
@@ -8,10 +9,10 @@ import { HISTORY_PAGE } from '../history/history-page.tsx';
 import { fromBase64, gunzipped } from '../load/gzip.ts';
 import type { Judged } from './check-worker.ts';
 
-/** The id of the element that holds the script that judges histories. */
+/** The ID of the element that holds the checker's worker script. */
 export const CHECKER_ID = 'faultlab-checker';
 
-/** A value is there, and then it is not: nobody can have removed it. */
+/** A history in which a key disappears, although no operation deletes it. */
 const EXAMPLE = [
   {
     client: 'c0',
@@ -33,19 +34,23 @@ const EXAMPLE = [
   .map((line) => `${JSON.stringify(line)}\n`)
   .join('');
 
-/**
- * A form for a history. Its picture takes the place of the form; the way back leads to it again.
- */
+/** Shows a form for a history. The result replaces the form, and the Back button restores it. */
 export function showChecker(root: Element, worker: string): void {
   let pasted = '';
   const showForm = (): void => {
     render(null, root);
     root.replaceChildren();
-    render(<Form first={pasted} check={check} />, root);
+    render(
+      <>
+        <SiteBar />
+        <Form first={pasted} check={check} />
+      </>,
+      root,
+    );
   };
   const check = async (now: string): Promise<string | undefined> => {
     pasted = now;
-    const judged = await judgedBy(worker, now);
+    const judged = await checkInWorker(worker, now);
     if ('why' in judged) return judged.why;
     const app = new HistoryApp(new HistoryData(new PageFile(judged.page)));
     history.pushState({}, '', '#picture');
@@ -57,7 +62,7 @@ export function showChecker(root: Element, worker: string): void {
   showForm();
 }
 
-async function judgedBy(worker: string, text: string): Promise<Judged> {
+async function checkInWorker(worker: string, text: string): Promise<Judged> {
   const code = await gunzipped(fromBase64(worker));
   const url = URL.createObjectURL(new Blob([code], { type: 'text/javascript' }));
   const thread = new Worker(url);
@@ -73,9 +78,24 @@ async function judgedBy(worker: string, text: string): Promise<Judged> {
   }
 }
 
+function SiteBar(): VNode {
+  return (
+    <nav class="top-bar site-bar" aria-label="Site">
+      {SITE_LINKS.map(([label, href], i) => (
+        <a key={href} class={i === 0 ? 'brand' : ''} href={href}>
+          {label}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+/** The text area becomes unresponsive with larger files. */
+const MAX_FILE_MB = 20;
+
 interface FormProps {
   readonly first: string;
-  /** @returns why there is no picture */
+  /** Checks a history and shows the result. Returns an error message if that is not possible. */
   readonly check: (text: string) => Promise<string | undefined>;
 }
 
@@ -88,13 +108,19 @@ function Form({ first, check }: FormProps): VNode {
     setProblem(await check(text));
     setBusy(false);
   };
+  const load = async (file: File | undefined): Promise<void> => {
+    if (file === undefined) return;
+    const isTooLarge = file.size > MAX_FILE_MB * 1e6;
+    const advice = `this page reads at most ${MAX_FILE_MB} MB. Use "faultlab check" instead.`;
+    setProblem(isTooLarge ? `${file.name} is too large: ${advice}` : undefined);
+    if (!isTooLarge) setText(await file.text());
+  };
   return (
     <main class="message checker">
       <h1>Is it linearizable?</h1>
       <p>
-        Paste a history: an operation a line, with when it was called and returned. Faultlab's own,
-        those of Jepsen and Maelstrom, and those of Porcupine's tests are read. It stays in this
-        page.
+        Paste or open a history in the format of Faultlab, Jepsen, Maelstrom or Porcupine's tests.
+        It is checked in your browser, and is not sent anywhere.
       </p>
       <label for="history">History</label>
       <textarea
@@ -110,12 +136,18 @@ function Form({ first, check }: FormProps): VNode {
           disabled={isBusy || text.trim() === ''}
           onClick={() => void submit()}
         >
-          {isBusy ? 'Checking ...' : 'Check'}
+          {isBusy ? 'Checking…' : 'Check'}
         </button>
         <button type="button" onClick={() => setText(EXAMPLE)}>
-          An example
+          Load an example
         </button>
-        <a href="index.html">What this is part of</a>
+        <label>
+          Open a file:{' '}
+          <input
+            type="file"
+            onChange={({ currentTarget }) => void load(currentTarget.files?.[0])}
+          />
+        </label>
       </p>
       {problem !== undefined && (
         <p role="alert" class="bad">

@@ -31,7 +31,7 @@ export function ChallengeCard({ session, activity: { lesson, outcome } }: CardPr
     <>
       <div class="pane-head">
         <p class="eyebrow">Challenge</p>
-        <p class="legend">{maxMoves !== undefined && `${length} of ${maxMoves} moves used`}</p>
+        <p class="fine-print">{maxMoves !== undefined && `${length} of ${maxMoves} moves used`}</p>
       </div>
       <h2>{title}</h2>
       <p>{text}</p>
@@ -77,11 +77,13 @@ export function ChallengeCard({ session, activity: { lesson, outcome } }: CardPr
 function Diff({ diff: { file, correct, buggy } }: { readonly diff: BugDiff }): VNode {
   return (
     <figure class="diff">
-      <figcaption class="legend">
+      <figcaption class="fine-print">
         The correct code in <code>{file}</code>
       </figcaption>
       <pre class="correct">{correct}</pre>
-      <p class="legend">{buggy === '' ? 'The bug leaves this out.' : 'The bug has this instead'}</p>
+      <p class="fine-print">
+        {buggy === '' ? 'The bug leaves this out.' : 'The bug has this instead'}
+      </p>
       {buggy !== '' && <pre class="buggy">{buggy}</pre>}
     </figure>
   );

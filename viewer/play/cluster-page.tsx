@@ -49,7 +49,7 @@ export function ClusterPage({ player, session }: PageProps): VNode {
         <section class="pane diagram-pane">
           <div class="pane-head">
             <h2 class="eyebrow">Cluster</h2>
-            <p class="legend">
+            <p class="fine-print">
               {omitted > 0 && `${omitted} more nodes are not drawn. `}
               {session !== undefined && 'Click a node or a message'}
             </p>

@@ -28,7 +28,7 @@ export function LessonCard({ session, activity }: CardProps): VNode {
         <p class="eyebrow">
           Step {step + 1} of {lesson.steps.length}
         </p>
-        <p class="legend">{lesson.source}</p>
+        <p class="fine-print">{lesson.source}</p>
       </div>
       <div class="step-bar" aria-hidden="true">
         {lesson.steps.map((_, i) => (

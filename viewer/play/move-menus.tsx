@@ -151,7 +151,7 @@ export function PartitionMenu({ player, apply }: MenuProps): VNode {
           </div>
         ))}
       </div>
-      <p class="legend">A node marked “Both” can reach both sides.</p>
+      <p class="fine-print">A node marked “Both” can reach both sides.</p>
       <p class="actions">
         <button
           type="button"

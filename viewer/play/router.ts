@@ -78,7 +78,8 @@ export class Router {
     const { state } = this.session;
     const [place, url] = [formatAddress(await this.placeAddress()), await this.url()];
     if (this.opening > 0 || state.isBusy || state !== this.session.state) return;
-    if (place === this.place) history.replaceState(null, '', url);
+    // In a frame, new entries would take over the Back button of the surrounding page.
+    if (place === this.place || window.parent !== window) history.replaceState(null, '', url);
     else history.pushState(null, '', url);
     this.place = place;
   }

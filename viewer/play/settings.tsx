@@ -37,7 +37,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
           ))}
         </select>
       </label>
-      <p class="legend">{scenario?.description}</p>
+      <p class="fine-print">{scenario?.description}</p>
       {sizes.map((name) => (
         <label key={name}>
           Number of {name}
@@ -70,7 +70,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
           ))}
         </select>
       </label>
-      <p class="legend">{bugs.find(({ id }) => id === spec.specimen)?.lesson}</p>
+      <p class="fine-print">{bugs.find(({ id }) => id === spec.specimen)?.lesson}</p>
       <Seeds session={session} />
     </div>
   );

@@ -30,7 +30,7 @@ export function Panels({ player }: { readonly player: Player }): VNode {
       {panels.map((panel) => (
         <Panel key={panel.title} player={player} panel={panel} />
       ))}
-      {isSampled && <p class="legend">This run is long, so the panels skip some changes.</p>}
+      {isSampled && <p class="fine-print">This run is long, so the panels skip some changes.</p>}
     </div>
   );
 }
@@ -82,7 +82,7 @@ function Panel({
             </p>
           ),
       )}
-      {caption !== undefined && <p class="legend">{caption}</p>}
+      {caption !== undefined && <p class="fine-print">{caption}</p>}
     </section>
   );
 }
