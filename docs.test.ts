@@ -106,9 +106,9 @@ test('docs/figures/ has measurements for every figure, so that the site can plot
   expect(filesOf('docs/figures', false).toSorted()).toEqual(expected.toSorted());
 });
 
-test('docs/known-bugs.md gives the current number of known bugs', () => {
-  const count = new Registry(packs).specimens.length;
-  expect(read('docs/known-bugs.md')).toContain(`includes ${count} deliberate bugs`);
+test('docs/known-bugs.md gives the current number of bugs in the labs', () => {
+  const count = new Registry(packs).specimens.filter(({ lab }) => lab !== undefined).length;
+  expect(read('docs/known-bugs.md')).toContain(`${count} are in the five labs`);
 });
 
 test('anchorsOf generates the same anchors as GitHub', () => {

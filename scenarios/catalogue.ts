@@ -6,6 +6,7 @@ import { farm } from '../systems/farm/system.ts';
 import { dynamodb } from '../systems/dynamodb/system.ts';
 import { paxos } from '../systems/paxos/system.ts';
 import { pbft } from '../systems/pbft/system.ts';
+import { raftBeyond } from '../systems/raft-beyond/system.ts';
 import { spanner } from '../systems/spanner/system.ts';
 import { transactions } from '../systems/transactions/system.ts';
 import { twoPhaseCommit } from '../systems/two-phase-commit/system.ts';
@@ -36,4 +37,5 @@ export const packs: readonly Pack[] = [
   transactions,
   zookeeper,
   grove,
+  raftBeyond,
 ];

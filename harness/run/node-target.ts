@@ -266,6 +266,9 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
   }
   const exported = code.load();
   const given = known.filter((name) => name in exported);
+  if (given.length === 0 && scenario.contract !== undefined) {
+    throw missingExports(code, scenario, scenario.contract.exports);
+  }
   if (given.length === 0) {
     throw new UserCodeError(
       `${code.name}: expected at least one export of ${known.join(', ')} for ${scenario.name}`,
@@ -302,10 +305,13 @@ function requireWholeContract(code: UserCode, scenario: Scenario, given: readonl
         'cannot run this file. Choose another scenario, or leave out --impl.',
     );
   }
-  if (missing.length === 0) return;
-  throw new UserCodeError(
-    `${code.name}: the export ${missing.join(' and ')} is missing. ` +
-      `An implementation for ${scenario.name} must export ${exports.join(' and ')}.`,
+  if (missing.length > 0) throw missingExports(code, scenario, missing);
+}
+
+function missingExports(code: UserCode, { name }: Scenario, missing: readonly string[]): Error {
+  return new UserCodeError(
+    `${code.name} does not export ${missing.join(' and ')}, which ${name} needs. ` +
+      '"faultlab init" writes a skeleton with the right exports.',
   );
 }
 

@@ -1,5 +1,6 @@
 import {
   diskPersister,
+  type MakeRaft,
   type MakeRsm,
   type Persister,
   type RaftLayers,
@@ -38,6 +39,8 @@ export interface ReplicasOptions<B extends Booted> {
   readonly labelsOf?: ((server: number) => Readonly<Record<string, string>>) | undefined;
   /** Whether to check the internal state of Raft and of the state machines. Default: true. */
   readonly view?: boolean | undefined;
+  /** Replaces the Raft of the implementation under test. */
+  readonly makeRaft?: MakeRaft | undefined;
   boot(env: Env, host: ServerHost): B;
 }
 
@@ -222,7 +225,8 @@ export class Replicas<B extends Booted> {
 
   private boot(env: Env): void {
     const { t, ids, options } = this;
-    const { makeRaft, makeRsm } = t.layers(env);
+    const { makeRsm } = t.layers(env);
+    const { makeRaft = t.layers(env).makeRaft } = options;
     const onDisk = options.storage === 'disk' ? makeRaft.onDisk : undefined;
     const persister =
       onDisk === undefined ? diskPersister(env) : this.besideDisk(env.id, diskPersister(env));

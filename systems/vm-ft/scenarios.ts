@@ -5,6 +5,7 @@ import {
   expectClientsDone,
   expectPrompt,
   fleet,
+  healToLan,
   lastingKinds,
   planChaos,
   roles,
@@ -47,12 +48,7 @@ const chaos: HostScenario = {
       !id.startsWith('disk-error') || !id.endsWith('crash');
     return { ...decisions, faults: faults.filter(isTolerated) };
   },
-  run(t, cluster) {
-    const { warmUpMs, chaosMs } = t.params;
-    // The `vopr` network is lossy enough to keep triggering the failure timeout after healing.
-    void t.sleep(warmUpMs + chaosMs).then(() => t.world.network.setProfile('lan'));
-    return cluster.healAndFinish();
-  },
+  run: healToLan,
 };
 
 /** In half of the runs the log is cut just before the crash, so no output may leave either. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { makeProductionRaft } from '../../../systems/raft-beyond/lab-adapter.ts';
 import {
   openMaybe,
   versionedKvModel,
@@ -77,6 +78,10 @@ export function kvRaftChaos(servers: number): Scenario {
         .default(600)
         .describe('maximum number of operations per client'),
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
+      raft: z
+        .enum(['lab', 'production'])
+        .default('lab')
+        .describe('"production" runs the service on the Raft of raft-beyond'),
       ...chaosFields,
     }),
     layers: replicatedKvLayers,
@@ -99,7 +104,8 @@ export function kvRaftChaos(servers: number): Scenario {
       return drawReplicatedChaos(stream, params, (random) => drawGetsAndPuts(random, work));
     },
     setup(t) {
-      const replicas = addServers(t);
+      const makeRaft = t.params.raft === 'production' ? makeProductionRaft : undefined;
+      const replicas = addServers(t, { makeRaft });
       addKvClients(t, replicas);
       return replicas;
     },

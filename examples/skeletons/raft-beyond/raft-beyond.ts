@@ -1,0 +1,39 @@
+/** Your node of production Raft. README.md describes the task. */
+import type {
+  AdminRequest,
+  AppendRequest,
+  MakeRaftNode,
+  Outcome,
+  ReadRequest,
+} from 'faultlab/systems/raft-beyond';
+
+export const makeRaftNode: MakeRaftNode = (env, config) => {
+  // Your code here: recover one replica per group from env.disk, and start the timers.
+  env.serve({
+    // Your code here: the RPCs between nodes.
+    async read(_request: ReadRequest): Promise<Outcome> {
+      // Your code here (§6.4).
+      return { status: 'retry' };
+    },
+    async append(_request: AppendRequest): Promise<Outcome> {
+      // Your code here.
+      return { status: 'retry' };
+    },
+    async admin(_request: AdminRequest): Promise<Outcome> {
+      // Your code here (§3.10, §4).
+      return { status: 'retry' };
+    },
+  });
+
+  return {
+    // Your code here: return the replica's real status.
+    status: (group) => ({
+      voters: config.groups[group] ?? [],
+      learners: [],
+      isLeader: false,
+      term: 0,
+      lastApplied: 0,
+      isTransferring: false,
+    }),
+  };
+};

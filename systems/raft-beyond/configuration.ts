@@ -1,0 +1,57 @@
+/** Configurations as log entries (§4.1), and the majorities that they define. */
+import type { Durable, State } from '../../raft/core/state.ts';
+import type { Configuration } from './contract.ts';
+
+/** The content of a log entry. */
+export type Entry =
+  /** The entry with which a new leader commits something in its own term. */
+  | { readonly kind: 'empty' }
+  | { readonly kind: 'configuration'; readonly configuration: Configuration }
+  | { readonly kind: 'command'; readonly command: unknown };
+
+/** The content of a snapshot. It includes the last configuration that it covers. */
+export interface Snapshot {
+  readonly configuration: Configuration;
+  /** The service's own snapshot. */
+  readonly service: string;
+}
+
+/** A configuration, and the index of its entry or of the snapshot that holds it. */
+export interface LoggedConfiguration extends Configuration {
+  readonly index: number;
+}
+
+/** Returns the service's part of a replica's snapshot, or undefined if there is no snapshot. */
+export function serviceSnapshotOf({ snapshot }: Pick<Durable, 'snapshot'>): string | undefined {
+  return snapshot === '' ? undefined : (JSON.parse(snapshot) as Snapshot).service;
+}
+
+/**
+ * Returns the last configuration at or before `index`. A configuration takes effect as soon as it is
+ * in the log, so truncating the log restores the previous one.
+ * @param initial the configuration of a group whose log has none
+ */
+export function configurationAt(
+  { log, snapshot }: State,
+  index: number,
+  initial: Configuration,
+): LoggedConfiguration {
+  for (let i = index; i > log.snapshotIndex; i--) {
+    const entry = log.command(i) as Entry;
+    if (entry.kind === 'configuration') return { ...entry.configuration, index: i };
+  }
+  if (snapshot === '') return { ...initial, index: 0 };
+  return { ...(JSON.parse(snapshot) as Snapshot).configuration, index: log.snapshotIndex };
+}
+
+/** Returns true if `holds` is true for a majority of the voters. */
+export function isMajority(voters: readonly string[], holds: (voter: string) => boolean): boolean {
+  let count = 0;
+  for (const voter of voters) if (holds(voter)) count++;
+  return 2 * count > voters.length;
+}
+
+/** Returns the voters and the learners. */
+export function membersOf({ voters, learners }: Configuration): readonly string[] {
+  return learners.length === 0 ? voters : [...voters, ...learners];
+}

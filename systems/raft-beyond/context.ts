@@ -1,0 +1,48 @@
+/** What a replica offers to its extensions, and what a node offers to its replicas. */
+import type { Input } from '../../raft/core/input.ts';
+import type { State } from '../../raft/core/state.ts';
+import type { Env } from '../../sim/index.ts';
+import type { Entry, LoggedConfiguration } from './configuration.ts';
+import type { Outcome, RaftNodeConfig } from './contract.ts';
+import type { ExtensionRules } from './rules.ts';
+
+/** What the replicas of one node share. */
+export interface NodeContext {
+  readonly env: Env;
+  readonly config: RaftNodeConfig;
+  readonly rules: ExtensionRules;
+  /** Calls another node. `done` is called only if a reply arrives. */
+  call<Reply>(to: string, method: string, args: object, done: (reply: Reply) => void): void;
+  /** Sends a round of heartbeats for a group soon, without waiting for the timer. */
+  requestRound(group: number): void;
+}
+
+/** One group's replica, as its elections and its leadership see it. */
+export interface ReplicaContext {
+  readonly node: NodeContext;
+  readonly id: string;
+  readonly group: number;
+  /** The state of the lab's Raft core. */
+  readonly state: State;
+  /** The latest configuration in the log, whether or not it is committed. */
+  readonly configuration: LoggedConfiguration;
+  /** True if an entry of the current term is committed. */
+  readonly hasCommittedInTerm: boolean;
+  /** Returns the last configuration at or before a log index. */
+  configurationAt(index: number): LoggedConfiguration;
+  /** On a leader, returns the highest index that is known to be on a server's disk. */
+  matchIndexOf(server: string): number;
+  /** Appends an entry to a leader's log, and returns its index. */
+  append(entry: Entry): number;
+  /** Runs one step of the core. */
+  step(input: Input): unknown;
+  /** Becomes a follower if `term` is higher than the current term. */
+  observeTerm(term: number): void;
+  /** Gives up the leadership without changing the term. */
+  stepDown(): void;
+}
+
+/** Returns the outcome of a request that the leader will not perform. */
+export function rejected(reason: string): Outcome {
+  return { status: 'rejected', reason };
+}

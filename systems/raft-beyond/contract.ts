@@ -1,0 +1,113 @@
+/**
+ * @module The contract of production Raft. An implementation exports `makeRaftNode`. Faultlab
+ *   provides the clients and an administrator. `faultlab init raft-beyond FOLDER` writes a skeleton
+ *   and a handout.
+ */
+import type { Env } from '../../sim/index.ts';
+
+/** The members of a group. Learners receive the log, but do not vote or count in majorities. */
+export interface Configuration {
+  readonly voters: readonly string[];
+  readonly learners: readonly string[];
+}
+
+/** How a leader proves that it still leads before a read: by heartbeats, or by its lease. */
+export type ReadMode = 'round' | 'lease';
+
+/** The arguments of the RPC `read`. Any member of the group may serve it. */
+export interface ReadRequest {
+  readonly group: number;
+  readonly key: string;
+  readonly mode: ReadMode;
+}
+
+/** The arguments of the RPC `append`. A retry keeps its `number`, and must take effect once. */
+export interface AppendRequest {
+  readonly group: number;
+  readonly client: string;
+  readonly number: number;
+  readonly key: string;
+  readonly text: string;
+}
+
+/** The arguments of the RPC `admin`, which adds or removes a voter or transfers the leadership. */
+export interface AdminRequest {
+  readonly group: number;
+  readonly op: 'add' | 'remove' | 'transfer';
+  readonly server: string;
+}
+
+/** The reply to any of the three RPCs. */
+export type Outcome =
+  /** `value` is the result of a read, and is otherwise empty. */
+  | { readonly status: 'ok'; readonly value: string }
+  /** This node cannot serve the request now. The request may still take effect. */
+  | { readonly status: 'retry' }
+  /** The leader will not perform this administrative request. */
+  | { readonly status: 'rejected'; readonly reason: string };
+
+/** The events that a node may report: all of them, or none. */
+export type RaftEvent =
+  /** The node won an election. `lastIndex` and `lastTerm` describe its log at that moment. */
+  | {
+      readonly type: 'elected';
+      readonly group: number;
+      readonly term: number;
+      readonly lastIndex: number;
+      readonly lastTerm: number;
+    }
+  /** The node applied an entry of `entryTerm`, while its own current term was `term`. */
+  | {
+      readonly type: 'applied';
+      readonly group: number;
+      readonly term: number;
+      readonly index: number;
+      readonly entryTerm: number;
+    }
+  /** The leader of `term` relied on its lease to start a read. */
+  | { readonly type: 'leaseRead'; readonly group: number; readonly term: number };
+
+/** The state of one replica. Scenarios use it to find leaders and to check liveness. */
+export interface ReplicaStatus extends Configuration {
+  readonly isLeader: boolean;
+  readonly term: number;
+  readonly lastApplied: number;
+  /** True while the leader rejects writes because it is transferring its leadership. */
+  readonly isTransferring: boolean;
+}
+
+/** The settings of a node. */
+export interface RaftNodeConfig {
+  /** All nodes, including those that are in no group yet. */
+  readonly nodes: readonly string[];
+  /** The first voters of each group. The first voter should campaign when the cluster starts. */
+  readonly groups: readonly (readonly string[])[];
+  /** The shortest election timeout. The longest is twice as long. */
+  readonly electionMs: number;
+  readonly heartbeatMs: number;
+  /** If false, each group sends its own heartbeat messages. */
+  readonly sharesHeartbeats: boolean;
+  /** If false, a new server becomes a voter at once, without catching up as a learner. */
+  readonly usesLearners: boolean;
+  /** Reports an event to the invariants. */
+  readonly report: (event: RaftEvent) => void;
+}
+
+/** A running node, with one replica of every group. */
+export interface RaftNode {
+  status(group: number): ReplicaStatus;
+}
+
+/** Starts a node from its disk. It must serve the RPCs `read`, `append` and `admin`. */
+export type MakeRaftNode = (env: Env, config: RaftNodeConfig) => RaftNode;
+
+/** Every clock runs at most this fraction too fast or too slow. */
+export const MAX_DRIFT = 0.1;
+
+/** The names that a node may pass to `env.point`, so that scenarios can crash it there. */
+export const crashPoints: readonly string[] = [
+  'leader:configuration-appended',
+  'leader:configuration-committed',
+  'leader:timeout-now-sent',
+  'node:before-shared-sync',
+];

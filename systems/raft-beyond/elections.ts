@@ -1,0 +1,112 @@
+/** Elections that do not disrupt a working leader: pre-vote (§9.6) and protected leaders (§4.2.3). */
+import { raftRules, type RequestVoteArgs, type RequestVoteReply } from '../../raft/index.ts';
+import { isMajority } from './configuration.ts';
+import type { ReplicaContext } from './context.ts';
+
+/** A replica's election timer, and its decisions about candidates. */
+export class Elections {
+  private readonly replica: ReplicaContext;
+  private readonly restartedAt: number;
+  private heardLeaderAt = -Infinity;
+  private timerStartedAt = 0;
+  /** The length of the current timeout. It is drawn only once the shortest one has passed. */
+  private timeoutMs: number | undefined;
+  /** The servers that have granted the current pre-vote. Undefined if none is in progress. */
+  private preVotes: Set<string> | undefined;
+  /** The term of the election that `TimeoutNow` started. */
+  private transferTerm = 0;
+
+  constructor(replica: ReplicaContext) {
+    const { env } = replica.node;
+    this.replica = replica;
+    this.restartedAt = env.incarnation === 1 ? -Infinity : env.monotonic();
+    this.restartTimer();
+  }
+
+  get isPreCandidate(): boolean {
+    return this.preVotes !== undefined;
+  }
+
+  restartTimer(): void {
+    this.timerStartedAt = this.replica.node.env.monotonic();
+    this.timeoutMs = undefined;
+    this.preVotes = undefined;
+  }
+
+  /** Records a message from the current leader. The replica now ignores candidates for a while. */
+  onLeaderMessage(): void {
+    this.restartTimer();
+    this.heardLeaderAt = this.timerStartedAt;
+  }
+
+  /** Called periodically on a replica that is not the leader. */
+  tick(nowMs: number): void {
+    const { env, config } = this.replica.node;
+    const elapsedMs = nowMs - this.timerStartedAt;
+    if (elapsedMs < config.electionMs) return;
+    this.timeoutMs ??= env.random.between(config.electionMs, 2 * config.electionMs);
+    if (elapsedMs >= this.timeoutMs) this.startPreVote();
+  }
+
+  /** Asks whether an election could be won. A server that cannot win never raises its term. */
+  startPreVote(): void {
+    this.restartTimer();
+    if (!this.mayCampaign) return;
+    const { id, group, node, state, configuration } = this.replica;
+    const preVotes = new Set<string>();
+    this.preVotes = preVotes;
+    const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = state.log;
+    const term = state.currentTerm + 1;
+    const args = { group, term, candidateId: state.me, lastLogIndex, lastLogTerm };
+    const count = (voter: string): void => {
+      if (this.preVotes !== preVotes || state.currentTerm >= term) return;
+      preVotes.add(voter);
+      const hasWon = isMajority(configuration.voters, (one) => preVotes.has(one));
+      if (hasWon) this.replica.step({ type: 'ElectionTimeout' });
+    };
+    for (const voter of configuration.voters.filter((one) => one !== id)) {
+      node.call(voter, 'PreVote', args, (reply: RequestVoteReply) => {
+        if (reply.voteGranted) count(voter);
+        // Otherwise the only server with a complete log could be stuck in too low a term.
+        else if (node.rules.adoptsTermOfRejection()) this.replica.observeTerm(reply.term);
+      });
+    }
+    count(id);
+  }
+
+  /** Replies to a pre-vote without changing any state. */
+  onPreVote(args: RequestVoteArgs): RequestVoteReply {
+    const { state } = this.replica;
+    const couldWin = args.term > state.currentTerm && raftRules.isUpToDate(state, args);
+    return { term: state.currentTerm, voteGranted: couldWin && !this.ignoresCandidates };
+  }
+
+  /** Starts an election at once, because the leader of `term` is handing over (§3.10). */
+  onTimeoutNow(term: number): void {
+    if (term !== this.replica.state.currentTerm || !this.mayCampaign) return;
+    this.transferTerm = term + 1;
+    this.replica.step({ type: 'ElectionTimeout' });
+  }
+
+  /** Returns true if this election has the leader's consent, so that voters must not ignore it. */
+  isTransferElection(term: number): boolean {
+    return term === this.transferTerm;
+  }
+
+  /** True if a leader may exist whose lease depends on this replica not voting. */
+  get ignoresCandidates(): boolean {
+    const { env, config, rules } = this.replica.node;
+    if (this.replica.state.role === 'leader') return true;
+    const now = env.monotonic();
+    const sinceLeaderMs = now - this.heardLeaderAt;
+    return rules.ignoresCandidates(sinceLeaderMs, now - this.restartedAt, config.electionMs);
+  }
+
+  /** A removed server may still be needed as the leader until its removal is committed (§4.2.2). */
+  private get mayCampaign(): boolean {
+    const { id, configuration, state } = this.replica;
+    if (configuration.voters.includes(id)) return true;
+    if (configuration.index <= state.commitIndex) return false;
+    return this.replica.configurationAt(configuration.index - 1).voters.includes(id);
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * Gives one group of production Raft the interface of lab 3, so that the later labs' services can run
+ * on it. Those services number only their own commands, so the adapter translates log indexes.
+ */
+import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
+import type { Storage } from '../../raft/storage/storage.ts';
+import { type Env, pack } from '../../sim/index.ts';
+import { type Entry, serviceSnapshotOf, type Snapshot } from './configuration.ts';
+import { MultiRaft } from './multi-raft.ts';
+import type { Replica, Service } from './replica.ts';
+import { extensionRules } from './rules.ts';
+
+/** The service's snapshot, and the number of commands that it covers. */
+type CountedSnapshot = readonly [commands: number, data: string];
+
+/** The lab's timing: at most ten heartbeats per second, and a leader within five seconds. */
+const SETTINGS = { electionMs: 400, heartbeatMs: 100, sharesHeartbeats: true, usesLearners: true };
+
+/** Creates a server with pre-vote, check-quorum and protected leaders. Its members are fixed. */
+export const makeProductionRaft: MakeRaft = Object.assign<MakeRaft, object>(
+  (env, peers, _me, persister, apply) => {
+    const nodes = peers.map(({ id }) => id);
+    const service = new LabService(env, nodes, storageOn(persister), apply);
+    const { replica, handlers } = service;
+    return {
+      start: (command) => service.start(command),
+      getState: () => ({
+        term: replica.state.currentTerm,
+        isLeader: replica.leadership !== undefined,
+        leader: replica.state.leaderId,
+      }),
+      snapshot: (index, data) => service.snapshot(index, data),
+      handlers,
+    };
+  },
+  { isSynchronous: true },
+);
+
+class LabService implements Service {
+  readonly replica: Replica;
+  readonly handlers: MultiRaft['handlers'];
+  private readonly deliver: Apply;
+  /** The number of commands that have been applied. */
+  private commands: number;
+  /** The log index of each applied command since the last snapshot, by the command's number. */
+  private readonly logIndexes = new Map<number, number>();
+
+  constructor(env: Env, nodes: readonly string[], storage: Storage, deliver: Apply) {
+    const config = { ...SETTINGS, nodes, groups: [nodes], report: () => {} };
+    const raft = new MultiRaft(env, config, extensionRules, () => ({ storage, service: this }));
+    this.replica = raft.replicas[0]!;
+    this.handlers = raft.handlers;
+    this.deliver = deliver;
+    const snapshot = serviceSnapshotOf(this.replica.state);
+    this.commands = snapshot === undefined ? 0 : (JSON.parse(snapshot) as CountedSnapshot)[0];
+  }
+
+  start(command: unknown): { index: number; term: number; isLeader: boolean } {
+    const { state, delivered, leadership } = this.replica;
+    const unapplied = state.log.from(delivered + 1);
+    const pending = unapplied.filter((entry) => (entry.command as Entry).kind === 'command');
+    const index = this.commands + pending.length + 1;
+    const isLeader = leadership !== undefined;
+    // The copy keeps the service from changing the log by mutating the command later.
+    if (isLeader) this.replica.append({ kind: 'command', command: pack(command).value });
+    return { index, term: state.currentTerm, isLeader };
+  }
+
+  snapshot(commands: number, data: string): void {
+    const index = this.logIndexes.get(commands);
+    if (index === undefined) return;
+    for (const number of this.logIndexes.keys())
+      if (number <= commands) this.logIndexes.delete(number);
+    this.replica.compact(index, JSON.stringify([commands, data] satisfies CountedSnapshot));
+  }
+
+  apply(index: number, entry: Entry): void {
+    if (entry.kind !== 'command') return;
+    this.logIndexes.set(++this.commands, index);
+    void this.deliver({ kind: 'command', index: this.commands, command: entry.command });
+  }
+
+  restore(_index: number, counted: string): void {
+    const [commands, snapshot] = JSON.parse(counted) as CountedSnapshot;
+    this.logIndexes.clear();
+    // The snapshot may add only empty entries, and the service must not get an index twice.
+    if (commands === this.commands) return;
+    this.commands = commands;
+    const term = this.replica.state.log.snapshotTerm;
+    void this.deliver({ kind: 'snapshot', index: commands, term, snapshot });
+  }
+}
+
+/**
+ * A service reads its snapshot directly from the persister. The adapter's own part of the snapshot
+ * is therefore stored as the first line of the state.
+ */
+function storageOn(persister: Persister): Storage {
+  const splitState = (): [header: string, state: string] => {
+    const state = persister.readState();
+    const end = persister.readSnapshot() === undefined ? 0 : state.indexOf('\n') + 1;
+    return [state.slice(0, end), state.slice(end)];
+  };
+  return persisterStorage({
+    append: (text) => persister.append(text),
+    stateSize: () => persister.stateSize(),
+    readState: () => splitState()[1],
+    save(state, snapshot) {
+      const { configuration, service } = JSON.parse(snapshot!) as Snapshot;
+      const [commands, data] = JSON.parse(service) as CountedSnapshot;
+      persister.save(`${JSON.stringify({ configuration, commands })}\n${state}`, data);
+    },
+    readSnapshot() {
+      const data = persister.readSnapshot();
+      if (data === undefined) return undefined;
+      const { configuration, commands } = JSON.parse(splitState()[0]) as Snapshot & {
+        commands: number;
+      };
+      return JSON.stringify({ configuration, service: JSON.stringify([commands, data]) });
+    },
+  });
+}

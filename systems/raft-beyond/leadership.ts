@@ -1,0 +1,146 @@
+/** A leader's term of office: heartbeats, check-quorum (§6.2), and reads without the log (§6.4). */
+import { isMajority, membersOf } from './configuration.ts';
+import { MAX_DRIFT } from './contract.ts';
+import { MembershipChanges } from './membership.ts';
+import type { ReplicaContext } from './context.ts';
+import { Transfer } from './transfer.ts';
+
+/** A round of heartbeats. The leader keeps it, and looks it up when a reply arrives. */
+export interface Round {
+  readonly number: number;
+  readonly sentAt: number;
+}
+
+/** What the leader knows from one follower's replies to heartbeats. */
+interface Contact {
+  round: number;
+  /** When the newest heartbeat that the follower has acknowledged was sent. */
+  sentAt: number;
+  /** When the last reply arrived. */
+  heardAt: number;
+}
+
+/** Receives the index that a read must wait for, or undefined if the leader cannot provide one. */
+export type OnReadIndex = (index: number | undefined) => void;
+
+interface PendingRead {
+  readonly index: number;
+  /** The first round that was sent after the read arrived. */
+  readonly round: number;
+  readonly done: OnReadIndex;
+}
+
+export class Leadership {
+  readonly changes: MembershipChanges;
+  readonly transfer: Transfer;
+  private readonly replica: ReplicaContext;
+  private readonly electedAt: number;
+  private readonly contacts = new Map<string, Contact>();
+  private round = 0;
+  private reads: PendingRead[] = [];
+
+  constructor(replica: ReplicaContext) {
+    this.replica = replica;
+    this.electedAt = replica.node.env.monotonic();
+    this.changes = new MembershipChanges(replica, this);
+    this.transfer = new Transfer(replica);
+  }
+
+  /** Called once per heartbeat interval. */
+  tick(nowMs: number): void {
+    const { replica } = this;
+    const { configuration, state, node } = replica;
+    const hasHeardMajority = isMajority(configuration.voters, (id) => this.isReachable(id, nowMs));
+    if (!node.rules.keepsLeading(hasHeardMajority)) return replica.stepDown();
+    this.transfer.tick(nowMs);
+    this.changes.tick(nowMs);
+    // Heartbeats carry no entries, so the core retransmits to the followers that are behind.
+    const isBehind = (id: string): boolean => replica.matchIndexOf(id) < state.log.lastIndex;
+    if (membersOf(configuration).some(isBehind)) replica.step({ type: 'HeartbeatTimeout' });
+  }
+
+  /** Called after each step of the core, which may have advanced a matchIndex or commitIndex. */
+  onProgress(): void {
+    this.transfer.onProgress();
+    this.changes.onProgress();
+  }
+
+  /** Fails everything that was waiting, because the replica is no longer the leader. */
+  end(): void {
+    for (const { done } of this.reads.splice(0)) done(undefined);
+    this.transfer.end();
+    this.changes.end();
+  }
+
+  /** Returns true if a server has replied within the last election timeout. */
+  isReachable(id: string, nowMs: number): boolean {
+    const heardAt = this.contacts.get(id)?.heardAt ?? this.electedAt;
+    return id === this.replica.id || nowMs - heardAt < this.replica.node.config.electionMs;
+  }
+
+  startRound(nowMs: number): Round {
+    return { number: ++this.round, sentAt: nowMs };
+  }
+
+  /** Records that a follower still accepted this leader when it received a heartbeat. */
+  onHeartbeatReply(from: string, { number, sentAt }: Round, nowMs: number): void {
+    let contact = this.contacts.get(from);
+    if (contact === undefined) {
+      contact = { round: 0, sentAt, heardAt: nowMs };
+      this.contacts.set(from, contact);
+    }
+    const confirmed = this.replica.node.rules.confirmedRound(number, this.round);
+    contact.round = Math.max(contact.round, confirmed);
+    contact.sentAt = Math.max(contact.sentAt, sentAt);
+    contact.heardAt = nowMs;
+    if (this.reads.length > 0) this.releaseReads();
+  }
+
+  /**
+   * Finds an index that includes every write that completed before this call. That is commitIndex,
+   * provided that no newer leader exists. The lease or a round of heartbeats proves that.
+   */
+  readIndex(mayUseLease: boolean, done: OnReadIndex): void {
+    const { replica } = this;
+    const { node, group, state } = replica;
+    if (!node.rules.knowsCommitIndex(replica.hasCommittedInTerm)) return done(undefined);
+    if (mayUseLease && this.hasLeaseAt(node.env.monotonic())) {
+      node.config.report({ type: 'leaseRead', group, term: state.currentTerm });
+      return done(state.commitIndex);
+    }
+    this.reads.push({ index: state.commitIndex, round: this.round + 1, done });
+    node.requestRound(group);
+    // A single voter is a majority by itself.
+    this.releaseReads();
+  }
+
+  /**
+   * The time on this node's clock until which no other leader can be elected (§6.4.1). A follower
+   * ignores candidates for an election timeout after it receives a heartbeat. The lease is shorter,
+   * because the follower's clock may run fast while the leader's runs slow.
+   */
+  private get leaseUntil(): number {
+    const { id, configuration, node } = this.replica;
+    const sentAt = (voter: string): number =>
+      voter === id ? Infinity : (this.contacts.get(voter)?.sentAt ?? -Infinity);
+    const times = configuration.voters.map(sentAt).toSorted((a, b) => b - a);
+    const leaseMs = (node.config.electionMs * (1 - MAX_DRIFT)) / (1 + MAX_DRIFT);
+    return times[times.length >> 1]! + leaseMs;
+  }
+
+  hasLeaseAt(nowMs: number): boolean {
+    const { rules } = this.replica.node;
+    return rules.mayUseLease(this.transfer.hasSentTimeoutNow) && nowMs < this.leaseUntil;
+  }
+
+  private releaseReads(): void {
+    const { id, configuration } = this.replica;
+    const isConfirmed = ({ round }: PendingRead): boolean =>
+      isMajority(configuration.voters, (voter) => {
+        return voter === id || (this.contacts.get(voter)?.round ?? 0) >= round;
+      });
+    const confirmed = this.reads.filter(isConfirmed);
+    this.reads = this.reads.filter((read) => !confirmed.includes(read));
+    for (const { index, done } of confirmed) done(index);
+  }
+}

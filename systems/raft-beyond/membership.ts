@@ -1,0 +1,146 @@
+/** Membership changes, one server at a time (§4.1, §4.2). */
+import { isMajority, membersOf } from './configuration.ts';
+import type { Configuration, Outcome } from './contract.ts';
+import { rejected, type ReplicaContext } from './context.ts';
+
+/** A new server gets this many rounds to catch up (§4.2.1). */
+const MAX_ROUNDS = 10;
+
+/** The change in progress. */
+interface Change {
+  readonly server: string;
+  readonly done: (outcome: Outcome) => void;
+  /** Set while a learner is catching up. Each round ends at the log's end as of its start. */
+  round?: { readonly number: number; readonly lastIndex: number; readonly startedAt: number };
+}
+
+/** What the changes need to know about the leader. */
+interface LeaderState {
+  readonly transfer: { readonly isInProgress: boolean };
+  isReachable(server: string, nowMs: number): boolean;
+}
+
+const OK: Outcome = { status: 'ok', value: '' };
+
+/** The membership changes of one leader. */
+export class MembershipChanges {
+  private readonly replica: ReplicaContext;
+  private readonly leader: LeaderState;
+  private change: Change | undefined;
+
+  constructor(replica: ReplicaContext, leader: LeaderState) {
+    this.replica = replica;
+    this.leader = leader;
+  }
+
+  /** Adds a voter. It first catches up as a learner, so that commits never wait for it. */
+  add(server: string, done: Change['done']): void {
+    const { configuration, node } = this.replica;
+    const { voters, learners } = configuration;
+    const obstacle = node.config.nodes.includes(server)
+      ? this.obstacleTo(server)
+      : rejected(`there is no node called ${server}`);
+    if (obstacle !== undefined) return done(obstacle);
+    if (voters.includes(server)) return done(OK);
+    this.change = { server, done };
+    if (!node.config.usesLearners) return this.promote(server);
+    this.startRound(this.change, 1);
+    if (!learners.includes(server)) this.append({ voters, learners: [...learners, server] });
+  }
+
+  /** Removes a voter or a learner, which may be the leader itself. */
+  remove(server: string, done: Change['done']): void {
+    const { configuration, node } = this.replica;
+    const obstacle = this.obstacleTo(server);
+    if (obstacle !== undefined) return done(obstacle);
+    if (!membersOf(configuration).includes(server)) return done(OK);
+    const voters = configuration.voters.filter((voter) => voter !== server);
+    const nowMs = node.env.monotonic();
+    if (!isMajority(voters, (voter) => this.leader.isReachable(voter, nowMs))) {
+      return done(rejected(`removing ${server} would leave no reachable majority of voters`));
+    }
+    this.change = { server, done };
+    this.append({ voters, learners: configuration.learners.filter((one) => one !== server) });
+  }
+
+  /** Gives up on a learner whose round does not end. It remains a learner. */
+  tick(nowMs: number): void {
+    const { server, round } = this.change ?? {};
+    const limitMs = MAX_ROUNDS * this.replica.node.config.electionMs;
+    if (round === undefined || nowMs - round.startedAt < limitMs) return;
+    this.finish(rejected(`${server} did not catch up within ${limitMs} ms`));
+  }
+
+  /** Continues the change, once the latest configuration is committed. */
+  onProgress(): void {
+    const { replica, change } = this;
+    const { configuration, state, node } = replica;
+    if (configuration.index > state.commitIndex) return;
+    if (change?.round !== undefined) return this.continueCatchUp(change);
+    if (change !== undefined) {
+      node.env.point('leader:configuration-committed');
+      this.finish(OK);
+    }
+    // A leader that removes itself leads until that is committed, without counting itself (§4.2.2).
+    if (!configuration.voters.includes(replica.id)) replica.stepDown();
+  }
+
+  /** The next leader may still commit the change, so its outcome is unknown. */
+  end(): void {
+    this.finish({ status: 'retry' });
+  }
+
+  /** Returns why no change can start now, or undefined if one can. */
+  private obstacleTo(server: string): Outcome | undefined {
+    const { configuration, state, node, hasCommittedInTerm } = this.replica;
+    if (this.change !== undefined && this.change.server !== server) {
+      return rejected(`the change of ${this.change.server} is still pending`);
+    }
+    const mayChange = node.rules.mayChange(
+      configuration.index <= state.commitIndex,
+      hasCommittedInTerm,
+    );
+    const isBusy = this.change !== undefined || this.leader.transfer.isInProgress;
+    return mayChange && !isBusy ? undefined : { status: 'retry' };
+  }
+
+  private startRound(change: Change, number: number): void {
+    const { state, node } = this.replica;
+    change.round = { number, lastIndex: state.log.lastIndex, startedAt: node.env.monotonic() };
+  }
+
+  /** A round that is shorter than an election timeout shows that the learner can keep up. */
+  private continueCatchUp(change: Change): void {
+    const { server, round } = change;
+    const { env, config } = this.replica.node;
+    if (this.replica.matchIndexOf(server) < round!.lastIndex) return;
+    if (env.monotonic() - round!.startedAt < config.electionMs) {
+      delete change.round;
+      this.promote(server);
+    } else if (round!.number < MAX_ROUNDS) {
+      this.startRound(change, round!.number + 1);
+      this.continueCatchUp(change);
+    } else {
+      this.finish(rejected(`${server} was still too slow after ${MAX_ROUNDS} rounds`));
+    }
+  }
+
+  private promote(server: string): void {
+    const { voters, learners } = this.replica.configuration;
+    this.append({
+      voters: [...voters, server],
+      learners: learners.filter((one) => one !== server),
+    });
+  }
+
+  private append(configuration: Configuration): void {
+    this.replica.append({ kind: 'configuration', configuration });
+    this.replica.node.env.point('leader:configuration-appended');
+  }
+
+  private finish(outcome: Outcome): void {
+    const { change } = this;
+    this.change = undefined;
+    change?.done(outcome);
+  }
+}

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import type { Tester } from '../../harness/index.ts';
+import { runScenario } from '../../testing/index.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import type { AdminRequest, Outcome } from './contract.ts';
+import { raftBeyond } from './system.ts';
+import { makeAdministrator, type RaftParams } from './workload.ts';
+
+testSystem(raftBeyond);
+
+const quiet = raftBeyond.scenarios.find(({ name }) => name === 'raft-beyond/quiet')!;
+
+/** Makes the requests 10 ms apart while s2 and s4 are down, and returns their outcomes. */
+async function outcomesOf(...requests: Omit<AdminRequest, 'group'>[]): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    await t.sleep(1000);
+    for (const [i, request] of requests.entries()) {
+      t.addClient(`a${i}`, async (env) => {
+        const administer = makeAdministrator(t as Tester<RaftParams, object>, env);
+        outcomes[i] = await administer({ ...request, group: 0 });
+      });
+      await t.sleep(10);
+    }
+    await t.sleep(500);
+  };
+  const faults = [{ id: 'down', kind: 'crash', node: ['s2', 's4'], atMs: 100 }] as const;
+  await runScenario({ ...quiet, run }, 1, { params: { groups: 1, operations: 1 }, faults });
+  return outcomes;
+}
+
+test.each([
+  [[{ op: 'remove', server: 's1' }], 'removing s1 would leave no reachable majority of voters'],
+  [[{ op: 'transfer', server: 's3' }], 's3 is not a voter, so it cannot become the leader'],
+  [[{ op: 'add', server: 's9' }], 'there is no node called s9'],
+  [
+    [
+      { op: 'add', server: 's4' },
+      { op: 'add', server: 's3' },
+    ],
+    'the change of s4 is still pending',
+  ],
+] as const)('%j is rejected with the reason', async (requests, reason) => {
+  expect((await outcomesOf(...requests)).at(-1)).toEqual({ status: 'rejected', reason });
+});
+
+test('a server can be added while a minority is down', async () => {
+  expect(await outcomesOf({ op: 'add', server: 's3' })).toMatchObject([{ status: 'ok' }]);
+});
+
+test.each([
+  [{ replicas: 4, nodes: 3 }, 'replicas: 4 voters need 4 nodes, not 3'],
+  [{ heartbeatMs: 200 }, 'heartbeatMs: 200 is more than a third of electionMs (300)'],
+])('the settings %j are rejected', async (params, message) => {
+  await expect(runScenario(quiet, 1, { params })).rejects.toThrow(message);
+});

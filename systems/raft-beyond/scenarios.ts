@@ -1,0 +1,323 @@
+/**
+ * The scenarios that production Raft has in addition to the standard ones. Each sets up one of the
+ * rare situations in which real libraries have had bugs. In all of them s0 is the first leader.
+ */
+import {
+  type ClientPlan,
+  type DrawStream,
+  drawClients,
+  drawTexts,
+  healToLan,
+  type Intent,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import type { AdminRequest, RaftEvent } from './contract.ts';
+import type { RaftObserver } from './invariants.ts';
+import type { RaftNodeLayers } from './reference.ts';
+import type { RaftParams } from './workload.ts';
+
+export type RaftScenario<P = RaftParams> = SystemScenario<
+  P,
+  RaftNodeLayers,
+  RaftObserver,
+  RaftEvent
+>;
+
+/** The time at which the faults of a scripted scenario start. */
+const START_MS = 300;
+const REQUESTS = ['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot', 'Heartbeat'];
+const THREE_NODES = { nodes: 3, groups: 1, keys: 1, changes: 0 } as const;
+
+function administrator(
+  id: string,
+  op: AdminRequest['op'],
+  server: string,
+  atMs: number,
+): ClientPlan {
+  return { id, settings: {}, intents: [{ op, server, thinkMs: atMs }] };
+}
+
+/** Returns a client that reads once at the start, and appends once at `atMs`. */
+function lateWriter(id: string, atMs: number): ClientPlan {
+  const intents: Intent[] = [
+    { op: 'get', key: 'k0', thinkMs: atMs },
+    { op: 'append', key: 'k0', thinkMs: 0 },
+  ];
+  return { id, settings: {}, intents };
+}
+
+/** Draws c0, which keeps reading, and c1, which keeps appending. */
+function readerAndWriter(stream: DrawStream, reads: number = 250): ClientPlan[] {
+  return drawClients(stream, 2, (random, i) => {
+    const work = { keys: 1, operations: i === 0 ? reads : 40, thinkMs: i === 0 ? 10 : 40 };
+    return drawTexts(random, [i === 0 ? 'get' : 'append'], work);
+  });
+}
+
+/** Separates s0 and the reader from the other servers and the writer. */
+function cutOffLeader(atMs: number): FaultAction {
+  const groups = [
+    ['s0', 'c0'],
+    ['s1', 's2', 'c1'],
+  ];
+  return { id: 'leader cut off', kind: 'partition', groups, atMs };
+}
+
+const healAt2s: RaftScenario['run'] = (_, cluster) => cluster.healAndFinish(2000);
+
+/**
+ * s0 adds s4, and only s4 hears of it. s1 is elected without that entry, and removes s0, which only
+ * s2 hears of. Now {s0, s3, s4} and {s1, s2} are both majorities, of different configurations.
+ */
+const disjointMajorities: RaftScenario = {
+  name: 'raft-beyond/disjoint-majorities',
+  description: 'two leaders each start a membership change, and the first one then returns',
+  defaults: { ...THREE_NODES, nodes: 5, replicas: 4, usesLearners: false },
+  plan() {
+    const [first, second] = [{ atMs: START_MS, untilMs: 1600 }, { atMs: 1600 }];
+    return {
+      profile: 'steady',
+      clients: [
+        lateWriter('c0', 1300),
+        administrator('a0', 'add', 's4', START_MS + 10),
+        administrator('a1', 'remove', 's0', 1100),
+      ],
+      faults: [
+        {
+          id: 'first split',
+          kind: 'cut',
+          between: [
+            ['s0', 's4'],
+            ['s1', 's2', 's3'],
+          ],
+          ...first,
+        },
+        { id: 's3 gets no entries', kind: 'cut', to: 's3', types: ['AppendEntries'], ...first },
+        { id: 's1 wins', kind: 'cut', from: ['s2', 's3'], types: ['PreVote'], ...first },
+        {
+          id: 'second split',
+          kind: 'cut',
+          between: [
+            ['s0', 's3', 's4'],
+            ['s1', 's2'],
+          ],
+          ...second,
+        },
+      ],
+    };
+  },
+  run: (_, cluster) => cluster.healAndFinish(3600),
+};
+
+const failovers: RaftScenario = {
+  name: 'raft-beyond/failovers',
+  description: 'leaders crash, and reads reach each new leader before its first entry is committed',
+  defaults: THREE_NODES,
+  plan: (stream) => ({
+    clients: readerAndWriter(stream),
+    faults: [
+      {
+        id: 'slow commits',
+        kind: 'delay',
+        atMs: 0,
+        types: ['AppendEntries.reply'],
+        extraMs: [60, 60],
+      },
+      ...[0, 1, 2].map((i): FaultAction => {
+        const atMs = START_MS + 900 * i + stream('crashes').below(100);
+        const node = { select: 'leader' };
+        return { id: `crash${i}`, kind: 'crash', node, atMs, untilMs: atMs + 700 };
+      }),
+    ],
+  }),
+  run: (_, cluster) => cluster.healAndFinish(3000),
+};
+
+const lateReplies: RaftScenario = {
+  name: 'raft-beyond/late-replies',
+  description: 'a deposed leader keeps receiving replies to its old heartbeats',
+  defaults: { ...THREE_NODES, reads: 'round' },
+  plan: (stream) => ({
+    clients: readerAndWriter(stream),
+    faults: [
+      {
+        id: 'late',
+        kind: 'delay',
+        atMs: 100,
+        to: 's0',
+        types: ['Heartbeat.reply'],
+        extraMs: [0, 1100],
+        ppm: 700_000,
+      },
+      { id: 'requests', kind: 'cut', atMs: 800, between: ['s0', ['s1', 's2']], types: REQUESTS },
+      { id: 'reader', kind: 'cut', atMs: 800, between: ['c0', ['s1', 's2']] },
+      { id: 'writer', kind: 'cut', atMs: 800, between: ['c1', 's0'] },
+    ],
+  }),
+  run: healAt2s,
+};
+
+const restartedVoter: RaftScenario = {
+  name: 'raft-beyond/restarted-voter',
+  description:
+    "the only follower that upholds the leader's lease restarts, and forgets its promise",
+  defaults: { ...THREE_NODES, reads: 'lease' },
+  plan(stream) {
+    const atMs = stream('restart').between(700, 1100);
+    // Without writes, s1 stays up to date and can therefore be elected.
+    const [reader] = readerAndWriter(stream);
+    return {
+      clients: [reader!, lateWriter('c1', atMs)],
+      faults: [
+        { id: 'link', kind: 'cut', atMs: START_MS, between: ['s0', 's1'] },
+        { id: 'restart', kind: 'crash', node: 's2', atMs, untilMs: atMs + 1 },
+        cutOffLeader(atMs),
+      ],
+    };
+  },
+  run: healAt2s,
+};
+
+const transferUnheard: RaftScenario = {
+  name: 'raft-beyond/transfer-unheard',
+  description: 'a leader transfers its leadership, and does not hear that the transfer succeeded',
+  defaults: { ...THREE_NODES, reads: 'lease' },
+  plan: (stream) => ({
+    clients: [
+      readerAndWriter(stream)[0]!,
+      lateWriter('c1', START_MS + 10),
+      administrator('a0', 'transfer', 's1', START_MS + 1),
+    ],
+    faults: [{ id: 'deaf', kind: 'cut', atMs: START_MS, from: ['s1', 's2'], to: 's0' }],
+  }),
+  run: healAt2s,
+};
+
+/** Returns a `run` that asserts that the last client's append completes while the faults last. */
+function expectWriteBy(
+  deadlineMs: (params: RaftParams) => number,
+): NonNullable<RaftScenario['run']> {
+  return async (t, cluster) => {
+    const limitMs = deadlineMs(t.params);
+    await t.expectDone('a connected majority accepts writes', limitMs, t.clientsDone(), () => {
+      return `a majority of the voters can communicate, but a write is still pending at ${limitMs} ms`;
+    });
+    await cluster.healAndFinish(t.world.now());
+  };
+}
+
+const partialPartition: RaftScenario = {
+  name: 'raft-beyond/partial-partition',
+  description: 'the leader reaches only one follower, which the others need for a majority',
+  defaults: { ...THREE_NODES, nodes: 4, replicas: 4 },
+  plan: () => ({
+    clients: [lateWriter('c0', START_MS + 10)],
+    faults: [{ id: 'links', kind: 'cut', atMs: START_MS, between: ['s0', ['s1', 's3']] }],
+  }),
+  // The time allows for check-quorum, and for a few elections with split votes.
+  run: expectWriteBy(({ electionMs }) => START_MS + 10 * electionMs),
+};
+
+/** s0 has the longer log, and s2 has the higher term. s1, which caused that term, is down. */
+const stuckTerm: RaftScenario = {
+  name: 'raft-beyond/stuck-term',
+  description: 'of two running servers, one has the longer log and the other the higher term',
+  defaults: THREE_NODES,
+  plan() {
+    const phase = { atMs: START_MS, untilMs: 1300 };
+    return {
+      clients: [lateWriter('c0', START_MS + 10)],
+      faults: [
+        { id: 's0 cut off', kind: 'cut', between: ['s0', ['s1', 's2']], ...phase },
+        { id: 's1 wins', kind: 'cut', from: 's2', types: ['PreVote'], ...phase },
+        { id: 's2 gets no entries', kind: 'cut', to: 's2', types: ['AppendEntries'], ...phase },
+        { id: 's1 fails', kind: 'crash', node: 's1', atMs: 1290 },
+      ],
+    };
+  },
+  run: expectWriteBy(({ electionMs }) => 1300 + 10 * electionMs),
+};
+
+const returningFollower: RaftScenario = {
+  name: 'raft-beyond/returning-follower',
+  description: 'a follower returns from a long partition, and must not disrupt the leader',
+  defaults: THREE_NODES,
+  plan: () => ({
+    faults: [
+      { id: 'cut', kind: 'cut', atMs: START_MS, untilMs: 2500, between: ['s2', ['s0', 's1']] },
+    ],
+  }),
+  async run(t, cluster) {
+    const describeLeader = (): string => {
+      const leader = cluster.observer.leaderOf(0);
+      return leader === undefined ? 'no server' : `${leader.id} in term ${leader.term}`;
+    };
+    await t.sleep(2400);
+    const before = describeLeader();
+    await cluster.healAndFinish(3500);
+    t.expectInTime('a returning follower disrupts nothing', describeLeader() === before, () => {
+      return `the leader was ${before}, but after s2 returned it is ${describeLeader()}`;
+    });
+  },
+};
+
+const slowClock: RaftScenario = {
+  name: 'raft-beyond/slow-clock',
+  description:
+    "the clocks drift by 50% instead of 10%, so a cut-off leader's lease reads are stale",
+  expect: 'violation',
+  defaults: { ...THREE_NODES, reads: 'lease', electionMs: 1000 },
+  // Let the run continue until a client sees the stale value.
+  invariants: [],
+  plan: (stream) => ({
+    profile: 'steady',
+    // By 1700 ms a new leader has been elected, but the old lease has not expired on s0's clock.
+    clients: [readerAndWriter(stream, 400)[0]!, lateWriter('c1', 1680)],
+    faults: [
+      { id: 'slow clock', kind: 'clock', node: 's0', atMs: START_MS, driftPpm: -500_000 },
+      { id: 'fast clocks', kind: 'clock', node: ['s1', 's2'], atMs: START_MS, driftPpm: 500_000 },
+      { id: 'no split vote', kind: 'cut', atMs: START_MS, from: 's2', types: ['PreVote'] },
+      cutOffLeader(START_MS),
+    ],
+  }),
+  run: (_, cluster) => cluster.healAndFinish(2500),
+};
+
+export const scenarios: readonly RaftScenario[] = [
+  {
+    name: 'raft-beyond/chaos',
+    description: 'random faults, while the members and leaders of two groups keep changing',
+    atLeast: { 'under faults': 5, additions: 1, transfers: 1 },
+    run: healToLan,
+  },
+  {
+    name: 'raft-beyond/quiet',
+    description: 'clients read and append without any faults or changes',
+    defaults: { changes: 0 },
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'raft-beyond/many-groups',
+    basedOn: 'raft-beyond/chaos',
+    description: 'random faults, with 20 groups that share heartbeats and disk syncs',
+    defaults: { groups: 20, keys: 20 },
+  },
+  disjointMajorities,
+  failovers,
+  lateReplies,
+  restartedVoter,
+  transferUnheard,
+  partialPartition,
+  stuckTerm,
+  returningFollower,
+  slowClock,
+  {
+    name: 'raft-beyond/slow-clock-round',
+    basedOn: slowClock.name,
+    description: 'the same clock drift does no harm to reads that use a round of heartbeats',
+    expect: 'pass',
+    defaults: { reads: 'round' },
+  },
+];

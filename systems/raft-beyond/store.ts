@@ -1,0 +1,26 @@
+import { JsonMachine } from '../parts/json-machine.ts';
+import type { AppendRequest } from './contract.ts';
+
+interface StoreState {
+  readonly values: Record<string, string>;
+  /** The number of each client's last append, which makes a repeated append harmless. */
+  readonly lastNumbers: Record<string, number>;
+}
+
+/** The state machine of one group: strings by key, to which clients append. */
+export class Store extends JsonMachine<StoreState> {
+  constructor() {
+    super({ values: {}, lastNumbers: {} });
+  }
+
+  read(key: string): string {
+    return this.state.values[key] ?? '';
+  }
+
+  doOp({ client, number, key, text }: AppendRequest): void {
+    const { values, lastNumbers } = this.state;
+    if (number <= (lastNumbers[client] ?? 0)) return;
+    lastNumbers[client] = number;
+    values[key] = this.read(key) + text;
+  }
+}

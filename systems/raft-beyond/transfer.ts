@@ -1,0 +1,67 @@
+/** Leadership transfer (§3.10). */
+import type { Outcome } from './contract.ts';
+import { rejected, type ReplicaContext } from './context.ts';
+
+interface Attempt {
+  readonly target: string;
+  readonly startedAt: number;
+  readonly done: (outcome: Outcome) => void;
+  isSent: boolean;
+}
+
+/** The transfers of one leader. During a transfer, the leader appends nothing to its log. */
+export class Transfer {
+  /** Stays true for the whole term, because the message may arrive after the transfer is over. */
+  hasSentTimeoutNow = false;
+  private readonly replica: ReplicaContext;
+  private attempt: Attempt | undefined;
+
+  constructor(replica: ReplicaContext) {
+    this.replica = replica;
+  }
+
+  get isInProgress(): boolean {
+    return this.attempt !== undefined;
+  }
+
+  start(target: string, done: Attempt['done']): void {
+    const { id, configuration, node } = this.replica;
+    if (!configuration.voters.includes(target)) {
+      return done(rejected(`${target} is not a voter, so it cannot become the leader`));
+    }
+    if (target === id) return done({ status: 'ok', value: '' });
+    if (this.attempt !== undefined) return done({ status: 'retry' });
+    this.attempt = { target, startedAt: node.env.monotonic(), done, isSent: false };
+    this.onProgress();
+  }
+
+  /** Tells the target to campaign, once its log is as long as the leader's. */
+  onProgress(): void {
+    const { attempt, replica } = this;
+    const { node, group, state } = replica;
+    if (attempt === undefined || attempt.isSent) return;
+    if (replica.matchIndexOf(attempt.target) < state.log.lastIndex) return;
+    attempt.isSent = true;
+    this.hasSentTimeoutNow = true;
+    node.call(attempt.target, 'TimeoutNow', { group, term: state.currentTerm }, () => {});
+    node.env.point('leader:timeout-now-sent');
+  }
+
+  /** Resumes normal operation if the target has not taken over within an election timeout. */
+  tick(nowMs: number): void {
+    const { electionMs } = this.replica.node.config;
+    if (this.attempt === undefined || nowMs - this.attempt.startedAt < electionMs) return;
+    this.finish(rejected(`${this.attempt.target} did not take over within ${electionMs} ms`));
+  }
+
+  /** The old leader does not know who won. The caller finds out by repeating the request. */
+  end(): void {
+    this.finish({ status: 'retry' });
+  }
+
+  private finish(outcome: Outcome): void {
+    const { attempt } = this;
+    this.attempt = undefined;
+    attempt?.done(outcome);
+  }
+}

@@ -1,0 +1,164 @@
+import {
+  type ClusterView,
+  clusterView,
+  type MessagesView,
+  type NodeState,
+  type PackView,
+  type Tester,
+} from '../../harness/index.ts';
+import type { AppendEntriesArgs, RequestVoteArgs, RequestVoteReply } from '../../raft/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { lastAppend } from '../parts/group-client.ts';
+import type { Entry } from './configuration.ts';
+import type { AdminRequest, Configuration, Outcome, RaftNode, ReadRequest } from './contract.ts';
+import { StoreNode } from './node.ts';
+import type { Replica } from './replica.ts';
+
+/** The state of a node's replica of group 0. */
+interface ShownReplica extends Configuration {
+  readonly role: string;
+  readonly term: number;
+  readonly commitIndex: number;
+  readonly snapshotIndex: number;
+  readonly entries: readonly { readonly term: number; readonly entry: Entry }[];
+  /** True if the replica leads, and its own clock says that its lease holds. */
+  readonly hasLease: boolean;
+}
+
+function roleOf({ id, state, configuration, elections }: Replica): string {
+  if (state.role !== 'follower') return state.role;
+  if (elections.isPreCandidate) return 'pre-candidate';
+  if (configuration.voters.includes(id)) return 'follower';
+  return configuration.learners.includes(id) ? 'learner' : 'not a member';
+}
+
+/** Records the reference implementation's replica of group 0 for the viewer, when it changes. */
+export function revealReplica(t: Tester<unknown, unknown>, env: Env, node: RaftNode): void {
+  if (!(node instanceof StoreNode)) return;
+  const replica = node.firstReplica;
+  let last = '';
+  const snapshot = (): ShownReplica | undefined => {
+    const { state, configuration, leadership } = replica;
+    const { currentTerm: term, commitIndex, log } = state;
+    const role = roleOf(replica);
+    const ownMs = t.world.machine(env.id).clock.elapsed(t.world.kernel.now) / 1000;
+    const hasLease = leadership?.hasLeaseAt(ownMs) === true;
+    const current = [role, term, commitIndex, log.lastIndex, log.lastTerm, hasLease].join();
+    if (current === last) return undefined;
+    last = current;
+    const entries = log.from(log.snapshotIndex + 1).map((one) => {
+      return { term: one.term, entry: one.command as Entry };
+    });
+    const { voters, learners } = configuration;
+    const { snapshotIndex } = log;
+    return { role, term, commitIndex, snapshotIndex, entries, voters, learners, hasLease };
+  };
+  t.world.observe(env.id, () => t.reveal('replica', env.id, snapshot));
+}
+
+function replicaOf(node: NodeState): ShownReplica | undefined {
+  return node.revealed<ShownReplica | undefined>('replica').findLast(Boolean);
+}
+
+/** Labels an entry with its kind. A configuration is labelled with the numbers of its voters. */
+function labelOf(entry: Entry): string {
+  if (entry.kind !== 'configuration') return entry.kind === 'empty' ? 'empty' : 'write';
+  return entry.configuration.voters
+    .map((id) => id.slice(1))
+    .toSorted()
+    .join('');
+}
+
+const cluster: ClusterView = clusterView({
+  isHidden: (id) => id === 'auditor',
+  background: ['Heartbeat'],
+  playground: {
+    scenario: 'raft-beyond/quiet',
+    seed: '1',
+    params: { groups: 1, keys: 1, clients: 1, operations: 6, thinkMs: 800, chaosMs: 6000 },
+  },
+  node(node) {
+    if (node.id.startsWith('a')) return { role: 'administrator' };
+    const replica = replicaOf(node);
+    if (replica === undefined) return {};
+    const { role, term } = replica;
+    return {
+      role,
+      detail: `term ${term}`,
+      color: term,
+      tone: role === 'leader' ? 'strong' : 'quiet',
+    };
+  },
+  requests: [
+    { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
+    { label: 'Read k0', intent: { op: 'get', key: 'k0', thinkMs: 0 } },
+    { label: 'Transfer to s1', intent: { op: 'transfer', server: 's1', thinkMs: 0 } },
+    { label: 'Add s3', intent: { op: 'add', server: 's3', thinkMs: 0 } },
+    { label: 'Remove s0', intent: { op: 'remove', server: 's0', thinkMs: 0 } },
+  ],
+  panels: [
+    {
+      kind: 'log',
+      title: 'Logs',
+      caption: 'colour = term, digits = a configuration with these voters, solid = committed',
+      read: ({ servers }) => ({
+        rows: servers.map((server) => {
+          const { entries = [], snapshotIndex = 0, commitIndex = 0 } = replicaOf(server) ?? {};
+          const cells = entries.map(({ term, entry }, i) => {
+            const index = snapshotIndex + i + 1;
+            return { index, text: labelOf(entry), color: term, isFinal: index <= commitIndex };
+          });
+          return { id: server.id, cells, snapshot: snapshotIndex || undefined };
+        }),
+      }),
+    },
+    {
+      kind: 'table',
+      title: 'Configurations',
+      read: ({ servers }) => ({
+        columns: ['server', 'voters', 'lease on its own clock'],
+        rows: servers.map((server) => {
+          const { voters = [], hasLease } = replicaOf(server) ?? {};
+          const lease = hasLease ? { text: 'held', tone: 'good' as const } : '';
+          return { id: server.id, cells: [voters.toSorted().join(' '), lease] };
+        }),
+      }),
+    },
+  ],
+});
+
+const describeVote = ({ voteGranted }: RequestVoteReply): string => (voteGranted ? 'yes' : 'no');
+const describeOutcome = (outcome: Outcome): string => outcome.status;
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    read: ({ key, mode }: ReadRequest) => `read ${key} by ${mode}`,
+    'read.reply': (outcome: Outcome) =>
+      outcome.status === 'ok' ? `value ${lastAppend(outcome.value) || '(empty)'}` : outcome.status,
+    append: ({ key }: ReadRequest) => `append to ${key}`,
+    'append.reply': describeOutcome,
+    admin: ({ op, server }: AdminRequest) => `${op} ${server}`,
+    'admin.reply': (outcome: Outcome) =>
+      outcome.status === 'rejected'
+        ? { short: 'rejected', told: `rejects the request: ${outcome.reason}` }
+        : outcome.status,
+    PreVote: ({ term }: RequestVoteArgs) => `pre-vote ${term}`,
+    'PreVote.reply': describeVote,
+    RequestVote: ({ term }: RequestVoteArgs) => `vote ${term}`,
+    'RequestVote.reply': describeVote,
+    AppendEntries: ({ entries, prevLogIndex }: AppendEntriesArgs) =>
+      entries.length === 0 ? 'no entries' : `entries to ${prevLogIndex + entries.length}`,
+    'AppendEntries.reply': ({ success }: { success: boolean }) => (success ? 'ok' : 'rejected'),
+    InstallSnapshot: () => 'snapshot',
+    'InstallSnapshot.reply': () => 'ok',
+    Heartbeat: () => 'heartbeat',
+    'Heartbeat.reply': () => 'ok',
+    TimeoutNow: () => ({ short: 'TimeoutNow', told: 'tells its successor to campaign at once' }),
+    'TimeoutNow.reply': () => 'ok',
+    ReadIndex: () => 'read index?',
+    'ReadIndex.reply': ({ index }: { index?: number }) => `index ${index ?? 'unknown'}`,
+  },
+};
+
+export const views: readonly PackView[] = [cluster, messageLabels];

@@ -1,0 +1,168 @@
+/** Clients that read and append, and administrators that change the groups. */
+import { z } from 'zod';
+import {
+  type ClientLoad,
+  drawClients,
+  fleet,
+  stringWorkload,
+  type SystemParams,
+  type Tester,
+  type TextClerk,
+  type Workload,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import type { AdminRequest, Outcome, ReadMode } from './contract.ts';
+
+/** The parameters that describe the cluster. */
+export interface RaftSettings {
+  readonly nodes: number;
+  readonly replicas: number;
+  readonly groups: number;
+  readonly electionMs: number;
+  readonly heartbeatMs: number;
+  readonly reads: ReadMode | 'both';
+  readonly changes: number;
+  readonly sharesHeartbeats: boolean;
+  readonly usesLearners: boolean;
+}
+
+export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
+
+/** A call's timeout adapts to the network, within these limits. */
+const TIMEOUT_MS = { min: 50, max: 600 };
+const RETRY_MS = 5;
+
+/** Calls one node after the other until one serves the request. */
+class Router {
+  private readonly env: Env;
+  private readonly nodes: readonly string[];
+  /** The node to try first, by method and group. At first it is the group's first leader. */
+  private readonly positions = new Map<string, number>();
+  private timeoutMs = TIMEOUT_MS.min;
+
+  constructor(env: Env, { nodes }: RaftSettings) {
+    this.env = env;
+    this.nodes = fleet('s', nodes);
+  }
+
+  /** Repeats a request until its outcome is final, or `attempts` calls have been made. */
+  async call(method: string, request: { group: number }, attempts = Infinity): Promise<Outcome> {
+    const { env, nodes, positions } = this;
+    const route = `${method} ${request.group}`;
+    let position = positions.get(route) ?? request.group % nodes.length;
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      const outcome = await this.callOnce(nodes[position]!, method, request);
+      if (outcome !== undefined && outcome.status !== 'retry') return outcome;
+      position = (position + 1) % nodes.length;
+      // Any member can serve reads, so a reader stays with its node for as long as that replies.
+      if (method !== 'read' || outcome === undefined) positions.set(route, position);
+      await env.sleep(RETRY_MS);
+    }
+    return { status: 'retry' };
+  }
+
+  private async callOnce(node: string, method: string, args: object): Promise<Outcome | undefined> {
+    const { env, timeoutMs } = this;
+    const startedMs = env.monotonic();
+    const outcome = (await env.call(node, method, args, { timeoutMs })) as Outcome | undefined;
+    // A quick "retry" says nothing about how long a served request takes.
+    if (outcome?.status === 'retry') return outcome;
+    const nextMs = Math.ceil(2 * (env.monotonic() - startedMs));
+    this.timeoutMs = Math.min(TIMEOUT_MS.max, Math.max(TIMEOUT_MS.min, nextMs));
+    return outcome;
+  }
+}
+
+/** Creates a client. The key `kN` belongs to group N modulo the number of groups. */
+export function makeClient(env: Env, settings: RaftSettings): TextClerk {
+  const router = new Router(env, settings);
+  const groupOf = (key: string): number => (Number(key.slice(1)) || 0) % settings.groups;
+  const valueOf = (outcome: Outcome): string => {
+    if (outcome.status === 'ok') return outcome.value;
+    throw new Error(`a read or an append was rejected: ${JSON.stringify(outcome)}`);
+  };
+  let number = 0;
+  return {
+    async get(key) {
+      const { reads } = settings;
+      const mode = reads === 'both' ? env.random.pick<ReadMode>(['round', 'lease']) : reads;
+      const request = { group: groupOf(key), key, mode };
+      return valueOf(await router.call('read', request));
+    },
+    async append(key, text) {
+      const request = { group: groupOf(key), client: env.id, number: ++number, key, text };
+      valueOf(await router.call('append', request));
+    },
+  };
+}
+
+/** An administrator's plan: wait for `thinkMs`, and then make a request. */
+const adminIntent = z.strictObject({
+  op: z.enum(['add', 'remove', 'transfer']),
+  server: z.string(),
+  group: z.int().min(0).default(0),
+  thinkMs: z.number().min(0).max(3_600_000),
+});
+
+/** An administrator gives up a request after this many calls. */
+const ADMIN_ATTEMPTS = 60;
+
+const COUNTERS: Readonly<Record<AdminRequest['op'], string>> = {
+  add: 'additions',
+  remove: 'removals',
+  transfer: 'transfers',
+};
+
+/** Returns a function that makes an administrative request, and counts its outcome. */
+export function makeAdministrator(
+  t: Tester<RaftSettings, unknown>,
+  env: Env,
+): (request: AdminRequest) => Promise<Outcome> {
+  const router = new Router(env, t.params);
+  return async (request) => {
+    const outcome = await router.call('admin', request, ADMIN_ATTEMPTS);
+    if (outcome.status === 'ok') t.count(COUNTERS[request.op]);
+    if (outcome.status === 'rejected') t.count('rejected changes');
+    return outcome;
+  };
+}
+
+const strings = stringWorkload();
+
+/** The string workload, plus the administrator `a0`. */
+export const raftWorkload: Workload<ClientLoad, TextClerk> = {
+  ...strings,
+  drawClients(stream, params: RaftParams, needs) {
+    const { changes, nodes, groups, warmUpMs, chaosMs } = params;
+    const spanMs = Math.max(needs?.spanMs ?? 0, warmUpMs + chaosMs);
+    const administrators = drawClients(
+      stream,
+      Math.min(changes, 1),
+      (random) =>
+        Array.from({ length: changes }, () => ({
+          op: random.pick(['add', 'add', 'remove', 'transfer', 'transfer']),
+          server: `s${random.below(nodes)}`,
+          group: random.below(groups),
+          thinkMs: random.between(0, Math.ceil((2 * spanMs) / changes)),
+        })),
+      { prefix: 'a' },
+    );
+    return [...strings.drawClients(stream, params, needs), ...administrators];
+  },
+  addClient(t, client, connect) {
+    const isAdministrator = client.intents.some(({ op }) => op in COUNTERS);
+    if (!isAdministrator) return strings.addClient(t, client, connect);
+    const tester = t as Tester<RaftParams, unknown>;
+    const intents = t.intentsOf(client, adminIntent);
+    const stray = intents.find(({ group }) => group >= tester.params.groups);
+    if (stray !== undefined)
+      t.refuse(`${client.id} changes group ${stray.group}, which does not exist`);
+    t.addClient(client.id, async (env) => {
+      const administer = makeAdministrator(tester, env);
+      for (const { thinkMs, ...request } of intents) {
+        await env.sleep(thinkMs);
+        await administer(request);
+      }
+    });
+  },
+};
