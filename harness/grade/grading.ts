@@ -66,7 +66,9 @@ export function gradedTests(
   });
 }
 
-/** The seeds of a system's scenarios differ widely, so each runs more of them than a course test. */
+/**
+ * The seeds of a system's scenarios differ widely, so each runs more of them than a course test.
+ */
 const SYSTEM_WEIGHT = 4;
 
 /** Returns the tests for a system that is not a lab: its graded scenarios that should pass. */

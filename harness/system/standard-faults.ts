@@ -44,7 +44,8 @@ export const randomPhases: DrawFaults = (random, targets) => {
 
 /**
  * Crashes nodes between two steps of the protocol. Half of the crashes happen at a named crash
- * point. The others happen at a numbered `env` call, which also works for code that names no points.
+ * point. The others happen at a numbered `env` call, which also works for code that names no
+ * points.
  */
 export const crashesAtPoints: DrawFaults = (random, targets) => {
   const roles = crashableRoles(targets);

@@ -5,7 +5,10 @@
  */
 import type { Member, Participant } from '../parts/member.ts';
 
-/** The events that a server may report: all three, or none. Updates are numbered from 1, in the head's order. */
+/**
+ * The events that a server may report: all three, or none. Updates are numbered from 1, in the
+ * head's order.
+ */
 export type ChainEvent =
   /** The server added the next update to its history. `value` is the key's new value. */
   | {

@@ -18,7 +18,9 @@ const COST_MS = { query: 5, update: 50, forward: 20 };
 /** The number of requests that are not measured, because the queues are still filling. */
 const WARM_UP = 300;
 
-/** Primary/backup (§4). The primary replies to queries, and to updates once all backups have them. */
+/**
+ * Primary/backup (§4). The primary replies to queries, and to updates once all backups have them.
+ */
 function primaryBackup(env: Env, [, ...backups]: readonly string[]): void {
   /** The number of backups that do not have the update yet, by client. */
   const missing = new Map<string, number>();

@@ -14,7 +14,9 @@ interface ReportedHistory {
   readonly effects: Map<number, string>;
 }
 
-/** The chain as the invariants and scenarios see it. It reads nothing but the contract's members. */
+/**
+ * The chain as the invariants and scenarios see it. It reads nothing but the contract's members.
+ */
 export class ChainObserver extends GroupWatch<Participant> {
   private readonly histories = new Map<Member, ReportedHistory>();
 
@@ -81,7 +83,10 @@ const inprocessRequests: EventInvariant<ChainEvent, ChainObserver> = {
       // A tail that joined later may have received a copy without reporting it.
       const isKnown = name === view.members.at(-1) && (sn > 0 || view.epoch === 1);
       if (!isKnown || event.sn <= sn) return undefined;
-      return `${node} removed update ${event.sn} from Sent, but the tail ${env.id} is at update ${sn}`;
+      return (
+        `${node} removed update ${event.sn} from Sent, but ` +
+        `the tail ${env.id} is at update ${sn}`
+      );
     },
 };
 

@@ -49,7 +49,8 @@ export const cutOffTail: Lesson = {
   title: 'Replacing a tail that is still running',
   source: 'Chain replication §2, §3',
   text:
-    'Updates enter at the head of the chain, and the tail replies. The paper assumes that a failed ' +
+    'Updates enter at the head of the chain, and the tail ' +
+    'replies. The paper assumes that a failed ' +
     'server has stopped. This lesson shows what is needed if the tail is only cut off.',
   run,
   steps: [
@@ -63,7 +64,8 @@ export const cutOffTail: Lesson = {
       },
       windowMs: [99, 125],
       say:
-        'The update passes s0 and s1 before it reaches s2. When the tail replies, every server has ' +
+        'The update passes s0 and s1 before it reaches s2. ' +
+        'When the tail replies, every server has ' +
         'the update, so no vote is needed.',
       highlight: [{ message: 'forward' }, { message: 'reply', from: 's2' }, { panel: 'Histories' }],
     },
@@ -99,7 +101,8 @@ export const cutOffTail: Lesson = {
       },
       windowMs: [560, 700],
       say:
-        'The new tail acknowledges the append of c1, while s2 keeps returning the old value to c0. ' +
+        'The new tail acknowledges the append of c1, while ' +
+        's2 keeps returning the old value to c0. ' +
         'No message can tell s2 that it was replaced. A lease stops it without a message.',
       highlight: [
         { node: 's2', note: 'still replies' },

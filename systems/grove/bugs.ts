@@ -41,7 +41,8 @@ export const bugs: readonly Bug<GroveLayers>[] = [
     title: 'A new configuration does not wait for the leases to expire',
     guarantee: 'no replica replies to reads once a new configuration may have started',
     lesson:
-      'A replica that is cut off keeps replying to reads, and no message can stop it. The service ' +
+      'A replica that is cut off keeps replying to reads, ' +
+      'and no message can stop it. The service ' +
       'knows only when its lease expires.',
     scenarios: ['grove/cut-off'],
     layers: { rules: { isOver: () => true } },

@@ -22,7 +22,8 @@ const challenge: Challenge = {
   startMs: 300,
   hints: [
     'Both replicas must hold a lease, and only one of them may have the append.',
-    'Separate s0 from s1, send an append, and then send several reads. Each goes to a random replica.',
+    'Separate s0 from s1, send an append, and then send ' +
+      'several reads. Each goes to a random replica.',
   ],
   diff: {
     file: 'systems/grove/rules.ts',
@@ -44,7 +45,8 @@ export const readsWithoutARound: Lesson = {
   title: 'Any replica may reply to a read',
   source: 'Grove, SOSP 2023',
   text:
-    'A write is committed only when it is on the disks of all replicas, so each replica can reply ' +
+    'A write is committed only when it is on the disks of ' +
+    'all replicas, so each replica can reply ' +
     'to reads alone. This is safe only as long as its configuration is the current one.',
   run: { scenario: 'grove/cut-off', seed: '1', params: { clients: 2, operations: 4 } },
   steps: [
@@ -57,7 +59,8 @@ export const readsWithoutARound: Lesson = {
       },
       windowMs: [299, 330],
       say:
-        'No write can commit without s2, and its lease promises that no new configuration starts. ' +
+        'No write can commit without s2, and its lease ' +
+        'promises that no new configuration starts. ' +
         'Its values are therefore still current.',
       highlight: [
         { message: 'reply', from: 's2' },

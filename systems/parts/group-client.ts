@@ -106,7 +106,10 @@ export class GroupClient {
     if (!this.isWatched) this.watch(this.repeatMs);
   }
 
-  /** Returns an `async` interface. Reads go to the member that `asked` chooses, appends to the first. */
+  /**
+   * Returns an `async` interface. Reads go to the member that `asked` chooses, appends to the
+   * first.
+   */
   texts(asked: Choose, read: string, append: string): Texts {
     const call =
       (choose: Choose, type: string) =>

@@ -57,8 +57,9 @@ export class Member {
   }
 
   /**
-   * Creates a stream to the successor, which retransmits messages until they are acknowledged. A new
-   * successor receives all unacknowledged messages, so it must ignore those that it already has.
+   * Creates a stream to the successor, which retransmits messages until they are acknowledged. A
+   * new successor receives all unacknowledged messages, so it must ignore those that it already
+   * has.
    */
   stream<Message extends InEpoch & Numbered>(type: string): Stream<Message> {
     const stream = new Stream<Message>(this.env, this.repeatMs, (message) => {
@@ -99,8 +100,8 @@ export interface Participant {
 }
 
 /**
- * Joins a group and keeps renewing the lease. The replies announce new views. A member that has been
- * removed may have missed updates, so the node discards its state and joins as a new member.
+ * Joins a group and keeps renewing the lease. The replies announce new views. A member that has
+ * been removed may have missed updates, so the node discards its state and joins as a new member.
  * @param make creates a participant without any state. It is called again after each removal
  * @returns a function that returns the current participant
  */

@@ -10,8 +10,8 @@ export interface RetryOptions {
 
 /**
  * Sends a request until a node replies with something other than undefined. A node that replies
- * with undefined, such as one that is not the leader, makes the next node be tried soon. The request
- * may be delivered several times, even after the reply, so its handler must be idempotent.
+ * with undefined, such as one that is not the leader, makes the next node be tried soon. The
+ * request may be delivered several times, even after the reply, so its handler must be idempotent.
  * @param done receives the first reply and the node that sent it
  */
 export function retryUntilReply<Reply>(

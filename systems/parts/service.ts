@@ -16,8 +16,8 @@ export interface ServiceReplica {
 }
 
 /**
- * Serves a state machine through the RPC `ask`. A single node saves the state before each reply, and
- * several nodes replicate it with Raft. It survives crashes either way.
+ * Serves a state machine through the RPC `ask`. A single node saves the state before each reply,
+ * and several nodes replicate it with Raft. It survives crashes either way.
  * @param nodes all nodes of the service. A single node is much faster to simulate
  * @param onApplied called on every replica for each request once it is durable. It may be called
  *   again for the same request after a restart
@@ -108,7 +108,10 @@ export class ServiceClient {
     this.timeoutMs = timeoutMs;
   }
 
-  /** Sends a request once. If it fails, `done` is not called, and the next request tries another node. */
+  /**
+   * Sends a request once. If it fails, `done` is not called, and the next request tries another
+   * node.
+   */
   ask<Result>(request: unknown, done: (result: Result) => void): void {
     const { env, nodes, asked, timeoutMs } = this;
     const onReply = (result: unknown): void => {

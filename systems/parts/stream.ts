@@ -63,7 +63,9 @@ export class Stream<T extends Numbered> {
     this.isOpen = false;
   }
 
-  /** Keeps one timer running. It retransmits the items that were already buffered when it was set. */
+  /**
+   * Keeps one timer running. It retransmits the items that were already buffered when it was set.
+   */
   private scheduleRetransmission(): void {
     if (this.isTimerSet) return;
     const last = this.unacknowledged.at(-1);

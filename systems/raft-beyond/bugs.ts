@@ -17,7 +17,8 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     guarantee: 'every leader has all committed entries',
     lesson:
       "An earlier leader's uncommitted configuration may differ from the new one by two servers, " +
-      'so their majorities need not overlap. Committing an entry first ensures that it cannot return.',
+      'so their majorities need not overlap. Committing an ' +
+      'entry first ensures that it cannot return.',
     scenarios: ['raft-beyond/disjoint-majorities'],
     layers: { rules: { mayChange: (isConfigurationCommitted) => isConfigurationCommitted } },
   },
@@ -46,7 +47,8 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     title: 'A restarted server votes at once',
     guarantee: "no leader is elected while another leader's lease holds",
     lesson:
-      'By acknowledging a heartbeat, a follower promises not to vote for a while. That promise is ' +
+      'By acknowledging a heartbeat, a follower promises ' +
+      'not to vote for a while. That promise is ' +
       'not on its disk, so after a restart it must assume that it has just made one.',
     scenarios: ['raft-beyond/restarted-voter'],
     layers: {
@@ -78,7 +80,8 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     guarantee: 'a connected majority accepts writes',
     class: 'liveness',
     lesson:
-      'Followers that hear a leader ignore candidates. A leader that can commit nothing must step ' +
+      'Followers that hear a leader ignore candidates. A ' +
+      'leader that can commit nothing must step ' +
       'down, or it prevents the election of one that can.',
     scenarios: ['raft-beyond/partial-partition'],
     layers: { rules: { keepsLeading: () => true } },

@@ -27,8 +27,8 @@ export function serviceSnapshotOf({ snapshot }: Pick<Durable, 'snapshot'>): stri
 }
 
 /**
- * Returns the last configuration at or before `index`. A configuration takes effect as soon as it is
- * in the log, so truncating the log restores the previous one.
+ * Returns the last configuration at or before `index`. A configuration takes effect as soon as it
+ * is in the log, so truncating the log restores the previous one.
  * @param initial the configuration of a group whose log has none
  */
 export function configurationAt(

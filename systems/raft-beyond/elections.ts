@@ -1,4 +1,6 @@
-/** Elections that do not disrupt a working leader: pre-vote (§9.6) and protected leaders (§4.2.3). */
+/**
+ * Elections that do not disrupt a working leader: pre-vote (§9.6) and protected leaders (§4.2.3).
+ */
 import { raftRules, type RequestVoteArgs, type RequestVoteReply } from '../../raft/index.ts';
 import { isMajority } from './configuration.ts';
 import type { ReplicaContext } from './context.ts';

@@ -147,7 +147,9 @@ export const costs: readonly RaftScenario[] = [
       const limit = 2 * 11 * nodes * (nodes - 1);
       const sent = counters.messages - before;
       t.expectWithin('groups share their heartbeats', sent <= limit, () => {
-        return `idle groups sent ${sent} messages in ten heartbeat intervals; the limit is ${limit}`;
+        return (
+          `idle groups sent ${sent} messages in ten heartbeat ` + `intervals; the limit is ${limit}`
+        );
       });
     },
   },
@@ -160,7 +162,10 @@ export const costs: readonly RaftScenario[] = [
       const { electionMs } = t.params;
       const longestMs = longestOperationMs(t);
       t.expectWithin('a joining server does not delay writes', longestMs <= electionMs, () => {
-        return `a write took ${longestMs} ms while s3 was catching up; the limit is ${electionMs} ms`;
+        return (
+          `a write took ${longestMs} ms while s3 was catching ` +
+          `up; the limit is ${electionMs} ms`
+        );
       });
     },
   },

@@ -112,7 +112,10 @@ const leaseSafety: RaftInvariant = {
       const leader = newest.get(group);
       if (type === 'elected' && term > (leader?.term ?? 0)) newest.set(group, { node, term });
       if (type !== 'leaseRead' || leader === undefined || leader.term <= term) return undefined;
-      return `${node} read with its lease of term ${term}, after ${leader.node} won term ${leader.term}`;
+      return (
+        `${node} read with its lease of term ${term}, after ` +
+        `${leader.node} won term ${leader.term}`
+      );
     };
   },
 };

@@ -1,6 +1,6 @@
 /**
- * Gives one group of production Raft the interface of lab 3, so that the later labs' services can run
- * on it. Those services number only their own commands, so the adapter translates log indexes.
+ * Gives one group of production Raft the interface of lab 3, so that the later labs' services can
+ * run on it. Those services number only their own commands, so the adapter translates log indexes.
  */
 import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
 import type { Storage } from '../../raft/storage/storage.ts';

@@ -19,7 +19,8 @@ const lostWrite: Lesson = {
       },
       windowMs: [299, 380],
       say:
-        'A server uses the latest configuration in its log, committed or not. s0 and s4 now count ' +
+        'A server uses the latest configuration in its log, ' +
+        'committed or not. s0 and s4 now count ' +
         'five voters, while the other three still count four.',
       highlight: [{ panel: 'Logs', ids: ['s0', 's4'], indexes: [2], note: 'not committed' }],
       reason: 'without the committed entry',
@@ -33,7 +34,8 @@ const lostWrite: Lesson = {
       },
       windowMs: [380, 1590],
       say:
-        'The voters are now s1, s2 and s3, so s1 and s2 alone commit the change and a write. This ' +
+        'The voters are now s1, s2 and s3, so s1 and s2 alone ' +
+        'commit the change and a write. This ' +
         'buggy leader did not wait for an entry of its own term to reach three of the old four.',
       highlight: [{ panel: 'Logs', ids: ['s1', 's2'], note: 'committed by two of three' }],
       reason: 'without the committed entry',
@@ -62,7 +64,8 @@ const lostWrite: Lesson = {
       },
       windowMs: [380, 1590],
       say:
-        'Only s2 receives entries, so s1 waits. Once three of the old four had an entry of term 2, ' +
+        'Only s2 receives entries, so s1 waits. Once three ' +
+        'of the old four had an entry of term 2, ' +
         'the uncommitted configuration of term 1 could no longer win an election.',
       highlight: [{ panel: 'Logs', ids: ['s1', 's2'], note: 'nothing new is committed' }],
     },
@@ -98,7 +101,8 @@ const challenge: Challenge = {
     { do: 'request', intent: { op: 'get', key: 'k0', thinkMs: 0 }, atMs: 350 },
   ],
   debrief:
-    'The followers had promised not to vote, but TimeoutNow overrides that promise. The old leader ' +
+    'The followers had promised not to vote, but TimeoutNow ' +
+    'overrides that promise. The old leader ' +
     'never heard of the election, and its lease had not expired.',
 };
 
@@ -107,7 +111,8 @@ const slowClock: Lesson = {
   title: 'A lease with a slow clock',
   source: 'Ongaro 2014, §6.4',
   text:
-    'A leader can serve a read without a log entry if it knows that no newer leader exists. It can ' +
+    'A leader can serve a read without a log entry if it ' +
+    'knows that no newer leader exists. It can ' +
     'ask a majority, or it can rely on a lease, which is faster but depends on the clocks.',
   run: { scenario: 'raft-beyond/slow-clock', seed: '1' },
   steps: [
@@ -120,7 +125,8 @@ const slowClock: Lesson = {
       },
       windowMs: [299, 340],
       say:
-        'A follower ignores candidates for 1000 ms after a heartbeat. s0 therefore reads alone for ' +
+        'A follower ignores candidates for 1000 ms after a ' +
+        'heartbeat. s0 therefore reads alone for ' +
         '818 ms, which leaves a margin for clocks that drift by 10%.',
       highlight: [
         { message: 'read.reply', from: 's0' },
@@ -153,7 +159,8 @@ const slowClock: Lesson = {
       },
       windowMs: [299, 1870],
       say:
-        'No follower replies to s0, so the read waits. This costs a round trip per read, but it is ' +
+        'No follower replies to s0, so the read waits. This ' +
+        'costs a round trip per read, but it is ' +
         'safe with any clocks.',
       highlight: [{ node: 'c0', note: 'waiting' }],
     },

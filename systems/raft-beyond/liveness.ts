@@ -31,7 +31,10 @@ export async function expectGroupsSettle(
       const appliedOn = (id: string): number => observer.statusOf(id, group)?.lastApplied ?? 0;
       const behind = membersOf(leader).find((id) => appliedOn(id) < leader.lastApplied);
       if (behind === undefined) return undefined;
-      return `${behind} has applied ${appliedOn(behind)} of ${leader.lastApplied} entries of group ${group}`;
+      return (
+        `${behind} has applied ${appliedOn(behind)} of ` +
+        `${leader.lastApplied} entries of group ${group}`
+      );
     });
   }
 }

@@ -117,7 +117,10 @@ export class MultiRaft implements NodeContext {
     const { env, config, replicas } = this;
     env.setTimer(config.heartbeatMs, () => this.tick());
     const nowMs = env.monotonic();
-    for (const { leadership, elections } of replicas) (leadership ?? elections).tick(nowMs);
+    for (const { leadership, elections } of replicas) {
+      if (leadership === undefined) elections.tick(nowMs);
+      else leadership.tick(nowMs);
+    }
     sendHeartbeats(this, replicas);
   }
 

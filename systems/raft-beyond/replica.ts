@@ -1,7 +1,7 @@
 /**
  * One replica of one group. It runs the lab's Raft core unchanged, and makes the latest
- * configuration decide who receives the log and what counts as a majority. Sections refer to Ongaro,
- * "Consensus: Bridging Theory and Practice", 2014.
+ * configuration decide who receives the log and what counts as a majority. Sections refer to
+ * Ongaro, "Consensus: Bridging Theory and Practice", 2014.
  */
 import { Core } from '../../raft/core/core.ts';
 import type { Effects } from '../../raft/core/effects.ts';

@@ -10,15 +10,17 @@ export interface ExtensionRules {
   /** Returns the round of heartbeats that a reply confirms: the one that it replies to (§6.4). */
   confirmedRound(repliedTo: number, latest: number): number;
   /**
-   * Returns true if a follower ignores candidates (§4.2.3). After a restart it does not know when it
-   * last heard a leader, whose lease may depend on it.
+   * Returns true if a follower ignores candidates (§4.2.3). After a restart it does not know when
+   * it last heard a leader, whose lease may depend on it.
    */
   ignoresCandidates(sinceLeaderMs: number, sinceRestartMs: number, electionMs: number): boolean;
   /** Returns true if a leader may use its lease. `TimeoutNow` overrides the followers' promises. */
   mayUseLease(hasSentTimeoutNow: boolean): boolean;
   /** Returns the commit index for a heartbeat, which has no consistency check to protect it. */
   heartbeatCommitIndex(commitIndex: number, matchIndex: number): number;
-  /** Returns true if a leader stays in office. It must hear from a majority (check-quorum, §6.2). */
+  /**
+   * Returns true if a leader stays in office. It must hear from a majority (check-quorum, §6.2).
+   */
   keepsLeading(hasHeardMajority: boolean): boolean;
   /** Returns true if a server adopts the higher term of a rejected pre-vote. */
   adoptsTermOfRejection(): boolean;

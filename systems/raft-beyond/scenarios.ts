@@ -201,7 +201,10 @@ function expectWriteBy(
   return async (t, cluster) => {
     const limitMs = deadlineMs(t.params);
     await t.expectDone('a connected majority accepts writes', limitMs, t.clientsDone(), () => {
-      return `a majority of the voters can communicate, but a write is still pending at ${limitMs} ms`;
+      return (
+        'a majority of the voters can communicate, but a ' +
+        `write is still pending at ${limitMs} ms`
+      );
     });
     await cluster.healAndFinish(t.world.now());
   };

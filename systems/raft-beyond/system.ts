@@ -23,10 +23,13 @@ import { makeClient, type RaftSettings, raftWorkload } from './workload.ts';
  * Returns the first voters of each group. Group g is led by node g, and every other block of groups
  * takes its followers from the nodes before the leader, so that all pairs of nodes share groups.
  */
-function placeGroups({ nodes, replicas, groups }: RaftSettings): string[][] {
+function placeGroups(
+  ids: readonly string[],
+  { nodes, replicas, groups }: RaftSettings,
+): string[][] {
   return Array.from({ length: groups }, (_, group) => {
     const step = Math.floor(group / nodes) % 2 === 0 ? 1 : nodes - 1;
-    return Array.from({ length: replicas }, (_, i) => `s${(group + i * step) % nodes}`);
+    return Array.from({ length: replicas }, (_, i) => ids[(group + i * step) % nodes]!);
   });
 }
 
@@ -71,7 +74,8 @@ export const raftBeyond: Pack = defineSystem({
       nodes: ({ nodes }) => fleet('s', nodes),
       start(env, { params, layers, observer, report, t }) {
         const { electionMs, heartbeatMs, sharesHeartbeats, usesLearners } = params;
-        const placement = { nodes: fleet('s', params.nodes), groups: placeGroups(params) };
+        const nodes = fleet('s', params.nodes);
+        const placement = { nodes, groups: placeGroups(nodes, params) };
         const settings = { electionMs, heartbeatMs, sharesHeartbeats, usesLearners, report };
         const node = layers.makeRaftNode(env, { ...placement, ...settings }, layers.rules);
         observer.add(env, node);

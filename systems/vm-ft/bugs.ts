@@ -87,7 +87,9 @@ export const lossyChannel: Pick<HostLayers, 'makeFtHost'> = hostWith({
       super.onEntry(entry);
     }
 
-    /** Discards entries that a diverged guest has passed without using them, instead of stalling. */
+    /**
+     * Discards entries that a diverged guest has passed without using them, instead of stalling.
+     */
     override runSlice(): void {
       const isPassed = ({ kind, ic }: Entry): boolean => kind !== 'interrupt' && this.isDue(ic);
       while (this.log.length > 0 && isPassed(this.log[0]!)) this.replayEntry();

@@ -55,7 +55,9 @@ export interface FtHost {
   status(): HostStatus;
 }
 
-/** Starts a host. All hosts share `env.disk`. Clients send their `packet` messages to every host. */
+/**
+ * Starts a host. All hosts share `env.disk`. Clients send their `packet` messages to every host.
+ */
 export type MakeFtHost = (env: Env, config: HostConfig) => FtHost;
 
 /** The names that a host may pass to `env.point`, so that scenarios can crash it there. */

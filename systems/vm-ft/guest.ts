@@ -1,8 +1,8 @@
 /**
- * The virtual machine that is replicated. It serves strings by key, and labels each key with a token
- * that depends on a random number, the clock and the timing of interrupts. A backup that diverges
- * therefore returns a different token. The guest is deterministic except for its interrupts and the
- * results of its devices. It uses at most one device per step.
+ * The virtual machine that is replicated. It serves strings by key, and labels each key with a
+ * token that depends on a random number, the clock and the timing of interrupts. A backup that
+ * diverges therefore returns a different token. The guest is deterministic except for its
+ * interrupts and the results of its devices. It uses at most one device per step.
  */
 
 /** A client's request. */

@@ -94,7 +94,10 @@ const outputRule: HostInvariant = {
       if (event.type === 'received') received.set(event.generation, event.ic);
       const reach = received.get(event.generation) ?? 0;
       if (event.type !== 'output' || reach >= event.ic) return undefined;
-      return `${node} released the output of step ${event.ic}, but the backup can reach only ${reach}`;
+      return (
+        `${node} released the output of step ${event.ic}, ` +
+        `but the backup can reach only ${reach}`
+      );
     };
   },
 };

@@ -33,7 +33,8 @@ const challenge: Challenge = {
   },
   solution: [cutApart],
   debrief:
-    'Neither host can tell a failed peer from a failed network, so both went live. This is called ' +
+    'Neither host can tell a failed peer from a failed ' +
+    'network, so both went live. This is called ' +
     'split brain. The test-and-set on the shared disk lets only one of them continue.',
 };
 

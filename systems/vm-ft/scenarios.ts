@@ -79,7 +79,9 @@ const takeover: HostScenario = {
   },
 };
 
-/** The primary reaches the disk first. If the backup won and then crashed, the guest would be lost. */
+/**
+ * The primary reaches the disk first. If the backup won and then crashed, the guest would be lost.
+ */
 const backupFails: HostScenario = {
   name: 'vm-ft/backup-fails',
   description: 'the backup is cut off, and crashes at the test-and-set',

@@ -25,8 +25,8 @@ export function testAndSet({ disk, id }: Env, generation: number): boolean | und
 }
 
 /**
- * Makes the disk reject writes from hosts of earlier generations. A primary that was only paused may
- * still have an acknowledged write to perform (not in the paper).
+ * Makes the disk reject writes from hosts of earlier generations. A primary that was only paused
+ * may still have an acknowledged write to perform (not in the paper).
  * @returns false if the disk failed
  */
 export function fence({ disk }: Env, generation: number): boolean {

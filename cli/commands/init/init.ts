@@ -23,7 +23,8 @@ export function initCommand(kind: string, folder: string, { json }: InitOptions)
   const files = writeSkeleton(kind, folder);
   const file = join(folder, `${kind}.ts`);
   const next = isOfLab
-    ? `npx faultlab grade ${part === undefined ? quoted(file) : `--impl ${quoted(file)} --lab ${part}`}`
+    ? 'npx faultlab grade ' +
+      `${part === undefined ? quoted(file) : `--impl ${quoted(file)} --lab ${part}`}`
     : `npx faultlab sweep ${quoted(`${name}/chaos`)} --pack ${quoted(file)}`;
   if (json === true) printJson({ format: 1, kind, folder, files, next });
   else {
