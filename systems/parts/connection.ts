@@ -1,5 +1,5 @@
 import type { Env } from '../../sim/index.ts';
-import { Stream } from './stream.ts';
+import { Stream, StreamReceiver } from './stream.ts';
 
 interface Segment {
   readonly connection: string;
@@ -7,37 +7,36 @@ interface Segment {
   readonly content: unknown;
 }
 
-interface Received {
+interface Acknowledgement {
   readonly connection: string;
   readonly sn: number;
-  /** Of the node that has received it. */
+  /** The incarnation of the receiver. The field's name is part of the message format. */
   readonly life: number;
 }
 
-/** What an end of a connection does with what arrives. */
+/** The handlers of one end of a connection. */
 export interface Receiver {
   receive(content: unknown): void;
-  /** The other end has closed it. */
+  /** Called when the other end has closed the connection, or has restarted. */
   closed(): void;
 }
 
 /**
- * One end of a connection between two nodes that keeps its order and loses nothing: what papers
- * take from TCP. If the other end crashes, or is cut off, nothing is heard of it any more.
+ * One end of a reliable, ordered connection between two nodes, like TCP. If the other end crashes
+ * or is cut off, the connection may just fall silent.
  */
 export class Connection {
   readonly id: string;
   readonly peer: string;
-  /** When something came from the other end last, by {@link Env.monotonic}. */
+  /** The time of the last message from the other end, on the clock of {@link Env.monotonic}. */
   heardAt: number;
   private readonly env: Env;
   private readonly receiver: Receiver;
   private readonly sent: Stream<Segment>;
   private sentLast = 0;
-  private received = 0;
-  private peerLife: number | undefined;
-  /** What has overtaken others. */
-  private readonly early = new Map<number, unknown>();
+  private readonly incoming: StreamReceiver<Segment>;
+  private isOpen: () => boolean = () => true;
+  private peerIncarnation: number | undefined;
 
   constructor(env: Env, id: string, peer: string, repeatMs: number, receiver: Receiver) {
     this.env = env;
@@ -47,47 +46,59 @@ export class Connection {
     this.heardAt = env.monotonic();
     this.sent = new Stream(env, repeatMs, (segment) => env.send(peer, 'segment', segment));
     this.sent.open(0);
+    this.incoming = new StreamReceiver(({ content }) => {
+      receiver.receive(content);
+      if (!this.isOpen()) this.incoming.discardEarly();
+    });
   }
 
+  /** Sends a JSON value, and retransmits it until it is acknowledged. */
   send(content: unknown): void {
     this.sent.send({ connection: this.id, sn: ++this.sentLast, content });
   }
 
-  /** @param isOpen asked before each delivery: the one before may have closed the connection */
-  take({ sn, content }: Segment, isOpen: () => boolean): void {
+  /**
+   * Handles a segment from the network, and acknowledges everything that has been delivered.
+   * @param isOpen checked before each delivery, because the previous one may close the connection
+   */
+  take(segment: Segment, isOpen: () => boolean): void {
     const { env, id: connection } = this;
     this.heardAt = env.monotonic();
-    if (sn > this.received) this.early.set(sn, content);
-    while (isOpen() && this.early.has(this.received + 1)) {
-      const next = this.early.get(++this.received);
-      this.early.delete(this.received);
-      this.receiver.receive(next);
-    }
-    const received: Received = { connection, sn: this.received, life: env.incarnation };
+    this.isOpen = isOpen;
+    if (isOpen()) this.incoming.receive(segment);
+    const received: Acknowledgement = {
+      connection,
+      sn: this.incoming.delivered,
+      life: env.incarnation,
+    };
     env.send(this.peer, 'segment received', received);
   }
 
   /**
-   * @returns false if the other end has begun anew: the first segment came once more after a crash,
-   *   and those that were received before it are lost
+   * Handles an acknowledgement.
+   * @returns false if the other end has restarted. A duplicate of the first segment has then opened
+   *   a new connection there, which lacks the segments that were acknowledged earlier
    */
-  acknowledge({ sn, life }: Received): boolean {
-    this.peerLife ??= life;
-    if (life > this.peerLife) return false;
+  acknowledge({ sn, life }: Acknowledgement): boolean {
+    this.peerIncarnation ??= life;
+    if (life > this.peerIncarnation) return false;
     this.heardAt = this.env.monotonic();
     this.sent.acknowledge(sn);
     return true;
   }
 
-  /** Repeat nothing any more. @param isTold the other end has closed it */
-  end(isTold: boolean): void {
+  /**
+   * Stops retransmitting, and notifies either the receiver or the other end.
+   * @param isClosedByPeer true if the other end has closed the connection
+   */
+  end(isClosedByPeer: boolean): void {
     this.sent.close();
-    if (isTold) this.receiver.closed();
+    if (isClosedByPeer) this.receiver.closed();
     else this.env.send(this.peer, 'close', { connection: this.id });
   }
 }
 
-/** All connections of a node. */
+/** All connections of one node. Create one instance per incarnation. */
 export class Connections {
   private readonly env: Env;
   private readonly repeatMs: number;
@@ -95,8 +106,9 @@ export class Connections {
   private opened = 0;
 
   /**
-   * @param repeatMs what is not acknowledged by then is sent again
-   * @param accept makes the receiver of a connection that another node has opened
+   * @param repeatMs the time after which an unacknowledged segment is sent again
+   * @param accept creates the receiver for a connection that another node opens. Its argument
+   *   returns the connection once `accept` has returned. Default: reject such connections
    */
   constructor(env: Env, repeatMs: number, accept?: (connection: () => Connection) => Receiver) {
     this.env = env;
@@ -104,7 +116,7 @@ export class Connections {
     env.receive({
       segment: (segment: Segment, from) => {
         const { connection: id, sn } = segment;
-        // Any other segment belongs to a connection that this node has lost in a crash.
+        // An unknown connection with a later segment has been closed, or was lost in a crash.
         if (!this.open.has(id) && sn === 1 && accept !== undefined) {
           this.add(
             id,
@@ -114,7 +126,7 @@ export class Connections {
         }
         this.open.get(id)?.take(segment, () => this.open.has(id));
       },
-      'segment received': (received: Received) => {
+      'segment received': (received: Acknowledgement) => {
         const { connection } = received;
         if (this.open.get(connection)?.acknowledge(received) === false) this.drop(connection, true);
       },
@@ -122,11 +134,13 @@ export class Connections {
     });
   }
 
+  /** Opens a connection. The other node learns of it with the first message. */
   connect(peer: string, receiver: Receiver): Connection {
     const { id, incarnation } = this.env;
     return this.add(`${id}.${incarnation}.${this.opened++}`, peer, receiver);
   }
 
+  /** Closes a connection. The notification to the other end may be lost. */
   close({ id }: Connection): void {
     this.drop(id, false);
   }
@@ -137,9 +151,9 @@ export class Connections {
     return connection;
   }
 
-  private drop(id: string, isTold: boolean): void {
+  private drop(id: string, isClosedByPeer: boolean): void {
     const connection = this.open.get(id);
     this.open.delete(id);
-    connection?.end(isTold);
+    connection?.end(isClosedByPeer);
   }
 }

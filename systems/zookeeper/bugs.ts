@@ -1,26 +1,53 @@
 import type { Bug } from '../../harness/index.ts';
-import type { ZooKeeperLayers } from './cluster.ts';
-import { serverRules } from './server.ts';
+import type { ClientConnection } from './contract.ts';
+import { isRead, type Reply, type Request } from './messages.ts';
+import type { ZooKeeperLayers } from './reference.ts';
+import { type Client, Server } from './server.ts';
 
-/** Known mistakes of ZooKeeper, each one decision replaced. */
+class EagerReadServer extends Server {
+  override onRequest(connection: ClientConnection, request: Request): void {
+    if (isRead(request)) this.executeRead(this.clientOf(connection), request);
+    else super.onRequest(connection, request);
+  }
+}
+
+class LocalSyncServer extends Server {
+  override onRequest(connection: ClientConnection, request: Request): void {
+    const { id, op } = request;
+    super.onRequest(connection, op === 'sync' ? { id, op: 'exists', path: '/' } : request);
+  }
+}
+
+/** Puts a sync before each read. Its fractional ID keeps the order, and marks it as hidden. */
+class SyncingServer extends Server {
+  override onRequest(connection: ClientConnection, request: Request): void {
+    if (isRead(request)) super.onRequest(connection, { id: request.id - 0.5, op: 'sync' });
+    super.onRequest(connection, request);
+  }
+
+  protected override reply(client: Client, reply: Reply): void {
+    if (Number.isInteger(reply.id)) super.reply(client, reply);
+  }
+}
+
 export const bugs: readonly Bug<ZooKeeperLayers>[] = [
   {
     id: 'ZK1',
-    title: 'A server takes any client',
-    guarantee: 'what a session sees never goes back in time',
+    title: 'A server accepts a client that has seen more than it has',
+    guarantee: 'a session never sees an older state after a newer one',
     lesson:
-      'Servers are behind by different amounts. A client that moves must say how much it has ' +
-      'seen, and look for another server if this one has not come as far.',
+      'Servers lag by different amounts. A client that moves sends the last zxid it has seen, and ' +
+      'a server that has not reached that zxid must reject it.',
     scenarios: ['zookeeper/cut-off'],
     layers: { rules: { mayConnect: () => true } },
   },
   {
     id: 'ZK2',
-    title: 'A reply overtakes the event of the same change',
-    guarantee: 'a client hears that something has changed before it sees the change',
+    title: 'A reply overtakes the watch event for the same change',
+    guarantee: 'a client is notified of a change before it sees the changed state',
     lesson:
-      'Who watches a node goes on using what it has read, until it hears otherwise. If it sees ' +
-      'new state first, it mixes both.',
+      'A client relies on what it has read until its watch triggers. If new state arrives first, ' +
+      'the client mixes it with the old state.',
     scenarios: ['zookeeper/chaos'],
     layers: {
       rules: {
@@ -34,45 +61,55 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
   {
     id: 'ZK3',
     title: 'A read does not wait for earlier writes of its session',
-    guarantee: 'requests of a client are carried out in the order in which it sends them',
+    guarantee: "a client's requests execute in the order in which it sent them",
     lesson:
-      'A write takes a round through the log, a read takes none. The server must hold the read ' +
-      'back, or a client that does not wait misses what it has just written.',
+      'A write goes through the log, but a read does not. Unless the server holds the read back, ' +
+      'a client that pipelines its requests misses its own write.',
     scenarios: ['zookeeper/chaos'],
-    layers: { rules: { waitsInLine: () => false } },
+    seam: 'contract',
+    layers: { makeZooKeeperServer: (...args) => new EagerReadServer(...args) },
   },
   {
     id: 'ZK4',
-    title: 'Writes are applied without looking at their number',
-    guarantee: 'if a write of a session happens, all before it have happened',
+    title: 'A write is applied even if an earlier one was lost',
+    guarantee: 'if a write takes effect, so have all earlier writes on its connection',
     lesson:
-      'With a leader some writes of a client are lost, and the next ones reach another leader. ' +
-      'Then a configuration is declared ready of which a part is missing.',
+      "Some of a client's writes can be lost with a leader, while later ones reach the next " +
+      'leader. A configuration is then marked as ready although a part of it is missing.',
     scenarios: ['zookeeper/configuration'],
     layers: { rules: { isNext: (write, session) => write.connection === session.connection } },
   },
   {
     id: 'ZK5',
-    title: 'A follower answers sync by itself',
-    guarantee: 'a read after sync sees all that was written before',
+    title: 'A follower replies to sync by itself',
+    guarantee: 'a read after sync sees all writes that completed earlier',
     lesson:
-      'A follower cannot know what it has not heard of yet. Only when its own entry comes out of ' +
-      'the log has it everything that was there before.',
+      'A follower cannot tell how far behind it is. Only when its sync comes back through the log ' +
+      'does it know that it has applied all earlier writes.',
     scenarios: ['zookeeper/chaos'],
-    layers: {
-      rules: {
-        isLogged: (request) => request.op !== 'sync' && serverRules.isLogged(request),
-      },
-    },
+    seam: 'contract',
+    layers: { makeZooKeeperServer: (...args) => new LocalSyncServer(...args) },
   },
   {
     id: 'ZK6',
-    title: 'A sequential node is numbered by how many children there are',
-    guarantee: 'a later sequential node has a higher number',
+    title: 'A sequential znode is numbered by the count of its siblings',
+    guarantee: 'a later sequential znode has a higher number',
     lesson:
-      'Children come and go. After a deletion the count names a node twice, and who came last ' +
-      'stands before others in the queue for a lock.',
+      'The count falls when a child is deleted. A number is then reused, and a new client jumps ' +
+      'ahead in the queue for a lock.',
     scenarios: ['zookeeper/locks'],
     layers: { rules: { nextSequence: (_parent, children) => children.length } },
+  },
+  {
+    id: 'ZK7',
+    title: 'Every read goes through the log',
+    guarantee: 'a server replies to reads without contacting other servers',
+    class: 'liveness',
+    lesson:
+      'The results are correct, but a read now costs as much as a write and needs a majority. ' +
+      'Adding servers then lowers the read throughput instead of raising it.',
+    scenarios: ['zookeeper/local-reads'],
+    seam: 'contract',
+    layers: { makeZooKeeperServer: (...args) => new SyncingServer(...args) },
   },
 ];

@@ -1,4 +1,4 @@
-/** The client library of ZooKeeper (§2.2): a session that moves from one server to another. */
+/** The client library (§2.2). It keeps one session, which moves between servers as they fail. */
 import type { Env } from '../../sim/index.ts';
 import { type Connection, Connections } from '../parts/connection.ts';
 import {
@@ -8,144 +8,147 @@ import {
   type Request,
   watchedBy,
   type WatchEvent,
-} from './server.ts';
+} from './messages.ts';
 import type { Write } from './tree.ts';
 
-/** What has come of a request. After a lost connection nobody knows whether a write happened. */
-export type Answer = Omit<Reply, 'error'> & {
+/** The result of a request. After `connection lost`, a write may or may not have taken effect. */
+export type Result = Omit<Reply, 'error'> & {
   readonly error?: Reply['error'] | 'connection lost';
 };
 
-interface Asked {
+interface Call {
   readonly request: Request;
-  readonly done: (answer: Answer) => void;
+  readonly done: (result: Result) => void;
 }
 
-/** Told of all that comes from servers, in this order: for tests. */
-export interface Observer {
-  asked?(request: Request): void;
-  told?(message: Reply | WatchEvent, request?: Request): void;
-  lost?(): void;
+/** Receives a client's traffic in order, so that a test can check it. */
+export interface ClientListener {
+  onSend(request: Request): void;
+  /** @param request undefined if no pending request has the reply's ID */
+  onReply(reply: Reply, request: Request | undefined): void;
+  onEvent(event: WatchEvent): void;
+  onConnectionLost(): void;
 }
 
 export class ZooKeeper {
-  /** 0 while it has none. */
+  /** The session's ID, or 0 while the client has none. */
   session = 0;
-  /** The state that it has seen. */
+  /** The last zxid that the client has seen. */
   zxid = 0;
   private readonly env: Env;
   private readonly servers: readonly string[];
   private readonly sessionMs: number;
-  private readonly observer: Observer;
+  private readonly listener: ClientListener | undefined;
   private readonly connections: Connections;
   private link: Connection | undefined;
   private connection = 0;
   private isConnected = false;
-  private spokeAt = 0;
-  private asked = 0;
-  private readonly waiting: Asked[] = [];
-  /** Asked for while there was no connection. */
-  private readonly unsent: Asked[] = [];
+  private sentAt = 0;
+  private lastId = 0;
+  private readonly waiting: Call[] = [];
+  /** The requests that wait for a connection. */
+  private readonly unsent: Call[] = [];
   private readonly watches = new Map<string, (() => void)[]>();
 
-  constructor(env: Env, servers: readonly string[], sessionMs: number, observer: Observer = {}) {
+  constructor(env: Env, servers: readonly string[], sessionMs: number, listener?: ClientListener) {
     this.env = env;
     this.servers = env.random.shuffle([...servers]);
     this.sessionMs = sessionMs;
-    this.observer = observer;
+    this.listener = listener;
     this.connections = new Connections(env, sessionMs / 20);
     this.connect();
-    this.watchConnection();
+    this.checkConnection();
   }
 
   /**
-   * Ask for something. Requests may follow each other without waiting: they are answered in order.
-   * @param changed called once, when what a read with `watch` has answered may have changed
+   * Sends a request. Requests may be pipelined, and their results arrive in order.
+   * @param onChange called once if the result of a read with `watch` may have changed
    */
-  ask(request: Read | Write, changed?: () => void): Promise<Answer> {
+  request(request: Read | Write, onChange?: () => void): Promise<Result> {
     return new Promise((done) => {
-      const asked = { request: { ...request, id: ++this.asked }, done };
-      if (changed !== undefined && 'watch' in request) {
+      const call = { request: { ...request, id: ++this.lastId }, done };
+      if (onChange !== undefined && 'watch' in request) {
         const event = watchedBy(request);
-        this.watches.set(event, [...(this.watches.get(event) ?? []), changed]);
+        this.watches.set(event, [...(this.watches.get(event) ?? []), onChange]);
       }
-      if (this.isConnected) this.send(asked);
-      else this.unsent.push(asked);
+      if (this.isConnected) this.send(call);
+      else this.unsent.push(call);
     });
   }
 
-  private send(asked: Asked): void {
-    this.waiting.push(asked);
-    this.spokeAt = this.env.monotonic();
-    this.observer.asked?.(asked.request);
-    this.link?.send(asked.request);
+  private send(call: Call): void {
+    this.waiting.push(call);
+    this.sentAt = this.env.monotonic();
+    this.listener?.onSend(call.request);
+    this.link?.send(call.request);
   }
 
-  /** Go on with the session at another server, if that has seen as much as this client. */
+  /** Connects to the next server, which accepts only if it has applied the client's last zxid. */
   private connect(): void {
     const server = this.servers[this.connection++ % this.servers.length]!;
     const receiver = {
-      receive: (message: unknown) => this.take(message as Reply | WatchEvent),
-      closed: () => this.lose(),
+      receive: (message: unknown) => this.onMessage(message as Reply | WatchEvent),
+      closed: () => this.reconnect(),
     };
     this.link = this.connections.connect(server, receiver);
     const { session, connection, zxid } = this;
     const request: Connect = { op: 'connect', session, connection, zxid };
     this.send({
       request: { ...request, id: 0 },
-      done: (answer) => {
-        if (answer.error === 'connection lost') return;
-        this.session = answer.session ?? 0;
-        // It has ended, with its ephemeral nodes. The next connection begins another one.
-        if (this.session === 0) return this.lose();
+      done: (result) => {
+        if (result.error === 'connection lost') return;
+        this.session = result.session ?? 0;
+        // The session has expired. The next connection starts a new one.
+        if (this.session === 0) return this.reconnect();
         this.isConnected = true;
-        for (const asked of this.unsent.splice(0)) this.send(asked);
+        for (const call of this.unsent.splice(0)) this.send(call);
       },
     });
   }
 
-  private take(message: Reply | WatchEvent): void {
+  private onMessage(message: Reply | WatchEvent): void {
     this.zxid = message.zxid;
     if ('event' in message) {
-      this.observer.told?.(message);
-      return this.fire([message.event]);
+      this.listener?.onEvent(message);
+      return this.triggerWatches([message.event]);
     }
-    const place = this.waiting.findIndex(({ request }) => request.id === message.id);
-    const [asked] = this.waiting.splice(place, 1);
-    this.observer.told?.(message, asked?.request);
-    asked?.done(message);
+    const index = this.waiting.findIndex(({ request }) => request.id === message.id);
+    const [call] = index < 0 ? [] : this.waiting.splice(index, 1);
+    this.listener?.onReply(message, call?.request);
+    call?.done(message);
   }
 
-  private fire(events: Iterable<string>): void {
+  private triggerWatches(events: Iterable<string>): void {
     for (const event of [...events]) {
       const watching = this.watches.get(event) ?? [];
       this.watches.delete(event);
-      for (const changed of watching) changed();
+      for (const onChange of watching) onChange();
     }
   }
 
-  /** All watches end with that news, too, and the application reads again. */
-  private lose(): void {
+  /** Fails the pending requests, and triggers all watches so that the application reads again. */
+  private reconnect(): void {
     if (this.link !== undefined) this.connections.close(this.link);
     this.link = undefined;
     this.isConnected = false;
     const { zxid } = this;
-    this.observer.lost?.();
+    this.listener?.onConnectionLost();
     for (const { request, done } of this.waiting.splice(0)) {
       done({ id: request.id, zxid, error: 'connection lost' });
     }
-    this.fire(this.watches.keys());
+    this.triggerWatches(this.watches.keys());
     this.env.setTimer(this.sessionMs / 50, () => this.connect());
   }
 
-  private watchConnection(): void {
+  /** Pings after a third of the session timeout, and changes server after two thirds (§4.4). */
+  private checkConnection(): void {
     const { env, sessionMs, link } = this;
     const now = env.monotonic();
-    if (link !== undefined && now - link.heardAt > (2 * sessionMs) / 3) this.lose();
-    else if (now - this.spokeAt > sessionMs / 3) {
-      this.spokeAt = now;
+    if (link !== undefined && now - link.heardAt > (2 * sessionMs) / 3) this.reconnect();
+    else if (now - this.sentAt > sessionMs / 3) {
+      this.sentAt = now;
       link?.send({ id: 0, op: 'ping' } satisfies Request);
     }
-    env.setTimer(sessionMs / 12, () => this.watchConnection());
+    env.setTimer(sessionMs / 12, () => this.checkConnection());
   }
 }

@@ -1,12 +1,17 @@
 import { z } from 'zod';
 import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
 import { processor } from '../parts/busy.ts';
 import { ZooKeeper } from './client.ts';
-import { Server, serverRules } from './server.ts';
+import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
+import { zooKeeperLayers } from './reference.ts';
+import { Replica } from './replica.ts';
+import { Tree } from './tree.ts';
 
 /**
- * Table 1: operations a second if all are reads, or all are writes. A read costs its server time, a
- * write costs every server. All is a hundred times slower here: only ratios matter.
+ * Operations per second with only reads or only writes, from Table 1. A read costs CPU time on its
+ * server, and a write on every server. The simulation runs `SLOWER` times slower, which keeps the
+ * ratios.
  */
 const RATES: Readonly<Record<number, { readonly reads: number; readonly writes: number }>> = {
   3: { reads: 870, writes: 210 },
@@ -16,23 +21,54 @@ const RATES: Readonly<Record<number, { readonly reads: number; readonly writes: 
   13: { reads: 4600, writes: 80 },
 };
 const SLOWER = 100;
-/** Requests that a client has sent and that are not answered. */
+/** The number of outstanding requests per client. */
 const WINDOW = 10;
 const CLIENTS_PER_SERVER = 2;
-/** Nothing fails, so no session is ever over. */
+/** A session timeout that never expires, because nothing fails. */
 const FOREVER_MS = 10_000_000;
 
-/** By then there is a leader. */
+/** The time allowed for the first leader election. */
 const ELECTION_MS = 2000;
 
-/** Throughput of an ensemble that has as much to do as it can. */
+/** Wraps a server so that one CPU handles each applied entry and each reply to a read in turn. */
+function withCpuCosts(
+  env: Env,
+  server: ZooKeeperServer,
+  costMs: { readonly read: number; readonly entry: number },
+): ZooKeeperServer {
+  const work = processor(env);
+  const wrappers = new Map<ClientConnection, ClientConnection>();
+  const wrap = (connection: ClientConnection): ClientConnection => {
+    const send: ClientConnection['send'] = (message) => {
+      if ('data' in message) work(costMs.read, () => connection.send(message));
+      else connection.send(message);
+    };
+    if (!wrappers.has(connection)) {
+      wrappers.set(
+        connection,
+        Object.create(connection, { send: { value: send } }) as ClientConnection,
+      );
+    }
+    return wrappers.get(connection)!;
+  };
+  return {
+    onRequest: (connection, request) => server.onRequest(wrap(connection), request),
+    onClosed: (connection) => server.onClosed(wrap(connection)),
+    onApplied: (...args) => work(costMs.entry, () => server.onApplied(...args)),
+    onRestored: () => server.onRestored(),
+    checkConnections: () => server.checkConnections(),
+  };
+}
+
+/** The throughput of a saturated ensemble. */
 export const throughput: Scenario = defineScenario({
   name: 'zookeeper/throughput',
-  description: 'operations a second of a saturated ensemble, as in Figure 5',
+  description: 'measures the operations per second of a saturated ensemble, as in Figure 5',
   once: true,
+  layers: zooKeeperLayers,
   params: z.object({
-    servers: z.literal([3, 5, 7, 9, 13]).default(3).describe('3, 5, 7, 9 or 13'),
-    reads: z.int().min(0).max(100).default(50).describe('% of the requests'),
+    servers: z.literal([3, 5, 7, 9, 13]).default(3).describe('number of servers: 3, 5, 7, 9 or 13'),
+    reads: z.int().min(0).max(100).default(50).describe('percentage of reads'),
     seconds: z.int().min(1).max(1000).default(10).describe('how long requests are counted'),
   }),
   plan: () => ({ profile: 'steady' }),
@@ -41,17 +77,15 @@ export const throughput: Scenario = defineScenario({
     const ids = fleet('s', servers);
     const rates = RATES[servers]!;
     const costMs = { read: (1000 * servers) / rates.reads, entry: 1000 / rates.writes };
-    const answered = { count: 0 };
+    const completed = { count: 0 };
     t.addNodes(
       ids,
       (env) => {
-        const work = processor(env);
-        const rules = {
-          ...serverRules,
-          work: (_env: unknown, what: 'read' | 'entry', done: () => void) =>
-            work(costMs[what], done),
-        };
-        return void new Server(env, ids, FOREVER_MS, rules);
+        const { makeZooKeeperServer, rules } = t.layers(env);
+        const createServer = (config: ZooKeeperConfig): ZooKeeperServer =>
+          withCpuCosts(env, makeZooKeeperServer(env, config, rules), costMs);
+        const settings = { servers: ids, sessionMs: FOREVER_MS, report: () => {} };
+        void new Replica(env, { ...settings, tree: new Tree(rules), createServer });
       },
       { isSynchronous: true },
     );
@@ -60,36 +94,39 @@ export const throughput: Scenario = defineScenario({
       const zk = new ZooKeeper(env, [ids[Number(env.id.slice(1)) % servers]!], FOREVER_MS);
       let deck: boolean[] = [];
       const next = (): void => {
-        // Of every 100 requests exactly so many are reads: fewer requests tell as much.
+        // An exact share of reads per 100 requests gives a stable mean with fewer requests.
         if (deck.length === 0) {
           deck = env.random.shuffle(Array.from({ length: 100 }, (_, i) => i < reads));
         }
-        const asked = deck.pop()
-          ? zk.ask({ op: 'getData', path: '/' })
-          : zk.ask({ op: 'setData', path: '/', data: '', version: -1 });
-        void asked.then(() => {
-          answered.count++;
+        const result = deck.pop()
+          ? zk.request({ op: 'getData', path: '/' })
+          : zk.request({ op: 'setData', path: '/', data: '', version: -1 });
+        void result.then(() => {
+          completed.count++;
           next();
         });
       };
       for (let i = 0; i < WINDOW; i++) next();
     });
-    return answered;
+    return completed;
   },
-  async run(t, answered) {
-    // By then the queues are full.
+  async run(t, completed) {
+    // Wait until the queues are full.
     await t.sleep(ELECTION_MS + 5000);
-    const before = answered.count;
+    const before = completed.count;
     await t.sleep(1000 * t.params.seconds);
-    t.count('operations/s', (SLOWER * (answered.count - before)) / t.params.seconds);
+    t.count('operations/s', (SLOWER * (completed.count - before)) / t.params.seconds);
   },
 });
 
-/** Only the ends of each curve are from the paper; what lies between is measured. */
+/** The costs are fitted to both ends of each curve, so only the points in between are a test. */
 export const figure5: Figure = {
   name: '5',
   title: 'Throughput of a saturated ensemble, by the share of reads',
   source: 'Hunt and others, USENIX ATC 2010, Figure 5 (digitised); costs from its Table 1',
+  kind: 'calibrated',
+  calibratedOn: 'the throughput with only reads and with only writes, from Table 1',
+  brokenBy: 'ZK7',
   scenario: throughput.name,
   measure: 'operations/s',
   axes: { x: '% reads', y: 'operations/s' },

@@ -1,51 +1,88 @@
-import type { Lesson } from '../../harness/index.ts';
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** s2 is cut off from the others, which crash in turn: c0 looks for another server each time. */
-const faults = ['to s1', 'from s1', 'to s0', 'from s0', 'crash s1', 'crash s0'];
+/** Three servers and one client, which reads without `sync` and appends to one znode. */
+const run: RunSpec = { scenario: 'zookeeper/quiet', seed: '3' };
 
-/** §4.4: a server that is behind the client "does not reestablish the session". */
+const cutOffS0: Move = { do: 'partition', sides: [['s0'], ['s1', 's2']], atMs: 1000 };
+const crashS1: Move = { do: 'crash', node: 's1', atMs: 2000 };
+
+const challenge: Challenge = {
+  title: 'Send a client back in time',
+  text:
+    'These servers accept any client, even one that has seen a newer state than they have. Make ' +
+    'c0 see a lower zxid after a higher one.',
+  run,
+  bug: 'ZK1',
+  goal: { check: 'a session never goes back in time' },
+  maxMoves: 4,
+  startMs: 1000,
+  hints: [
+    'One server must fall behind while c0 keeps writing through another one.',
+    'Cut one server off from the other two, and later crash the server that c0 uses.',
+  ],
+  diff: {
+    file: 'systems/zookeeper/server.ts',
+    correct: 'mayConnect: (seen: number, applied: number): boolean => applied >= seen,',
+    buggy: 'mayConnect: (): boolean => true,',
+  },
+  solution: [cutOffS0, crashS1],
+  debrief:
+    'A stale server is allowed to reply to reads, but not to a client that has seen newer state. ' +
+    'The zxid that the client carries is the only way for the server to know.',
+};
+
 export const neverBack: Lesson = {
   name: 'never-back',
   title: 'A client moves to a server that is behind',
   source: 'ZooKeeper §2.3, §4.4',
   text:
-    'Each server answers reads from its own copy, which may be old. The paper still promises ' +
-    'every client that what it sees never goes back in time. What if its server crashes, and ' +
-    'the next one is further behind?',
-  run: {
-    scenario: 'zookeeper/cut-off',
-    seed: '3',
-    params: { clients: 1, keys: 1, operations: 25 },
-  },
+    'Each server replies to reads from its own copy of the tree, which may be stale. The paper ' +
+    'still promises that a client never sees an older state after a newer one.',
+  run,
   steps: [
     {
-      act: 'Watch c0 write and read',
-      change: { edits: { gone: faults } },
+      act: 'Cut one server off',
+      change: { moves: [cutOffS0] },
+      ask: {
+        question: 's0 can no longer reach the other two servers. Can c0 still write?',
+        options: ['Yes, through s1 and s2', 'No, a write needs every server'],
+        answer: 'Yes, through s1 and s2',
+      },
+      windowMs: [990, 1990],
       say:
-        'c0 talks to s1 alone. Its writes pass the leader, s2, and come back to s1 as entries ' +
-        'of the log. Each answer brings a zxid: the number of the last entry that s1 had then.',
-      windowMs: [700, 1000],
-      shows: [{ node: 's1', fields: { zxid: 4 }, byMs: 920 }],
+        'A majority keeps applying writes, while s0 stays at an old zxid. Every reply carries ' +
+        "the server's zxid, and c0 remembers the last one.",
+      highlight: [{ panel: 'Positions in the log', ids: ['s0', 'c0'] }],
     },
     {
-      act: 'Cut off s2, and crash the others in turn',
+      act: "Crash the client's server",
+      change: { moves: [cutOffS0, crashS1] },
+      ask: {
+        question: 'c0 times out and connects to s0, which is behind. What does s0 do?',
+        options: ['It serves its older state', 'It closes the connection'],
+        answer: 'It closes the connection',
+      },
+      windowMs: [1990, 2830],
       say:
-        's2 stays where it was, and the others go on to entry 15. When s0 crashes, c0 tries ' +
-        's2, and says that it has seen zxid 15. s2 has only 5, and refuses. c0 finds s1, which ' +
-        'is back.',
-      windowMs: [2950, 3100],
-      shows: [{ node: 's1', fields: { role: 'leader' }, byMs: 2951 }],
+        'The connect request includes the last zxid that c0 has seen. s0 has not reached it, so ' +
+        'it closes the connection, and c0 tries another server.',
+      highlight: [{ message: 'close', from: 's0', to: 'c0', note: 'rejected' }],
     },
     {
-      act: 'Let s2 take any client',
-      change: { specimen: 'ZK1' },
+      act: 'Let s0 accept any client',
+      change: { moves: [cutOffS0, crashS1], specimen: 'ZK1' },
+      ask: {
+        question: 'Without that check, what can c0 read from s0?',
+        options: ['Only what it has already seen', 'A state without its own completed writes'],
+        answer: 'A state without its own completed writes',
+      },
+      windowMs: [1990, 2830],
       say:
-        'c0 reads a text from which its own last words are gone. s2 has done nothing wrong as ' +
-        'a server: old answers are allowed. But the order that one client sees is a promise of ' +
-        'all servers together, and the number that the client carries is all that holds them ' +
-        'to it.',
-      windowMs: [2950, 3030],
-      reason: 'after 15 entries, then that after 5',
+        's0 replies with a lower zxid than c0 has seen, so the writes that c0 made in between ' +
+        'have vanished from its point of view.',
+      highlight: [{ node: 's0', note: 'behind' }],
+      reason: 'and then zxid',
     },
   ],
+  challenge,
 };

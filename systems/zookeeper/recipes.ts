@@ -1,71 +1,80 @@
-/** Programs that use ZooKeeper (§2.4): its servers know nothing of locks and leaders. */
+/** Recipes (§2.4). They run on clients, and the servers know nothing about locks or leaders. */
 import type { ZooKeeper } from './client.ts';
 
-/** What a client holds: a node that is ephemeral, so that the lock ends with its session. */
+/** A held lock. Its znode is ephemeral, so the lock is released when the session ends. */
 export interface Lock {
   readonly path: string;
   /**
-   * Later holders have higher numbers. Whatever the lock protects must refuse lower ones: a client
-   * that stands still does not know that its session has ended.
+   * A fencing token, which is higher for later holders. The protected resource must reject older
+   * tokens, because a paused client does not know that its session has ended.
    */
   readonly token: number;
+}
+
+/** Creates a regular znode, unless it exists. */
+export async function ensureNode(zk: ZooKeeper, path: string): Promise<void> {
+  for (;;) {
+    const { error } = await zk.request({ op: 'create', path, data: '' });
+    if (error !== 'connection lost') return;
+  }
 }
 
 const numberOf = (path: string): number => Number(path.slice(-10));
 
 /**
- * Wait for a lock, behind all who have asked before. Each waits for the one before it alone, so
- * that a lock which becomes free wakes one client and no herd.
- * @param root a node whose children are those who hold the lock or wait for it
- * @param name of the client: nobody else uses it
+ * Acquires a lock, in order of arrival. Each client watches only its predecessor, so a release
+ * wakes one client and avoids the herd effect.
+ * @param root the znode whose children hold the lock or wait for it
+ * @param name a name that no other client uses
  */
 export async function lock(zk: ZooKeeper, root: string, name: string): Promise<Lock> {
   for (;;) {
     const children = await list(zk, root);
-    // After a lost connection, or in a new session, it may be there or not.
-    const place = children.findIndex((child) => child.startsWith(`${root}/${name}-`));
-    const mine = children[place];
+    // After a lost connection, an earlier create may or may not have taken effect.
+    const position = children.findIndex((child) => child.startsWith(`${root}/${name}-`));
+    const mine = children[position];
     if (mine === undefined) {
       const path = `${root}/${name}-`;
-      await zk.ask({ op: 'create', path, data: name, isEphemeral: true, isSequential: true });
-    } else if (place === 0) {
+      await zk.request({ op: 'create', path, data: name, isEphemeral: true, isSequential: true });
+    } else if (position === 0) {
       return { path: mine, token: numberOf(mine) };
     } else {
-      await gone(zk, children[place - 1]!);
+      await waitForDeletion(zk, children[position - 1]!);
     }
   }
 }
 
 export async function unlock(zk: ZooKeeper, { path }: Lock): Promise<void> {
   for (;;) {
-    const { error } = await zk.ask({ op: 'delete', path, version: -1 });
+    const { error } = await zk.request({ op: 'delete', path, version: -1 });
     if (error !== 'connection lost') return;
   }
 }
 
 /**
- * Leader election: whoever holds the lock leads, and everybody can ask who that is. It may have
- * changed by the time of the answer.
+ * Returns the lock's holder, which is the leader in an election. The result may be stale by the
+ * time it arrives.
  */
 export async function leaderOf(zk: ZooKeeper, root: string): Promise<string | undefined> {
   const [first] = await list(zk, root);
-  return first === undefined ? undefined : (await zk.ask({ op: 'getData', path: first })).data;
+  return first === undefined ? undefined : (await zk.request({ op: 'getData', path: first })).data;
 }
 
-/** The children of a node in the order of their numbers, with all that were created before. */
+/** Returns the current children of a znode, ordered by their sequence numbers. */
 async function list(zk: ZooKeeper, root: string): Promise<readonly string[]> {
   for (;;) {
-    void zk.ask({ op: 'sync' });
-    const { children, error } = await zk.ask({ op: 'getChildren', path: root });
+    void zk.request({ op: 'sync' });
+    const { children, error } = await zk.request({ op: 'getChildren', path: root });
     if (children !== undefined) return children.toSorted((a, b) => numberOf(a) - numberOf(b));
-    if (error === 'no node') throw new Error(`there is no node ${root}`);
+    if (error === 'no node')
+      throw new Error(`the lock's znode ${root} does not exist; create it first`);
   }
 }
 
-/** Resolves when a node is gone, or may be. */
-async function gone(zk: ZooKeeper, path: string): Promise<void> {
+/** Resolves when a znode has been deleted, or when the connection is lost. */
+async function waitForDeletion(zk: ZooKeeper, path: string): Promise<void> {
   await new Promise<void>((done) => {
-    void zk.ask({ op: 'exists', path, watch: true }, done).then(({ error }) => {
+    void zk.request({ op: 'exists', path, watch: true }, done).then(({ error }) => {
       if (error !== undefined) done();
     });
   });

@@ -1,26 +1,80 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import { defineSystem, fleet, type Pack, settableMs, stringWorkload } from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import { crashPoints } from './contract.ts';
 import { figure5, throughput } from './figure.ts';
+import { hints } from './hints.ts';
+import { invariants, ZooKeeperObserver } from './invariants.ts';
 import { neverBack } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { addLockNodes } from './lock-workload.ts';
+import { zooKeeperLayers } from './reference.ts';
+import { Replica } from './replica.ts';
+import { chaosSettings, scenarios } from './scenarios.ts';
+import { connect } from './session-checker.ts';
+import { Tree } from './tree.ts';
+import { views } from './view.ts';
+import { textClient } from './workloads.ts';
 
-export const zookeeper: Pack = definePack({
+export const zookeeper: Pack = defineSystem({
   name: 'zookeeper',
   file: 'systems/zookeeper/system.ts',
   title: 'ZooKeeper',
-  scenarios: [...scenarios, throughput],
-  bugs,
-  lessons: [neverBack],
-  figures: [figure5],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Servers',
-      fields: [{ name: 'role' }, { name: 'zxid' }, { name: 'clients' }],
-      strip: { field: 'role', tones: { leader: 'strong', follower: 'quiet' } },
-      story: [{ field: 'role', becomes: 'leader', words: 'leads' }],
+  params: {
+    // A single server would not run Raft, and would reply before an entry is on its disk.
+    servers: z.int().min(2).max(9).default(3).describe('number of servers'),
+    sessionMs: settableMs(600, 1200, "the time after which a silent client's session ends"),
+  },
+  // The warm-up covers the first leader election.
+  defaults: { operations: 30, warmUpMs: 1000 },
+  sizes: ['servers'],
+  layers: zooKeeperLayers,
+  contract: {
+    makeZooKeeperServer: ['onRequest', 'onClosed', 'onApplied', 'onRestored', 'checkConnections'],
+  },
+  workload: stringWorkload(),
+  observer(t) {
+    const observer = new ZooKeeperObserver(t);
+    const { lockedStore } = t.declaredLayers();
+    if (lockedStore !== 'none') addLockNodes({ t, observer }, lockedStore === 'fenced');
+    return observer;
+  },
+  invariants,
+  roles: {
+    server: {
+      nodes: ({ servers }) => fleet('s', servers),
+      start(env, { params, observer, layers: { makeZooKeeperServer, rules }, report }) {
+        const replica = new Replica(env, {
+          servers: fleet('s', params.servers),
+          sessionMs: params.sessionMs,
+          tree: new Tree(rules),
+          createServer: (config) => makeZooKeeperServer(env, config, rules),
+          report,
+        });
+        observer.replicas.set(env.id, replica);
+      },
+      crashPoints,
+      isSynchronous: true,
     },
-    words,
-  ],
+  },
+  client: (env, context) => textClient(connect(env, context), true),
+  timeouts: ({ sessionMs }) => ({
+    session: sessionMs,
+    write: sessionMs / 3,
+    retransmit: sessionMs / 20,
+  }),
+  selectors: {
+    leader: ({ world }, { observer: { replicas } }) =>
+      [...replicas.keys()].find(
+        (id) => replicas.get(id)!.isLeader && world.machine(id).life !== undefined,
+      ),
+    holder: (_, { observer }) => observer.holder,
+  },
+  chaos: () => chaosSettings,
+  scenarios,
+  measurements: [throughput],
+  bugs,
+  hints,
+  figures: [figure5],
+  lessons: [neverBack],
+  views,
 });

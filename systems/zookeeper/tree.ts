@@ -1,28 +1,28 @@
 /**
- * What the servers of ZooKeeper agree on: Hunt, Konar, Junqueira and Reed, USENIX ATC 2010, §2.2.
- * A tree of znodes, and the sessions of clients. It changes by one entry of the log after the
- * other, in the same way on every server.
+ * The replicated state of ZooKeeper: Hunt, Konar, Junqueira and Reed, USENIX ATC 2010, §2.1 and
+ * §2.2. It consists of the tree of znodes and the sessions, and changes only by log entries.
  */
+import { JsonMachine } from '../parts/json-machine.ts';
 
-/** A znode. Its path is its name: `/app/config`. */
+/** A znode. Its path, such as `/app/config`, is its key in the tree. */
 export interface Znode {
   readonly data: string;
   readonly version: number;
-  /** The session that an ephemeral node ends with; 0: it is a regular one. */
+  /** The session whose end deletes this ephemeral znode, or 0 for a regular znode. */
   readonly owner: number;
-  /** How many sequential children it has ever had. */
+  /** The number of sequential children that have ever been created. */
   readonly sequence: number;
 }
 
-/** A client, for as long as it is heard of. */
+/** The replicated state of a session. */
 export interface Session {
-  /** Its present connection: a later one has a higher number. */
+  /** The number of the session's current connection. A later connection has a higher one. */
   readonly connection: number;
-  /** How many writes of this connection were carried out. */
+  /** The number of writes from that connection that have been applied. */
   readonly writes: number;
 }
 
-/** What a client asks to be changed. Version -1 fits any. */
+/** A request that goes through the log. The version -1 matches any version. */
 export type Write =
   | {
       readonly op: 'create';
@@ -38,51 +38,60 @@ export type Write =
       readonly data: string;
       readonly version: number;
     }
-  /** Changes nothing: who has it has all that was written before. */
+  /** A no-op write. A server that has applied it has applied all earlier writes. */
   | { readonly op: 'sync' };
 
-/** Where an entry is from (ours). */
+/** The connection from which an entry came. */
 export interface Origin {
   readonly session: number;
-  /** Its number in the session, and its name on the client's server. */
+  /** The connection's number within the session. */
   readonly connection: number;
+  /** The connection's `id`, by which its server recognizes the entry. */
   readonly link: string;
 }
 
-/** An entry of the log. Writes of a connection are numbered (ours). */
-export type Entry =
+/** A log entry that a server submits for a client. */
+export type ClientEntry =
   | (Origin & { readonly op: 'connect' })
-  | (Omit<Origin, 'link'> & { readonly op: 'expire' })
   | (Origin & {
       readonly op: 'write';
+      /** The position among the connection's writes, starting at 0. */
       readonly number: number;
       readonly write: Write & { readonly id: number };
-    })
-  /** Another server leads. */
-  | { readonly op: 'lead' };
+    });
+
+/** A log entry. The leader adds `expire` to end a session, and the no-op `lead` when elected. */
+export type Entry =
+  ClientEntry | (Omit<Origin, 'link'> & { readonly op: 'expire' }) | { readonly op: 'lead' };
 
 export type WriteError = 'no node' | 'node exists' | 'bad version' | 'not empty' | 'ephemeral';
 
-/** What has come of an entry. */
+/** The result of applying an entry. */
 export interface Outcome {
-  /** Did it fit the session that it came from? Otherwise it has changed nothing. */
+  /**
+   * False if the entry changed nothing, because its session has ended or moved, or because an
+   * earlier write on its connection was lost.
+   */
   readonly isValid: boolean;
-  /** The session; only to `connect`. */
+  /** The session's ID. Set only for a valid `connect`. */
   readonly session?: number;
   readonly error?: WriteError;
   /** The path of the node that was created. */
   readonly path?: string;
-  /** Nodes that were created, deleted or changed, and those whose children were. */
+  /** The znodes that were created, deleted or modified. */
   readonly changed: readonly string[];
+  /** The znodes whose list of children changed, including those that were deleted. */
   readonly childrenChanged: readonly string[];
 }
 
-/** The decisions of the state machine. A known mistake is one of them replaced. */
+/** The decisions that the paper states. A known bug may replace one of them. */
 export const treeRules = {
-  /** Is it the next write of its session? If one before it was lost, it must not happen (ours). */
+  /**
+   * Returns true if all earlier writes on the connection were applied: FIFO client order (§2.3).
+   */
   isNext: (entry: Entry & { op: 'write' }, { connection, writes }: Session): boolean =>
     entry.connection === connection && entry.number === writes,
-  /** The number of the next sequential child: it never goes back, whatever is deleted. */
+  /** Returns the number of the next sequential child. Deletions never lower it (§2.1). */
   nextSequence: ({ sequence }: Znode, _children: readonly string[]): number => sequence,
 };
 export type TreeRules = typeof treeRules;
@@ -93,47 +102,74 @@ const INVALID: Outcome = { ...NOTHING, isValid: false };
 
 export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
-export class Tree {
-  /** Number of the last entry. */
-  zxid = 0;
-  nodes: Map<string, Znode> = new Map([['/', ROOT]]);
-  sessions: Map<number, Session> = new Map();
+/** The znodes, by path. */
+export type Nodes = Readonly<Record<string, Znode>>;
+
+/** Returns the full paths of a znode's children. */
+export function childrenIn(nodes: Nodes, path: string): string[] {
+  return Object.keys(nodes).filter((other) => other !== '/' && parentOf(other) === path);
+}
+
+export interface TreeState {
+  zxid: number;
+  readonly nodes: Record<string, Znode>;
+  readonly sessions: Record<number, Session>;
+}
+
+export class Tree extends JsonMachine<TreeState> {
   private readonly rules: TreeRules;
 
   constructor(rules: TreeRules) {
+    super({ zxid: 0, nodes: { '/': ROOT }, sessions: {} });
     this.rules = rules;
   }
 
-  apply(entry: Entry): Outcome {
-    this.zxid++;
+  /** The number of entries that have been applied. */
+  get zxid(): number {
+    return this.state.zxid;
+  }
+
+  /** Returns a znode, or undefined if it does not exist. */
+  node(path: string): Znode | undefined {
+    return this.state.nodes[path];
+  }
+
+  /** Returns the full paths of a znode's children. */
+  children(path: string): string[] {
+    return childrenIn(this.state.nodes, path);
+  }
+
+  /** Returns a session, or undefined if it has not started or has ended. */
+  session(id: number): Session | undefined {
+    return this.state.sessions[id];
+  }
+
+  doOp(entry: Entry): Outcome {
+    this.state.zxid++;
     if (entry.op === 'write') return this.write(entry);
     if (entry.op === 'connect') return this.connect(entry);
     return entry.op === 'expire' ? this.expire(entry) : NOTHING;
   }
 
-  children(path: string): string[] {
-    return [...this.nodes.keys()].filter((other) => other !== '/' && parentOf(other) === path);
-  }
-
   // --- sessions ---------------------------------------------------------------------------------
 
-  /** A new session is named after the entry that begins it. */
+  /** Starts or moves a session. A new session's ID is the zxid of its entry. */
   private connect({ session, connection }: Entry & { op: 'connect' }): Outcome {
     const id = session === 0 ? this.zxid : session;
-    const before = session === 0 ? { connection: 0 } : this.sessions.get(session);
+    const before = session === 0 ? { connection: 0 } : this.session(session);
     if (before === undefined || connection <= before.connection) return INVALID;
-    this.sessions.set(id, { connection, writes: 0 });
+    this.state.sessions[id] = { connection, writes: 0 };
     return { ...NOTHING, session: id };
   }
 
-  /** The client was silent for too long: its ephemeral nodes go with it. */
+  /** Ends a session, and deletes its ephemeral znodes. */
   private expire({ session, connection }: Entry & { op: 'expire' }): Outcome {
-    if (this.sessions.get(session)?.connection !== connection) return INVALID;
-    this.sessions.delete(session);
-    const changed = [...this.nodes]
+    if (this.session(session)?.connection !== connection) return INVALID;
+    delete this.state.sessions[session];
+    const changed = Object.entries(this.state.nodes)
       .filter(([, { owner }]) => owner === session)
       .map(([path]) => path);
-    for (const path of changed) this.nodes.delete(path);
+    for (const path of changed) delete this.state.nodes[path];
     return { isValid: true, changed, childrenChanged: [...changed.map(parentOf), ...changed] };
   }
 
@@ -141,9 +177,9 @@ export class Tree {
 
   private write(entry: Entry & { op: 'write' }): Outcome {
     const { write, session: id } = entry;
-    const session = this.sessions.get(id);
+    const session = this.session(id);
     if (session === undefined || !this.rules.isNext(entry, session)) return INVALID;
-    this.sessions.set(id, { ...session, writes: session.writes + 1 });
+    this.state.sessions[id] = { ...session, writes: session.writes + 1 };
     if (write.op === 'sync') return NOTHING;
     return write.op === 'create' ? this.create(write, id) : this.change(write);
   }
@@ -151,45 +187,28 @@ export class Tree {
   private create(write: Write & { op: 'create' }, session: number): Outcome {
     const { data, isEphemeral = false, isSequential = false } = write;
     const parent = parentOf(write.path);
-    const above = this.nodes.get(parent);
-    if (above === undefined) return { ...NOTHING, error: 'no node' };
-    if (above.owner !== 0) return { ...NOTHING, error: 'ephemeral' };
-    const number = this.rules.nextSequence(above, this.children(parent));
+    const parentNode = this.node(parent);
+    if (parentNode === undefined) return { ...NOTHING, error: 'no node' };
+    if (parentNode.owner !== 0) return { ...NOTHING, error: 'ephemeral' };
+    const number = this.rules.nextSequence(parentNode, this.children(parent));
     const path = isSequential ? `${write.path}${String(number).padStart(10, '0')}` : write.path;
-    if (this.nodes.has(path)) return { ...NOTHING, error: 'node exists' };
-    if (isSequential) this.nodes.set(parent, { ...above, sequence: number + 1 });
-    this.nodes.set(path, { data, version: 0, owner: isEphemeral ? session : 0, sequence: 0 });
+    if (this.node(path) !== undefined) return { ...NOTHING, error: 'node exists' };
+    if (isSequential) this.state.nodes[parent] = { ...parentNode, sequence: number + 1 };
+    this.state.nodes[path] = { data, version: 0, owner: isEphemeral ? session : 0, sequence: 0 };
     return { isValid: true, path, changed: [path], childrenChanged: [parent] };
   }
 
   private change(write: Write & { op: 'delete' | 'setData' }): Outcome {
     const { path, version } = write;
-    const node = this.nodes.get(path);
+    const node = this.node(path);
     if (node === undefined) return { ...NOTHING, error: 'no node' };
     if (version !== -1 && version !== node.version) return { ...NOTHING, error: 'bad version' };
     if (write.op === 'setData') {
-      this.nodes.set(path, { ...node, data: write.data, version: node.version + 1 });
+      this.state.nodes[path] = { ...node, data: write.data, version: node.version + 1 };
       return { isValid: true, changed: [path], childrenChanged: [] };
     }
     if (this.children(path).length > 0) return { ...NOTHING, error: 'not empty' };
-    this.nodes.delete(path);
+    delete this.state.nodes[path];
     return { isValid: true, changed: [path], childrenChanged: [parentOf(path), path] };
-  }
-
-  // --- copies -----------------------------------------------------------------------------------
-
-  snapshot(): string {
-    return JSON.stringify([this.zxid, [...this.nodes], [...this.sessions]]);
-  }
-
-  restore(snapshot: string): void {
-    const [zxid, nodes, sessions] = JSON.parse(snapshot) as [
-      number,
-      [string, Znode][],
-      [number, Session][],
-    ];
-    this.zxid = zxid;
-    this.nodes = new Map(nodes);
-    this.sessions = new Map(sessions);
   }
 }

@@ -1,26 +1,27 @@
 import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
-import { throughput } from './figure.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import type { MakeZooKeeperServer } from './contract.ts';
+import { Server, serverRules } from './server.ts';
 import { zookeeper } from './system.ts';
 
-const { scenarios } = zookeeper;
+testSystem(zookeeper, { seeds: 1, firstSeeds: { ZK4: 19 } });
 
-testScenarios(
-  scenarios.filter(({ once }) => once !== true),
-  (scenario) => ({ seeds: scenario.expect === 'pass' ? 3 : 1 }),
-);
+test.each([
+  [[], 'the ephemeral znode of a client that only sent pings is gone'],
+  [undefined, 'checkConnections() must return an array, not undefined'],
+])('a server whose checkConnections() returns %j fails', async (sessions, reason) => {
+  const scenario = zookeeper.scenarios.find(({ name }) => name === 'zookeeper/local-reads')!;
+  class MuteServer extends Server {
+    override checkConnections(): number[] {
+      super.checkConnections();
+      return sessions!;
+    }
+  }
+  const makeZooKeeperServer: MakeZooKeeperServer = (env, config) =>
+    new MuteServer(env, config, serverRules);
+  const layers = { ...scenario.layers, makeZooKeeperServer };
 
-testMistakes(zookeeper, 20, { from: { ZK4: 19 } });
-
-test('a connection ends if its first message comes again after a crash of the server', async () => {
-  const chaos = scenarios.find(({ name }) => name === 'zookeeper/chaos')!;
-
-  expect((await runScenario(chaos, 1462)).result.verdict).toBe('pass');
-});
-
-test('a point of Figure 5 is where the paper has it', async () => {
-  const { result } = await runScenario(throughput, 1, { params: { servers: 5, reads: 50 } });
-
-  expect(Math.abs(result.activity['operations/s']! / 33_922 - 1)).toBeLessThan(0.17);
+  const { result } = await runScenario({ ...scenario, layers }, 1);
+  expect(result.reason).toContain(reason);
 });

@@ -19,7 +19,7 @@ test.each([
   ['2pc/chaos', /^prepare$/],
   ['2pc/blocked', /^refused$/],
   ['spanner/chaos', /^prepared at [\d.]+ ms$/],
-  ['zookeeper/chaos', /^answer, zxid \d+$/],
+  ['zookeeper/chaos', /^reply, zxid \d+$/],
 ])('words fit all that %s sends', async (scenario, expected) => {
   const target = await Target.open(registry, { scenario, overrides: {} }, {});
   const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });

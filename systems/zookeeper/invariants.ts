@@ -1,0 +1,145 @@
+/** The record of the replicated tree, and the invariants on it. */
+import type { EventInvariant, Tester } from '../../harness/index.ts';
+import type { Problem } from '../../sim/index.ts';
+import { childrenOf } from './messages.ts';
+import type { AppliedEvent, Replica } from './replica.ts';
+import { childrenIn, type Nodes, parentOf } from './tree.ts';
+
+/** Returns the watches that a change must trigger. It compares states, and trusts no outcome. */
+function differences(before: Nodes, after: Nodes): string[] {
+  return Object.keys({ ...before, ...after }).flatMap((path) => {
+    const [old, current] = [before[path], after[path]];
+    if (old === undefined || current === undefined) {
+      return [path, childrenOf(path), childrenOf(parentOf(path))];
+    }
+    return old.data === current.data && old.version === current.version ? [] : [path];
+  });
+}
+
+/** The state that the checks and selectors of one run share: the tree after every log entry. */
+export class ZooKeeperObserver {
+  readonly replicas: Map<string, Replica> = new Map();
+  /** The client that is about to write under its lock, if any. */
+  holder: string | undefined;
+  /** The sequential znodes that clients have created. */
+  readonly sequentialNodes: { readonly zxid: number; readonly path: string }[] = [];
+  /** True if the last event came from the first server to apply its entry. */
+  isNewEntry = false;
+  private readonly t: Pick<Tester<unknown, unknown>, 'reveal'>;
+  private readonly states = new Map<number, Nodes>();
+  /** The zxids of the entries that trigger each watch. */
+  private readonly changes = new Map<string, number[]>();
+
+  constructor(t: Pick<Tester<unknown, unknown>, 'reveal'>) {
+    this.t = t;
+  }
+
+  onEvent({ state: { zxid, nodes } }: AppliedEvent): void {
+    this.isNewEntry = !this.states.has(zxid);
+    if (!this.isNewEntry) return;
+    const copy = { ...nodes };
+    this.states.set(zxid, copy);
+    this.t.reveal('tree', '', () => copy);
+    for (const watch of differences(this.nodesAt(zxid - 1), nodes)) {
+      this.changes.set(watch, [...(this.changes.get(watch) ?? []), zxid]);
+    }
+  }
+
+  /** Returns the znodes after the entry number `zxid`. */
+  nodesAt(zxid: number): Nodes {
+    return this.states.get(zxid) ?? {};
+  }
+
+  /** Returns the children of a znode in the newest state that any server has. */
+  newestChildren(path: string): string[] {
+    return childrenIn(this.nodesAt(this.states.size), path);
+  }
+
+  /** Returns true if an entry after `after`, up to and including `upTo`, triggers the watch. */
+  hasChanged(watch: string, after: number, upTo: number): boolean {
+    return this.changes.get(watch)?.some((zxid) => zxid > after && zxid <= upTo) ?? false;
+  }
+}
+
+type Invariant = EventInvariant<AppliedEvent, ZooKeeperObserver>;
+
+/** Servers agree on each outcome, and a session's writes apply in order and before it ends. */
+const sameEntries: Invariant = {
+  name: 'all servers carry out the same, as sessions allow',
+  needs: [],
+  start(observer) {
+    const outcomes = new Map<number, string>();
+    const checkSession = sessionOrderCheck();
+    return (event, { node }) => {
+      const { zxid, nodes } = event.state;
+      const { outcome } = event;
+      const text = JSON.stringify([outcome, outcome.changed.map((path) => nodes[path])]);
+      const first = outcomes.get(zxid);
+      if (first === text) return undefined;
+      if (first !== undefined) {
+        const message = `entry ${zxid} results in ${text} on ${node}, but in ${first} elsewhere`;
+        return { message, kind: `entry ${zxid} comes to ${text} on ${node}, not ${first}` };
+      }
+      outcomes.set(zxid, text);
+      const before = observer.nodesAt(zxid - 1);
+      const taken = Object.keys(before).find(
+        (path) => nodes[path] !== undefined && nodes[path].owner !== before[path]!.owner,
+      );
+      if (taken !== undefined) return `entry ${zxid} changes the owner of ${taken}`;
+      return outcome.isValid ? checkSession(event) : undefined;
+    };
+  },
+};
+
+function sessionOrderCheck(): (event: AppliedEvent) => Problem | undefined {
+  const ended = new Set<number>();
+  const lastWrites = new Map<number, number>();
+  return ({ entry }) => {
+    if (entry.op === 'lead') return undefined;
+    const { session } = entry;
+    if (ended.has(session)) {
+      const message = `an entry of session ${session} was applied after the session had expired`;
+      return { message, kind: `session ${session} goes on after its end` };
+    }
+    if (entry.op === 'expire') ended.add(session);
+    if (entry.op !== 'write') return undefined;
+    const { id } = entry.write;
+    const previous = lastWrites.get(session) ?? 0;
+    lastWrites.set(session, id);
+    if (id > previous) return undefined;
+    return {
+      message: `request ${id} of session ${session} was applied after its request ${previous}`,
+      kind: `request ${id} of session ${session} is carried out after its request ${previous}`,
+    };
+  };
+}
+
+const ephemeralNodesHaveSessions: Invariant = {
+  name: 'ephemeral nodes have live sessions',
+  needs: [],
+  start:
+    (observer) =>
+    ({ state: { nodes, sessions } }) => {
+      if (!observer.isNewEntry) return undefined;
+      const orphan = Object.entries(nodes).find(([, { owner }]) => owner !== 0 && !sessions[owner]);
+      return orphan && `the session of ${orphan[0]} has ended`;
+    },
+};
+
+const parentsAreRegular: Invariant = {
+  name: 'only regular nodes have children',
+  needs: [],
+  start:
+    (observer) =>
+    ({ state: { nodes } }) => {
+      if (!observer.isNewEntry) return undefined;
+      const orphan = Object.keys(nodes).find((path) => nodes[parentOf(path)]?.owner !== 0);
+      return orphan && `${orphan} is there, and ${parentOf(orphan)} is ephemeral or gone`;
+    },
+};
+
+export const invariants: readonly Invariant[] = [
+  sameEntries,
+  ephemeralNodesHaveSessions,
+  parentsAreRegular,
+];

@@ -1,0 +1,125 @@
+/** Clients that update an external store under a ZooKeeper lock (§2.4). */
+import type { TextClerk } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import type { ZooKeeper } from './client.ts';
+import { ensureNode, leaderOf, type Lock, lock, unlock } from './recipes.ts';
+import { type ClientContext, connect } from './session-checker.ts';
+
+/** The znode whose children hold the lock or wait for it. */
+export const LOCK = '/lock';
+
+/** A node that takes the lock and never releases it. The plan crashes it. */
+export const LOSER = 'loser';
+
+/** The time between a client's read and its write, in ms. */
+const WORK_MS = 5;
+
+interface Access {
+  readonly token: number;
+  readonly key: string;
+  /** The new value. Undefined for a read. */
+  readonly text?: string;
+}
+
+interface StoreService {
+  /** Returns the key's previous value, or false if the token is outdated. */
+  access(request: Access): string | false;
+}
+
+function serveStore(env: Env, isFenced: boolean): void {
+  const texts = new Map<string, string>();
+  let highestToken = 0;
+  env.serve({
+    access({ token, key, text }: Access): string | false {
+      if (isFenced && token < highestToken) return false;
+      highestToken = Math.max(highestToken, token);
+      const before = texts.get(key) ?? '';
+      if (text !== undefined) texts.set(key, text);
+      return before;
+    },
+  });
+}
+
+/** Adds the store, and the node that blocks all clients until its session expires. */
+export function addLockNodes(context: ClientContext, isFenced: boolean): void {
+  const { t, observer } = context;
+  t.addNode('store', (env) => serveStore(env, isFenced));
+  t.addNode(LOSER, async (env) => {
+    if (env.incarnation > 1) return;
+    await env.sleep(1400);
+    const zk = connect(env, context);
+    await ensureNode(zk, LOCK);
+    const { path } = await lock(zk, LOCK, env.id);
+    const leader = (await leaderOf(zk, LOCK)) ?? env.id;
+    const hasLost = !observer.newestChildren(LOCK).includes(path);
+    t.expect('who holds the lock leads', hasLost || leader === env.id, () => {
+      return `${env.id} holds ${path}, and ${leader} is said to lead`;
+    });
+  });
+}
+
+/** A client that appends by reading and replacing a value, which only the lock makes atomic. */
+export class LockingClient implements TextClerk {
+  private readonly env: Env;
+  private readonly context: ClientContext;
+  private readonly zk: ZooKeeper;
+  private readonly name: string;
+  private readonly lockCreated: Promise<void>;
+
+  constructor(env: Env, context: ClientContext) {
+    this.env = env;
+    this.context = context;
+    this.zk = connect(env, context);
+    this.name = `${env.id}.${env.incarnation}`;
+    this.lockCreated = ensureNode(this.zk, LOCK);
+  }
+
+  get(key: string): Promise<string> {
+    return this.append(key, '');
+  }
+
+  async append(key: string, text: string): Promise<string> {
+    await this.lockCreated;
+    for (;;) {
+      const held = await lock(this.zk, LOCK, this.name);
+      this.checkQueue(held);
+      const before = await this.appendUnderLock(held.token, key, text);
+      await unlock(this.zk, held);
+      if (before !== false) return before;
+    }
+  }
+
+  private checkQueue(held: Lock): void {
+    const { t, observer } = this.context;
+    const queue = observer.newestChildren(LOCK);
+    const own = queue.filter((path) => path.startsWith(`${LOCK}/${this.name}-`));
+    t.expect('a client has one place in line', own.length <= 1, () => own.join(' and '));
+    // The client may already have lost the lock again, but it must not have got it out of turn.
+    const ahead = queue.filter((path) => path.slice(-10) < held.path.slice(-10));
+    const isFirst = ahead.length === 0 || !queue.includes(held.path);
+    t.expect('a lock goes to the first in line', isFirst, () => {
+      return `${held.path} gets the lock before ${ahead.join(', ')}`;
+    });
+  }
+
+  /** Returns the previous value, or false if the store has seen a later lock holder. */
+  private async appendUnderLock(token: number, key: string, text: string): Promise<string | false> {
+    const { observer } = this.context;
+    const before = await this.access({ token, key });
+    if (before === false || text === '') return before;
+    // An earlier attempt may have succeeded although its reply was lost.
+    const position = before.indexOf(text);
+    if (position >= 0) return before.slice(0, position);
+    observer.holder = this.env.id;
+    await this.env.sleep(WORK_MS);
+    observer.holder = undefined;
+    return (await this.access({ token, key, text: before + text })) === false ? false : before;
+  }
+
+  private async access(request: Access): Promise<string | false> {
+    for (;;) {
+      const reply = await this.env.peer<StoreService>('store').call('access', request);
+      if (reply !== undefined) return reply;
+    }
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * One replica of the tree, with the atomic broadcast that orders all changes (§4.2). Raft takes the
+ * place of Zab. A follower forwards its clients' writes to the leader.
+ */
+import type { StateMachine } from '../../raft/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { type Connection, Connections, type Receiver } from '../parts/connection.ts';
+import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
+import type { Request } from './messages.ts';
+import { SessionTracker } from './session-tracker.ts';
+import type { ClientEntry, Entry, Outcome, Tree, TreeState } from './tree.ts';
+
+/** A message to the leader: an entry for the log, or the sessions whose clients are alive. */
+export type ToLeader = { readonly entry: ClientEntry } | { readonly heard: readonly number[] };
+
+/** The event that a replica reports for each entry. `state` is the live state, not a copy. */
+export interface AppliedEvent {
+  readonly type: 'applied';
+  readonly entry: Entry;
+  readonly outcome: Outcome;
+  readonly state: TreeState;
+}
+
+export interface ReplicaConfig {
+  readonly servers: readonly string[];
+  readonly sessionMs: number;
+  readonly tree: Tree;
+  readonly createServer: (config: ZooKeeperConfig) => ZooKeeperServer;
+  readonly report: (event: AppliedEvent) => void;
+}
+
+export class Replica implements StateMachine {
+  private readonly env: Env;
+  private readonly config: ReplicaConfig;
+  private readonly server: ZooKeeperServer;
+  private readonly sessions: SessionTracker;
+  private readonly connections: Connections;
+  private readonly log: ServiceReplica;
+  private toLeader: Connection | undefined;
+  private wasLeader = false;
+
+  constructor(env: Env, config: ReplicaConfig) {
+    const { tree, sessionMs } = config;
+    this.env = env;
+    this.config = config;
+    this.server = config.createServer({ tree, sessionMs, submit: (entry) => this.send({ entry }) });
+    this.sessions = new SessionTracker(env, sessionMs);
+    this.connections = new Connections(env, sessionMs / 20, (link) => this.accept(link));
+    this.log = serveMachine(env, config.servers, this);
+    this.tick();
+  }
+
+  get isLeader(): boolean {
+    return this.log.isLeader();
+  }
+
+  /** Accepts a connection from a client, or from a server that takes this one for the leader. */
+  private accept(link: () => Connection): Receiver {
+    let client: ClientConnection | undefined;
+    return {
+      receive: (message) => {
+        if (!('op' in (message as object))) return this.onForwarded(message as ToLeader);
+        client ??= this.clientConnectionOf(link());
+        this.server.onRequest(client, message as Request);
+      },
+      closed: () => {
+        if (client !== undefined) this.server.onClosed(client);
+      },
+    };
+  }
+
+  private clientConnectionOf(link: Connection): ClientConnection {
+    return {
+      id: link.id,
+      get heardAt() {
+        return link.heardAt;
+      },
+      send: (message) => link.send(message),
+      close: () => this.connections.close(link),
+    };
+  }
+
+  // --- the atomic broadcast ---------------------------------------------------------------------
+
+  /** Sends a message to the leader. A connection keeps each client's writes in order. */
+  private send(message: ToLeader): void {
+    const leader = this.log.leader();
+    if (leader === this.env.id) return this.onForwarded(message);
+    const { heardAt = 0, peer } = this.toLeader ?? {};
+    const isSilent = this.env.monotonic() - heardAt > this.config.sessionMs / 3;
+    if (leader !== peer || isSilent) this.reconnect(leader);
+    this.toLeader?.send(message);
+  }
+
+  private reconnect(leader: string | undefined): void {
+    if (this.toLeader !== undefined) this.connections.close(this.toLeader);
+    const receiver = { receive: () => {}, closed: () => void (this.toLeader = undefined) };
+    this.toLeader = leader === undefined ? undefined : this.connections.connect(leader, receiver);
+  }
+
+  /** A former leader drops the message. The tree then rejects that connection's later writes. */
+  private onForwarded(message: ToLeader): void {
+    if (!this.isLeader) return;
+    const heard = 'entry' in message ? [message.entry.session] : message.heard;
+    for (const session of heard) this.sessions.touch(session);
+    if ('entry' in message) this.append(message.entry);
+  }
+
+  private append(entry: Entry): void {
+    this.log.submit(entry, () => {});
+  }
+
+  /** Reports the live sessions to the leader. The leader also ends the silent ones. */
+  private tick(): void {
+    const { env, config, sessions } = this;
+    env.show({ role: this.isLeader ? 'leader' : 'follower' });
+    const heard = this.server.checkConnections();
+    if (!Array.isArray(heard)) {
+      throw new TypeError(`checkConnections() must return an array, not ${JSON.stringify(heard)}`);
+    }
+    this.send({ heard });
+    // A new leader needs an entry of its own to learn which earlier ones are committed (Raft, §8).
+    if (this.isLeader && !this.wasLeader) this.append({ op: 'lead' });
+    this.wasLeader = this.isLeader;
+    if (this.isLeader) for (const entry of sessions.expiries(config.tree)) this.append(entry);
+    else sessions.reset();
+    env.setTimer(config.sessionMs / 6, () => this.tick());
+  }
+
+  // --- the state machine ------------------------------------------------------------------------
+
+  doOp(entry: Entry): true {
+    const { tree, report } = this.config;
+    const outcome = tree.doOp(entry);
+    this.env.show({ zxid: tree.zxid });
+    report({ type: 'applied', entry, outcome, state: tree.state });
+    this.env.point('server:applied-before-reply');
+    this.server.onApplied(entry, outcome, tree.zxid);
+    return true;
+  }
+
+  snapshot(): string {
+    return this.config.tree.snapshot();
+  }
+
+  restore(snapshot: string): void {
+    this.config.tree.restore(snapshot);
+    this.server.onRestored();
+  }
+}

@@ -1,0 +1,268 @@
+/** The scenarios that ZooKeeper has in addition to the standard ones. */
+import {
+  type ChaosPlan,
+  type ClientLoad,
+  type ClientPlan,
+  drawTextClients,
+  type DrawStream,
+  fleet,
+  planChaos,
+  stringWorkload,
+  type SystemParams,
+  type SystemScenario,
+  type Tester,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { crashPoints } from './contract.ts';
+import type { ZooKeeperObserver } from './invariants.ts';
+import { LockingClient, LOSER } from './lock-workload.ts';
+import type { ZooKeeperLayers } from './reference.ts';
+import type { AppliedEvent } from './replica.ts';
+import { addIdleReader, addLockQueue, addMissingNodeWatcher } from './scripts.ts';
+import { connect, type EnsembleParams } from './session-checker.ts';
+import { configurationWorkload, textClient, treeWorkload } from './workloads.ts';
+
+type Params = SystemParams<EnsembleParams, ClientLoad>;
+type ZooKeeperScenario = SystemScenario<Params, ZooKeeperLayers, ZooKeeperObserver, AppliedEvent>;
+
+/** The chaos settings. Some faults target the current leader. */
+export const chaosSettings: Pick<ChaosPlan, 'profiles' | 'aimed'> = {
+  profiles: ['lan', 'madsim'],
+  aimed: [
+    {
+      name: 'leader',
+      node: { select: 'leader' },
+      kinds: ['crash', 'pause', 'off'],
+      counts: [0, 1, 2],
+      lastingMs: [1, 600],
+    },
+  ],
+};
+
+/** Draws a chaos plan for these clients, with additional faults. */
+function planChaosWith(
+  stream: DrawStream,
+  params: Params,
+  clients: readonly ClientPlan[],
+  faults: readonly FaultAction[],
+): ReturnType<typeof planChaos> {
+  const servers = fleet('s', params.servers);
+  return planChaos(stream, params, { ...chaosSettings, clients, servers, faults });
+}
+
+const readsWithoutSync: ZooKeeperScenario['clientSide'] = {
+  workload: stringWorkload(),
+  client: (env, context) => textClient(connect(env, context), false),
+};
+
+const lockingClients: ZooKeeperScenario['clientSide'] = {
+  workload: stringWorkload(),
+  client: (env, context) => new LockingClient(env, context),
+};
+
+/** Crashes the node that never releases its lock. Only the expiry of its session frees the lock. */
+function crashLoser(atMs: number): FaultAction {
+  return { id: 'lost client', kind: 'crash', node: LOSER, atMs };
+}
+
+/** Returns a time by which an idle client's session would have expired without its pings. */
+const idleUntilMs = ({ sessionMs }: Params): number => 2000 + 3 * sessionMs;
+
+const trees: ZooKeeperScenario = {
+  name: 'zookeeper/trees',
+  basedOn: 'zookeeper/chaos',
+  description: 'clients create, watch and delete random znodes, while leaders are deposed',
+  defaults: { operations: 60 },
+  clientSide: { workload: treeWorkload, client: connect },
+  plan(stream, params) {
+    // A server that leads again must not expire sessions based on its previous term.
+    const deposals = [900, 1900, 2900].map((atMs): FaultAction => {
+      const between = [{ select: 'leader' }] as const;
+      return { id: `deposed ${atMs}`, kind: 'cut', between, atMs, untilMs: atMs + 400 };
+    });
+    return planChaosWith(stream, params, treeWorkload.drawClients(stream, params), deposals);
+  },
+};
+
+const locks: ZooKeeperScenario = {
+  name: 'zookeeper/locks',
+  basedOn: 'zookeeper/chaos',
+  description: 'clients update an external store under a lock, with a fencing token',
+  defaults: { operations: 10 },
+  atLeast: { operations: 20 },
+  layers: { lockedStore: 'fenced' },
+  isGraded: true,
+  clientSide: lockingClients,
+  plan(stream, params) {
+    // The session of c0 expires while c0 holds the lock or waits for it.
+    const atMs = stream('pause').between(600, 1200);
+    const untilMs = atMs + 2 * params.sessionMs;
+    const pause = { id: 'long pause', kind: 'pause', node: 'c0', atMs, untilMs } as const;
+    // After these crashes, a client does not know whether it has joined the queue.
+    const crashes = [700, 1000].map((fromMs): FaultAction => {
+      const where = { node: fleet('s', params.servers), point: 'server:applied-before-reply' };
+      return {
+        id: `unanswered ${fromMs}`,
+        kind: 'crash-point',
+        ...where,
+        atMs: fromMs,
+        downMs: 100,
+      };
+    });
+    const faults = [pause, crashLoser(1700), ...crashes];
+    return planChaosWith(stream, params, drawTextClients(stream, params), faults);
+  },
+};
+
+const configuration: ZooKeeperScenario = {
+  name: 'zookeeper/configuration',
+  description: 'leaders crash while a client pipelines the writes of a configuration',
+  atLeast: { operations: 100, crashes: 3 },
+  clientSide: { workload: configurationWorkload, client: connect },
+  plan(stream, params) {
+    const servers = fleet('s', params.servers);
+    const faults = [300, 1300, 2300].map((fromMs): FaultAction => {
+      const atMs = fromMs + stream(`crash ${fromMs}`).between(0, 300);
+      const node = { select: 'leader' };
+      return { id: `leader at ${fromMs}`, kind: 'crash', node, atMs, untilMs: atMs + 200 };
+    });
+    // Forwarded writes reach the leader after their client has moved to another server.
+    for (const from of servers) {
+      const atMs = stream(`late from ${from}`).between(500, 3000);
+      const to = servers.filter((other) => other !== from);
+      const untilMs = atMs + params.sessionMs;
+      faults.push({ id: `late from ${from}`, kind: 'clog', from, to, atMs, untilMs });
+    }
+    for (const point of crashPoints) {
+      const nth = stream(point).between(1, 300);
+      faults.push({
+        id: point,
+        kind: 'crash-point',
+        node: servers,
+        point,
+        nth,
+        atMs: 0,
+        downMs: 100,
+      });
+    }
+    return { faults };
+  },
+};
+
+const cutOff: ZooKeeperScenario = {
+  name: 'zookeeper/cut-off',
+  description: 'one server is cut off from the others, and clients move to it when theirs crash',
+  atLeast: { operations: 150, crashes: 2 },
+  clientSide: readsWithoutSync,
+  checks: [],
+  plan(stream, params) {
+    const [alone, ...others] = fleet('s', params.servers).toReversed();
+    // By this time there is a leader, and all clients have sessions.
+    const cut = { kind: 'cut', atMs: 1000, untilMs: 5000 } as const;
+    const faults = others.flatMap((other, i): FaultAction[] => {
+      const atMs = 1300 + 900 * i;
+      return [
+        { ...cut, id: `to ${other}`, from: alone!, to: other },
+        { ...cut, id: `from ${other}`, from: other, to: alone! },
+        { id: `crash ${other}`, kind: 'crash', node: other, atMs, untilMs: atMs + 50 },
+      ];
+    });
+    const operations = 2 * params.operations;
+    return { clients: drawTextClients(stream, { ...params, operations }), faults };
+  },
+};
+
+const quiet: ZooKeeperScenario = {
+  name: 'zookeeper/quiet',
+  description: 'one client appends and reads without sync, and nothing fails',
+  defaults: { clients: 1, keys: 1, operations: 30, thinkMs: 150, chaosMs: 4000 },
+  clientSide: readsWithoutSync,
+  checks: [],
+  plan: () => ({ profile: 'steady' }),
+  run: (_, cluster) => cluster.healAndFinish(),
+};
+
+const watches: ZooKeeperScenario = {
+  name: 'zookeeper/watches',
+  description: 'a client watches znodes that do not exist yet, and others queue for a lock',
+  checks: [],
+  plan: () => ({ clients: [] }),
+  async run(t, { observer }) {
+    addMissingNodeWatcher({ t, observer });
+    addLockQueue({ t, observer });
+    await expectScriptsDone(t);
+  },
+};
+
+const localReads: ZooKeeperScenario = {
+  name: 'zookeeper/local-reads',
+  description: 'an idle client keeps its session, and reads while all servers are cut apart',
+  checks: [],
+  plan(_, params) {
+    const groups = fleet('s', params.servers).map((server) => [server]);
+    const atMs = idleUntilMs(params);
+    return { clients: [], faults: [{ id: 'apart', kind: 'partition', groups, atMs }] };
+  },
+  async run(t, { observer }) {
+    addIdleReader({ t, observer }, idleUntilMs(t.params));
+    await expectScriptsDone(t, idleUntilMs(t.params));
+  },
+};
+
+/** Asserts that the scripted clients finish within `convergeMs` after `idleMs`. */
+async function expectScriptsDone(
+  t: Tester<Params, ZooKeeperLayers>,
+  idleMs: number = 0,
+): Promise<void> {
+  const ms = idleMs + t.params.convergeMs;
+  await t.expectDone('clients finish once the world has healed', ms, t.clientsDone(), () => {
+    return `a client is still waiting for a reply or a watch event after ${ms} ms`;
+  });
+}
+
+const plainReads: ZooKeeperScenario = {
+  name: 'zookeeper/plain-reads',
+  description: 'reads without sync are not linearizable, because followers lag',
+  expect: 'violation',
+  clientSide: readsWithoutSync,
+  plan: (stream, params) => ({
+    clients: drawTextClients(stream, { ...params, keys: 1 }),
+    // Whichever server leads, one of its followers is behind.
+    faults: fleet('s', params.servers).map((from, i, servers) => {
+      const to = servers[(i + 1) % servers.length]!;
+      return { id: `slow ${to}`, kind: 'delay', atMs: 0, from, to, extraMs: [100, 100] };
+    }),
+  }),
+};
+
+const pausedHolder: ZooKeeperScenario = {
+  name: 'zookeeper/paused-holder',
+  description:
+    'without fencing, a lock holder that pauses beyond its session overwrites newer data',
+  expect: 'violation',
+  layers: { lockedStore: 'unfenced' },
+  clientSide: lockingClients,
+  plan(stream, params) {
+    // A pause takes effect only if some client holds the lock at that moment.
+    const pauses = Array.from({ length: 50 }, (_, i): FaultAction => {
+      const atMs = 600 + 53 * i;
+      const untilMs = atMs + 2 * params.sessionMs;
+      return { id: `pause at ${atMs}`, kind: 'pause', node: { select: 'holder' }, atMs, untilMs };
+    });
+    const work = { ...params, keys: 1, thinkMs: 1, operations: 30 };
+    return { clients: drawTextClients(stream, work), faults: [...pauses, crashLoser(1)] };
+  },
+};
+
+export const scenarios: readonly ZooKeeperScenario[] = [
+  { name: 'zookeeper/chaos', atLeast: { 'under faults': 2 } },
+  quiet,
+  trees,
+  locks,
+  configuration,
+  cutOff,
+  watches,
+  localReads,
+  plainReads,
+  pausedHolder,
+];

@@ -1,0 +1,84 @@
+/** Scripted clients, each of which tests one statement of the paper. */
+import { fleet } from '../../harness/index.ts';
+import type { Result } from './client.ts';
+import { LOCK } from './lock-workload.ts';
+import { ensureNode, lock, unlock } from './recipes.ts';
+import { type ClientContext, connect } from './session-checker.ts';
+
+/** Tests that only `exists` sets a watch on a missing znode (§2.2). */
+export function addMissingNodeWatcher(context: ClientContext): void {
+  const { t } = context;
+  t.addClient('watcher', async (env) => {
+    const zk = connect(env, context);
+    const ops = ['exists', 'getData', 'getChildren'] as const;
+    const triggered: string[] = [];
+    for (const op of ops) {
+      await zk.request({ op, path: `/${op}`, watch: true }, () => triggered.push(op));
+    }
+    for (const op of ops) await ensureNode(zk, `/${op}`);
+    t.expect(
+      'exists alone waits for a node that is not there',
+      triggered.join() === 'exists',
+      () => ({
+        message: `creating the znodes triggered the watches of [${triggered.join(', ')}], not [exists]`,
+        kind: `of new nodes ${triggered.join(' and ') || 'nobody'} was told`,
+      }),
+    );
+  });
+}
+
+/** Tests that releasing a lock wakes only the next client in the queue (§2.4). */
+export function addLockQueue(context: ClientContext): void {
+  const { t } = context;
+  const queue = fleet('c', 5);
+  let waits = 0;
+  for (const id of queue) {
+    t.addClient(id, async (env) => {
+      // Wait for the first leader election.
+      await env.sleep(1000);
+      const zk = connect(env, context);
+      const request = zk.request.bind(zk);
+      zk.request = (operation, onChange) => {
+        if (operation.op === 'exists') waits++;
+        return request(operation, onChange);
+      };
+      await ensureNode(zk, LOCK);
+      const held = await lock(zk, LOCK, id);
+      await env.sleep(100);
+      await unlock(zk, held);
+      t.expect('a free lock wakes one client', waits < queue.length, () => {
+        return `${queue.length} clients in a queue have waited ${waits} times`;
+      });
+    });
+  }
+}
+
+/**
+ * Tests that an idle client keeps its session, and that its server replies to a read without the
+ * other servers (§4.4).
+ * @param cutMs the time at which the plan cuts the servers off from each other
+ */
+export function addIdleReader(context: ClientContext, cutMs: number): void {
+  const { t } = context;
+  t.addClient('reader', async (env) => {
+    const zk = connect(env, context);
+    const path = '/alive';
+    let isCreated = false;
+    while (!isCreated) {
+      const { error } = await zk.request({ op: 'create', path, data: '', isEphemeral: true });
+      isCreated = error !== 'connection lost';
+    }
+    const readAt = async (atMs: number): Promise<Result> => {
+      await env.sleep(Math.max(0, atMs - env.monotonic()));
+      return t.record(env, { op: 'getData', key: path }, () => zk.request({ op: 'getData', path }));
+    };
+    const beforeCut = await readAt(cutMs - 500);
+    t.expect('an idle client keeps its session', beforeCut.error !== 'no node', () => {
+      return 'the ephemeral znode of a client that only sent pings is gone';
+    });
+    const afterCut = await readAt(cutMs + 10);
+    t.expectInTime('reads are local', afterCut.error !== 'connection lost', () => {
+      return 'a server that was cut off from the other servers did not reply to a read';
+    });
+  });
+}

@@ -1,0 +1,148 @@
+/** Checks everything that one client receives against the guarantees of a session (§2.3). */
+import { fleet, type Tester } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { type ClientListener, ZooKeeper } from './client.ts';
+import type { ZooKeeperObserver } from './invariants.ts';
+import {
+  isRead,
+  type Read,
+  type Reply,
+  type Request,
+  watchedBy,
+  type WatchEvent,
+} from './messages.ts';
+import { childrenIn, parentOf } from './tree.ts';
+
+/** The parameters that ZooKeeper adds to those of the workload. */
+export interface EnsembleParams {
+  readonly servers: number;
+  readonly sessionMs: number;
+}
+
+/** The parts of a run that a client needs. */
+export interface ClientContext {
+  readonly t: Tester<EnsembleParams, unknown>;
+  readonly observer: ZooKeeperObserver;
+}
+
+/** Creates a client whose replies and watch events are all checked. */
+export function connect(env: Env, context: ClientContext): ZooKeeper {
+  const { servers, sessionMs } = context.t.params;
+  return new ZooKeeper(env, fleet('s', servers), sessionMs, new SessionChecker(env.id, context));
+}
+
+const WRITES: readonly string[] = ['create', 'delete', 'setData', 'sync'];
+
+class SessionChecker implements ClientListener {
+  private readonly client: string;
+  private readonly t: ClientContext['t'];
+  private readonly observer: ZooKeeperObserver;
+  private seen = 0;
+  private pending: { readonly id: number; readonly sentMs: number }[] = [];
+  /** The time at which the client sent its last completed write. */
+  private wroteMs = -Infinity;
+  /** The zxid of the read that set each watch. */
+  private readonly watches = new Map<string, number>();
+
+  constructor(client: string, { t, observer }: ClientContext) {
+    this.client = client;
+    this.t = t;
+    this.observer = observer;
+  }
+
+  onSend({ id }: Request): void {
+    this.pending.push({ id, sentMs: this.t.world.now() });
+  }
+
+  onConnectionLost(): void {
+    this.pending = [];
+    this.watches.clear();
+  }
+
+  onEvent({ event, zxid }: WatchEvent): void {
+    const { t, client } = this;
+    this.checkZxid(zxid);
+    t.expect('an event is of something that is watched', this.watches.delete(event), () => ({
+      message: `${client} received an event for ${event}, on which it has no watch`,
+      kind: `${client} is told that ${event} has changed, and does not watch that`,
+    }));
+  }
+
+  onReply(reply: Reply, request: Request | undefined): void {
+    const { t, client } = this;
+    this.checkZxid(reply.zxid);
+    for (const [watch, since] of this.watches) {
+      const hasChanged = this.observer.hasChanged(watch, since, reply.zxid);
+      t.expect('an event comes before the change is seen', !hasChanged, () => ({
+        message: `${client} has watched ${watch} since zxid ${since}, and got a reply with zxid ${reply.zxid} before the event for its change`,
+        kind: `${client} watches ${watch} since ${since}, and is answered from ${reply.zxid}`,
+      }));
+    }
+    const next = this.pending.shift();
+    t.expect('results come in the order of requests', next?.id === reply.id, () => ({
+      message: `${client} got the reply to request ${reply.id}, but expected ${next === undefined ? 'none' : `that to request ${next.id}`}`,
+      kind: `${client} is answered request ${reply.id} before ${next?.id}`,
+    }));
+    if (request === undefined || next === undefined) return;
+    this.checkExpiry(request, reply, next.sentMs);
+    if (request.op === 'create' && request.isSequential) this.checkSequence(reply);
+    if (isRead(request)) this.checkRead(request, reply);
+  }
+
+  private checkZxid(zxid: number): void {
+    const { t, client, seen } = this;
+    t.expect('a session never goes back in time', zxid >= seen, () => ({
+      message: `${client} saw zxid ${seen}, and then zxid ${zxid}`,
+      kind: `${client} has seen the state after ${seen} entries, then that after ${zxid}`,
+    }));
+    this.seen = zxid;
+    t.reveal('seen', client, () => zxid);
+  }
+
+  /** Each write passes the leader, so a session cannot expire soon after one. */
+  private checkExpiry({ op }: Request, { error }: Reply, sentMs: number): void {
+    const { t, client } = this;
+    if (error === 'session expired') {
+      const silentMs = t.world.now() - this.wroteMs;
+      // The leader's clock may run up to 30% fast.
+      t.expect('who is there keeps its session', silentMs > 0.75 * t.params.sessionMs, () => {
+        return `${client} has lost its session ${silentMs} ms after a write`;
+      });
+    } else if (WRITES.includes(op)) this.wroteMs = sentMs;
+  }
+
+  private checkSequence({ zxid, path }: Reply): void {
+    if (path === undefined) return;
+    const { sequentialNodes } = this.observer;
+    const other = sequentialNodes.find((node) => {
+      const hasLowerNumber = node.path.slice(-10) < path.slice(-10);
+      return parentOf(node.path) === parentOf(path) && node.zxid < zxid !== hasLowerNumber;
+    });
+    sequentialNodes.push({ zxid, path });
+    this.t.expect('sequential nodes are numbered in order', other === undefined, () => {
+      return `${this.client} has created ${path} in entry ${zxid}, out of order with ${other!.path}`;
+    });
+  }
+
+  private checkRead(read: Read, reply: Reply): void {
+    const { t, client } = this;
+    const { zxid, error } = reply;
+    t.expect('a read answers the state that it names', this.matchesTree(read, reply), () => ({
+      message: `the reply to ${read.op} ${read.path} of ${client} does not match the tree at zxid ${zxid}: ${JSON.stringify(reply)}`,
+      kind: `after entry ${zxid}, ${client} is told of ${read.path}: ${JSON.stringify(reply)}`,
+    }));
+    const setsWatch = read.watch === true && (error === undefined || read.op === 'exists');
+    if (setsWatch) this.watches.set(watchedBy(read), zxid);
+  }
+
+  private matchesTree(
+    { op, path }: Read,
+    { zxid, data, version, children, error }: Reply,
+  ): boolean {
+    const nodes = this.observer.nodesAt(zxid);
+    const node = nodes[path];
+    if (node === undefined) return error === 'no node';
+    if (op !== 'getChildren') return node.data === data && node.version === version;
+    return String(childrenIn(nodes, path).toSorted()) === String(children?.toSorted());
+  }
+}

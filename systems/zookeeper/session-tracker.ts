@@ -1,0 +1,35 @@
+import type { Env } from '../../sim/index.ts';
+import type { Entry, Tree } from './tree.ts';
+
+/** The leader's detection of silent clients (§4.4). */
+export class SessionTracker {
+  private readonly env: Env;
+  private readonly sessionMs: number;
+  /** The time at which the leader last heard of each session. */
+  private readonly heardAt = new Map<number, number>();
+
+  constructor(env: Env, sessionMs: number) {
+    this.env = env;
+    this.sessionMs = sessionMs;
+  }
+
+  touch(session: number): void {
+    this.heardAt.set(session, this.env.monotonic());
+  }
+
+  /** Forgets all times, so that a server gives each session a full timeout when it next leads. */
+  reset(): void {
+    this.heardAt.clear();
+  }
+
+  /** Returns the entries that end the sessions which have been silent for too long. */
+  expiries({ state }: Tree): Entry[] {
+    const now = this.env.monotonic();
+    return Object.entries(state.sessions).flatMap(([id, { connection }]): Entry[] => {
+      const session = Number(id);
+      const since = this.heardAt.get(session) ?? now;
+      this.heardAt.set(session, since);
+      return now - since > this.sessionMs ? [{ op: 'expire', session, connection }] : [];
+    });
+  }
+}

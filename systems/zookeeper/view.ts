@@ -1,0 +1,130 @@
+import {
+  type ClusterView,
+  clusterView,
+  type DataRow,
+  type FieldsView,
+  type MessagesView,
+  type PackView,
+  type Said,
+  type Sent,
+} from '../../harness/index.ts';
+import type { Reply, Request, WatchEvent } from './messages.ts';
+import type { ToLeader } from './replica.ts';
+import { type Nodes, parentOf } from './tree.ts';
+
+/** The fields that a server shows. */
+interface ShownServer {
+  readonly role: 'leader' | 'follower';
+  readonly zxid: number;
+}
+
+const TONES = { leader: 'strong', follower: 'quiet' } as const;
+
+const ensemble: ClusterView = clusterView<ShownServer>({
+  layout: 'ring',
+  background: ['segment received', 'AppendEntries', 'ping', 'live sessions'],
+  isHidden: (id) => id === 'auditor',
+  playground: { scenario: 'zookeeper/quiet', seed: '3' },
+  node(node) {
+    const { role, zxid = 0 } = node.fields;
+    if (role !== undefined) return { role, tone: TONES[role], detail: `zxid ${zxid}` };
+    const seen = node.revealed<number>('seen').at(-1);
+    return seen === undefined ? {} : { role: `seen zxid ${seen}` };
+  },
+  narrate({ id, fields: { role, zxid } }, before) {
+    if (role === 'leader' && before.role !== 'leader') return `${id} is now the leader.`;
+    return zxid === undefined || zxid === before.zxid
+      ? undefined
+      : `${id} applies the log up to zxid ${zxid}.`;
+  },
+  requests: [
+    { label: 'Append to /k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
+    { label: 'Read /k0', intent: { op: 'get', key: 'k0', thinkMs: 0 } },
+  ],
+  panels: [
+    {
+      kind: 'table',
+      title: 'Positions in the log',
+      caption: 'a client may use only a server whose zxid is at least its own',
+      read({ servers, clients }) {
+        const replicas = servers.filter(({ fields }) => fields.role !== undefined);
+        const newest = Math.max(0, ...replicas.map(({ fields }) => fields.zxid ?? 0));
+        const rowOf = (id: string, zxid: number): DataRow => {
+          const behind = { text: `${newest - zxid} behind`, tone: 'warn' } as const;
+          return { id, cells: [zxid, zxid >= newest ? { text: 'current', tone: 'good' } : behind] };
+        };
+        const rows = [
+          ...replicas.map(({ id, fields }) => rowOf(id, fields.zxid ?? 0)),
+          ...clients.map((client) => rowOf(client.id, client.revealed<number>('seen').at(-1) ?? 0)),
+        ];
+        return { columns: ['node', 'zxid', 'state'], rows };
+      },
+    },
+    {
+      kind: 'tree',
+      title: 'Znodes',
+      caption: 'the newest state that any server has',
+      read(state) {
+        const nodes = state.node('').revealed<Nodes>('tree').at(-1) ?? {};
+        const items = Object.entries(nodes).map(([path, { version, owner }]) => ({
+          id: path,
+          parent: path === '/' ? undefined : parentOf(path),
+          detail: owner === 0 ? `version ${version}` : `ephemeral, session ${owner}`,
+        }));
+        return { items };
+      },
+    },
+  ],
+});
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Servers',
+  fields: [{ name: 'role' }, { name: 'zxid' }],
+  strip: { field: 'role', tones: TONES },
+  story: [{ field: 'role', becomes: 'leader', words: 'becomes leader' }],
+};
+
+/** A message on a connection. */
+interface Segment {
+  readonly content: Request | Reply | WatchEvent | ToLeader;
+}
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    segment: ({ content }: Segment, { to }: Sent) => {
+      if ('op' in content) return labelRequest(content, to);
+      if ('event' in content) {
+        const { event, zxid } = content;
+        return {
+          short: `${event} has changed`,
+          told: `notifies ${to} that ${event}, which it watches, has changed (zxid ${zxid})`,
+        };
+      }
+      if ('heard' in content) return 'live sessions';
+      if ('entry' in content) return `forward ${content.entry.op}`;
+      return labelReply(content, to);
+    },
+    'segment received': () => 'ack',
+    close: () => 'close',
+  },
+};
+
+function labelRequest(request: Request, to: string): Said {
+  const { op } = request;
+  if (op === 'connect') {
+    const { session, zxid } = request;
+    if (session === 0) return { short: 'connect', told: `asks ${to} for a session` };
+    const told = `asks ${to} to continue session ${session}, and has seen zxid ${zxid}`;
+    return { short: `connect, seen ${zxid}`, told };
+  }
+  return { short: 'path' in request ? `${op} ${request.path}` : op };
+}
+
+function labelReply({ error, zxid }: Reply, to: string): Said {
+  if (error !== 'session expired') return { short: error ?? `reply, zxid ${zxid}` };
+  return { short: error, told: `notifies ${to} that its session has expired` };
+}
+
+export const views: readonly PackView[] = [ensemble, timeline, messageLabels];

@@ -1,0 +1,172 @@
+/** The programs that clients run on ZooKeeper. `SessionChecker` checks every reply that they get. */
+import { z } from 'zod';
+import {
+  type ClientLoad,
+  drawClients,
+  drawKeyed,
+  keyedIntent,
+  type Tester,
+  type TextClerk,
+  workFields,
+  type Workload,
+} from '../../harness/index.ts';
+import type { Env, Random } from '../../sim/index.ts';
+import type { Result, ZooKeeper } from './client.ts';
+import type { Read } from './messages.ts';
+import { ensureNode } from './recipes.ts';
+import type { Write } from './tree.ts';
+
+/** The fields of a workload that has no check on its history, and so needs no audit. */
+const withoutHistoryChecks: Omit<Workload<ClientLoad, ZooKeeper>, 'drawClients' | 'addClient'> = {
+  params: workFields,
+  checks: [],
+  audit: async () => {},
+  minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
+};
+
+// --- strings in znodes --------------------------------------------------------------------------
+
+/**
+ * Returns a client that stores each key in a znode, and appends with a conditional write.
+ * @param syncs if true, each read follows a `sync`, which makes it linearizable (§4.4)
+ */
+export function textClient(zk: ZooKeeper, syncs: boolean): TextClerk {
+  const read = async (path: string): Promise<Result> => {
+    for (;;) {
+      if (syncs) void zk.request({ op: 'sync' });
+      const result = await zk.request({ op: 'getData', path, watch: true }, () => {});
+      if (result.error !== 'connection lost') return result;
+    }
+  };
+  const append = async (path: string, text: string): Promise<string> => {
+    for (;;) {
+      const { data = '', version, error } = await read(path);
+      // An earlier attempt may have succeeded although its connection was lost.
+      const position = data.indexOf(text);
+      if (position >= 0) return data.slice(0, position);
+      if (error === 'no node') {
+        await zk.request({ op: 'create', path, data: '' });
+        continue;
+      }
+      const written = zk.request({ op: 'setData', path, data: data + text, version: version! });
+      // This read tests that the server keeps it behind the write.
+      void zk.request({ op: 'getData', path });
+      if ((await written).error === undefined) return data;
+    }
+  };
+  return {
+    get: async (key) => (await read(`/${key}`)).data ?? '',
+    append: (key, text) => append(`/${key}`, text),
+  };
+}
+
+// --- a configuration with a `ready` znode (§2.3) ------------------------------------------------
+
+const PARTS = ['/a', '/b', '/c'];
+const READY = '/ready';
+
+const configurationIntent = z.strictObject({
+  op: z.enum(['write', 'read']),
+  thinkMs: z.number().min(0).max(3_600_000),
+});
+
+/**
+ * The first client replaces a configuration that spans several znodes, and the others read it while
+ * `/ready` exists. The writer does not wait for replies, because its writes stay in order.
+ */
+export const configurationWorkload: Workload<ClientLoad, ZooKeeper> = {
+  ...withoutHistoryChecks,
+  drawClients: (stream, { clients, operations, thinkMs }) =>
+    drawClients(stream, clients, (random, client) =>
+      Array.from({ length: 2 * operations }, () => ({
+        op: client === 0 ? 'write' : 'read',
+        thinkMs: random.between(0, thinkMs),
+      })),
+    ),
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, configurationIntent);
+    t.addClient(client.id, async (env) => {
+      const zk = connect(env);
+      for (const path of PARTS) await ensureNode(zk, path);
+      for (const [i, { op, thinkMs }] of intents.entries()) {
+        await t.record(env, { op }, () =>
+          op === 'write'
+            ? writeConfiguration(env, zk, `${env.id}.${i}`, thinkMs)
+            : readConfiguration(t, env, zk),
+        );
+        await env.sleep(thinkMs);
+      }
+    });
+  },
+};
+
+async function writeConfiguration(
+  env: Env,
+  zk: ZooKeeper,
+  data: string,
+  thinkMs: number,
+): Promise<void> {
+  let isLost = false;
+  const send = (write: Write): void => {
+    // The order of writes is guaranteed only within one connection.
+    if (isLost) return;
+    void zk.request(write).then(({ error }) => (isLost ||= error === 'connection lost'));
+  };
+  send({ op: 'delete', path: READY, version: -1 });
+  for (const path of PARTS) {
+    send({ op: 'setData', path, data, version: -1 });
+    await env.sleep(thinkMs / PARTS.length);
+  }
+  send({ op: 'create', path: READY, data });
+}
+
+async function readConfiguration(
+  t: Pick<Tester<unknown, unknown>, 'expect'>,
+  env: Env,
+  zk: ZooKeeper,
+): Promise<void> {
+  let isReady = true;
+  const onChange = (): void => void (isReady = false);
+  const ready = zk.request({ op: 'getData', path: READY, watch: true }, onChange);
+  const parts = await Promise.all(PARTS.map((path) => zk.request({ op: 'getData', path })));
+  const { data, error } = await ready;
+  if (!isReady || error !== undefined) return;
+  const isComplete = parts.every((part) => part.data === data);
+  t.expect('a configuration that is ready is whole', isComplete, () => {
+    return `${env.id} reads ${parts.map((part) => part.data).join(', ')} while ${READY} says ${data}`;
+  });
+}
+
+// --- random operations on a small tree (§2.2) ---------------------------------------------------
+
+const TREE_OPERATIONS: Readonly<Record<string, (path: string) => Read | Write>> = {
+  create: (path) => ({ op: 'create', path, data: '' }),
+  'create ephemeral': (path) => ({ op: 'create', path, data: '', isEphemeral: true }),
+  'create sequential': (path) => ({ op: 'create', path, data: '', isSequential: true }),
+  delete: (path) => ({ op: 'delete', path, version: -1 }),
+  setData: (path) => ({ op: 'setData', path, data: 'x', version: -1 }),
+  getData: (path) => ({ op: 'getData', path, watch: true }),
+  exists: (path) => ({ op: 'exists', path, watch: true }),
+  getChildren: (path) => ({ op: 'getChildren', path, watch: true }),
+};
+const TREE_PATHS: readonly string[] = ['/a', '/b', '/a/c', '/a/d', '/b/c', '/a/c/e'];
+
+/** Clients create, watch and delete random znodes. Many of their requests return errors. */
+export const treeWorkload: Workload<ClientLoad, ZooKeeper> = {
+  ...withoutHistoryChecks,
+  drawClients(stream, params) {
+    const work = { ...params, keys: (random: Random) => random.pick(TREE_PATHS) };
+    const ops = Object.keys(TREE_OPERATIONS);
+    return drawClients(stream, params.clients, (random) => drawKeyed(random, ops, work));
+  },
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, keyedIntent(Object.keys(TREE_OPERATIONS)));
+    t.addClient(client.id, async (env) => {
+      const zk = connect(env);
+      for (const { op, key, thinkMs } of intents) {
+        await t.record(env, { op, key }, () => zk.request(TREE_OPERATIONS[op]!(key)));
+        await env.sleep(thinkMs);
+      }
+    });
+  },
+};
