@@ -1,30 +1,30 @@
 /**
- * Who may use how much of a table: Elhemali and others, *Amazon DynamoDB*, USENIX ATC 2022, §4. A
- * table has a capacity in requests a second; its partitions share it, and rarely need equal shares.
+ * Admission control: Elhemali and others, *Amazon DynamoDB*, USENIX ATC 2022, §4. A table has a
+ * capacity in requests per second. Its partitions share that capacity, but rarely need equal
+ * shares.
  */
 import type { Env } from '../../sim/index.ts';
 
-/** Tokens that come in at a steady rate, as long as there is room for them. */
-export class Bucket {
+/** A token bucket. It starts full, and refills at a constant rate. */
+class Bucket {
   private readonly env: Env;
-  private readonly perS: number;
-  private readonly most: number;
+  private readonly perSecond: number;
+  private readonly size: number;
   private tokens: number;
   private filledAt: number;
 
-  constructor(env: Env, perS: number, most: number) {
+  constructor(env: Env, perSecond: number, size: number) {
     this.env = env;
-    this.perS = perS;
-    this.most = most;
-    // Nobody has asked for anything before.
-    this.tokens = most;
+    this.perSecond = perSecond;
+    this.size = size;
+    this.tokens = size;
     this.filledAt = env.monotonic();
   }
 
-  get hasOne(): boolean {
+  get hasToken(): boolean {
     const now = this.env.monotonic();
-    const added = ((now - this.filledAt) * this.perS) / 1000;
-    this.tokens = Math.min(this.most, this.tokens + added);
+    const added = ((now - this.filledAt) * this.perSecond) / 1000;
+    this.tokens = Math.min(this.size, this.tokens + added);
     this.filledAt = now;
     return this.tokens >= 1;
   }
@@ -34,49 +34,49 @@ export class Bucket {
   }
 }
 
+/**
+ * The ways to share a table's capacity. With `static`, each partition gets an equal share. With
+ * `burst`, it may also spend its unused share later. With `global`, the routers enforce the total.
+ */
 export const MODES = ['static', 'burst', 'global'] as const;
 export type Mode = (typeof MODES)[number];
 
-/** What a table has, in requests a second. */
+/** The limits of a table, in requests per second. */
 export interface Capacity {
   readonly mode: Mode;
   readonly table: number;
   readonly partitions: number;
-  /** The most that one partition, or all of one machine, can do. */
+  /** The limit of the machine that hosts a partition. */
   readonly machine: number;
 }
 
-/** How long a partition keeps what it has not used (§4.1). */
+/** The number of seconds for which a partition saves unused capacity (§4.1). */
 const BURST_S = 300;
 
-/** Serve partitions on one machine: `request` names one, and is answered whether it is admitted. */
-export function servePartitions(env: Env, { mode, table, partitions, machine }: Capacity): void {
+/** Returns a function that takes a token for one request to a partition, or returns false. */
+export function partitionLimit(
+  env: Env,
+  { mode, table, partitions, machine }: Capacity,
+): () => boolean {
   const share = table / partitions;
-  const most = { static: share, burst: BURST_S * share, global: machine }[mode];
-  const room = new Bucket(env, machine, machine);
-  const buckets = new Map<string, Bucket>();
-  env.serve({
-    request({ partition }: { readonly partition: string }): boolean {
-      const perS = mode === 'global' ? machine : share;
-      const own = buckets.get(partition) ?? new Bucket(env, perS, most);
-      buckets.set(partition, own);
-      // Another partition may have used the machine's room (§4.1).
-      if (!own.hasOne || !room.hasOne) return false;
-      own.take();
-      room.take();
-      return true;
-    },
-  });
+  const buckets = [new Bucket(env, machine, machine)];
+  if (mode === 'static') buckets.push(new Bucket(env, share, share));
+  if (mode === 'burst') buckets.push(new Bucket(env, share, BURST_S * share));
+  return () => {
+    if (!buckets.every((bucket) => bucket.hasToken)) return false;
+    for (const bucket of buckets) bucket.take();
+    return true;
+  };
 }
 
-/** Global admission control (§4.3): the one place that knows how much the whole table uses. */
-export function serveTokens(env: Env, perS: number): void {
-  const left = new Bucket(env, perS, perS);
+/** Serves global admission control (§4.3), which hands out the tokens of the whole table. */
+export function serveTokens(env: Env, perSecond: number): void {
+  const bucket = new Bucket(env, perSecond, perSecond);
   env.serve({
     tokens({ wanted }: { readonly wanted: number }): number {
       let granted = 0;
-      while (granted < wanted && left.hasOne) {
-        left.take();
+      while (granted < wanted && bucket.hasToken) {
+        bucket.take();
         granted++;
       }
       return granted;
@@ -84,18 +84,19 @@ export function serveTokens(env: Env, perS: number): void {
   });
 }
 
-/** How many tokens a router fetches at a time, and how long they are good, in ms. */
-const BATCH = 20;
-const GOOD_MS = 1000;
+/** The number of tokens that a router fetches at a time. */
+export const TOKEN_BATCH = 20;
+/** The time after which a router discards unused tokens, in ms. */
+const TOKEN_LIFETIME_MS = 1000;
 
-/** The tokens of a request router. */
+/** The local tokens of a request router (§4.3). */
 export class RouterTokens {
   private readonly env: Env;
   private readonly server: string;
   private tokens = 0;
   private fetchedAt = 0;
   private isFetching = false;
-  /** Requests that wait until there are more. */
+  /** The requests that wait for the next batch of tokens. */
   private readonly waiting: ((isAdmitted: boolean) => void)[] = [];
 
   constructor(env: Env, server: string) {
@@ -103,8 +104,9 @@ export class RouterTokens {
     this.server = server;
   }
 
+  /** Takes a token, and fetches more if necessary. `done` receives false if the table has none. */
   take(done: (isAdmitted: boolean) => void): void {
-    if (this.env.monotonic() >= this.fetchedAt + GOOD_MS) this.tokens = 0;
+    if (this.env.monotonic() >= this.fetchedAt + TOKEN_LIFETIME_MS) this.tokens = 0;
     if (this.tokens === 0) {
       this.waiting.push(done);
       this.fetch();
@@ -117,14 +119,15 @@ export class RouterTokens {
   private fetch(): void {
     if (this.isFetching) return;
     this.isFetching = true;
-    this.env.request(this.server, 'tokens', { wanted: BATCH }, (granted) => {
+    this.env.request(this.server, 'tokens', { wanted: TOKEN_BATCH }, (granted) => {
       this.isFetching = false;
       this.tokens = Number(granted ?? 0);
       this.fetchedAt = this.env.monotonic();
       const isNone = this.tokens === 0;
-      for (const done of this.waiting.splice(0))
+      for (const done of this.waiting.splice(0)) {
         if (isNone) done(false);
         else this.take(done);
+      }
     });
   }
 }

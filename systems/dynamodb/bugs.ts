@@ -1,40 +1,56 @@
 import type { Bug } from '../../harness/index.ts';
-import type { TableLayers } from './cluster.ts';
+import { RouterTokens } from './admission.ts';
+import type { Operation, PrepareRequest } from './messages.ts';
+import { Partition } from './partition.ts';
+import type { TableLayers } from './reference.ts';
 
-/** Known mistakes of DynamoDB's transactions, each one decision replaced. */
+class WritesOnlyPartition extends Partition {
+  protected override markPending(operations: readonly Operation[], request: PrepareRequest): void {
+    const writes = operations.filter(({ op }) => op !== 'check');
+    super.markPending(writes, request);
+  }
+}
+
+class UnlimitedTokens extends RouterTokens {
+  override take(done: (isAdmitted: boolean) => void): void {
+    done(true);
+  }
+}
+
 export const bugs: readonly Bug<TableLayers>[] = [
   {
     id: 'DD1',
-    title: 'A partition prepares whatever the time stamp is',
-    guarantee: 'a transaction happens once',
+    title: 'A partition ignores timestamps when it prepares',
+    guarantee: 'a transaction takes effect once',
     lesson:
-      'A late copy of a request looks like a new one. What tells them apart is the time stamp: ' +
-      'the item has one that is as high already, from the same transaction.',
+      'A late copy of a prepare looks like a new request. Only its timestamp reveals it, because ' +
+      'the item already has that timestamp from the first time.',
     scenarios: ['dynamodb/late-copies'],
     layers: { partition: { isInOrder: () => true } },
   },
   {
     id: 'DD2',
-    title: 'Items that are only checked are not marked',
-    guarantee: 'transactions behave as if they came one after the other',
+    title: 'A partition does not reserve items that are only checked',
+    guarantee: 'transactions are serializable',
     lesson:
-      'A condition must still hold when the transaction commits. Two transactions that each ' +
-      'check what the other one writes would both go through.',
+      'A condition must still hold when its transaction commits. Otherwise two transactions that ' +
+      'each check what the other writes can both commit, which is write skew.',
     scenarios: ['dynamodb/contention'],
-    layers: { partition: { isMarked: ({ op }) => op !== 'check' } },
+    seam: 'contract',
+    layers: { makeDynamoPartition: (...args) => new WritesOnlyPartition(...args) },
   },
   {
     id: 'DD3',
-    title: 'Commits leave before the ledger knows of them',
-    guarantee: 'a transaction happens at all partitions, or at none',
+    title: 'A coordinator sends commits before the ledger has the decision',
+    guarantee: 'a transaction takes effect at all of its partitions or at none',
     lesson:
-      'If the coordinator crashes after the first one, the ledger still says PREPARING. Whoever ' +
-      'goes on asks all partitions again, and one says no: it has the transaction behind it.',
+      'If the coordinator crashes after the first commit, the ledger still says PREPARING. The ' +
+      'next coordinator prepares again, gets a no from the partition that committed, and cancels.',
     scenarios: ['dynamodb/chaos'],
     layers: {
       coordinator: {
-        decide(wanted, record, tell) {
-          tell(wanted);
+        decide(proposed, record, notify) {
+          notify(proposed);
           record(() => {});
         },
       },
@@ -42,21 +58,21 @@ export const bugs: readonly Bug<TableLayers>[] = [
   },
   {
     id: 'DD4',
-    title: 'A read transaction has one round',
-    guarantee: 'nobody sees half of a transaction',
+    title: 'A read transaction trusts its first round',
+    guarantee: 'no read sees only a part of a transaction',
     lesson:
-      'Partitions answer at different times. One may do so before a transaction, and another one ' +
-      'after it. Only a second round shows that nothing has happened in between.',
+      'One partition may reply before a transaction and another after it. Only the second round ' +
+      'shows that nothing changed in between.',
     scenarios: ['dynamodb/contention'],
     layers: { coordinator: { isUnchanged: (first) => first.every(({ isPending }) => !isPending) } },
   },
   {
     id: 'DD5',
-    title: 'The second round of a read ignores what is pending',
-    guarantee: 'nobody sees half of a transaction',
+    title: 'The second round of a read ignores pending items',
+    guarantee: 'no read sees only a part of a transaction',
     lesson:
-      'A transaction that is pending may have been decided, and may have happened at another ' +
-      'partition before that answered for the first time. The number of the write is still old.',
+      'A pending item still has its old lsn, although its transaction may already have committed ' +
+      'at another partition, before the first round read there.',
     scenarios: ['dynamodb/contention'],
     layers: {
       coordinator: {
@@ -67,12 +83,23 @@ export const bugs: readonly Bug<TableLayers>[] = [
   },
   {
     id: 'DD6',
-    title: 'A partition forgets when it has deleted something',
-    guarantee: 'what was deleted stays deleted',
+    title: 'A partition ignores the timestamp of its last delete',
+    guarantee: 'a deleted item stays deleted',
     lesson:
-      'An item that is gone has no time stamp to compare with. The partition keeps the highest ' +
-      'one of its deletes in its place; else a late copy of an old request brings the item back.',
+      'A deleted item has no timestamp of its own. Unless the highest timestamp of any delete ' +
+      'takes its place, a late copy of an old request brings the item back.',
     scenarios: ['dynamodb/late-copies'],
     layers: { partition: { writtenWhileMissing: () => 0 } },
+  },
+  {
+    id: 'DD7',
+    title: 'Routers admit every request',
+    guarantee: 'a table never gets more than its provisioned capacity',
+    lesson:
+      "With global admission control, a partition accepts up to its machine's limit. Only the " +
+      "routers' tokens then keep one table from using the capacity of others.",
+    scenarios: ['dynamodb/throttled'],
+    seam: 'contract',
+    layers: { makeRouterTokens: (...args) => new UnlimitedTokens(...args) },
   },
 ];

@@ -1,80 +1,101 @@
 import type { Env } from '../../sim/index.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
-import type { Answer, Snapshot, Table } from './coordinator.ts';
-import { FORGOTTEN_MS, type Found, type Operation, type Refusal, type Vote } from './partition.ts';
+import type { RouterTokens } from './admission.ts';
+import { STALLED_MS, type Table } from './contract.ts';
+import type { Found, Operation, ReadResult, Refusal, TransactionResult, Vote } from './messages.ts';
 
-/** A step may also say what an item becomes, whatever it was. */
+/** A step that may also overwrite its item. */
 export interface TableStep extends Step {
   readonly set?: number | undefined;
 }
 
-/** How a transaction has ended: what each step has found; null = its client was not told. */
+/** Receives the value that each step saw, or null where the client did not learn it. */
 export type Done = (values: readonly (number | null)[], place?: string) => void;
 
-/** What came of a try. */
-export type Refused = (reason: Refusal) => void;
+/** Receives the reason why an attempt had no effect. */
+export type Refused = (reason: Refusal | 'throttled') => void;
+
+/** The admission control of a client, which also acts as its own request router. */
+export interface Admission {
+  /** Each attempt needs one of these tokens. Default: no limit. */
+  readonly tokens?: RouterTokens | undefined;
+  /** Called when an attempt is sent to the table. */
+  readonly onAdmitted?: () => void;
+}
 
 /**
- * A bank's client of a table. A transaction is a single request and answers no values, so what a
- * step only reads is read before, and the request has the condition that it is still the same.
+ * A client that runs a bank's transactions on a table. A write transaction is a single request and
+ * returns no values. The client therefore reads first, and adds the condition that nothing changed.
  */
 export class TableClient {
   private readonly env: Env;
   private readonly table: Table;
   private readonly firstValue: number;
-  private readonly refused: Refused;
-  private readonly asker: GroupCaller;
+  private readonly admission: Admission;
+  private readonly caller: GroupCaller;
   private requests = 0;
 
-  /** @param firstValue an item that is not there stands for it */
-  constructor(env: Env, table: Table, firstValue: number, refused: Refused) {
+  /** @param firstValue the value that a missing item stands for */
+  constructor(env: Env, table: Table, firstValue: number, admission: Admission = {}) {
     this.env = env;
     this.table = table;
     this.firstValue = firstValue;
-    this.refused = refused;
-    // A transaction takes several requests.
-    this.asker = new GroupCaller(env, 3 * table.repeatMs);
+    this.admission = admission;
+    // A coordinator needs several round trips for one transaction.
+    this.caller = new GroupCaller(env, 3 * table.repeatMs);
   }
 
   /**
-   * Carry out all steps, or none, as often as it takes.
-   * @param name begins the ids of all tries
-   * @throws RangeError if that is no transaction; then no server has heard of it
+   * Executes all steps atomically, and retries until that succeeds.
+   * @param name the prefix of the IDs of all attempts
+   * @throws RangeError if the steps are invalid. Nothing has been sent in that case
    */
-  transact(name: string, steps: readonly TableStep[], done: Done): void {
+  transact(name: string, steps: readonly TableStep[], done: Done, onRefused?: Refused): void {
     checkSteps(steps.map(({ set, ...step }) => (set === undefined ? step : { ...step, add: set })));
-    const [first] = steps;
     let waitMs = this.table.repeatMs / 4;
-    const begin = (): void => {
-      const id = `${name}.${this.requests++}`;
-      const retry: Refused = (reason) => {
-        this.refused(reason);
-        this.env.setTimer(this.env.random.between(1, waitMs), begin);
-        // Requests that are refused get in the way of others.
-        waitMs = Math.min(2 * waitMs, FORGOTTEN_MS);
-      };
-      if (steps.every((step) => !writes(step))) {
-        if (steps.length === 1) this.get(first!.key, ({ value }) => done([value]));
-        else this.read(steps, done, retry);
-      } else if (steps.length === 1) this.writeOne(id, first!, done, retry);
-      else this.write(id, steps, done, retry);
+    const retry: Refused = (reason) => {
+      onRefused?.(reason);
+      this.env.setTimer(this.env.random.between(1, waitMs), start);
+      // Back off, because a failing attempt also makes others fail.
+      waitMs = Math.min(2 * waitMs, STALLED_MS);
     };
-    begin();
+    const start = (): void => this.attempt(name, steps, done, retry);
+    start();
+  }
+
+  /** Makes one attempt, if admission control allows it. */
+  attempt(name: string, steps: readonly TableStep[], done: Done, refused: Refused): void {
+    const { tokens, onAdmitted } = this.admission;
+    const send = (): void => {
+      onAdmitted?.();
+      const id = `${name}.${this.requests++}`;
+      const single = steps.length === 1 ? steps[0] : undefined;
+      if (steps.some(writes)) {
+        if (single === undefined) this.write(id, steps, done, refused);
+        else this.writeOne(id, single, done, refused);
+      } else if (single === undefined) this.read(steps, done, refused);
+      else this.get(single.key, ({ value }) => done([value]), refused);
+    };
+    if (tokens === undefined) send();
+    else tokens.take((isAdmitted) => (isAdmitted ? send() : refused('throttled')));
   }
 
   // --- single requests --------------------------------------------------------------------------
 
-  private get(key: string, done: (found: Found) => void): void {
-    this.asker.ask(this.nodesOf(key), 'get', { keys: [key] }, ([found]: [Found]) => done(found));
+  private get(key: string, done: (found: Found) => void, refused: Refused): void {
+    this.caller.ask(this.nodesOf(key), 'get', { keys: [key] }, (reply: [Found] | 'throttled') => {
+      if (reply === 'throttled') refused(reply);
+      else done(reply[0]);
+    });
   }
 
   private writeOne(id: string, step: TableStep, done: Done, retry: Refused): void {
     const [client, number] = [this.env.id, this.requests];
     const request = { id, client, number, operation: this.operation(step.key, [step]) };
-    this.asker.ask(this.nodesOf(step.key), 'write', request, (answer: Vote) => {
-      if (answer === 'yes') done([null]);
-      else retry(answer);
+    this.caller.ask(this.nodesOf(step.key), 'write', request, (reply: Vote) => {
+      if (reply === 'yes') done([null]);
+      else retry(reply);
     });
   }
 
@@ -82,12 +103,12 @@ export class TableClient {
 
   private read(steps: readonly TableStep[], done: Done, retry: Refused): void {
     const keys = [...new Set(steps.map(({ key }) => key))];
-    this.asker.ask(this.coordinators(), 'read items', { keys }, (answer: Snapshot) => {
-      if (answer === 'conflict') return retry(answer);
-      const values = new Map(answer.items.map(({ key, value }) => [key, value]));
+    this.caller.ask(this.coordinators(), 'read items', { keys }, (reply: ReadResult) => {
+      if (reply === 'conflict') return retry(reply);
+      const values = new Map(reply.items.map(({ key, value }) => [key, value]));
       done(
         steps.map(({ key }) => values.get(key)!),
-        answer.place,
+        reply.place,
       );
     });
   }
@@ -98,24 +119,31 @@ export class TableClient {
     const submit = (): void => {
       const keys = [...new Set(steps.map(({ key }) => key))];
       const operations = keys.map((key) => {
-        const mine = steps.filter((step) => step.key === key);
-        return this.operation(key, mine, values.get(key));
+        const own = steps.filter((step) => step.key === key);
+        return this.operation(key, own, values.get(key));
       });
-      this.asker.ask(this.coordinators(), 'write items', { id, operations }, (answer: Answer) => {
-        if (answer === 'committed') done(answersOf(steps, values));
-        else retry(answer);
-      });
+      this.caller.ask(
+        this.coordinators(),
+        'write items',
+        { id, operations },
+        (reply: TransactionResult) => {
+          if (reply === 'committed') done(valuesSeenBy(steps, values));
+          else retry(reply);
+        },
+      );
     };
     if (read.length === 0) return submit();
-    for (const key of read) {
-      this.get(key, ({ value }) => {
-        values.set(key, value);
-        if (values.size === read.length) submit();
-      });
-    }
+    let replies = 0;
+    const onReply = (found?: Found): void => {
+      if (found !== undefined) values.set(found.key, found.value);
+      if (++replies < read.length) return;
+      if (values.size === read.length) submit();
+      else retry('throttled');
+    };
+    for (const key of read) this.get(key, onReply, () => onReply());
   }
 
-  /** All steps of an item as one: a transaction names each item once. */
+  /** Combines the steps on one item, because a transaction may name each item only once. */
   private operation(key: string, steps: readonly TableStep[], expected?: number): Operation {
     const condition = expected === undefined ? {} : { expected };
     const writing = steps.filter(writes);
@@ -134,7 +162,7 @@ export class TableClient {
     return this.table.partitions[this.table.partitionOf(key)]!;
   }
 
-  /** Another one each time: a slow clock makes a coordinator refuse much. */
+  /** Returns the coordinators in random order, because one with a slow clock is often rejected. */
   private coordinators(): readonly string[] {
     return this.env.random.shuffle(this.table.coordinators);
   }
@@ -144,8 +172,8 @@ function writes({ add, set }: TableStep): boolean {
   return add !== undefined || set !== undefined;
 }
 
-/** What each step has found, where it follows from what was read before. */
-function answersOf(
+/** Returns the value that each step saw, or null if the earlier reads do not determine it. */
+function valuesSeenBy(
   steps: readonly TableStep[],
   read: ReadonlyMap<string, number>,
 ): (number | null)[] {

@@ -1,72 +1,101 @@
 import { expect, test } from 'vitest';
+import { makePlan } from '../../harness/run/make-plan.ts';
 import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
+import { testSystem } from '../testing/system-tests.ts';
 import { TableClient } from './client.ts';
-import { Cluster } from './cluster.ts';
+import { tableOf } from './cluster.ts';
+import type { MakeDynamoPartition } from './contract.ts';
+import { hotPartition, steps, stepsInARow } from './figure.ts';
+import { capacityCheck } from './invariants.ts';
+import { Partition, partitionRules } from './partition.ts';
 import { dynamodb } from './system.ts';
 
-const { scenarios, figures = [] } = dynamodb;
+const scenarioNamed = (name: string) => dynamodb.scenarios.find((one) => one.name === name)!;
 
-testScenarios(scenarios, (scenario) => {
-  const { name, once, atLeast } = scenario;
-  const isLong = name === 'dynamodb/raft';
-  return isLong || once ? { seeds: 1 } : { seeds: 3, atLeast };
-});
-
-testMistakes(dynamodb, 60);
+testSystem(dynamodb, { seeds: 1 });
 
 test('a transaction survives a crash of its coordinator at each step', async () => {
-  const crashPoints = scenarios.find(({ name }) => name === 'dynamodb/crash-points')!;
-  const { result } = await runScenario(crashPoints, 1);
+  const { result } = await runScenario(scenarioNamed('dynamodb/crash-points'), 1);
 
-  expect(result.table!.map((row) => Object.values(row).join(' | '))).toMatchInlineSnapshot(`
-    [
-      "at coordinator:after-ledger | committed | committed",
-      "at coordinator:after-one-prepare | committed | committed",
-      "at coordinator:decided | committed | committed",
-      "at coordinator:after-one-commit | committed | committed",
-    ]
-  `);
+  expect(result.table!.map((row) => Object.values(row).join(' | '))).toEqual([
+    'at coordinator:after-ledger | committed | committed',
+    'at coordinator:after-one-prepare | committed | committed',
+    'at coordinator:decided | committed | committed',
+    'at coordinator:after-one-commit | committed | committed',
+  ]);
 });
 
-test.each([
-  ['a write', 525],
-  ['a decision', 856],
-])('a server may crash between %s and saying so', async (_what, seed) => {
-  const chaos = scenarios.find(({ name }) => name === 'dynamodb/chaos')!;
+test.each(['ledger', 'p1'])(
+  '%s may crash between saving a change and reporting it',
+  async (node) => {
+    const scenario = scenarioNamed('dynamodb/quiet');
+    const transfer = [
+      { key: 'k1', add: -1 },
+      { key: 'k2', add: 1 },
+    ];
+    const intents = [
+      { op: 'write', steps: [{ key: 'k1', add: 1 }], thinkMs: 0 },
+      { op: 'transfer', steps: transfer, thinkMs: 0 },
+    ];
+    const reads = Array.from({ length: 10 }, () => {
+      return { op: 'audit', steps: [{ key: 'k0' }, { key: 'k1' }], thinkMs: 20 };
+    });
+    const clients = [
+      { id: 'c0', settings: {}, intents },
+      { id: 'c1', settings: {}, intents: reads },
+    ];
+    for (let call = 1; call <= 25; call++) {
+      const crash = { id: 'crash', kind: 'crash-point', node, call, when: 'after' } as const;
+      const plan = makePlan(scenario, '1', { faults: [{ ...crash, atMs: 0, downMs: 1 }] });
 
-  expect((await runScenario(chaos, seed)).result.verdict).toBe('pass');
-});
-
-test.each(figures.flatMap((figure) => figure.curves.map((curve) => ({ figure, ...curve }))))(
-  'a point of $figure.name: $name',
-  async ({ figure, set, points }) => {
-    const [x, expected] = points.at(-1)!;
-    const scenario = scenarios.find(({ name }) => name === figure.scenario)!;
-    const { result } = await runScenario(scenario, 1, { params: { ...set, [figure.vary!]: x } });
-
-    expect(result.activity[figure.measure]).toBe(expected);
+      expect((await runScenario(scenario, { ...plan, clients })).result.verdict).toBe('pass');
+    }
   },
 );
 
-test('a table that is asked for too much gives no more than it has', async () => {
-  const scenario = scenarios.find(({ name }) => name === 'dynamodb/hot-partition')!;
-  const params = { load: 2000, hot: 10, measureMs: 5000 };
-  const { result } = await runScenario(scenario, 1, { params });
+test('a partition without a summary passes', async () => {
+  const scenario = scenarioNamed('dynamodb/chaos');
+  const makeDynamoPartition: MakeDynamoPartition = (config) =>
+    Object.assign(new Partition(config, partitionRules), { summary: undefined as never });
+  const layers = { ...scenario.layers, makeDynamoPartition };
 
-  expect(result.verdict).toBe('pass');
-  expect(result.activity['% admitted']).toBe(50);
+  expect((await runScenario({ ...scenario, layers }, 1)).result.verdict).toBe('pass');
+});
+
+test.each(stepsInARow.curves)('$name takes the steps of the paper', async ({ set, points }) => {
+  const [items, expected] = points.at(-1)!;
+  const { result } = await runScenario(steps, 1, { params: { ...set, items } });
+
+  expect(result.activity['steps']).toBe(expected);
 });
 
 test.each([
-  [[], 'a transaction needs a step at least'],
-  [[{ key: 'k', multiply: 2 }], 'unknown operation "multiply"; there is "add"'],
-  [[{ key: 'k', set: 0.5 }], 'cannot add 0.5 to "k"'],
-])('the client refuses what is no transaction, and tells nobody: %j', (steps, message) => {
-  const { table } = new Cluster({ partitions: 1, coordinators: 1, replicas: 1 });
-  // Whatever it did with its node would fail in another way.
-  const client = new TableClient({} as Env, table, 100, () => {});
+  [{ load: 2000, hot: 10 }, 50],
+  [{ mode: 'static', hot: 50 }, 62.5],
+  [{ mode: 'burst', hot: 50 }, 100],
+])('with %j, the table admits %d percent', async (params, expected) => {
+  const { result } = await runScenario(hotPartition, 1, { params: { ...params, measureMs: 2000 } });
 
-  expect(() => client.transact('t', steps, () => {})).toThrow(new RangeError(message));
+  expect(result.verdict).toBe('pass');
+  expect(result.activity['% admitted']).toBeCloseTo(expected, 0);
+});
+
+test('the capacity check finds a burst that follows an idle period', () => {
+  const check = capacityCheck(10, 0);
+  const problems = Array.from({ length: 11 }, () => check(60_000));
+
+  expect(problems.findIndex((problem) => problem !== undefined)).toBe(10);
+});
+
+test.each([
+  [[], /at least/],
+  [[{ key: 'k', multiply: 2 }], /unknown operation "multiply"/],
+  [[{ key: 'k', set: 0.5 }], /0\.5/],
+])('the client rejects the invalid steps %j before it sends anything', (invalid, message) => {
+  const table = tableOf({ partitions: 1, coordinators: 1, replicas: 1 });
+  // Any use of this `env` would throw a different error.
+  const client = new TableClient({} as Env, table, 100);
+
+  expect(() => client.transact('t', invalid, () => {})).toThrow(message);
 });

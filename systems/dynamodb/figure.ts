@@ -3,178 +3,208 @@ import {
   accounts,
   defineScenario,
   type Figure,
+  type FigureCurve,
+  FIRST_BALANCE,
   fleet,
   recordedTransact,
   type Scenario,
   settableMs,
-  type Tester,
 } from '../../harness/index.ts';
-import type { Env } from '../../sim/index.ts';
-import { MODES, RouterTokens, servePartitions, serveTokens } from './admission.ts';
-import { addTable, connect, type TableLayers, tableLayers, type TableParams } from './cluster.ts';
+import type { CallHandler, Env } from '../../sim/index.ts';
+import { MODES, partitionLimit, serveTokens } from './admission.ts';
+import { TableClient } from './client.ts';
+import { GAC, TableObserver, tableOf } from './cluster.ts';
+import { CAPACITY_CHECK, capacityCheck } from './invariants.ts';
+import { tableLayers } from './reference.ts';
 
-// --- what a transaction costs -------------------------------------------------------------------
+const SYNCHRONOUS = { isSynchronous: true };
+const ignoreEvent = (): void => {};
 
-/** The same tester, which also notes when nodes are asked for something by these names. */
-function watching<P>(
-  t: Tester<P, TableLayers>,
-  methods: readonly string[],
-  asked: () => void,
-): Tester<P, TableLayers> {
-  const watched = (env: Env): Env => {
-    const serve: Env['serve'] = (handlers) =>
-      env.serve(
-        Object.fromEntries(
-          Object.entries(handlers).map(([name, handle]) => [
-            name,
-            (request, from) => {
-              if (methods.includes(name)) asked();
-              return handle(request, from);
-            },
-          ]),
-        ),
-      );
-    return Object.create(env, { serve: { value: serve } }) as Env;
+// --- the cost of a transaction ------------------------------------------------------------------
+
+/** Returns an `env` that calls `onRequest` for each RPC that the node serves. */
+function observingRequests(env: Env, onRequest: () => void): Env {
+  const serve: Env['serve'] = (handlers) => {
+    const observed = Object.entries(handlers).map(([method, handle]): [string, CallHandler] => [
+      method,
+      (request, from) => {
+        onRequest();
+        return handle(request, from);
+      },
+    ]);
+    env.serve(Object.fromEntries(observed));
   };
-  const addNodes: typeof t.addNodes = (ids, program, options) =>
-    t.addNodes(ids, (env) => program(watched(env)), options);
-  return Object.create(t, { addNodes: { value: addNodes } }) as typeof t;
+  return Object.create(env, { serve: { value: serve } }) as Env;
 }
 
-/** Each of these is one agreement among the replicas of the ledger, or of a partition. */
-const AGREEMENTS = ['ask', 'prepare', 'commit', 'write', 'get'];
-
+/** Each request to the ledger or a partition is one replicated step. Parallel ones count once. */
 export const steps: Scenario = defineScenario({
   name: 'dynamodb/steps',
-  description:
-    'how often replicas must agree, one time after the other, until a client is answered',
+  description: 'counts the consecutive replicated steps until a client gets its reply',
   once: true,
   layers: tableLayers,
   params: z.object({
     partitions: z.int().min(1).max(10).default(10).describe('number of partitions'),
     coordinators: z.int().min(1).max(1).default(1).describe('number of coordinators'),
-    replicas: z.int().min(1).max(1).default(1).describe('nodes of each partition'),
-    items: z.int().min(1).max(10).default(2).describe('items in one request, each in a partition'),
-    writes: z.boolean().default(true).describe('it writes them'),
+    replicas: z.int().min(1).max(1).default(1).describe('replicas of each partition'),
+    items: z.int().min(1).max(10).default(2).describe('number of items in the request'),
+    writes: z.boolean().default(true).describe('write the items instead of reading them'),
   }),
   plan: () => ({ profile: 'steady' }),
-  setup(t: Tester<TableParams, TableLayers>) {
+  setup(t) {
+    const table = tableOf(t.params);
+    const observer = new TableObserver(t, table);
     const instants = new Set<number>();
-    const watched = watching(t, AGREEMENTS, () => instants.add(t.world.now()));
-    return { instants, table: addTable(watched) };
+    const observed = (env: Env): Env => observingRequests(env, () => instants.add(t.world.now()));
+    const startCoordinator = (env: Env): void => {
+      const { makeDynamoCoordinator, coordinator } = t.layers(env);
+      makeDynamoCoordinator(env, { table, report: ignoreEvent }, coordinator);
+    };
+    const startPartition = (env: Env): void =>
+      observer.startPartition(observed(env), t.layers(env), ignoreEvent);
+    t.addNodes(table.coordinators, startCoordinator, SYNCHRONOUS);
+    t.addNodes(
+      table.ledger,
+      (env) => observer.startLedger(observed(env), ignoreEvent),
+      SYNCHRONOUS,
+    );
+    t.addNodes(table.partitions.flat(), startPartition, SYNCHRONOUS);
+    return { instants, observer };
   },
-  async run(t, { instants, table }) {
-    // Between two times at which the coordinator looks for what is open.
+  async run(t, { instants, observer }) {
+    // Start between two of the coordinator's scans for stalled transactions.
     await t.sleep(500);
     instants.clear();
     const { items, writes } = t.params;
     const all = accounts(items).map((key) => (writes ? { key, add: 1 } : { key }));
     t.addClient('c', async (env) => {
-      await recordedTransact(t, env, connect(t, table)(env))({ op: 'write', steps: all });
+      const transact = observer.transactWith(
+        env,
+        new TableClient(env, observer.table, FIRST_BALANCE),
+      );
+      await recordedTransact(t, env, transact)({ op: 'write', steps: all });
     });
     await t.clientsDone();
-    // The ledger hears that it is completed while the client hears the answer.
+    // The client does not wait for the ledger's `complete`, which arrives at this moment.
     t.count('steps', [...instants].filter((at) => at < t.world.now()).length);
   },
 });
 
-const inARow = (name: string, items: readonly number[], writes: boolean, expected: number) => ({
-  name,
-  set: { writes },
-  tolerance: 0,
-  points: items.map((count) => [count, expected] as const),
-});
+function stepsCurve(
+  name: string,
+  items: readonly number[],
+  writes: boolean,
+  expected: number,
+): FigureCurve {
+  return { name, set: { writes }, tolerance: 0, points: items.map((count) => [count, expected]) };
+}
 
 export const stepsInARow: Figure = {
   name: 'steps',
-  title: 'Replicated writes and reads in a row, until a client is answered',
-  source: 'Idziorek and others, USENIX ATC 2023, §3.3 and §3.4',
+  title: 'Consecutive replicated steps until a client gets its reply',
+  source: 'the protocols of Idziorek and others, USENIX ATC 2023, §3.3 and §3.4',
+  kind: 'formula',
+  brokenBy: 'DD3',
   scenario: steps.name,
   measure: 'steps',
   axes: { x: 'items', y: 'steps' },
   vary: 'items',
   runs: 1,
   curves: [
-    inARow('a write transaction', [2, 3, 5, 10], true, 4),
-    inARow('a put', [1], true, 1),
-    inARow('a read transaction', [2, 3, 5, 10], false, 2),
-    inARow('a get', [1], false, 1),
+    stepsCurve('a write transaction', [2, 3, 5, 10], true, 4),
+    stepsCurve('a put', [1], true, 1),
+    stepsCurve('a read transaction', [2, 3, 5, 10], false, 2),
+    stepsCurve('a get', [1], false, 1),
   ],
 };
 
 // --- a hot partition ----------------------------------------------------------------------------
 
 const ROUTERS = 4;
+/** The time in which the initially full token buckets drain. */
+const WARM_UP_MS = 5000;
 
-/** Requests come evenly, and a fixed share of them is for one partition. */
+const perSecond = z.int().min(1).max(100_000).default(1000);
+
+/** Routers send gets at a constant rate, without retries. A fixed share goes to one partition. */
 export const hotPartition: Scenario = defineScenario({
   name: 'dynamodb/hot-partition',
-  description: 'one partition is asked for more than its share: who may use what others leave?',
+  description: 'measures the share of gets that a table admits if one partition is hot',
   once: true,
+  layers: tableLayers,
   params: z.object({
-    mode: z.enum(MODES).default('global').describe('how the capacity of the table is shared'),
-    table: z.int().min(1).max(100_000).default(1000).describe('requests a second that it may have'),
+    mode: z.enum(MODES).default('global').describe("how partitions share the table's capacity"),
+    table: perSecond.describe("the table's capacity, in requests per second"),
     partitions: z.int().min(2).max(100).default(10).describe('number of partitions'),
-    machine: z
-      .int()
-      .min(1)
-      .max(100_000)
-      .default(1000)
-      .describe('the most of one machine, a second'),
-    load: z.int().min(1).max(10_000).default(800).describe('requests a second that there are'),
-    hot: z.int().min(0).max(100).default(50).describe('% of them that are for one partition'),
-    measureMs: settableMs(1000, 20_000, 'how long to measure'),
+    machine: perSecond.describe('the limit of one machine, in requests per second'),
+    load: z.int().min(1).max(10_000).default(800).describe('offered requests per second'),
+    hot: z.int().min(0).max(100).default(50).describe('percentage of requests for one partition'),
+    measureMs: settableMs(1000, 20_000, 'length of the measurement'),
+    checksCapacity: z
+      .boolean()
+      .default(true)
+      .describe('fail if any time window exceeds the capacity, except in burst mode'),
   }),
   plan: () => ({ profile: 'steady' }),
   setup(t) {
-    const { mode, table, partitions, load, hot } = t.params;
-    const places = fleet('p', partitions);
-    const machineOf = (partition: string): string => `m${partition.slice(1)}`;
-    const isSynchronous = { isSynchronous: true };
-    t.addNodes(places.map(machineOf), (env) => servePartitions(env, t.params), isSynchronous);
-    t.addNodes(['gac'], (env) => serveTokens(env, table), isSynchronous);
-    const counts = { admitted: 0, refused: 0 };
-    const count = (isAdmitted: unknown): void => {
-      counts[isAdmitted === true ? 'admitted' : 'refused']++;
+    const { mode, table: capacity, partitions, load, hot, checksCapacity } = t.params;
+    const machines = fleet('m', partitions);
+    const table = {
+      ...tableOf({ partitions, coordinators: 0, replicas: 1 }),
+      partitions: machines.map((machine) => [machine]),
     };
-    const isHot = (n: number): boolean =>
-      Math.floor((n * hot) / 100) > Math.floor(((n - 1) * hot) / 100);
-    let asked = 0;
-    let cold = 0;
-    const route = (env: Env): void => {
-      const tokens = new RouterTokens(env, 'gac');
+    const observer = new TableObserver(t, table);
+    const startPartition = (env: Env): void =>
+      observer.startPartition(env, t.layers(env), ignoreEvent, partitionLimit(env, t.params));
+    t.addNodes(machines, startPartition, SYNCHRONOUS);
+    t.addNode(GAC, (env) => serveTokens(env, capacity), SYNCHRONOUS);
+
+    const counts = { served: 0, throttled: 0 };
+    const check = checksCapacity && mode !== 'burst' ? capacityCheck(capacity, ROUTERS) : undefined;
+    const onServed = (): void => {
+      counts.served++;
+      const problem = check?.(t.world.now());
+      t.expect(CAPACITY_CHECK, problem === undefined, () => problem!);
+    };
+    const nextKey = skewedKeys(partitions, hot);
+    const startRouter = (env: Env): void => {
+      const tokens = mode === 'global' ? t.layers(env).makeRouterTokens(env, GAC) : undefined;
+      const client = new TableClient(env, table, FIRST_BALANCE, { tokens });
       const send = (): void => {
-        const partition = isHot(++asked) ? places[0]! : places[1 + (cold++ % (partitions - 1))]!;
-        const ask = (): void => env.request(machineOf(partition), 'request', { partition }, count);
-        if (mode !== 'global') ask();
-        else tokens.take((isAdmitted) => (isAdmitted ? ask() : count(false)));
+        client.attempt(env.id, [{ key: nextKey() }], onServed, () => counts.throttled++);
         env.setTimer((1000 * ROUTERS) / load, send);
       };
       send();
     };
-    t.addNodes(fleet('r', ROUTERS), route, isSynchronous);
+    t.addNodes(fleet('r', ROUTERS), startRouter, SYNCHRONOUS);
     return counts;
   },
   async run(t, counts) {
-    const { table, mode, measureMs } = t.params;
-    // Until what was saved at first is used.
-    await t.sleep(5000);
-    const before = { ...counts };
-    await t.sleep(measureMs);
-    const refused = counts.refused - before.refused;
-    const all = refused + counts.admitted - before.admitted;
-    t.count('% admitted', 100 - (100 * refused) / all);
-    const most = (table * (t.world.now() + 1000)) / 1000;
-    t.expect('the table keeps to its capacity', mode === 'burst' || counts.admitted <= most, () => {
-      return `${counts.admitted} requests were admitted, of ${most} at most`;
-    });
+    await t.sleep(WARM_UP_MS);
+    Object.assign(counts, { served: 0, throttled: 0 });
+    await t.sleep(t.params.measureMs);
+    t.count('% admitted', (100 * counts.served) / (counts.served + counts.throttled));
   },
 });
 
+/** Returns a generator of keys. `hot` percent are in partition 0, and the rest are spread evenly. */
+function skewedKeys(partitions: number, hot: number): () => string {
+  let all = 0;
+  let cold = 0;
+  return () => {
+    const isHot = Math.floor((++all * hot) / 100) > Math.floor(((all - 1) * hot) / 100);
+    return isHot ? 'k0' : `k${1 + (cold++ % (partitions - 1))}`;
+  };
+}
+
+const HOT_SHARES = [10, 25, 50, 90];
+
 export const admission: Figure = {
   name: 'admission',
-  title: 'Share of the requests that are admitted, by how many are for one of ten partitions',
-  source: 'follows from Elhemali and others, USENIX ATC 2022, §4; no figure of the paper',
+  title: 'Admitted requests of a table with 1,000 per second and ten partitions, one of them hot',
+  source: 'derived from Elhemali and others, USENIX ATC 2022, §4; the paper has no such figure',
+  kind: 'formula',
+  brokenBy: 'DD7',
   scenario: hotPartition.name,
   measure: '% admitted',
   axes: { x: '% for one partition', y: '% admitted' },
@@ -182,16 +212,24 @@ export const admission: Figure = {
   runs: 1,
   curves: [
     {
-      name: 'equal shares',
-      set: { mode: 'static' },
+      name: 'global admission control, load 2,000',
+      // Without the check, a bug shows as a deviation instead of ending the run.
+      set: { mode: 'global', load: 2000, measureMs: 5000, checksCapacity: false },
       tolerance: 0.01,
-      points: [10, 25, 50, 90].map((hot) => [hot, 100 - Math.max(0, 8 * hot - 100) / 8] as const),
+      points: HOT_SHARES.map((hot) => [hot, 50]),
     },
     {
-      name: 'global admission control',
+      name: 'global admission control, load 800',
       set: { mode: 'global' },
       tolerance: 0,
-      points: [10, 25, 50, 90].map((hot) => [hot, 100] as const),
+      points: HOT_SHARES.map((hot) => [hot, 100]),
+    },
+    {
+      name: 'equal shares, load 800',
+      set: { mode: 'static' },
+      tolerance: 0.01,
+      // The hot partition receives 8 * hot requests per second, and admits 100.
+      points: HOT_SHARES.map((hot) => [hot, 100 - Math.max(0, 8 * hot - 100) / 8]),
     },
   ],
 };

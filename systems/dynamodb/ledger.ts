@@ -1,39 +1,28 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { serveMachine } from '../parts/service.ts';
-import type { PrepareRequest, Refusal } from './partition.ts';
+import type { Entry, LedgerRequest, Outcome } from './messages.ts';
 
-/** What becomes of a transaction. */
-export type Outcome = 'COMMITTING' | 'CANCELLING';
-
-/** A transaction as the ledger knows it (§3.3). */
-export interface Entry extends PrepareRequest {
-  readonly state: 'PREPARING' | Outcome;
-  /** Why it was cancelled. */
-  readonly refusal?: Refusal | undefined;
-  /** Have all partitions been told? */
-  readonly isCompleted: boolean;
+/** The event that the ledger reports once a decision is durable, possibly more than once. */
+export interface LedgerEvent {
+  readonly type: 'decided';
+  readonly id: string;
+  readonly state: Outcome;
 }
 
-export type LedgerRequest =
-  | { readonly op: 'begin'; readonly transaction: PrepareRequest }
-  | {
-      readonly op: 'decide';
-      readonly id: string;
-      readonly state: Outcome;
-      readonly refusal: Refusal | undefined;
-    }
-  | { readonly op: 'complete'; readonly id: string }
-  | { readonly op: 'look'; readonly id: string }
-  | { readonly op: 'open'; readonly before: number };
+/** The name of a probe. */
+export const TAKEN_ON = 'a coordinator went on with what was open for long';
 
-/** The ledger: of all transactions what they are to do, and how far they are. */
+/**
+ * The ledger (§3.3), which stores every write transaction and its progress. It is not a
+ * `JsonMachine`, because serializing all entries after each request would dominate a run's time.
+ */
 export class Ledger implements StateMachine {
   private readonly entries = new Map<string, Entry>();
-  /** The same as text: a change is of one entry, and the whole is saved each time. */
+  /** The JSON of each entry, so that a snapshot serializes only what has changed. */
   private readonly texts = new Map<string, string>();
 
-  /** Answers the transaction as it is afterwards: of several coordinators the first one decides. */
+  /** Executes a request. If several coordinators decide on a transaction, the first one wins. */
   doOp(request: LedgerRequest): Entry | readonly Entry[] | null {
     const { entries } = this;
     if (request.op === 'open') {
@@ -54,7 +43,7 @@ export class Ledger implements StateMachine {
     return this.put({ ...entry, state, refusal });
   }
 
-  /** Those of which some partition may not have heard. */
+  /** The transactions whose decision some partition may not have received. */
   get open(): Entry[] {
     return [...this.entries.values()].filter(({ isCompleted }) => !isCompleted);
   }
@@ -80,11 +69,23 @@ export class Ledger implements StateMachine {
   }
 }
 
-export function serveLedger(env: Env, nodes: readonly string[], ledger: Ledger): void {
-  const show = ({ id: transaction, state }: Entry): void => env.show({ transaction, state });
-  serveMachine(env, nodes, ledger, (request, answer) => {
-    if ((request as LedgerRequest).op === 'decide') show(answer as Entry);
+/** Serves the ledger under the RPC method `ask`. */
+export function serveLedger(
+  env: Env,
+  nodes: readonly string[],
+  ledger: Ledger,
+  report: (event: LedgerEvent) => void,
+): void {
+  const reportDecision = ({ id, state }: Entry): void => {
+    if (state === 'PREPARING') return;
+    env.show({ transaction: id, state });
+    report({ type: 'decided', id, state });
+  };
+  serveMachine(env, nodes, ledger, (request, reply) => {
+    const { op } = request as LedgerRequest;
+    if (op === 'decide' && reply !== null) reportDecision(reply as Entry);
+    if (op === 'open' && (reply as Entry[]).length > 0) env.probe(TAKEN_ON);
   });
-  // It may have crashed between a decision and saying so.
-  for (const entry of ledger.decided) show(entry);
+  // The node may have crashed between saving a decision and reporting it.
+  for (const entry of ledger.decided) reportDecision(entry);
 }

@@ -1,35 +1,163 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import {
+  bankModel,
+  type Cluster,
+  defineSystem,
+  FIRST_BALANCE,
+  judgedOn,
+  type Pack,
+  witnessed,
+} from '../../harness/index.ts';
+import { serveTokens } from './admission.ts';
 import { bugs } from './bugs.ts';
+import { TableClient } from './client.ts';
+import { GAC, TableObserver, tableOf } from './cluster.ts';
+import { crashPoints, STALLED_MS } from './contract.ts';
 import { admission, hotPartition, steps, stepsInARow } from './figure.ts';
+import { ledgerDecides, timestampsGrow } from './invariants.ts';
 import { oldRequest } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { tableLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+import { tableWorkload, withoutGets } from './workload.ts';
 
-export const dynamodb: Pack = definePack({
+const serialOrder = judgedOn(
+  witnessed(bankModel, ({ observer }: Cluster<TableObserver>) => observer.witness()),
+  withoutGets,
+);
+
+export const dynamodb: Pack = defineSystem({
   name: 'dynamodb',
   file: 'systems/dynamodb/system.ts',
   title: 'DynamoDB',
-  scenarios: [...scenarios, steps, hotPartition],
-  figures: [stepsInARow, admission],
-  bugs,
-  lessons: [oldRequest],
-  views: [
-    {
-      kind: 'fields',
-      title: 'The ledger and the partitions',
-      fields: [{ name: 'transaction' }, { name: 'state' }],
-      strip: {
-        field: 'state',
-        tones: {
-          COMMITTING: 'strong',
-          CANCELLING: 'warn',
-          COMMITTED: 'good',
-          CANCELLED: 'quiet',
-          WRITTEN: 'good',
-        },
-        beside: { name: 'transaction' },
+  params: {
+    partitions: z.int().min(1).max(20).default(3).describe('number of partitions'),
+    coordinators: z.int().min(1).max(20).default(3).describe('number of coordinators'),
+    replicas: z
+      .int()
+      .min(1)
+      .max(7)
+      .default(1)
+      .describe('replicas of each partition and of the ledger; several run Raft'),
+    capacity: z
+      .int()
+      .min(0)
+      .max(100_000)
+      .default(0)
+      .describe('requests per second that the table admits; 0 turns admission control off'),
+  },
+  // On the slowest networks, a transaction takes about a second.
+  defaults: { convergeMs: 120_000 },
+  sizes: ['partitions', 'coordinators', 'replicas'],
+  layers: tableLayers,
+  contract: {
+    makeDynamoPartition: ['doOp', 'snapshot', 'restore', 'pending'],
+    makeDynamoCoordinator: [],
+  },
+  workload: tableWorkload,
+  observer: (t) => new TableObserver(t, tableOf(t.params)),
+  checks: [serialOrder],
+  invariants: [ledgerDecides, timestampsGrow],
+  roles: {
+    coordinator: {
+      nodes: (params) => tableOf(params).coordinators,
+      start(env, { observer: { table }, layers, report }) {
+        layers.makeDynamoCoordinator(env, { table, report }, layers.coordinator);
       },
+      crashPoints,
+      isSynchronous: true,
     },
-    words,
+    ledger: {
+      nodes: (params) => tableOf(params).ledger,
+      start: (env, { observer, report }) => observer.startLedger(env, report),
+      isSynchronous: true,
+    },
+    partition: {
+      nodes: (params) => tableOf(params).partitions.flat(),
+      start: (env, { observer, layers, report }) => observer.startPartition(env, layers, report),
+      isSynchronous: true,
+    },
+    admission: {
+      nodes: ({ capacity }) => (capacity === 0 ? [] : [GAC]),
+      start: (env, { params }) => serveTokens(env, params.capacity),
+      isSynchronous: true,
+    },
+  },
+  client(env, { observer, params, layers, report }) {
+    const client = new TableClient(env, observer.table, FIRST_BALANCE, {
+      tokens: params.capacity === 0 ? undefined : layers.makeRouterTokens(env, GAC),
+      onAdmitted: () => report({ type: 'admitted' }),
+    });
+    return observer.transactWith(env, client);
+  },
+  timeouts: (params) => ({ retransmit: tableOf(params).repeatMs, recovery: STALLED_MS }),
+  async afterHealing(t, { observer }) {
+    const pending = observer.pendingKeys().join(' ');
+    t.expectInTime('nothing stays pending', pending === '', () => ({
+      message: `these items are still pending after the last transaction: ${pending}`,
+      kind: pending,
+    }));
+    await t.sleep(3 * STALLED_MS);
+    const open = observer.openTransactions().join(' ');
+    t.expectInTime('nothing stays open', open === '', () => ({
+      message: `these transactions were never completed in the ledger: ${open}`,
+      kind: open,
+    }));
+  },
+  count(t, { observer }) {
+    const outcomes = [...observer.outcomes.values()];
+    const commits = outcomes.filter((outcome) => outcome === 'COMMITTING').length;
+    t.count('commits', commits);
+    t.count('cancels', outcomes.length - commits);
+  },
+  scenarios,
+  measurements: [steps, hotPartition],
+  bugs,
+  hints: [
+    {
+      checks: [serialOrder.name, 'linearizable accounts', timestampsGrow.name],
+      guarantee: 'each transaction takes effect once, and no read sees only a part of one',
+      source: 'DynamoDB transactions §3.2 to §3.4',
+      tests: [],
+      questions: [
+        'What stops a late copy of a prepare, also if its item has since been deleted?',
+        'Does a prepare also reserve the items that it only checks?',
+        'Does a read transaction reject pending items in both rounds, and compare the lsn?',
+        'What happens to a single write that arrives twice?',
+      ],
+    },
+    {
+      checks: [ledgerDecides.name],
+      guarantee: 'partitions follow the decision in the ledger',
+      source: 'DynamoDB transactions §3.3, §3.5',
+      tests: [],
+      questions: [
+        'Do you wait for the reply to "decide" before you send a commit or cancel?',
+        "Do you follow the state in that reply, which may be another coordinator's decision?",
+      ],
+    },
+    {
+      checks: ['nothing stays pending', 'nothing stays open'],
+      guarantee: 'another coordinator finishes the transactions of one that has crashed',
+      source: 'DynamoDB transactions §3.5',
+      tests: [],
+      questions: [
+        'Does every coordinator ask the ledger for open transactions once per second?',
+        'Does "recover" send the decision again, even for a completed transaction?',
+      ],
+    },
+    {
+      checks: ['nothing is refused without need'],
+      guarantee: 'a transaction that conflicts with no other one commits',
+      source: 'DynamoDB transactions §3.3',
+      tests: [],
+      questions: [
+        'Do you reply to the client only after all partitions have released its items?',
+        'Is your timestamp fine-grained enough to exceed those of the previous writes?',
+      ],
+    },
   ],
+  figures: [stepsInARow, admission],
+  lessons: [oldRequest],
+  views,
 });

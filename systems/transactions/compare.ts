@@ -19,7 +19,8 @@ import {
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import * as chardonnay from '../chardonnay/cluster.ts';
-import * as dynamodb from '../dynamodb/cluster.ts';
+import { isGet, type TableObserver } from '../dynamodb/cluster.ts';
+import { dynamodb } from '../dynamodb/system.ts';
 import * as farm from '../farm/cluster.ts';
 import * as spanner from '../spanner/cluster.ts';
 import { spannerRules } from '../spanner/replica.ts';
@@ -111,11 +112,8 @@ const systems: Readonly<Record<string, AnySystem>> = {
   }),
   dynamodb: compared({
     name: 'DynamoDB',
-    params: { partitions: 3, coordinators: 3, replicas: 1 },
-    layers: dynamodb.tableLayers,
-    add: dynamodb.addTable,
-    invariant: dynamodb.theLedgerDecides,
-    failedTries: ({ refused }) => refused,
+    ...builtLike(dynamodb, 'dynamodb/chaos', { partitions: 3, coordinators: 3, replicas: 1 }),
+    failedTries: ({ observer }: Cluster<TableObserver>) => observer.refused,
   }),
 };
 
@@ -187,8 +185,8 @@ export const compare: Scenario = defineScenario({
   }),
   checks: Object.entries(systems).map(([prefix, { name }]) => ({
     ...judgedOn(transactionsAreSerializable, (line) => {
-      const { steps } = line.input as { readonly steps: Parameters<typeof dynamodb.isGet>[0] };
-      return line.client.startsWith(prefix) && !dynamodb.isGet(steps) ? [line] : [];
+      const { steps } = line.input as { readonly steps: Parameters<typeof isGet>[0] };
+      return line.client.startsWith(prefix) && !isGet(steps) ? [line] : [];
     }),
     name: `${name} is strictly serializable`,
   })),

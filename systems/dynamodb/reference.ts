@@ -1,0 +1,26 @@
+import type { Env } from '../../sim/index.ts';
+import { RouterTokens } from './admission.ts';
+import type { CoordinatorConfig, DynamoPartition, PartitionConfig } from './contract.ts';
+import { Coordinator, type CoordinatorRules, coordinatorRules } from './coordinator.ts';
+import { Partition, type PartitionRules, partitionRules } from './partition.ts';
+
+/** The replaceable parts of DynamoDB. Only the reference implementation uses the rules. */
+export interface TableLayers {
+  readonly makeDynamoPartition: (config: PartitionConfig, rules: PartitionRules) => DynamoPartition;
+  readonly makeDynamoCoordinator: (
+    env: Env,
+    config: CoordinatorConfig,
+    rules: CoordinatorRules,
+  ) => object;
+  readonly makeRouterTokens: (env: Env, server: string) => RouterTokens;
+  readonly partition: PartitionRules;
+  readonly coordinator: CoordinatorRules;
+}
+
+export const tableLayers: TableLayers = {
+  makeDynamoPartition: (config, rules) => new Partition(config, rules),
+  makeDynamoCoordinator: (env, config, rules) => new Coordinator(env, config, rules),
+  makeRouterTokens: (env, server) => new RouterTokens(env, server),
+  partition: partitionRules,
+  coordinator: coordinatorRules,
+};

@@ -1,0 +1,266 @@
+/** The scenarios that DynamoDB has in addition to the standard ones. */
+import {
+  accounts,
+  type ClientLoad,
+  crashAtEach,
+  FIRST_BALANCE,
+  fleet,
+  type Intent,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+  tellCrashes,
+  type Transact,
+  transactionsAreSerializable,
+} from '../../harness/index.ts';
+import type { Env, FaultAction } from '../../sim/index.ts';
+import { TableClient } from './client.ts';
+import { type TableEvent, type TableObserver, tableOf, type TableSize } from './cluster.ts';
+import { crashPoints } from './contract.ts';
+import { ledgerDecides, timestampsGrow, withinCapacity } from './invariants.ts';
+import { TAKEN_ON } from './ledger.ts';
+import type { TableLayers } from './reference.ts';
+import { FOUND_PENDING } from './storage-node.ts';
+import { tableWorkload } from './workload.ts';
+
+type Params = SystemParams<TableSize & { readonly capacity: number }, ClientLoad>;
+type TableScenario = SystemScenario<Params, TableLayers, TableObserver, TableEvent>;
+
+function nodesOf(key: string, params: Params): readonly string[] {
+  const table = tableOf(params);
+  return table.partitions[table.partitionOf(key)]!;
+}
+
+/** A transfer between two partitions: `k1` is in `p1`, and `k2` is in `p2`. */
+export const TRANSFER: { op: string; steps: { key: string; add: number }[] } = {
+  op: 'transfer',
+  steps: [
+    { key: 'k1', add: -1 },
+    { key: 'k2', add: 1 },
+  ],
+};
+
+function times(count: number, ...intents: readonly Intent[]): Intent[] {
+  return Array.from({ length: count }, () => intents).flat();
+}
+
+const chaos: TableScenario = {
+  name: 'dynamodb/chaos',
+  atLeast: { operations: 100, commits: 40, cancels: 10, crashes: 3 },
+  probes: [
+    { name: 'a crash point was reached', within: 5, seen: seen.crashPoint },
+    { name: 'a message was lost', within: 5, seen: seen.lost },
+    { name: TAKEN_ON, within: 5 },
+    { name: FOUND_PENDING, within: 60 },
+  ],
+};
+
+const raftChaos: TableScenario = {
+  name: 'dynamodb/raft',
+  basedOn: 'dynamodb/chaos',
+  description: 'random faults, with the ledger and each partition replicated by Raft',
+  defaults: { replicas: 3 },
+};
+
+const quiet: TableScenario = {
+  name: 'dynamodb/quiet',
+  description: 'one client reads two accounts in a transaction, and nothing fails',
+  defaults: { coordinators: 1, keys: 3, chaosMs: 3000 },
+  plan() {
+    const intents = [{ op: 'audit', steps: [{ key: 'k1' }, { key: 'k2' }], thinkMs: 0 }];
+    return { profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }] };
+  },
+  run: (_, cluster) => cluster.healAndFinish(),
+};
+
+const throttled: TableScenario = {
+  name: 'dynamodb/throttled',
+  description: "clients want more than the table's capacity, and admission control slows them down",
+  defaults: { capacity: 50, operations: 60, thinkMs: 0 },
+  atLeast: { operations: 240, throttled: 5 },
+  invariants: [ledgerDecides, timestampsGrow, withinCapacity],
+};
+
+/** Nothing fails, but some partitions are far from some coordinators. */
+const contention: TableScenario = {
+  name: 'dynamodb/contention',
+  description: 'many clients compete for three accounts, so many attempts are rejected',
+  atLeast: { operations: 90, commits: 40, cancels: 40 },
+  plan(stream, params) {
+    const clients = tableWorkload.drawClients(stream, {
+      ...params,
+      clients: 8,
+      operations: 12,
+      keys: 3,
+      thinkMs: 0,
+    });
+    const table = tableOf(params);
+    const faults = table.coordinators.flatMap((from) =>
+      table.partitions.map((to, i): FaultAction => {
+        const ms = stream('distances').pick([0, 0, 10, 30]);
+        return { id: `${from}-p${i}`, kind: 'delay', atMs: 0, from, to, extraMs: [ms, ms] };
+      }),
+    );
+    return { clients, faults };
+  },
+};
+
+/** A deleted item has no `lsn` of its own, so reads rely on that of the partition's last delete. */
+const comeAndGo: TableScenario = {
+  name: 'dynamodb/come-and-go',
+  description: 'a writer deletes one item and creates another, and no reader may miss both',
+  atLeast: { operations: 100, commits: 100 },
+  plan(stream, params) {
+    const random = stream('pauses');
+    const [k0, k1] = [{ key: 'k0' }, { key: 'k1' }];
+    const moves = Array.from({ length: 100 }, (_, i): Intent => {
+      const [gone, there] = i % 2 === 0 ? [k0, k1] : [k1, k0];
+      // Setting an account to its first balance deletes the item.
+      const steps = [
+        { ...gone, set: FIRST_BALANCE },
+        { ...there, set: 1 },
+      ];
+      return { op: 'write', steps, thinkMs: random.between(5, 20) };
+    });
+    const audits = times(60, { op: 'audit', steps: [k0, k1], thinkMs: 0 });
+    const { coordinators, partitions } = tableOf(params);
+    const far = coordinators[0]!;
+    const late = { kind: 'delay', atMs: 0, extraMs: [0, 40] } as const;
+    return {
+      // The delays separate the reads of the two accounts, and the two rounds.
+      faults: [
+        { ...late, id: 'there', from: far, to: nodesOf('k1', params) },
+        { ...late, id: 'back', from: partitions.flat(), to: far },
+      ],
+      clients: [
+        { id: 'writer', settings: {}, intents: moves },
+        ...fleet('reader', 3).map((id) => ({ id, settings: {}, intents: audits })),
+      ],
+    };
+  },
+};
+
+/** Rejecting a request is always safe, so no other check finds a table that rejects too much. */
+const alone: TableScenario = {
+  name: 'dynamodb/alone',
+  description: 'a single client uses the table without faults, so nothing may be rejected',
+  atLeast: { operations: 100, commits: 40 },
+  plan: (stream, params) => ({
+    clients: tableWorkload.drawClients(stream, {
+      ...params,
+      clients: 1,
+      operations: 100,
+      thinkMs: 5,
+    }),
+  }),
+  async run(t, cluster) {
+    await t.clientsDone();
+    const { refused } = cluster.observer;
+    const { profile, clocks } = t.plan;
+    // A slow clock or a repeated request is a valid reason for a rejection.
+    if (clocks !== 'perfect' || !['lan', 'steady'].includes(profile)) return;
+    t.expectInTime('nothing is refused without need', refused === 0, () => ({
+      message: `${refused} requests were rejected, although there was no other client`,
+      kind: `${refused} requests`,
+    }));
+  },
+};
+
+const lateCopies: TableScenario = {
+  name: 'dynamodb/late-copies',
+  description: 'copies of requests arrive seconds later, and must change nothing',
+  atLeast: { operations: 100, commits: 40 },
+  plan(stream, params) {
+    const table = tableOf(params);
+    const servers = [...table.coordinators, ...table.ledger, ...table.partitions.flat()];
+    const clients = tableWorkload.drawClients(stream, { ...params, keys: 4, thinkMs: 200 });
+    const from = [...table.coordinators, ...clients.map(({ id }) => id)];
+    const again = { kind: 'duplicate', ppm: 300_000, laterMs: [20, 2000] } as const;
+    return {
+      clients,
+      faults: [{ id: 'again', ...again, atMs: 0, untilMs: 3000, from, to: servers }],
+    };
+  },
+};
+
+const oldRequest: TableScenario = {
+  name: 'dynamodb/old-request',
+  description: 'the prepare and commit of one transfer arrive again a second later',
+  plan(_, params) {
+    const [from, to] = [tableOf(params).coordinators, nodesOf('k1', params)];
+    const audit = { op: 'audit', steps: accounts(3).map((key) => ({ key })), thinkMs: 600 };
+    const again = { kind: 'duplicate', ppm: 1_000_000, laterMs: [1000, 1000] } as const;
+    return {
+      profile: 'steady',
+      clients: [
+        { id: 'c0', settings: {}, intents: [{ ...TRANSFER, thinkMs: 900 }, ...times(5, audit)] },
+      ],
+      faults: [{ id: 'again', ...again, atMs: 0, untilMs: 100, from, to }],
+    };
+  },
+};
+
+const crashTable: TableScenario = {
+  name: 'dynamodb/crash-points',
+  description: 'a coordinator crashes at each named point, and another one finishes its work',
+  isGraded: false,
+  plan: (_, params) => ({
+    profile: 'steady',
+    clients: [],
+    faults: crashAtEach(tableOf(params).coordinators, crashPoints),
+  }),
+  async run(t, cluster) {
+    const ended = { COMMITTING: 'committed', CANCELLING: 'cancelled' };
+    const { observer } = cluster;
+    const connect = (env: Env): Transact =>
+      observer.transactWith(env, new TableClient(env, observer.table, FIRST_BALANCE));
+    await tellCrashes(t, TRANSFER, connect, () => ({
+      outcomes: [...observer.outcomes.values()].map((outcome) => ended[outcome]),
+      blocked: observer.pendingKeys(),
+    }));
+    await cluster.audit();
+  },
+};
+
+/**
+ * A get ignores pending transactions, so it can return a value that a commit is about to replace.
+ */
+const singleGets: TableScenario = {
+  name: 'dynamodb/single-gets',
+  description: 'two gets are not a read transaction: the second can return an older state',
+  expect: 'violation',
+  checks: [transactionsAreSerializable],
+  plan(_, params) {
+    const [k0, k1] = [{ key: 'k0' }, { key: 'k1' }];
+    const transfer = {
+      op: 'transfer',
+      steps: [
+        { ...k0, add: -1 },
+        { ...k1, add: 1 },
+      ],
+    };
+    const reads = [k0, k1].map((step) => ({ op: 'read', steps: [step], thinkMs: 0 }));
+    const [from, to] = [tableOf(params).coordinators, nodesOf('k1', params)];
+    return {
+      faults: [{ id: 'far', kind: 'delay', atMs: 0, from, to, extraMs: [20, 20] }],
+      clients: [
+        { id: 'c0', settings: {}, intents: times(50, { ...transfer, thinkMs: 5 }) },
+        { id: 'c1', settings: {}, intents: times(50, ...reads) },
+      ],
+    };
+  },
+};
+
+export const scenarios: readonly TableScenario[] = [
+  chaos,
+  raftChaos,
+  quiet,
+  contention,
+  comeAndGo,
+  alone,
+  lateCopies,
+  oldRequest,
+  crashTable,
+  throttled,
+  singleGets,
+];
