@@ -24,6 +24,12 @@ export {
   retryUntilReply,
   retryUntilReply as insist,
 } from './parts/retry.ts';
+export {
+  LeaderLease,
+  type LeaseHost,
+  type LoggedLease,
+  mayGrantLease,
+} from './parts/leader-lease.ts';
 export { isOver, Lease } from './parts/lease.ts';
 export { type LockMode, LockTable } from './parts/locks.ts';
 export { type InEpoch, Member, type Participant, participate } from './parts/member.ts';

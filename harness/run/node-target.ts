@@ -73,8 +73,10 @@ export class Target {
     const { name, test, lab, once = false, expect, atLeast = {}, sizes = [] } = scenario;
     const isAwaited = ({ name: probe }: ProbeBound): boolean =>
       !code.some(({ neverHits = [] }) => neverHits.includes(probe));
+    // A contract does not require an implementation to call `env.probe`.
+    const isOwnSystem = scenario.contract !== undefined && spec.impl !== undefined;
     const probes = scenario.probes
-      .filter(isAwaited)
+      .filter((probe) => isAwaited(probe) && !(isOwnSystem && probe.seen === undefined))
       .map(({ name: probe, within }) => ({ name: probe, within }));
     const codeHash =
       code.length === 0 ? undefined : [VERSION, ...code.map(({ hash }) => hash)].join('-');

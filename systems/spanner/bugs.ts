@@ -1,66 +1,78 @@
 import type { Bug } from '../../harness/index.ts';
-import type { SpannerLayers } from './cluster.ts';
+import type { SpannerLayers } from './reference.ts';
 
-/** Known mistakes of Spanner, each one decision replaced. */
 export const bugs: readonly Bug<SpannerLayers>[] = [
   {
     id: 'SP1',
-    title: 'No commit wait',
-    guarantee: 'a transaction that begins after another one has ended gets a higher time stamp',
+    title: 'There is no commit wait',
+    guarantee: 'a transaction that starts after another has committed gets a greater timestamp',
     lesson:
-      'The time stamp of a commit may lie ahead of the true time. Whoever hears of the commit ' +
-      'before that can begin a transaction that another leader stamps with a lower one.',
+      'A commit timestamp may be ahead of the true time. A client that learns of the commit too ' +
+      'early can start a transaction that gets a smaller timestamp from a slower clock.',
     scenarios: ['spanner/clocks'],
     layers: { rules: { commitWait: (_tt, _ts, done) => done() } },
   },
   {
     id: 'SP2',
-    title: 'The time stamp of a commit is what the clock shows',
-    guarantee: 'the time stamp of a commit is not before the commit was asked for',
+    title: "The commit timestamp comes from the leader's clock, without its error bound",
+    guarantee: 'a commit timestamp is later than the arrival of the commit request',
     lesson:
-      'A clock that is slow gives the past as the present. Only the latest time that it may be ' +
-      'is certain not to lie before transactions that have ended already.',
+      'A slow clock yields a timestamp in the past, possibly before transactions that have ' +
+      'already finished. Only TT.now().latest is certain not to be in the past.',
     scenarios: ['spanner/clocks'],
     layers: { rules: { receivedAt: (env) => Math.floor(1000 * env.now()) } },
   },
   {
     id: 'SP3',
     title: 'The safe time ignores prepared transactions',
-    guarantee: 'what a read at some time has seen never changes',
+    guarantee: 'the result of a read at a timestamp never changes',
     lesson:
-      'A prepared transaction may commit with any time stamp after that of its promise. Until ' +
-      'its outcome is known, nothing after that is settled.',
+      'A prepared transaction may commit at any timestamp from its prepare timestamp on. Reads ' +
+      'at those timestamps must wait for its outcome.',
     scenarios: ['spanner/chaos'],
-    layers: { rules: { safeTime: (last) => last } },
+    layers: { rules: { safeTime: (lastApplied) => lastApplied } },
   },
   {
     id: 'SP4',
-    title: 'A new lease is accepted while the old one lasts',
-    guarantee: 'a group has one leader at a time',
+    title: 'A new lease is granted before the old one has expired',
+    guarantee: 'a group has at most one leader at a time',
     lesson:
-      'A leader that is cut off cannot hear that it was replaced. It answers from what it has ' +
-      'until its lease is over, so nobody may change anything before that.',
+      'A leader that is cut off cannot learn that it was replaced. It serves reads from its own ' +
+      'state until its lease expires, so no other replica may write before then.',
     scenarios: ['spanner/cut-off'],
     layers: { rules: { acceptsLease: () => true } },
   },
   {
     id: 'SP5',
-    title: 'A read-only transaction reads at the earliest time that it may be',
-    guarantee: 'a read sees all that was finished when it began',
+    title: 'A read-only transaction reads at TT.now().earliest',
+    guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'Commit wait makes it certain that a finished write lies before the true time, and so ' +
-      'before the latest time that a clock allows. The earliest one may be before the write.',
+      "The commit wait puts a finished write's timestamp before the true time, and so before " +
+      'TT.now().latest. It may still be after TT.now().earliest.',
     scenarios: ['spanner/clocks'],
     layers: { rules: { readTime: (tt) => tt.now().earliest } },
   },
   {
     id: 'SP6',
-    title: 'An older transaction aborts a prepared one',
-    guarantee: 'a transaction happens at all groups, or at none',
+    title: 'An older transaction wounds a prepared one',
+    guarantee: 'a transaction takes effect at all of its groups or at none',
     lesson:
-      'Who is prepared has handed the decision to the coordinator, and that may have decided ' +
-      'already. The older one has to wait like everybody else.',
+      'A prepared participant has handed the decision to the coordinator, which may already have ' +
+      'committed. Even an older transaction must wait for the outcome.',
     scenarios: ['spanner/clocks'],
     layers: { rules: { mayWound: () => true } },
+  },
+  {
+    id: 'SP7',
+    title: 'A new leader restores only the write locks of prepared transactions',
+    guarantee: 'a value that a transaction has read stays unchanged until its commit timestamp',
+    lesson:
+      'The commit timestamp is chosen after the prepare. Without the read lock, another ' +
+      'transaction can overwrite the value at a smaller timestamp, so the first has read a ' +
+      'stale value.',
+    scenarios: ['spanner/read-locks'],
+    layers: {
+      rules: { locksAfterFailover: (locks) => locks.filter(([, mode]) => mode === 'exclusive') },
+    },
   },
 ];

@@ -1,73 +1,73 @@
 import type { Env } from '../../sim/index.ts';
 import { GroupCaller, retryUntilReply } from '../parts/retry.ts';
 import { type Age, checkSteps, type Step } from '../parts/transaction.ts';
-import type { ReadReply } from './leader.ts';
-import type { SpannerRules, Universe } from './replica.ts';
-import type { Outcome } from './tablet.ts';
+import type { Outcome, ReadReply, Universe } from './contract.ts';
+import type { SpannerRules } from './rules.ts';
 import { TrueTime } from './true-time.ts';
 
-/** What has become of a transaction. */
-export interface Done {
+export interface CommittedTransaction {
+  /** The value that each step read. */
   readonly values: readonly number[];
+  /** The commit timestamp, or the timestamp of a read-only transaction's snapshot. */
   readonly ts: number;
 }
 
-/** One try of a read-write transaction. */
+/** One attempt of a read-write transaction. */
 interface Attempt {
   readonly tid: string;
   readonly age: Age;
   readonly steps: readonly Step[];
   readonly values: number[];
-  /** What it has read, and written since: nobody sees that before it commits (§4.2.1). */
+  /** The current value of each key that has been read. Writes stay here until the commit. */
   readonly buffer: Map<string, number>;
   readonly written: Set<string>;
-  /** By group, in the order of first use. */
+  /** The ticket of each group, in the order of first use. The first group coordinates. */
   readonly tickets: Map<string, string>;
-  readonly done: (done: Done) => void;
+  readonly done: (result: CommittedTransaction) => void;
   isOver: boolean;
 }
 
-/** A client of the whole database, with one transaction at a time. */
+/** A client of the whole database. It runs one transaction at a time. */
 export class SpannerClient {
+  /** The number of attempts that have been aborted. */
+  retries = 0;
   private readonly env: Env;
   private readonly tt: TrueTime;
   private readonly universe: Universe;
   private readonly rules: SpannerRules;
-  private readonly asker: GroupCaller;
-  /** Of the present transaction, from 0. */
+  private readonly caller: GroupCaller;
+  /** The number of the current transaction, counted from 0. */
   private number = -1;
   private attempts = 0;
-  /** Tries that were aborted. */
-  retries = 0;
 
   constructor(env: Env, universe: Universe, rules: SpannerRules) {
     this.env = env;
     this.tt = new TrueTime(env);
     this.universe = universe;
     this.rules = rules;
-    // It may have to wait for a lock.
-    this.asker = new GroupCaller(env, 3 * universe.repeatMs);
+    // Retransmit slowly, because a request may be waiting for a lock.
+    this.caller = new GroupCaller(env, 3 * universe.repeatMs);
   }
 
   /**
-   * Carry out all steps, or none, as often as it takes.
-   * @throws RangeError if that is no transaction; then no server has heard of it
+   * Executes the steps atomically. An aborted attempt is retried until one commits.
+   * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */
-  transact(steps: readonly Step[], done: (done: Done) => void): void {
+  transact(steps: readonly Step[], done: (result: CommittedTransaction) => void): void {
     checkSteps(steps);
     this.number++;
     if (steps.every(({ add }) => add === undefined)) return this.readOnly(steps, done);
-    this.begin({ start: this.env.now(), client: this.env.id }, steps, done);
+    this.startAttempt({ start: this.env.now(), client: this.env.id }, steps, done);
   }
 
-  // --- read-only transactions (§4.1.4) ----------------------------------------------------------
+  // --- Read-only transactions (§4.1.4) ----------------------------------------------------------
 
-  private readOnly(steps: readonly Step[], done: (done: Done) => void): void {
+  private readOnly(steps: readonly Step[], done: (result: CommittedTransaction) => void): void {
     const ts = this.rules.readTime(this.tt);
     this.readAt(ts, steps, (values) => done({ values, ts }));
   }
 
-  /** What each step would have read at some time: without locks, at any replica. */
+  /** Reads the key of each step at a timestamp, without locks and from any replica. */
   readAt(ts: number, steps: readonly Step[], done: (values: readonly number[]) => void): void {
     const { env, universe } = this;
     const { repeatMs } = universe;
@@ -75,26 +75,40 @@ export class SpannerClient {
     const all = [...new Set(steps.map(({ key }) => key))];
     for (const group of new Set(all.map(universe.groupOf))) {
       const keys = all.filter((key) => universe.groupOf(key) === group);
-      const take = (answer: readonly number[]): void => {
-        for (const [i, key] of keys.entries()) found.set(key, answer[i]!);
+      const onReply = (reply: readonly number[]): void => {
+        for (const [i, key] of keys.entries()) found.set(key, reply[i]!);
         const values = steps.flatMap(({ key }) => found.get(key) ?? []);
         if (values.length === steps.length) done(values);
       };
       const nodes = env.random.shuffle(universe.groups[group]!);
-      retryUntilReply(env, nodes, 'snapshot', { ts, keys }, take, { repeatMs });
+      retryUntilReply(env, nodes, 'snapshot', { ts, keys }, onReply, { repeatMs });
     }
   }
 
-  // --- read-write transactions (§4.2.1) ---------------------------------------------------------
+  // --- Read-write transactions (§4.2.1) ---------------------------------------------------------
 
-  private begin(age: Age, steps: readonly Step[], done: (done: Done) => void): void {
+  private startAttempt(
+    age: Age,
+    steps: readonly Step[],
+    done: (result: CommittedTransaction) => void,
+  ): void {
     const tid = `${this.env.id}.${this.number}.${this.attempts++}`;
     const [buffer, written, tickets] = [new Map(), new Set<string>(), new Map()];
-    this.step({ tid, age, steps, values: [], buffer, written, tickets, done, isOver: false });
+    this.executeStep({
+      tid,
+      age,
+      steps,
+      values: [],
+      buffer,
+      written,
+      tickets,
+      done,
+      isOver: false,
+    });
   }
 
-  /** Reads take locks at the leaders; writes stay here until all is done. */
-  private step(attempt: Attempt): void {
+  /** Executes the next step. Reads lock their keys at the leaders, and writes are buffered. */
+  private executeStep(attempt: Attempt): void {
     const { tid, age, steps, values, buffer, written, tickets } = attempt;
     const step = steps[values.length];
     if (step === undefined) return this.commit(attempt);
@@ -103,7 +117,7 @@ export class SpannerClient {
       values.push(value);
       buffer.set(key, value + (add ?? 0));
       if (add !== undefined) written.add(key);
-      this.step(attempt);
+      this.executeStep(attempt);
     };
     const known = buffer.get(key);
     if (known !== undefined) return use(known);
@@ -116,7 +130,7 @@ export class SpannerClient {
     });
   }
 
-  /** The client drives two-phase commit: no data crosses between groups twice. */
+  /** Starts two-phase commit. The client sends the writes, so they cross the network only once. */
   private commit(attempt: Attempt): void {
     const { tid, values, buffer, written, tickets, done } = attempt;
     const [coordinator = '', ...participants] = tickets.keys();
@@ -133,7 +147,7 @@ export class SpannerClient {
     }
   }
 
-  /** With its old age, so that it gets its turn. */
+  /** Starts a new attempt with the same age, so that the transaction cannot starve. */
   private retry(attempt: Attempt): void {
     const { env, universe } = this;
     const { tid, age, steps, tickets, done } = attempt;
@@ -142,17 +156,19 @@ export class SpannerClient {
     for (const group of tickets.keys()) {
       for (const node of universe.groups[group]!) env.request(node, 'abandon', { tid }, () => {});
     }
-    env.setTimer(env.random.between(1, universe.repeatMs / 2), () => this.begin(age, steps, done));
+    env.setTimer(env.random.between(1, universe.repeatMs / 2), () =>
+      this.startAttempt(age, steps, done),
+    );
   }
 
-  private ask<Answer>(
+  private ask<Reply>(
     attempt: Attempt,
     group: string,
     method: string,
     request: object,
-    done: (answer: Answer) => void,
+    done: (reply: Reply) => void,
   ): void {
     const isOver = (): boolean => attempt.isOver;
-    this.asker.ask(this.universe.groups[group]!, method, request, done, isOver);
+    this.caller.ask(this.universe.groups[group]!, method, request, done, isOver);
   }
 }

@@ -1,48 +1,69 @@
 import { z } from 'zod';
 import { defineScenario, type Figure, type Scenario, settableMs } from '../../harness/index.ts';
-import { addGroups } from './cluster.ts';
-import { spannerRules } from './replica.ts';
+import { startReplica, universeOf } from './cluster.ts';
+import { SpannerObserver } from './observer.ts';
+import { spannerLayers } from './reference.ts';
 
-/** The time until a group has a leader again: what is left of the lease of the one before. */
+/** The time that a group gets to elect its first leader. */
+const ELECTION_MS = 1500;
+const POLL_MS = 20;
+
+/**
+ * The leader-hard experiment of §5.2. The groups start at different times, so that they do not
+ * renew their leases in step. The leaders of all groups then crash at once, as if they shared a
+ * zone.
+ */
 export const leaderHard: Scenario = defineScenario({
   name: 'spanner/leader-hard',
-  description: 'a leader is killed without warning: how long its group has none',
+  description: 'kills the leaders of many groups at once, and times how soon they have new ones',
   once: true,
-  layers: { rules: spannerRules },
+  layers: spannerLayers,
   params: z.object({
-    groups: z.int().min(1).max(1).default(1).describe('groups that are killed'),
-    replicas: z.int().min(3).max(7).default(5).describe('zones, with a replica in each'),
-    leaseMs: settableMs(100, 10_000, 'length of a lease'),
-    left: z.int().min(5).max(100).default(50).describe('% of its lease that the leader has left'),
+    groups: z.int().min(1).max(1250).default(100).describe('number of groups (1,250 in the paper)'),
+    replicas: z.int().min(3).max(7).default(5).describe('number of zones, each with one replica'),
+    leaseMs: settableMs(100, 10_000, 'length of a leader lease'),
+    left: z
+      .int()
+      .min(0)
+      .max(100)
+      .default(50)
+      .describe('stop when at most this percentage of the groups is left without a leader'),
   }),
   plan: () => ({ profile: 'steady' }),
-  setup: addGroups,
-  async run(t, group) {
-    const { leaseMs, left } = t.params;
-    await t.sleep(leaseMs);
-    const { from } = group.leaseOf('g0');
-    while (group.leaseOf('g0').from === from) await t.sleep(10);
-    await t.sleep((leaseMs * (100 - left)) / 100);
-    const { holder } = group.leaseOf('g0');
-    const killedAt = t.world.now();
-    const node = group.leaderOf('g0')!;
-    t.world.inject([{ id: 'kill', kind: 'crash', node, atMs: killedAt }]);
-    while (group.leaseOf('g0').holder === holder) await t.sleep(10);
-    t.count('s without a leader', (t.world.now() - killedAt) / 1000);
+  setup(t) {
+    const observer = new SpannerObserver(t, universeOf(t.params));
+    for (const [i, nodes] of Object.values(observer.universe.groups).entries()) {
+      const startMs = Math.floor((i * t.params.leaseMs) / t.params.groups);
+      t.addNodes(nodes, (env) => {
+        const context = { layers: t.layers(env), observer, report: () => {} };
+        env.setTimer(startMs, () => startReplica(env, context));
+      });
+    }
+    return observer;
+  },
+  async run(t, observer) {
+    const groups = Object.keys(observer.universe.groups);
+    const leaders = (): string[] => groups.flatMap((group) => observer.leaderOf(group) ?? []);
+    await t.sleep(t.params.leaseMs + ELECTION_MS);
+    while (leaders().length < groups.length) await t.sleep(POLL_MS);
+    const [killed, killedAtMs] = [new Set(leaders()), t.world.now()];
+    t.world.inject([{ id: 'kill', kind: 'crash', node: [...killed], atMs: killedAtMs }]);
+    const countLeaderless = (): number => leaders().filter((node) => killed.has(node)).length;
+    while (100 * countLeaderless() > t.params.left * groups.length) await t.sleep(POLL_MS);
+    t.count('s without a leader', (t.world.now() - killedAtMs) / 1000);
   },
 });
 
-/**
- * Leases are renewed at any time, so what is left of them is spread evenly over all groups: after
- * x % of a lease as many groups have a new leader.
- */
+/** §5.2 says that the leases expire evenly over the 10 seconds after the kill. */
 export const figure5: Figure = {
   name: '5',
-  title: 'Share of groups with a leader after their zone was killed (leader-hard)',
-  source: 'Corbett and others, OSDI 2012, §5.2: what the text says of Figure 5',
+  title: 'Time until groups have new leaders after their leaders were killed (leader-hard)',
+  source: 'Corbett and others, OSDI 2012, §5.2: the description of Figure 5 in the text',
+  kind: 'predicted',
+  brokenBy: 'SP4',
   scenario: leaderHard.name,
   measure: 's without a leader',
-  axes: { x: '% of the groups', y: 's since the kill' },
+  axes: { x: '% of groups still without a leader', y: 's since the kill' },
   vary: 'left',
   runs: 1,
   curves: [
@@ -50,7 +71,14 @@ export const figure5: Figure = {
       name: 'leader-hard',
       set: {},
       tolerance: [0.14, 0.1],
-      points: [25, 50, 75, 100].map((share) => [share, share / 10] as const),
+      // The other two points are interpolated. The README explains why they lie 0.4 s too high.
+      judged: [0, 50],
+      points: [
+        [0, 10],
+        [25, 7.5],
+        [50, 5],
+        [75, 2.5],
+      ],
     },
   ],
 };

@@ -1,48 +1,94 @@
-import type { ClusterInvariant } from '../../harness/index.ts';
-import type { Cluster } from './cluster.ts';
+/**
+ * The paper's rules for timestamps, checked against the true time. Each `kind` determines a failure
+ * signature that saved regressions contain, so it must not be reworded.
+ */
+import {
+  bankModel,
+  type Check,
+  type Cluster,
+  type EventInvariant,
+  witnessed,
+} from '../../harness/index.ts';
+import { groupOfReplica } from './cluster.ts';
+import type { SpannerEvent } from './contract.ts';
+import type { SpannerObserver } from './observer.ts';
 
-/** What the paper says of time stamps, held against true time and all that was said before. */
-export const invariants: readonly ClusterInvariant<Cluster>[] = [
-  {
-    name: 'a leader acts within its lease (§4.1.1)',
-    watches: ['lastGiven'],
-    check(_, { node, fields }, { replicas, now }) {
-      const { from, until } = replicas.get(node)!.tablet.state.lease;
-      const [at, ts] = [now(), Number(fields['lastGiven'])];
-      if (from <= at && Math.max(at, ts) < until) return undefined;
-      return `${node} gives ${ts} at ${at} µs, and its lease is from ${from} to ${until}`;
+type Invariant = EventInvariant<SpannerEvent, SpannerObserver>;
+
+const withinLease: Invariant = {
+  name: 'a leader acts within its lease (§4.1.1)',
+  needs: ['timestamp'],
+  start:
+    (observer) =>
+    (event, { node }) => {
+      if (event.type !== 'timestamp' && event.type !== 'promise') return undefined;
+      const [now, { ts }, { from, until }] = [observer.nowUs(), event, event.lease];
+      if (from <= now && Math.max(now, ts) < until) return undefined;
+      const lease = `its lease is from ${from} to ${until}`;
+      return {
+        message: `${node} used the timestamp ${ts} at ${now} µs, but ${lease}`,
+        kind: `${node} gives ${ts} at ${now} µs, and ${lease}`,
+      };
     },
+};
+
+const monotonicity: Invariant = {
+  name: 'time stamps grow, also from leader to leader (§4.1.2)',
+  needs: ['timestamp'],
+  start() {
+    const highest = new Map<string, number>();
+    return (event, { node }) => {
+      if (event.type !== 'timestamp' && event.type !== 'promise') return undefined;
+      const [{ ts }, group] = [event, groupOfReplica(node)];
+      const before = highest.get(group) ?? -1;
+      highest.set(group, Math.max(before, ts));
+      if (event.type === 'promise' || ts > before) return undefined;
+      return {
+        message: `${node} assigned the timestamp ${ts}, but its group had already used ${before}`,
+        kind: `${node} gives ${ts}, and its group has given or promised ${before}`,
+      };
+    };
   },
-  {
-    name: 'time stamps grow, also from leader to leader (§4.1.2)',
-    watches: ['lastGiven'],
-    check(_, { node, fields }, { given }) {
-      const group = node.split('-')[0]!;
-      const [ts, before] = [Number(fields['lastGiven']), given.get(group) ?? -1];
-      given.set(group, ts);
-      if (ts > before) return undefined;
-      return `${node} gives ${ts}, and its group has given or promised ${before}`;
+};
+
+const commitWait: Invariant = {
+  name: 'nobody sees a commit before its time stamp has passed (§4.1.2)',
+  needs: ['returned'],
+  start:
+    (observer) =>
+    (event, { node }) => {
+      const now = observer.nowUs();
+      if (event.type !== 'returned' || event.ts < now) return undefined;
+      return {
+        message: `at ${now} µs, ${node} returned a version with the future timestamp ${event.ts}`,
+        kind: `${node} shows at ${now} µs what was written with the time stamp ${event.ts}`,
+      };
     },
+};
+
+const safeTime: Invariant = {
+  name: 'nothing changes up to the safe time (§4.1.3)',
+  needs: ['written', 'safe'],
+  start() {
+    /** The latest safe time of each node, and the incarnation that reported it. */
+    const safeTimes = new Map<string, { incarnation: number; ts: number }>();
+    return (event, { node, incarnation }) => {
+      if (event.type === 'safe') safeTimes.set(node, { incarnation, ts: event.ts });
+      if (event.type !== 'written') return undefined;
+      const safe = safeTimes.get(node);
+      if (safe?.incarnation !== incarnation || event.ts > safe.ts) return undefined;
+      return {
+        message: `${node} wrote a version at ${event.ts} µs, but its safe time was ${safe.ts}`,
+        kind: `${node} writes at ${event.ts}, and it was safe to read up to ${safe.ts}`,
+      };
+    };
   },
-  {
-    name: 'nobody sees a commit before its time stamp has passed (§4.1.2)',
-    watches: ['seen'],
-    check(_, { node, fields }, { now }) {
-      const [at, ts] = [now(), Number(fields['seen'])];
-      if (ts < at) return undefined;
-      return `${node} shows at ${at} µs what was written with the time stamp ${ts}`;
-    },
-  },
-  {
-    name: 'nothing changes up to the safe time (§4.1.3)',
-    watches: ['written', 'safeTime'],
-    check(state, { node, incarnation, fields }, { safeTimes }) {
-      const life = `${node}#${incarnation}`;
-      const before = safeTimes.get(life) ?? -1;
-      safeTimes.set(life, Number(state.get(node)!.get('safeTime')));
-      const written = Number(fields['written'] ?? Infinity);
-      if (written > before) return undefined;
-      return `${node} writes at ${written}, and it was safe to read up to ${before}`;
-    },
-  },
-];
+};
+
+export const invariants: readonly Invariant[] = [withinLease, monotonicity, commitWait, safeTime];
+
+/** Checks external consistency: the timestamps explain all results, and respect real time. */
+export const timestampOrder: Check<Cluster<SpannerObserver>> = witnessed(
+  bankModel,
+  ({ observer }: Cluster<SpannerObserver>) => observer.timestampOrder(),
+);

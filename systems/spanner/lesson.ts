@@ -1,48 +1,117 @@
-import type { Lesson } from '../../harness/index.ts';
+import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
-/** Two groups of one node each, and clocks that are wrong by up to 20 ms. */
-/** §4.1.2, Commit Wait. */
+/**
+ * Two groups of one replica each. With this seed, the clock of g0 is ahead and that of c2 behind.
+ */
+const run: Lesson['run'] = {
+  scenario: 'spanner/quiet',
+  seed: '10',
+  params: { groups: 2, replicas: 1, clients: 1, keys: 2, operations: 1, warmUpMs: 0 },
+};
+
+const sendTransfer: Move = {
+  do: 'request',
+  intent: { ...transfer('k0', 'k1'), thinkMs: 0 },
+  atMs: 500,
+};
+
+const readK1 = (atMs: number): Move => ({
+  do: 'request',
+  intent: { op: 'read', steps: [{ key: 'k1' }], thinkMs: 0 },
+  atMs,
+});
+
+const challenge: Challenge = {
+  title: 'Write below the safe time',
+  text:
+    "A replica's safe time promises that no version with a smaller timestamp will appear. In " +
+    'this Spanner, it ignores prepared transactions. Make a replica break its promise.',
+  run,
+  bug: 'SP3',
+  goal: { check: 'nothing changes up to the safe time (§4.1.3)' },
+  maxMoves: 4,
+  startMs: 500,
+  hints: [
+    'g1 is a participant of a transfer. Keep it waiting for the outcome, and advance its safe ' +
+      'time.',
+    'Send a transfer, and delay the reply to the vote of g1. Then read k1 while g1 is prepared.',
+  ],
+  diff: {
+    file: 'systems/spanner/rules.ts',
+    correct: 'Math.min(lastApplied, ...prepared.map(({ ts }) => ts - 1)),',
+    buggy: 'lastApplied,',
+  },
+  solution: [
+    sendTransfer,
+    { do: 'delay', from: 'g0-0', to: 'g1-0', type: 'vote.reply', n: 1 },
+    readK1(560),
+  ],
+  debrief:
+    'g1 served the read without the transfer, and later stored the transfer at an earlier ' +
+    'timestamp. The correct safe time stays below every prepare timestamp, so the read waits.',
+};
+
 export const commitWait: Lesson = {
   name: 'commit-wait',
   title: 'Why does a commit wait?',
   source: 'Spanner §3, §4.1.2',
   text:
-    'A transaction has all its locks and votes, and a time stamp. The leader could answer now. ' +
-    'Instead it sits still until TT.after(s) holds. What would the client see if it did not?',
-  run: {
-    scenario: 'spanner/clocks',
-    seed: '15',
-    params: { groups: 2, replicas: 1, clients: 1, keys: 2 },
-  },
+    'No node knows the true time. TT.now() returns an interval that contains it, and here each ' +
+    'interval is about 28 ms wide. Spanner still orders all transactions by timestamps.',
+  run,
   steps: [
     {
-      act: 'Watch a transfer, and the next read',
+      act: 'Choose a commit timestamp',
+      change: { moves: [sendTransfer] },
+      ask: {
+        question: 'g0-0 coordinates a transfer. Which time does it choose as the timestamp s?',
+        options: ['The start of its interval', 'The middle', 'The end of its interval'],
+        answer: 'The end of its interval',
+      },
+      windowMs: [499, 504],
       say:
-        'c0 moves 37 from k0 to k1. Its commit is ready at 110 ms, but TrueTime says only that ' +
-        'it may be as late as 118.281 ms: this is the time stamp. The leader waits until that ' +
-        'has passed on every clock, and answers at 136 ms. c0 reads k1 at 143.668 ms, and ' +
-        'finds 137.',
-      windowMs: [107, 142],
-      shows: [{ node: 'g0-0', fields: { safeTime: 118_281 }, byMs: 111 }],
+        'Only TT.now().latest is certain not to be in the past. So s lies ahead of the true ' +
+        'time, and after the timestamp of every transaction that has already finished.',
+      highlight: [{ panel: 'TrueTime', ids: ['g0-0', 'Commit'], note: 's is in the future' }],
     },
     {
-      act: 'Give each group a GPS clock',
-      change: { world: { clocks: 'truetime' } },
+      act: 'Wait until the timestamp has passed',
+      change: { moves: [sendTransfer] },
+      ask: {
+        question: 'The commit record is stored. When may g0-0 reply to the client?',
+        options: ['At once', 'When its whole interval is after s'],
+        answer: 'When its whole interval is after s',
+      },
+      windowMs: [504, 533],
       say:
-        'Now the bound on the error is a few milliseconds, and so is the wait: the answer ' +
-        'comes at 112.5 ms. Better clocks do not make Spanner right, they make it fast.',
-      windowMs: [107, 142],
-      shows: [{ node: 'g0-0', fields: { safeTime: 111_072 }, byMs: 111 }],
+        'The commit wait lasts as long as the interval is wide. After it, s is in the past, so ' +
+        'the end of every interval is after s. Better clocks shorten the wait, and change ' +
+        'nothing else.',
+      highlight: [
+        { panel: 'TrueTime', ids: ['g0-0', 'Wait'], note: 'earliest has passed s' },
+        { message: 'commit.reply', from: 'g0-0' },
+      ],
     },
     {
-      act: 'Answer without waiting',
-      change: { specimen: 'SP1' },
+      act: 'Reply without waiting',
+      change: { moves: [sendTransfer, readK1(505)], specimen: 'SP1' },
+      ask: {
+        question:
+          'The transfer has returned. c2, whose clock is slow, now reads k1. What does it see?',
+        options: ['The new balance', 'The old balance'],
+        answer: 'The old balance',
+      },
+      windowMs: [499, 507],
       say:
-        'c0 has its answer at 110.8 ms, and reads k1 a moment later. Its read is for 117.456 ' +
-        'ms, before the 118.281 ms of its own transfer. It finds 100: the money that it has ' +
-        'just moved is not there.',
-      windowMs: [107, 142],
-      reason: 'returned before [c0: read(k1) -> 100] was called',
+        'c2 reads at the end of its own interval, t, which is still before s. Its snapshot ' +
+        'lacks a transfer that finished before the read started, which violates external ' +
+        'consistency.',
+      highlight: [
+        { panel: 'TrueTime', ids: ['Commit', 'Read'], note: 't is before s' },
+        { message: 'snapshot.reply', to: 'c2', note: 'old balance' },
+      ],
+      reason: 'returned before [c2: read(k1)',
     },
   ],
+  challenge,
 };

@@ -1,23 +1,35 @@
 import { expect, test } from 'vitest';
-import { runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
-import { figure5, leaderHard } from './figure.ts';
+import { overSeeds, runScenario } from '../../testing/index.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import { leaderHard } from './figure.ts';
+import { type SpannerLayers, spannerLayers } from './reference.ts';
 import { spanner } from './system.ts';
 
-const { scenarios } = spanner;
+const chaos = spanner.scenarios.find(({ name }) => name === 'spanner/chaos')!;
 
-testScenarios(scenarios, (scenario) => {
-  // A broken clock need not show in every run.
-  return { seeds: scenario.expect === 'pass' ? 2 : 1 };
+testSystem(spanner, {
+  seeds: 1,
+  firstSeeds: { SP2: 7, SP4: 6 },
+  slow: ['5', leaderHard.name, 'spanner/turns', 'spanner/takeovers'],
 });
 
-testMistakes(spanner, 60, { from: { SP2: 6, SP4: 5 } });
+test('half of the groups have a new leader after half a lease, unless SP4 is enabled', async () => {
+  const params = { groups: 20, replicas: 3, left: 50 };
+  const { layers } = spanner.specimens.find(({ id }) => id === 'SP4')!;
+  const correct = await runScenario(leaderHard, 1, { params });
+  const buggy = await runScenario(leaderHard, 1, { params, layers });
 
-test.each(figure5.curves[0]!.points)(
-  'of all groups %i %% have a leader again after %f s',
-  async (left, expected) => {
-    const { result } = await runScenario(leaderHard, 1, { params: { left } });
+  expect(Math.abs(correct.result.activity['s without a leader']! - 5)).toBeLessThan(0.7);
+  expect(buggy.result.activity['s without a leader']).toBeLessThan(1);
+});
 
-    expect(Math.abs(result.activity['s without a leader']! / expected - 1)).toBeLessThan(0.1);
-  },
-);
+test('a replica that reports no events passes, with its invariants unchecked', async () => {
+  const layers: Partial<SpannerLayers> = {
+    makeSpannerReplica: (env, config, rules) =>
+      spannerLayers.makeSpannerReplica(env, { ...config, report: () => {} }, rules),
+  };
+
+  const { verdict, unchecked } = await overSeeds(chaos, { seeds: 2, layers });
+  expect(verdict).toBe('pass');
+  expect(unchecked).toHaveLength(4);
+});

@@ -1,26 +1,80 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import {
+  countOutcomes,
+  defineSystem,
+  drawCrashes,
+  expectLocksReleased,
+  type Pack,
+  refuseLong,
+  replicatedKinds,
+  roles,
+  settableMs,
+} from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import { connect, GIVE_UP_MS, REPEAT_MS, replicasOf, startReplica, universeOf } from './cluster.ts';
+import { crashPoints } from './contract.ts';
 import { figure5, leaderHard } from './figure.ts';
+import { hints } from './hints.ts';
+import { invariants, timestampOrder } from './invariants.ts';
 import { commitWait } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { SpannerObserver } from './observer.ts';
+import { spannerLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+import { spannerWorkload } from './workload.ts';
 
-export const spanner: Pack = definePack({
+export const spanner: Pack = defineSystem({
   name: 'spanner',
   file: 'systems/spanner/system.ts',
   title: 'Spanner',
-  scenarios: [...scenarios, leaderHard],
+  params: {
+    groups: z.int().min(1).max(5).default(2).describe('number of groups that share the accounts'),
+    replicas: z.int().min(1).max(7).default(3).describe('number of replicas per group'),
+    leaseMs: settableMs(100, 1000, 'length of a leader lease'),
+  },
+  // The groups need most of the warm-up to elect their first leaders.
+  defaults: { operations: 15, thinkMs: 60, warmUpMs: 1000 },
+  sizes: ['groups', 'replicas'],
+  layers: spannerLayers,
+  contract: { makeSpannerReplica: ['leaseEnd', 'lockedKeys'] },
+  workload: spannerWorkload,
+  world: { clocks: 'truetime' },
+  observer(t) {
+    refuseLong(t, 'leaseMs');
+    return new SpannerObserver(t, universeOf(t.params));
+  },
+  invariants,
+  checks: [timestampOrder],
+  roles: { replica: { nodes: replicasOf, start: startReplica, crashPoints, isSynchronous: true } },
+  client: (env, { t, observer }) => connect(env, t, observer),
+  timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: REPEAT_MS, giveUp: GIVE_UP_MS }),
+  selectors: {
+    'leader of g0': (_, { observer }) => observer.leaderOf('g0'),
+    'leader of g1': (_, { observer }) => observer.leaderOf('g1'),
+  },
+  chaos: (stream, params) => ({
+    profiles: ['lan', 'madsim'],
+    // Clocks are wrong in every run, but never by more than their error bound.
+    clocks: ['truetime', 'ntp'],
+    kinds: { ...replicatedKinds, clock: 0 },
+    faults: drawCrashes(stream, params, replicasOf(params), crashPoints, 3),
+    aimed: [
+      {
+        name: 'leader',
+        node: roles('leader of g0', 'leader of g1'),
+        kinds: ['crash', 'pause', 'off'],
+        counts: [0, 1, 2, 3],
+        lastingMs: [20, 1500],
+      },
+    ],
+  }),
+  afterHealing: (t, { observer }) => expectLocksReleased(t, () => observer.state(), 2 * GIVE_UP_MS),
+  count: (t, { observer }) => countOutcomes(t, observer.state()),
+  scenarios,
+  measurements: [leaderHard],
   bugs,
-  lessons: [commitWait],
+  hints,
   figures: [figure5],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Replicas',
-      fields: [{ name: 'role' }, { name: 'safeTime', title: 't_safe' }],
-      strip: { field: 'role', tones: { leader: 'strong', replica: 'quiet' } },
-      story: [{ field: 'role', becomes: 'leader', words: 'has the lease of its group' }],
-    },
-    words,
-  ],
+  lessons: [commitWait],
+  views,
 });

@@ -1,131 +1,96 @@
-import type { StateMachine } from '../../raft/index.ts';
-import type { LockMode } from '../parts/locks.ts';
-import type { Age } from '../parts/transaction.ts';
+import { JsonMachine } from '../parts/json-machine.ts';
+import type { Outcome, SpannerReplicaConfig, Writes } from './contract.ts';
+import type { LeaseInterval, LogRecord, PreparedTransaction } from './log-records.ts';
+import type { SpannerRules } from './rules.ts';
 
-/** The right to act for a group, in µs of true time (§4.1.1). */
-export interface LeaderLease {
-  readonly holder: string;
-  readonly from: number;
-  readonly until: number;
-}
-
-export type Writes = readonly (readonly [key: string, value: number])[];
-
-/** A transaction as a participant has promised it. */
-export interface Prepared {
-  readonly tid: string;
-  readonly age: Age;
-  readonly ts: number;
-  /** The group that decides. */
-  readonly coordinator: string;
-  readonly locks: readonly (readonly [key: string, mode: LockMode])[];
-  readonly writes: Writes;
-}
-
-/** The time stamp of a commit. */
-export type Outcome = number | 'ABORTED';
-
-/** A record of a group's log. */
-export type LogRecord =
-  | { readonly op: 'lease'; readonly lease: LeaderLease }
-  | { readonly op: 'tick'; readonly ts: number }
-  | { readonly op: 'prepare'; readonly ts: number; readonly prepared: Prepared }
-  | { readonly op: 'commit'; readonly ts: number; readonly tid: string; readonly writes: Writes }
-  | { readonly op: 'abort'; readonly tid: string }
-  | {
-      readonly op: 'outcome';
-      readonly ts: number;
-      readonly tid: string;
-      readonly outcome: Outcome;
-    };
+type Version = readonly [ts: number, value: number];
 
 interface TabletState {
-  readonly lease: LeaderLease;
-  /** Highest time stamp in the log. */
+  readonly lease: LeaseInterval;
+  /** The highest timestamp in the log (`t_safe^Paxos` in §4.1.3). */
   readonly last: number;
-  /** By key, the oldest first. */
-  readonly versions: Readonly<Record<string, readonly (readonly [ts: number, value: number])[]>>;
-  readonly prepared: readonly Prepared[];
-  /** What this group has decided as a coordinator. */
+  /** The versions of each key, oldest first. */
+  readonly versions: Readonly<Record<string, readonly Version[]>>;
+  readonly prepared: readonly PreparedTransaction[];
+  /** The outcomes that this group has decided as a coordinator, by transaction ID. */
   readonly outcomes: Readonly<Record<string, Outcome>>;
 }
 
-/** The decisions of a tablet. */
-export interface TabletRules {
-  /** A new lease begins when the one before is over; its holder may renew it any time. */
-  acceptsLease(before: LeaderLease, lease: LeaderLease): boolean;
-  /** `t_safe` of the paper (§4.1.3): up to it nothing will change. */
-  safeTime(last: number, prepared: readonly Prepared[]): number;
-}
+/** The replicated state of a group (§2.1). Every replica builds it from the log. */
+export class Tablet extends JsonMachine<TabletState> {
+  /** Called after every change of the state. */
+  onChange: () => void = () => {};
+  private readonly config: SpannerReplicaConfig;
+  private readonly rules: SpannerRules;
 
-/** What all replicas of a group make of their log (§2.1). */
-export class Tablet implements StateMachine {
-  state: TabletState = {
-    lease: { holder: '', from: 0, until: -1 },
-    ...{ last: 0, versions: {}, prepared: [], outcomes: {} },
-  };
-  /** Called after every change. */
-  changed: () => void = () => {};
-  /** The time stamp that it has written with last. */
-  written = 0;
-  private readonly firstValue: number;
-  private readonly rules: TabletRules;
-
-  constructor(firstValue: number, rules: TabletRules) {
-    this.firstValue = firstValue;
+  constructor(config: SpannerReplicaConfig, rules: SpannerRules) {
+    const lease = { holder: '', from: 0, until: -1 };
+    super({ lease, last: 0, versions: {}, prepared: [], outcomes: {} });
+    this.config = config;
     this.rules = rules;
   }
 
-  /** Answers that it is done. */
   doOp(record: LogRecord): true {
-    const { lease, outcomes, prepared } = this.state;
-    if ('ts' in record) this.change({ last: record.ts });
-    if (record.op === 'lease' && this.rules.acceptsLease(lease, record.lease)) {
-      this.change({ lease: record.lease });
+    const { lease, prepared } = this.state;
+    if ('ts' in record) this.update({ last: record.ts });
+    switch (record.op) {
+      case 'lease':
+        if (this.rules.acceptsLease(lease, record.lease)) this.update({ lease: record.lease });
+        break;
+      case 'commit':
+        this.storeOutcome(record.tid, record.ts);
+        this.write(record.ts, record.writes);
+        break;
+      case 'abort':
+        this.storeOutcome(record.tid, 'ABORTED');
+        break;
+      case 'prepare':
+        this.update({ prepared: [...prepared, record.prepared] });
+        break;
+      case 'outcome':
+        this.finishPrepared(record.tid, record.outcome);
+        break;
+      case 'tick':
+        break;
     }
-    if (record.op === 'prepare') this.change({ prepared: [...prepared, record.prepared] });
-    if (record.op === 'commit') {
-      this.change({ outcomes: { ...outcomes, [record.tid]: record.ts } });
-      this.write(record.ts, record.writes);
-    }
-    if (record.op === 'abort') this.change({ outcomes: { ...outcomes, [record.tid]: 'ABORTED' } });
-    if (record.op === 'outcome') {
-      const { tid, outcome } = record;
-      const found = prepared.find((one) => one.tid === tid);
-      if (found !== undefined && outcome !== 'ABORTED') this.write(outcome, found.writes);
-      this.change({ prepared: prepared.filter((one) => one !== found) });
-    }
-    this.changed();
+    this.onChange();
     return true;
   }
 
-  private change(state: Partial<TabletState>): void {
-    this.state = { ...this.state, ...state };
-  }
-
-  private write(ts: number, writes: Writes): void {
-    const versions = { ...this.state.versions };
-    for (const [key, value] of writes) versions[key] = [...(versions[key] ?? []), [ts, value]];
-    this.change({ versions });
-    this.written = ts;
-  }
-
-  /** The newest version of a key that is not newer than this. */
-  read(key: string, ts: number = Infinity): readonly [ts: number, value: number] {
-    const found = this.state.versions[key]?.findLast(([written]) => written <= ts);
-    return found ?? [0, this.firstValue];
+  /** Returns the newest version of a key whose timestamp is at most `ts`. */
+  read(key: string, ts: number = Infinity): Version {
+    const version = this.state.versions[key]?.findLast(([written]) => written <= ts);
+    return version ?? [0, this.config.initialValue];
   }
 
   get safeTime(): number {
     return this.rules.safeTime(this.state.last, this.state.prepared);
   }
 
-  snapshot(): string {
-    return JSON.stringify(this.state);
+  protected override onRestore(): void {
+    this.onChange();
   }
 
-  restore(snapshot: string): void {
-    this.state = JSON.parse(snapshot) as TabletState;
-    this.changed();
+  private storeOutcome(tid: string, outcome: Outcome): void {
+    this.update({ outcomes: { ...this.state.outcomes, [tid]: outcome } });
+    this.config.report({ type: 'outcome', tid, outcome });
+  }
+
+  private finishPrepared(tid: string, outcome: Outcome): void {
+    const { prepared } = this.state;
+    const found = prepared.find((transaction) => transaction.tid === tid);
+    if (found !== undefined && outcome !== 'ABORTED') this.write(outcome, found.writes);
+    this.update({ prepared: prepared.filter((transaction) => transaction !== found) });
+  }
+
+  private write(ts: number, writes: Writes): void {
+    const versions = { ...this.state.versions };
+    for (const [key, value] of writes) versions[key] = [...(versions[key] ?? []), [ts, value]];
+    this.update({ versions });
+    this.config.report({ type: 'written', ts });
+  }
+
+  private update(fields: Partial<TabletState>): void {
+    this.state = { ...this.state, ...fields };
   }
 }

@@ -1,6 +1,6 @@
 import type { Env, Interval } from '../../sim/index.ts';
 
-/** `TT` of the paper (§3), in whole µs: an interval in which the true time lies. */
+/** The TrueTime API (§3). Times are integers, in µs. */
 export class TrueTime {
   private readonly env: Env;
 
@@ -8,12 +8,13 @@ export class TrueTime {
     this.env = env;
   }
 
+  /** Returns `TT.now()`, an interval that contains the true time. */
   now(): Interval {
     const { earliest, latest } = this.env.interval();
     return { earliest: Math.floor(1000 * earliest), latest: Math.ceil(1000 * latest) };
   }
 
-  /** Call `done` as soon as `TT.after(us)` holds: this time has definitely passed. */
+  /** Calls `done` as soon as `TT.after(us)` is true, which may be before this method returns. */
   wait(us: number, done: () => void): void {
     const leftUs = us + 1 - this.now().earliest;
     if (leftUs <= 0) done();

@@ -22,8 +22,8 @@ import * as chardonnay from '../chardonnay/cluster.ts';
 import { isGet, type TableObserver } from '../dynamodb/cluster.ts';
 import { dynamodb } from '../dynamodb/system.ts';
 import * as farm from '../farm/cluster.ts';
-import * as spanner from '../spanner/cluster.ts';
-import { spannerRules } from '../spanner/replica.ts';
+import type { SpannerObserver } from '../spanner/observer.ts';
+import { spanner } from '../spanner/system.ts';
 import type { CommitObserver } from '../two-phase-commit/invariants.ts';
 import { twoPhaseCommit } from '../two-phase-commit/system.ts';
 
@@ -80,10 +80,9 @@ const systems: Readonly<Record<string, AnySystem>> = {
   }),
   spanner: compared({
     name: 'Spanner',
-    params: { groups: 3, replicas: 3, leaseMs: 10_000 },
-    layers: { rules: spannerRules },
-    add: spanner.addGroups,
-    failedTries: ({ clients }) => clients.reduce((sum, { retries }) => sum + retries, 0),
+    ...builtLike(spanner, 'spanner/chaos', { groups: 3, replicas: 3, leaseMs: 10_000 }),
+    failedTries: ({ observer }: Cluster<SpannerObserver>) =>
+      observer.clients.reduce((sum, { retries }) => sum + retries, 0),
   }),
   farm: compared({
     name: 'FaRM',

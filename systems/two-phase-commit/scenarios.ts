@@ -43,6 +43,8 @@ const plain: readonly CommitScenario[] = [
       { name: 'a message was lost', within: 5, seen: seen.lost },
     ],
   },
+  // The faults last for several seconds, so more transactions are needed to overlap with them.
+  { name: '2pc/near-timeouts', defaults: { operations: 60 } },
   {
     name: '2pc/crash-points',
     description: 'a node crashes at each step of a commit, and a table shows the outcomes',

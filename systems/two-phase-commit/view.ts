@@ -71,8 +71,10 @@ const cluster: ClusterView = clusterView<Shown>({
   groupOf: (id) => (isWorker(id) ? 'Workers' : 'Coordinators'),
   isHidden: (id) => id === 'auditor',
   background: ['AppendEntries'],
-  node: ({ isClient, fields: { state } }) =>
-    isClient || state === undefined ? {} : { role: state.toLowerCase(), tone: TONES[state] },
+  node({ isClient, fields: { state } }) {
+    if (isClient) return { role: 'client' };
+    return state === undefined ? {} : { role: state.toLowerCase(), tone: TONES[state] };
+  },
   narrate({ id, fields: { transaction, state } }) {
     if (state === 'PREPARED') return `${id} has its vote on ${transaction} on disk, and sends it.`;
     if (state === 'BLOCKED') return `${id} keeps its locks, and asks how ${transaction} ended.`;

@@ -1,0 +1,113 @@
+import type { EventSource, Tester, TransactionState, Witnessed } from '../../harness/index.ts';
+import type { SpannerClient } from './client.ts';
+import type { Outcome, SpannerEvent, SpannerReplica, Universe } from './contract.ts';
+
+type Run = Pick<Tester<unknown, unknown>, 'world' | 'history' | 'reveal'>;
+
+/** A node's `TT.now()`, as offsets in ms from the true time. The view receives it as `clock`. */
+export interface RevealedClock {
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+/** A commit record that a coordinator has applied. The view receives it as `commit`. */
+export interface RevealedCommit {
+  readonly tid: string;
+  readonly atMs: number;
+  /** The commit timestamp, in ms. */
+  readonly tsMs: number;
+}
+
+/** The system as the checks see it. It reads only events, clients and the contract's members. */
+export class SpannerObserver {
+  readonly universe: Universe;
+  readonly clients: SpannerClient[] = [];
+  private readonly t: Run;
+  private readonly replicas = new Map<string, SpannerReplica>();
+  /** The outcome of each attempt that a coordinator has decided. */
+  private readonly outcomes = new Map<string, Outcome>();
+  /** The timestamps of the transactions that have returned to their clients. */
+  private readonly returned: Witnessed[] = [];
+
+  constructor(t: Run, universe: Universe) {
+    this.t = t;
+    this.universe = universe;
+  }
+
+  addReplica(node: string, replica: SpannerReplica): void {
+    this.replicas.set(node, replica);
+    this.revealClock(node);
+  }
+
+  addClient(node: string, client: SpannerClient): void {
+    this.clients.push(client);
+    this.revealClock(node);
+  }
+
+  onEvent(event: SpannerEvent, { node }: EventSource): void {
+    if (event.type !== 'outcome' || this.outcomes.has(event.tid)) return;
+    const { tid, outcome } = event;
+    this.outcomes.set(tid, outcome);
+    if (outcome === 'ABORTED') return;
+    const atMs = this.t.world.now();
+    this.t.reveal('commit', node, (): RevealedCommit => ({ tid, atMs, tsMs: outcome / 1000 }));
+    this.revealClock(node);
+  }
+
+  onReturn(client: string, number: number, ts: number, isReadOnly: boolean): void {
+    // A read's timestamp may lie in the future, but the read precedes all later transactions. The
+    // 0.5 orders it after a write with the same timestamp.
+    const at = isReadOnly ? Math.min(ts, this.nowUs()) + 0.5 : ts;
+    this.returned.push({ client, number, at });
+  }
+
+  /** Returns the true time, in µs. */
+  nowUs(): number {
+    return this.t.world.kernel.now;
+  }
+
+  /** Returns the replica that has, or last had, the newest lease of a group. */
+  leaderOf(group: string): string | undefined {
+    const holders = this.universe.groups[group]?.filter((node) => this.leaseEndOf(node) >= 0);
+    return holders?.toSorted((a, b) => this.leaseEndOf(b) - this.leaseEndOf(a))[0];
+  }
+
+  /** Returns the outcomes so far, and the keys that are locked at the leaders. */
+  state(): TransactionState {
+    const leaders = Object.keys(this.universe.groups).flatMap(
+      (group) => this.leaderOf(group) ?? [],
+    );
+    return {
+      outcomes: [...this.outcomes.values()].map((ts) => (ts === 'ABORTED' ? ts : 'COMMITTED')),
+      blocked: leaders.flatMap((node) => this.replicas.get(node)!.lockedKeys()).toSorted(),
+    };
+  }
+
+  /**
+   * Returns all transactions with their timestamps. A transaction that has not returned may have
+   * committed, so the result is undefined if there is one and no outcomes were reported.
+   */
+  timestampOrder(): Witnessed[] | undefined {
+    const isPending = this.t.history.lines.some(({ status }) => status !== 'ok');
+    if (isPending && this.outcomes.size === 0) return undefined;
+    const committed = [...this.outcomes].flatMap(([tid, at]): Witnessed[] => {
+      const [client = '', number] = tid.split('.');
+      return at === 'ABORTED' ? [] : [{ client, number: Number(number), at }];
+    });
+    const keyOf = ({ client, number }: Witnessed): string => `${client} ${number}`;
+    const reported = new Set(committed.map(keyOf));
+    return [...committed, ...this.returned.filter((position) => !reported.has(keyOf(position)))];
+  }
+
+  private leaseEndOf(node: string): number {
+    return this.replicas.get(node)?.leaseEnd() ?? -1;
+  }
+
+  private revealClock(node: string): void {
+    this.t.reveal('clock', node, (): RevealedClock => {
+      const [{ clock }, nowUs] = [this.t.world.machine(node), this.nowUs()];
+      const [errorUs, boundUs] = [clock.read(nowUs) - nowUs, clock.uncertaintyUs(nowUs)];
+      return { earliestMs: (errorUs - boundUs) / 1000, latestMs: (errorUs + boundUs) / 1000 };
+    });
+  }
+}

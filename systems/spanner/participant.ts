@@ -1,0 +1,87 @@
+/** A non-coordinator participant leader of two-phase commit (§4.2.1). */
+import type { LaterReply } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import type { CommitRequest, Outcome } from './contract.ts';
+import type { Vote } from './coordinator.ts';
+import type { LeaderLog, ReplicaParts } from './leader-log.ts';
+import type { PreparedTransaction } from './log-records.ts';
+import type { Transaction, TransactionTable } from './transaction-table.ts';
+
+/** The name of a coverage probe. */
+export const BLOCKED = 'a prepared transaction waited for its coordinator';
+
+export class Participant {
+  private readonly replica: ReplicaParts;
+  private readonly log: LeaderLog;
+  private readonly transactions: TransactionTable;
+
+  constructor(replica: ReplicaParts, log: LeaderLog, transactions: TransactionTable) {
+    this.replica = replica;
+    this.log = log;
+    this.transactions = transactions;
+  }
+
+  /** Logs the prepare record of a transaction that has acquired its write locks, and votes. */
+  onLocked(transaction: Transaction): void {
+    const { tid, age } = transaction;
+    const { coordinator, writes } = transaction.request!;
+    const locks = this.transactions.locks.heldBy(tid);
+    const preparedAt = (ts: number) => ({ tid, age, ts, coordinator, locks, writes });
+    const makeRecord = (ts: number) => ({ op: 'prepare', ts, prepared: preparedAt(ts) }) as const;
+    transaction.isPrepared = true;
+    this.log.appendTimestamped(0, makeRecord, (ts) => {
+      this.replica.env.point('participant:prepared');
+      this.awaitOutcome(transaction, preparedAt(ts));
+    });
+  }
+
+  /**
+   * Votes against a transaction that has lost its locks. An earlier leader may have voted for it.
+   */
+  onLocksLost({ tid, coordinator }: CommitRequest, replies: readonly LaterReply<Outcome>[]): void {
+    this.sendVote(coordinator, { tid, group: this.replica.config.group }, (outcome) => {
+      for (const reply of replies) reply.answer(outcome);
+    });
+  }
+
+  /** Takes over a transaction that an earlier leader prepared. */
+  resume(prepared: PreparedTransaction): void {
+    const { tid, age, locks } = prepared;
+    const transaction = this.transactions.add(tid, age, '');
+    transaction.isPrepared = true;
+    for (const [key, mode] of this.replica.rules.locksAfterFailover(locks)) {
+      this.transactions.locks.claim(tid, key, mode, () => {});
+    }
+    this.awaitOutcome(transaction, prepared);
+  }
+
+  private awaitOutcome(transaction: Transaction, prepared: PreparedTransaction): void {
+    const { tid, ts, coordinator } = prepared;
+    const { env, config } = this.replica;
+    env.setTimer(config.repeatMs, () => {
+      if (!this.log.isClosed && this.transactions.isActive(transaction)) env.probe(BLOCKED);
+    });
+    const vote = { tid, group: config.group, ts };
+    this.sendVote(coordinator, vote, (outcome) => this.finish(transaction, outcome));
+  }
+
+  /**
+   * Logs the outcome, and releases the locks. The record's timestamp is at least the commit
+   * timestamp, so the next owner of a lock is ordered after this transaction, even if it only read.
+   */
+  private finish(transaction: Transaction, outcome: Outcome): void {
+    const { tid, waiting } = transaction;
+    const makeRecord = (ts: number) => ({ op: 'outcome', ts, tid, outcome }) as const;
+    this.log.appendTimestamped(outcome === 'ABORTED' ? 0 : outcome, makeRecord, () => {
+      this.transactions.remove(transaction);
+      for (const reply of waiting.splice(0)) reply.answer(outcome);
+    });
+  }
+
+  /** Retransmits a vote until the coordinator replies with the outcome. */
+  private sendVote(coordinator: string, vote: Vote, done: (outcome: Outcome) => void): void {
+    const { env, config } = this.replica;
+    const options = { repeatMs: config.repeatMs, isOver: () => this.log.isClosed };
+    retryUntilReply(env, config.groups[coordinator]!, 'vote', vote, done, options);
+  }
+}

@@ -1,0 +1,222 @@
+/** The scenarios that Spanner has in addition to the standard ones. */
+import {
+  accounts,
+  type ClientLoad,
+  type ClientPlan,
+  crashAtEach,
+  drawClients,
+  type Intent,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+  tellCrashes,
+  transfer,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { type ClusterParams, connect, replicasOf, universeOf } from './cluster.ts';
+import { crashPoints, type SpannerEvent } from './contract.ts';
+import type { SpannerObserver } from './observer.ts';
+import { BLOCKED } from './participant.ts';
+import type { SpannerLayers } from './reference.ts';
+import { drawSpannerClients } from './workload.ts';
+
+type Params = SystemParams<ClusterParams, ClientLoad>;
+type SpannerScenario = SystemScenario<Params, SpannerLayers, SpannerObserver, SpannerEvent>;
+
+/** Returns a client that performs `count` transactions. */
+function clientOf(id: string, count: number, makeIntent: () => Intent): ClientPlan {
+  return { id, settings: {}, intents: Array.from({ length: count }, makeIntent) };
+}
+
+function withdrawal(key: string, thinkMs: number): Intent {
+  return { op: 'withdraw', steps: [{ key, add: -1 }], thinkMs };
+}
+
+/**
+ * Returns faults that cut the first group off from the others for 850 ms, and crash a leader in
+ * that time. A new leader is elected before the coordinator stops waiting for the votes.
+ */
+function failoverWhilePrepared(
+  params: Params,
+  episode: number,
+  select: string,
+  crashAfterMs: number,
+): FaultAction[] {
+  const [first = [], ...others] = Object.values(universeOf(params).groups);
+  const atMs = 1500 * episode + 1000;
+  const down = { atMs: atMs + crashAfterMs, untilMs: atMs + crashAfterMs + 100 };
+  return [
+    {
+      id: `cut${episode}`,
+      kind: 'cut',
+      between: [first, others.flat()],
+      atMs,
+      untilMs: atMs + 850,
+    },
+    { id: `crash${episode}`, kind: 'crash', node: { select }, ...down },
+  ];
+}
+
+/** The number of clients with short transactions in `spanner/turns`. */
+const SHORT_CLIENTS = 6;
+
+export const scenarios: readonly SpannerScenario[] = [
+  {
+    name: 'spanner/chaos',
+    atLeast: { commits: 25, aborts: 5, crashes: 3 },
+    probes: [
+      { name: 'a crash point was reached', within: 5, seen: seen.crashPoint },
+      { name: 'a message was lost', within: 5, seen: seen.lost },
+      { name: BLOCKED, within: 5 },
+    ],
+  },
+  {
+    name: 'spanner/quiet',
+    description: 'clients transfer money without any faults, and clocks err by up to 10 ms',
+    plan: () => ({ profile: 'steady', clocks: 'ntp' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'spanner/clocks',
+    description: 'nothing fails, but clocks differ by up to 20 ms, within their error bounds',
+    // With more groups, it is more likely that two leaders' clocks differ widely.
+    defaults: { groups: 5 },
+    atLeast: { operations: 200 },
+    // Without invariants, a bug shows up as an anomaly that a client observes.
+    invariants: [],
+    plan: (stream, params) => ({
+      clocks: 'ntp',
+      clients: drawSpannerClients(stream, { ...params, operations: 50, thinkMs: 10 }),
+    }),
+  },
+  {
+    name: 'spanner/turns',
+    description: 'a transaction on all accounts must not starve among many short ones',
+    atLeast: { operations: 601 },
+    plan(stream, params) {
+      const keys = accounts(params.keys);
+      const steps = keys.map((key) => ({ key, add: 1 }));
+      const long = clientOf('long', 1, () => ({ op: 'write', steps, thinkMs: 0 }));
+      const short = drawClients(stream, SHORT_CLIENTS, (random) =>
+        Array.from({ length: 100 }, () => withdrawal(random.pick(keys), 0)),
+      );
+      return { clients: [long, ...short] };
+    },
+    async run(t, { observer }) {
+      await t.clientsDone();
+      // Only the first transaction of each other client can be older than the long one.
+      const { retries } = observer.clients[0]!;
+      t.expectInTime('younger ones do not abort the oldest', retries <= SHORT_CLIENTS, () => ({
+        message: `a transaction aborted ${retries} times, but only ${SHORT_CLIENTS} were older`,
+        kind: `it has begun again ${retries} times, and ${SHORT_CLIENTS} were older at most`,
+      }));
+    },
+  },
+  {
+    name: 'spanner/echoes',
+    description: 'requests arrive twice, often after their transaction has lost its locks',
+    atLeast: { operations: 60, aborts: 20 },
+    plan(stream, params) {
+      const clients = drawSpannerClients(stream, { ...params, keys: 3, thinkMs: 0 });
+      const copies = { kind: 'duplicate', ppm: 1_000_000, laterMs: [1, 60] } as const;
+      const faults = Object.entries(universeOf(params).groups).map(([group, to]): FaultAction => {
+        const others = replicasOf(params).filter((node) => !to.includes(node));
+        const from = [...clients.map(({ id }) => id), ...others];
+        return { id: `twice to ${group}`, ...copies, atMs: 0, from, to };
+      });
+      return { clients, faults };
+    },
+  },
+  {
+    name: 'spanner/cut-off',
+    description: 'a leader is cut off with a client, and must stop replying when its lease expires',
+    // The lease outlasts the election of the next Raft leader.
+    defaults: { leaseMs: 4000 },
+    atLeast: { operations: 100 },
+    plan(stream, params) {
+      const clients = drawSpannerClients(stream, { ...params, keys: 2, operations: 30 });
+      const read = { op: 'read', steps: [{ key: 'k0' }], thinkMs: 5 };
+      const others = [...replicasOf(params), ...clients.map(({ id }) => id)];
+      const between = [{ select: 'leader of g0' }, others] as const;
+      return {
+        clients: [...clients, clientOf('reader', 400, () => read)],
+        faults: [{ id: 'cut', kind: 'cut', atMs: 1200, untilMs: 7000, between }],
+      };
+    },
+  },
+  {
+    name: 'spanner/takeovers',
+    description: 'the groups are cut off from each other during a commit, and a leader crashes',
+    defaults: { leaseMs: 200 },
+    atLeast: { operations: 40, crashes: 5 },
+    plan(stream, params) {
+      const random = stream('crashes');
+      const faults = Array.from({ length: 6 }, (_, episode) => {
+        const leader = random.pick(['leader of g0', 'leader of g1']);
+        return failoverWhilePrepared(params, episode, leader, random.between(0, 100));
+      });
+      const clients = drawSpannerClients(stream, { ...params, operations: 15, thinkMs: 20 });
+      // These clients need only one group, so nothing but locks holds them up.
+      const local = accounts(params.keys).map((key) =>
+        clientOf(`only ${key}`, 100, () => withdrawal(key, random.between(0, 100))),
+      );
+      return { clocks: 'ntp', clients: [...clients, ...local], faults: faults.flat() };
+    },
+  },
+  {
+    name: 'spanner/read-locks',
+    description:
+      'a participant changes its leader while a prepared transaction has only read there',
+    defaults: { leaseMs: 200 },
+    atLeast: { crashes: 2 },
+    plan(stream, params) {
+      const random = stream('pauses');
+      // g0 coordinates, because it stores the first key. At g1, the transaction only reads k1.
+      const steps = [{ key: 'k0', add: -1 }, { key: 'k1' }];
+      const clients = [
+        clientOf('c0', 80, () => ({ op: 'withdraw', steps, thinkMs: 0 })),
+        // c1 tries to overwrite k1, and c2 makes the coordinator's timestamps advance.
+        clientOf('c1', 30, () => withdrawal('k1', random.between(50, 150))),
+        clientOf('c2', 50, () => withdrawal('k2', random.between(30, 70))),
+      ];
+      const faults = [0, 1].flatMap((i) => failoverWhilePrepared(params, i, 'leader of g1', 60));
+      return { clients, faults };
+    },
+  },
+  {
+    name: 'spanner/crash-points',
+    description: 'a leader crashes at each step of a commit, and a table shows the outcomes',
+    plan: (_, params) => ({
+      profile: 'steady',
+      clients: [],
+      faults: crashAtEach(replicasOf(params), crashPoints),
+    }),
+    async run(t, cluster) {
+      const { observer } = cluster;
+      const state = () => observer.state();
+      await tellCrashes(t, transfer('k0', 'k1'), (env) => connect(env, t, observer), state);
+      await cluster.audit();
+    },
+  },
+  {
+    name: 'spanner/broken-clock',
+    basedOn: 'spanner/clocks',
+    description: "a leader's clock errs by more than its bound, so reads miss completed writes",
+    expect: 'violation',
+    plan(stream, params) {
+      // Each transaction uses one group, because a participant would raise the timestamp.
+      const clients = drawClients(stream, params.clients, (random) =>
+        Array.from({ length: 100 }, () => {
+          const key = random.pick(accounts(params.keys));
+          const read = { op: 'read', steps: [{ key }], thinkMs: 10 };
+          return random.chance(1, 2) ? read : withdrawal(key, 10);
+        }),
+      );
+      const node = { select: 'leader of g0' };
+      return {
+        clients,
+        faults: [{ id: 'wrong', kind: 'clock', atMs: 1000, node, offsetMs: -100 }],
+      };
+    },
+  },
+];
