@@ -187,7 +187,7 @@ export const hotPartition: Scenario = defineScenario({
   },
 });
 
-/** Returns a generator of keys. `hot` percent are in partition 0, and the rest are spread evenly. */
+/** Returns a generator of keys. `hot` percent are in partition 0, and the rest spread evenly. */
 function skewedKeys(partitions: number, hot: number): () => string {
   let all = 0;
   let cold = 0;

@@ -52,7 +52,9 @@ function regression(
     if (now.ts >= old.ts && now.lsn >= old.lsn) continue;
     const [was, is] = [old, now].map(({ ts, lsn }) => `${ts} (${lsn})`);
     return {
-      message: `the timestamp (and lsn) of ${key ?? 'the last delete'} at ${node} fell from ${was} to ${is}`,
+      message:
+        `the timestamp (and lsn) of ${key ?? 'the last delete'} at ${node} ` +
+        `fell from ${was} to ${is}`,
       kind: `${key ?? 'what is gone'} at ${node} was of ${was}, and is of ${is}`,
     };
   }
@@ -83,7 +85,9 @@ export function capacityCheck(
     const allowed = Math.ceil(burst + (perSecond * windowMs) / 1000);
     if (++count <= allowed) return undefined;
     return {
-      message: `${count} requests were admitted within ${Math.ceil(windowMs)} ms, but ${perSecond} per second allow at most ${allowed}`,
+      message:
+        `${count} requests were admitted within ${Math.ceil(windowMs)} ms, ` +
+        `but ${perSecond} per second allow at most ${allowed}`,
       kind: `${count} requests were admitted, of ${allowed} at most`,
     };
   };

@@ -80,7 +80,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     return 'yes';
   }
 
-  /** Reserves items, including those that are only checked, so that conditions hold until commit. */
+  /** Reserves items, even those that are only checked, so that conditions hold until commit. */
   protected markPending(operations: readonly Operation[], request: PrepareRequest): void {
     const marks = Object.fromEntries(operations.map(({ key }) => [key, request]));
     this.update({ pending: { ...this.state.pending, ...marks } });

@@ -73,7 +73,7 @@ export function servePartition(env: Env, partition: DynamoPartition, config: Sto
   });
 }
 
-/** Returns a function that asks a coordinator to recover stalled transactions on some keys (§3.5). */
+/** Returns a function that asks a coordinator to recover transactions stalled on keys (§3.5). */
 function stallDetector(
   env: Env,
   partition: DynamoPartition,

@@ -41,7 +41,7 @@ export function servePeer(env: Env, peer: PaxosPeer): void {
   env.serve({ ...service });
 }
 
-/** Proposes a value at random servers until one of them knows the chosen value, and returns that. */
+/** Proposes a value at random servers until one knows the chosen value, and returns that. */
 export async function proposeValue(
   env: Env,
   servers: readonly string[],

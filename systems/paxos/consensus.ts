@@ -1,6 +1,6 @@
 /**
- * The choice of a single value: Lamport, *Paxos Made Simple*, 2001, §2. Every server plays all three
- * roles: proposer, acceptor and learner.
+ * The choice of a single value: Lamport, *Paxos Made Simple*, 2001, §2. Every server plays all
+ * three roles: proposer, acceptor and learner.
  */
 import type { Env, Timer } from '../../sim/index.ts';
 import {

@@ -80,7 +80,7 @@ export const calls: Figure = {
 export const duel: Figure = {
   name: 'duel',
   title: 'Rounds that two proposers need until one of them succeeds',
-  source: 'not from the paper: the minimum is one round each, reached if the wait exceeds a round',
+  source: 'the minimum of one round per proposer; the paper has no such figure',
   kind: 'bound',
   brokenBy: 'PX7',
   scenario: agreement.name,

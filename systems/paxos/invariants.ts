@@ -169,13 +169,14 @@ const onlyDoneForgotten: Invariant = {
       const before = mins.get(node) ?? 0;
       mins.set(node, min);
       if (min < before) {
-        const message = `${node} had forgotten the instances below ${before}, but now only below ${min}`;
+        const message =
+          `${node} had forgotten the instances below ${before}, ` + `but now only below ${min}`;
         return { message, kind: `${node} had forgotten all below ${before}, then below ${min}` };
       }
       const behind = servers.find((id) => (done.get(id) ?? -1) < min - 1);
       if (behind === undefined) return undefined;
       return {
-        message: `${node} forgot the instances below ${min}, but ${behind} still needs some of them`,
+        message: `${node} forgot the instances below ${min}, but ${behind} still needs some`,
         kind: `${node} has forgotten all below ${min}, and ${behind} is not done with that`,
       };
     };
@@ -195,7 +196,7 @@ const sameState: Invariant = {
       states.set(count, first);
       if (first === state) return undefined;
       return {
-        message: `after ${count} commands, ${node} has ${state}, but an earlier server had ${first}`,
+        message: `after ${count} commands, ${node} has ${state}, but another server had ${first}`,
         kind: `${node} after ${count} commands: ${state}; before: ${first}`,
       };
     };

@@ -118,7 +118,7 @@ export const scenarios: readonly PaxosScenario[] = [
           'old instances are forgotten',
           (status ?? 'forgotten') === 'forgotten',
           () => {
-            return `all servers are done with instance 0, but its status on ${id} is still "${status}"`;
+            return `all servers are done with instance 0, but on ${id} it is still "${status}"`;
           },
         );
       }

@@ -59,8 +59,13 @@ const peers: ClusterView = clusterView<ShownServer>({
   layout: 'ring',
   background: ['status'],
   isHidden: (id) => id === 'auditor' || id.includes('reader of'),
-  node({ isClient, fields: { proposer = 'idle', learned } }) {
-    if (isClient) return {};
+  node({ id, isClient, fields: { proposer = 'idle', learned } }, { operations }) {
+    if (isClient) {
+      const last = operations.findLast(({ client }) => client === id);
+      const { seq, value } = (last?.input ?? {}) as { seq?: number; value?: string };
+      const isProposing = seq !== undefined && last?.untilMs === undefined;
+      return isProposing ? { role: `wants ${value}` } : {};
+    }
     return {
       role: proposer === 'idle' ? 'acceptor' : `proposer, ${proposer}`,
       tone: TONES[proposer],
@@ -161,7 +166,8 @@ const messageLabels: MessagesView = {
   words: {
     prepare: ({ content }: Envelope<'prepare'>) => `prepare ${formatNumber(content.n)}`,
     promise({ seq, content: { n, accepted } }: Envelope<'promise'>, { to }: Sent) {
-      const promise = `promises ${to} to accept nothing below ${formatNumber(n)} in instance ${seq}`;
+      const promise =
+        `promises ${to} to accept nothing below ${formatNumber(n)} ` + `in instance ${seq}`;
       if (accepted === undefined) return { short: 'promise', told: promise };
       const earlier = formatNumber(accepted.n);
       const told = `${promise}, and reports that it has accepted ${earlier}`;

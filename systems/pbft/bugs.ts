@@ -134,7 +134,7 @@ export const bugs: readonly Bug<PbftLayers>[] = [
     title: 'The primary also sends a prepare, and it counts',
     guarantee: 'a prepared request has the votes of 2f + 1 different replicas',
     lesson:
-      "The pre-prepare already is the primary's vote. If its prepare counts too, 2f replicas form " +
+      "The pre-prepare is the primary's vote. If its prepare counts too, 2f replicas form " +
       'a quorum, and two such quorums may share only liars.',
     scenarios: ['pbft/two-faced'],
     seam: 'contract',

@@ -149,7 +149,7 @@ const viewChangeIsComplete: Invariant = {
       if (lost === undefined) return undefined;
       const [n, view] = lost;
       return {
-        message: `the view change of ${node} omits number ${n}, which prepared there in view ${view}`,
+        message: `the view change of ${node} omits number ${n}, which prepared in view ${view}`,
         kind: `${node} forgets what has prepared there as number ${n} in view ${view}`,
       };
     };
@@ -179,7 +179,9 @@ const stableStateIsKept: Invariant = {
       if (event.type === 'checkpoint') supporters.add(state, node);
       if (event.type === 'checkpoint' || supporters.count(state) > f) return undefined;
       return {
-        message: `${node} considers checkpoint ${event.n} stable, but fewer than f + 1 correct replicas have its state`,
+        message:
+          `${node} considers checkpoint ${event.n} stable, ` +
+          `but fewer than f + 1 correct replicas have its state`,
         kind: `${node} forgets the messages up to ${event.n}, and fewer have that state`,
       };
     };

@@ -11,7 +11,7 @@ const delayPrepareFrom = (from: string): Move => ({
 const challenge: Challenge = {
   title: 'Make a replica vote in a view that it has left',
   text:
-    'These replicas still process prepares during a view change, and their timeout is 50 ms. Make ' +
+    'These replicas still process prepares during a view change. Their timeout is 50 ms. Make ' +
     'one of them send a commit for view 0 after it has asked for view 1.',
   run: { scenario: 'pbft/quiet', seed: '1', params: { timeoutMs: 50, repeatMs: 200 } },
   bug: 'PB8',
@@ -37,13 +37,13 @@ export const twoFacedPrimary: Lesson = {
   title: 'A primary that proposes two requests for one number',
   source: 'PBFT §4.2, §4.4',
   text:
-    'Four replicas execute requests in the order that their primary chooses. A faulty primary can ' +
+    'Four replicas execute requests in the order that the primary chooses. A faulty primary can ' +
     'sign different orders for different backups, and no backup can detect that on its own.',
-  run: { scenario: 'pbft/two-faced', seed: '1' },
+  run: { scenario: 'pbft/two-faced', seed: '1', params: { clients: 2, operations: 2, keys: 1 } },
   steps: [
     {
       act: 'Follow one request',
-      change: { scenario: 'pbft/quiet' },
+      change: { scenario: 'pbft/quiet', params: {} },
       ask: {
         question: 'One of the four replicas may lie. How many equal replies does the client need?',
         options: ['One', 'Two', 'Three'],
@@ -60,14 +60,32 @@ export const twoFacedPrimary: Lesson = {
       act: 'Let the primary lie',
       ask: {
         question:
-          'r0 sends different requests for one number to its backups. What is the worst outcome?',
-        options: ['Replicas execute different requests', 'Execution stalls until r0 is replaced'],
-        answer: 'Execution stalls until r0 is replaced',
+          'r0 proposes request #1 as number 2 to r1, but request #0 to r2 and r3. Which of them ' +
+          'can prepare?',
+        options: ['Both', 'Only #0', 'Only #1'],
+        answer: 'Only #0',
       },
-      windowMs: [0, 400],
+      windowMs: [0, 1],
       say:
-        'Only a request that two backups accept can prepare, so correct replicas never diverge. ' +
-        'When no request gets enough votes, their timers expire, and r1 starts view 1.',
+        'A request prepares only if two backups accept it, and each backup accepts one request ' +
+        'per number. r1 is alone with #1, so it can never commit that request as number 2.',
+      highlight: [
+        { message: 'pre-prepare', from: 'r0' },
+        { panel: 'Sequence numbers', indexes: [2] },
+      ],
+    },
+    {
+      act: 'Run for longer, with four clients',
+      change: { params: {} },
+      ask: {
+        question: 'The lies of r0 leave a request unexecuted. What do the backups do?',
+        options: ['They skip the request', 'They replace the primary'],
+        answer: 'They replace the primary',
+      },
+      windowMs: [390, 398],
+      say:
+        'A backup that waits too long for a request asks for the next view. With three such ' +
+        'view changes, r1 starts view 1, and proposes again everything that may have committed.',
       highlight: [{ node: 'r1', note: 'new primary' }, { message: 'new-view' }],
       shows: [{ node: 'r1', fields: { view: 1, phase: 'primary' }, byMs: 398 }],
     },
@@ -95,7 +113,7 @@ export const twoFacedPrimary: Lesson = {
         options: ['One', 'Two'],
         answer: 'One',
       },
-      windowMs: [0, 1],
+      windowMs: [0, 2],
       say:
         'The liars and one correct replica form a quorum. The liars can do the same with the ' +
         'other correct replica for another request, so tolerating two liars takes seven replicas.',

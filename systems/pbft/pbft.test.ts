@@ -7,7 +7,7 @@ import { pbft } from './system.ts';
 
 testSystem(pbft, { seeds: 1, firstSeeds: { PB4: 3 } });
 
-test('a primary that crashes before it saves a pre-prepare may propose another request', async () => {
+test('a primary may reuse a number if it crashed before saving the pre-prepare', async () => {
   const quiet = pbft.scenarios.find(({ name }) => name === 'pbft/quiet')!;
   const point = { node: 'r0', point: 'replica:before-save', nth: 1, downMs: 1 };
   const faults = [{ id: 'crash', kind: 'crash-point', atMs: 0, ...point }] as const;

@@ -1,5 +1,5 @@
 /**
- * The validation of messages and proofs (§4.2 to §4.4). Any single replica may be faulty, so a claim
+ * The validation of messages and proofs (§4.2 to §4.4). Any one replica may be faulty, so a claim
  * counts only if it carries enough signatures.
  */
 import type { Signed } from '../parts/signatures.ts';

@@ -1,6 +1,6 @@
 /**
  * A replica: Castro and Liskov, *Practical Byzantine Fault Tolerance*, OSDI 1999, §4. Up to f of
- * the 3f + 1 replicas may behave arbitrarily. A *pre-prepare* assigns a sequence number to a request.
+ * the 3f + 1 replicas may behave arbitrarily. A *pre-prepare* gives a request a sequence number.
  * *Prepares* ensure that no other request gets that number in this view, and *commits* ensure that
  * later views keep it.
  */

@@ -8,7 +8,7 @@ export const pbftRules = {
   /** Returns true unless a different digest is accepted for the same view and number (§4.2). */
   accepts: (digest: string, accepted: string | undefined): boolean =>
     accepted === undefined || digest === accepted,
-  /** Returns true if a prepared request with commits from this many replicas is committed (§4.2). */
+  /** Returns true if a prepared request with this many commit senders is committed (§4.2). */
   isCommitted: (replicas: number, f: number): boolean => replicas > 2 * f,
   /** Returns true if a client may use a result that this many replicas have sent (§4.1). */
   isCertain: (replicas: number, f: number): boolean => replicas > f,

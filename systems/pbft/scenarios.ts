@@ -119,6 +119,8 @@ const POINTS = {
 const crashPoints = pbft({
   name: 'pbft/crash-points',
   description: 'replicas crash at the named crash points, and recover from their disks',
+  // Naming crash points is optional, and without them too few crashes happen.
+  isGraded: false,
   atLeast: { operations: 75, crashes: 5 },
   plan(stream, params) {
     const liars = drawLiars(stream, params, LIES);

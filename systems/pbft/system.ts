@@ -52,7 +52,7 @@ export const pbft: Pack = defineSystem({
       source: 'PBFT §4.2, §4.4',
       tests: [],
       questions: [
-        'Do you count different senders with valid signatures, and leave out a prepare from the primary?',
+        'Do you count only different, verified senders, and no prepare from the primary?',
         "Do you check a pre-prepare's signer, its digest and the client's signature?",
         'Is an accepted pre-prepare on disk before you send anything about it?',
         'Does a backup validate every proof in a new-view message, and compute O itself?',
@@ -65,7 +65,7 @@ export const pbft: Pack = defineSystem({
       source: 'PBFT §4.4',
       tests: [],
       questions: [
-        'After sending a view change, do you ignore pre-prepares, prepares and commits of the old view?',
+        'After sending a view change, do you ignore all three phases of the old view?',
         'Do prepared proofs survive a restart, and a view in which nothing prepares?',
         "Do you report 'entered' after a restart, and before accepting a new view's pre-prepares?",
       ],

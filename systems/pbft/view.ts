@@ -55,6 +55,8 @@ const replicas: ClusterView = clusterView<ShownReplica>({
   layout: 'ring',
   background: ['status', 'checkpoint'],
   isHidden: (id) => id === 'auditor',
+  // A plan lists a liar among its clients, but it is a replica.
+  isClient: (id) => id.startsWith('c'),
   playground: { scenario: 'pbft/quiet', seed: '1', params: { operations: 5, chaosMs: 5000 } },
   node({ isClient, fields: { phase, view } }) {
     if (isClient || phase === undefined) return {};
@@ -77,7 +79,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'log',
       title: 'Sequence numbers',
-      caption: "box = a request's digest, solid = committed; liars are not shown",
+      caption: "box = a request's digest, solid = committed; a liar's row is empty",
       read: ({ servers }) => ({
         rows: servers.map((replica) => ({ id: replica.id, cells: cellsOf(replica) })),
       }),
@@ -85,7 +87,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'quorum',
       title: 'Phases',
-      caption: 'the correct replicas that have reached each phase for the latest number',
+      caption: "correct replicas only; a liar's vote can complete a quorum",
       read(state) {
         const latest = latestVote(state);
         if (latest === undefined) return { counters: [] };

@@ -36,7 +36,7 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     title: 'A server accepts a client that has seen more than it has',
     guarantee: 'a session never sees an older state after a newer one',
     lesson:
-      'Servers lag by different amounts. A client that moves sends the last zxid it has seen, and ' +
+      'Servers lag by different amounts. A client that moves sends the last zxid it saw, and ' +
       'a server that has not reached that zxid must reject it.',
     scenarios: ['zookeeper/cut-off'],
     layers: { rules: { mayConnect: () => true } },
@@ -84,7 +84,7 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     title: 'A follower replies to sync by itself',
     guarantee: 'a read after sync sees all writes that completed earlier',
     lesson:
-      'A follower cannot tell how far behind it is. Only when its sync comes back through the log ' +
+      'A follower cannot tell how far behind it is. Only when its sync returns through the log ' +
       'does it know that it has applied all earlier writes.',
     scenarios: ['zookeeper/chaos'],
     seam: 'contract',

@@ -20,7 +20,7 @@ export function addMissingNodeWatcher(context: ClientContext): void {
       'exists alone waits for a node that is not there',
       triggered.join() === 'exists',
       () => ({
-        message: `creating the znodes triggered the watches of [${triggered.join(', ')}], not [exists]`,
+        message: `new znodes triggered the watches of [${triggered.join(', ')}], not [exists]`,
         kind: `of new nodes ${triggered.join(' and ') || 'nobody'} was told`,
       }),
     );

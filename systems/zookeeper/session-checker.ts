@@ -74,13 +74,17 @@ class SessionChecker implements ClientListener {
     for (const [watch, since] of this.watches) {
       const hasChanged = this.observer.hasChanged(watch, since, reply.zxid);
       t.expect('an event comes before the change is seen', !hasChanged, () => ({
-        message: `${client} has watched ${watch} since zxid ${since}, and got a reply with zxid ${reply.zxid} before the event for its change`,
+        message:
+          `${client} has watched ${watch} since zxid ${since}, ` +
+          `and got a reply with zxid ${reply.zxid} before the event for its change`,
         kind: `${client} watches ${watch} since ${since}, and is answered from ${reply.zxid}`,
       }));
     }
     const next = this.pending.shift();
     t.expect('results come in the order of requests', next?.id === reply.id, () => ({
-      message: `${client} got the reply to request ${reply.id}, but expected ${next === undefined ? 'none' : `that to request ${next.id}`}`,
+      message:
+        `${client} got the reply to request ${reply.id}, ` +
+        `but expected ${next === undefined ? 'none' : `that to request ${next.id}`}`,
       kind: `${client} is answered request ${reply.id} before ${next?.id}`,
     }));
     if (request === undefined || next === undefined) return;
@@ -120,7 +124,9 @@ class SessionChecker implements ClientListener {
     });
     sequentialNodes.push({ zxid, path });
     this.t.expect('sequential nodes are numbered in order', other === undefined, () => {
-      return `${this.client} has created ${path} in entry ${zxid}, out of order with ${other!.path}`;
+      return (
+        `${this.client} has created ${path} in entry ${zxid}, ` + `out of order with ${other!.path}`
+      );
     });
   }
 
@@ -128,7 +134,9 @@ class SessionChecker implements ClientListener {
     const { t, client } = this;
     const { zxid, error } = reply;
     t.expect('a read answers the state that it names', this.matchesTree(read, reply), () => ({
-      message: `the reply to ${read.op} ${read.path} of ${client} does not match the tree at zxid ${zxid}: ${JSON.stringify(reply)}`,
+      message:
+        `the reply to ${read.op} ${read.path} of ${client} ` +
+        `does not match the tree at zxid ${zxid}: ${JSON.stringify(reply)}`,
       kind: `after entry ${zxid}, ${client} is told of ${read.path}: ${JSON.stringify(reply)}`,
     }));
     const setsWatch = read.watch === true && (error === undefined || read.op === 'exists');

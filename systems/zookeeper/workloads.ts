@@ -1,4 +1,4 @@
-/** The programs that clients run on ZooKeeper. `SessionChecker` checks every reply that they get. */
+/** The programs that clients run on ZooKeeper. `SessionChecker` checks all of their replies. */
 import { z } from 'zod';
 import {
   type ClientLoad,
@@ -133,7 +133,8 @@ async function readConfiguration(
   if (!isReady || error !== undefined) return;
   const isComplete = parts.every((part) => part.data === data);
   t.expect('a configuration that is ready is whole', isComplete, () => {
-    return `${env.id} reads ${parts.map((part) => part.data).join(', ')} while ${READY} says ${data}`;
+    const values = parts.map((part) => part.data).join(', ');
+    return `${env.id} reads ${values} while ${READY} says ${data}`;
   });
 }
 
