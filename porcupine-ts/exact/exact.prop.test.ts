@@ -138,6 +138,15 @@ describe('the exact algorithms agree with the general search', () => {
   test('append-list', () => {
     agreement(() => distinct(workloads.appendList(one), value), { illegal: 350, exact: 2200 });
   });
+  test('queue, with repeated elements', () => {
+    agreement(() => workloads.queue(one), { illegal: 100, exact: 1500 });
+  });
+  test('set, with repeated elements', () => {
+    agreement(() => workloads.set(one), { illegal: 100, exact: 1500 });
+  });
+  test('cas-register, with repeated values', () => {
+    agreement(() => workloads.casRegister(one), { illegal: 100, exact: 1500 });
+  });
   test('log', () => {
     agreement(() => workloads.log(one), { illegal: 500, exact: 2250 });
   });

@@ -1,254 +1,111 @@
+/**
+ * Looks for a linearization of a register history with repeated values, using a beam search.
+ *
+ * The general search tries the subsets of the overlapping writes, which is hopeless for 50 clients.
+ * This search instead scans the returns in time order, and places an operation only when it has to:
+ * when it is about to return, or when it supplies the value for one that is. It can still insert
+ * operations into the past, because a write hides whatever comes directly before it.
+ */
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { NEVER, type Timeline } from '../history/timeline.ts';
-import { Ring } from './ring.ts';
+import { type Candidate, RegisterMoves } from './register-moves.ts';
 import type { ValueEffect } from './unique-values.ts';
 
-/**
- * The search gives up after examining this many in-progress operations per operation of the part.
- */
-const MAX_VISITS = 2000;
+/** The number of candidates to keep. It grows by `WIDTH_FACTOR` after each failure. */
+const MIN_WIDTH = 2;
+const MAX_WIDTH = 2048;
+const WIDTH_FACTOR = 4;
+/** After a failure, the search goes back this many returns for each failure at that point. */
+const REWIND_RETURNS = 64;
+/** The search gives up after examining this many unplaced operations, plus some per operation. */
+const MIN_WORK = 50_000_000;
+const WORK_PER_OPERATION = 4000;
 
-/**
- * Searches for a linearization of a register history with repeated values, in roughly linear time.
- * Returns undefined if it finds none, which does not prove that none exists.
- */
+/** Returns undefined if the search finds no linearization, which does not prove that none exists. */
 export function orderRepeatedValues<I, O>(
   { operations, timeline }: Part<I, O>,
   initial: unknown,
   effectOf: (operation: Operation<I, O>) => ValueEffect,
 ): readonly number[] | undefined {
   const effects = operations.map(effectOf);
-  if (effects.some(({ kind }) => kind === 'cas')) return undefined;
-  return new BackwardScan(timeline, effects).order(initial);
+  const hasUnknownResult = (operation: number): boolean => {
+    const effect = effects[operation]!;
+    return effect.kind === 'cas' && effect.held === undefined;
+  };
+  if (timeline.byReturn.some(hasUnknownResult)) return undefined;
+  const moves = new RegisterMoves(timeline, effects);
+  const found = beamSearch(
+    moves,
+    moves.start(initial),
+    callsBeforeEachReturn(timeline, effects),
+    timeline,
+  );
+  return found && moves.linearizationOf(found);
 }
 
-/** Marks a state in which the register may hold any value, because a write comes next. */
-const ANYTHING = Symbol('anything');
-
-/** Where an operation is placed: at the current point of the scan, or at the last free point. */
-type Way = 'now' | 'earlier';
-
-/** A backtracking point: the untried alternative, and the state to restore before trying it. */
-interface Choice {
-  readonly at: number;
-  readonly other: Way;
-  readonly placed: number;
-  readonly held: unknown;
-  readonly freePlace: number;
-  readonly freeAt: number;
+/** Returns, for each return, the useful operations that were called since the previous return. */
+function callsBeforeEachReturn(
+  { entries, returnAt, operationCount }: Timeline,
+  effects: readonly ValueEffect[],
+): number[][] {
+  const wanted = new Set<unknown>();
+  for (const effect of effects) {
+    if (effect.kind !== 'nothing' && effect.kind !== 'write')
+      wanted.add(effect.kind === 'cas' ? effect.from : effect.value);
+  }
+  const calls: number[][] = [[]];
+  for (const entry of entries) {
+    const effect = effects[entry];
+    if (entry >= operationCount) calls.push([]);
+    else if (
+      returnAt[entry] !== NEVER ||
+      effect?.kind === 'cas' ||
+      (effect?.kind === 'write' && wanted.has(effect.value))
+    ) {
+      calls.at(-1)!.push(entry);
+    }
+  }
+  return calls;
 }
 
-/**
- * Builds a linearization by scanning the history backwards in time. An operation is placed at its
- * call at the latest. `held` is the value that the operations placed so far need to find in the
- * register.
- *
- * Placing a write of that value makes the point before it **free**, meaning that the register may
- * hold anything there. Further writes can be inserted at a free point, each with its reads, without
- * affecting other operations. An operation on a value other than `held` therefore either goes to
- * the last free point, or a write of `held` is placed now. If both are possible, the search
- * backtracks to the other option at a dead end, but never twice for the same remaining operations.
- */
-class BackwardScan {
-  private readonly timeline: Timeline;
-  private readonly effects: readonly ValueEffect[];
-  /** The placed operations, in linearization order. */
-  private readonly sequence: Ring;
-  /** The operations that are in progress at the current point of the scan. */
-  private readonly open: Ring;
-  private readonly isPlaced: Uint8Array;
-  private readonly placed: number[] = [];
-  private readonly choices: Choice[] = [];
-  private readonly seen = new Set<string>();
-  private held: unknown = ANYTHING;
-  /** The operation that follows the last free point. `freeAt` is that point's timeline position. */
-  private freePlace: number;
-  private freeAt = NEVER - 1;
-  private looks = 0;
-
-  constructor(timeline: Timeline, effects: readonly ValueEffect[]) {
-    const { operationCount, returnAt } = timeline;
-    this.timeline = timeline;
-    this.effects = effects;
-    this.sequence = new Ring(operationCount);
-    this.open = new Ring(operationCount);
-    this.isPlaced = new Uint8Array(operationCount);
-    this.freePlace = operationCount;
-    const found = new Set<unknown>();
-    for (const effect of effects) if (effect.kind === 'read') found.add(effect.value);
-    for (const [operation, effect] of effects.entries()) {
-      const isPending = returnAt[operation] === NEVER;
-      if (isPending && effect.kind === 'write' && found.has(effect.value)) this.enter(operation);
+/** Passes all returns. Where all candidates fail, it repeats the last stretch with a wider beam. */
+function beamSearch(
+  moves: RegisterMoves,
+  start: Candidate,
+  calls: readonly (readonly number[])[],
+  { byReturn, operationCount }: Timeline,
+): Candidate | undefined {
+  /** The beam before every `REWIND_RETURNS`-th return. */
+  const checkpoints: (readonly Candidate[])[] = [];
+  const maxWork = MIN_WORK + WORK_PER_OPERATION * operationCount;
+  let beam: readonly Candidate[] = [start];
+  let [width, failures, failedAt, work] = [MIN_WIDTH, 0, -1, 0];
+  let hasDiscarded = false;
+  for (let rank = 0; rank < byReturn.length; rank++) {
+    if (rank % REWIND_RETURNS === 0) checkpoints[rank / REWIND_RETURNS] = beam;
+    const next = distinct(beam.flatMap((each) => moves.pass(each, calls[rank]!, byReturn[rank]!)));
+    for (const { unplaced } of next) work += unplaced.length;
+    hasDiscarded ||= next.length > width;
+    beam = next.slice(0, width);
+    if (work > maxWork) return undefined;
+    if (beam.length > 0) {
+      if (rank > failedAt) [width, failures] = [MIN_WIDTH, 0];
+      continue;
     }
+    if (width >= MAX_WIDTH || !hasDiscarded) return undefined;
+    [width, failedAt] = [width * WIDTH_FACTOR, Math.max(failedAt, rank)];
+    const checkpoint = Math.max(0, Math.floor(rank / REWIND_RETURNS) - ++failures);
+    beam = checkpoints[checkpoint]!;
+    rank = checkpoint * REWIND_RETURNS - 1;
   }
+  return beam[0];
+}
 
-  order(initial: unknown): number[] | undefined {
-    const { entries, operationCount } = this.timeline;
-    let at = entries.length - 1;
-    let way: Way | undefined;
-    while (at >= 0 || (this.held !== ANYTHING && this.held !== initial)) {
-      if (this.looks > MAX_VISITS * operationCount) return undefined;
-      if (at >= 0 && this.passes(at, way)) {
-        at--;
-        way = undefined;
-        continue;
-      }
-      const choice = this.choices.pop();
-      if (choice === undefined) return undefined;
-      this.takeBack(at, choice);
-      ({ at, other: way } = choice);
-    }
-    const order: number[] = [];
-    const { sequence } = this;
-    for (let each = sequence.first; each !== sequence.end; each = sequence.next(each)) {
-      order.push(each);
-    }
-    return order;
-  }
-
-  /** Processes one call or return. Returns false if its operation cannot be placed. */
-  private passes(at: number, way: Way | undefined): boolean {
-    const { entries, operationCount } = this.timeline;
-    const entry = entries[at]!;
-    if (entry >= operationCount) {
-      const operation = entry - operationCount;
-      const effect = this.effects[operation]!;
-      this.enter(operation);
-      if (effect.kind === 'read' && effect.value === this.held) this.place(operation);
-      return true;
-    }
-    if (this.held === ANYTHING) this.becomeFree(at);
-    if (this.isPlaced[entry] === 0 && !this.findsPlace(entry, at, way)) return false;
-    this.open.remove(entry);
-    return true;
-  }
-
-  private findsPlace(operation: number, at: number, given: Way | undefined): boolean {
-    const { timeline, freeAt, held } = this;
-    const effect = this.effects[operation]!;
-    const isPending = timeline.returnAt[operation] === NEVER;
-    if (effect.kind === 'nothing' || effect.kind === 'cas') {
-      if (!isPending) this.place(operation);
-      return true;
-    }
-    const { kind, value } = effect;
-    const isWrite = kind === 'write';
-    if (isWrite && value === held) {
-      this.place(operation);
-      this.held = ANYTHING;
-      return true;
-    }
-    const readers = isWrite ? this.openOnes('read', value) : [];
-    if (isPending && readers.length === 0) return true;
-    // `ending` is a write of the held value, and `writer` is a write to put at the last free point.
-    const ending = held === ANYTHING ? undefined : this.soonest(this.openOnes('write', held));
-    const wasOpen = (one: number): boolean => timeline.returnAt[one]! > freeAt;
-    const writers = isWrite ? [operation] : this.openOnes('write', value);
-    const writer = wasOpen(operation) ? this.soonest(writers.filter(wasOpen)) : undefined;
-    const canBeNow = held === ANYTHING ? !isWrite : ending !== undefined;
-    if (!canBeNow && writer === undefined) return isPending;
-    const isBetterNow = isWrite
-      ? readers.some((reader) => !wasOpen(reader))
-      : held === ANYTHING || this.callOf(writer) >= this.callOf(ending);
-    const best: Way = canBeNow && (writer === undefined || isBetterNow) ? 'now' : 'earlier';
-    const hasOther = canBeNow && writer !== undefined && (!isWrite || isBetterNow);
-    if (given === undefined && hasOther && !this.isNew(at, best)) return false;
-    if ((given ?? best) === 'earlier') this.placeWithReaders(writer!);
-    else {
-      if (ending !== undefined) this.place(ending);
-      this.becomeFree(at);
-      if (isWrite) this.placeWithReaders(operation);
-      else {
-        for (const reader of this.openOnes('read', value)) this.place(reader);
-        this.held = value;
-      }
-    }
-    return true;
-  }
-
-  /** Records a backtracking point. Returns false if the same situation was already explored. */
-  private isNew(at: number, best: Way): boolean {
-    const { held, freePlace, freeAt, open, seen } = this;
-    const left: number[] = [];
-    for (let one = open.first; one !== open.end; one = open.next(one)) {
-      if (this.isPlaced[one] === 0) left.push(this.timeline.returnAt[one]! > freeAt ? ~one : one);
-    }
-    this.looks += left.length;
-    const key = `${at} ${String(held)} ${left.toSorted((a, b) => a - b).join(' ')}`;
-    if (seen.has(key)) return false;
-    seen.add(key);
-    const other = best === 'now' ? 'earlier' : 'now';
-    this.choices.push({ at, other, placed: this.placed.length, held, freePlace, freeAt });
-    return true;
-  }
-
-  /** Restores the state of an earlier backtracking point. */
-  private takeBack(at: number, { at: before, placed, held, freePlace, freeAt }: Choice): void {
-    const { entries, operationCount } = this.timeline;
-    for (let passed = Math.max(at, -1) + 1; passed <= before; passed++) {
-      const entry = entries[passed]!;
-      if (entry < operationCount) this.open.putBack(entry);
-      else this.open.remove(entry - operationCount);
-    }
-    while (this.placed.length > placed) {
-      const operation = this.placed.pop()!;
-      this.sequence.remove(operation);
-      this.isPlaced[operation] = 0;
-    }
-    Object.assign(this, { held, freePlace, freeAt });
-  }
-
-  private enter(operation: number): void {
-    this.open.insert(operation, this.open.end);
-  }
-
-  private becomeFree(at: number): void {
-    this.held = ANYTHING;
-    this.freePlace = this.sequence.first;
-    this.freeAt = at;
-  }
-
-  /** Inserts an operation into the linearization, by default at the front. */
-  private place(operation: number, place: number = this.sequence.first): void {
-    this.sequence.insert(operation, place);
-    this.isPlaced[operation] = 1;
-    this.placed.push(operation);
-  }
-
-  /**
-   * Places a write at the last free point, followed by the reads of its value that were in progress
-   * then.
-   */
-  private placeWithReaders(writer: number): void {
-    const { freePlace, freeAt, timeline } = this;
-    const { value } = this.effects[writer] as { readonly value: unknown };
-    this.place(writer, freePlace);
-    for (const reader of this.openOnes('read', value)) {
-      if (timeline.returnAt[reader]! > freeAt) this.place(reader, freePlace);
-    }
-  }
-
-  /** Returns the unplaced in-progress operations with the given kind and value. */
-  private openOnes(kind: 'read' | 'write', value: unknown): number[] {
-    const { open, effects, isPlaced } = this;
-    const found: number[] = [];
-    for (let one = open.first; one !== open.end; one = open.next(one)) {
-      this.looks++;
-      const effect = effects[one]!;
-      if (effect.kind === kind && effect.value === value && isPlaced[one] === 0) found.push(one);
-    }
-    return found;
-  }
-
-  /** Returns the latest-called operation, which the backward scan must place soonest. */
-  private soonest(operations: readonly number[]): number | undefined {
-    let found: number | undefined;
-    for (const each of operations) if (this.callOf(each) > this.callOf(found)) found = each;
-    return found;
-  }
-
-  private callOf(operation: number | undefined): number {
-    return operation === undefined ? -1 : this.timeline.callAt[operation]!;
-  }
+/** Sorts candidates from the most to the least promising, and removes the equivalent ones. */
+function distinct(candidates: Candidate[]): Candidate[] {
+  const seen = new Set<number>();
+  return candidates
+    .sort((a, b) => b.score - a.score || b.current.start - a.current.start)
+    .filter(({ hash }) => !seen.has(hash) && seen.add(hash));
 }

@@ -1,3 +1,5 @@
+import { decideQueue } from '../exact/collections/queue.ts';
+import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
@@ -38,6 +40,12 @@ export const queueModel: Model<readonly Element[], QueueInput, QueueOutput> = {
       return input.op === 'enqueue' && isKnown && !taken.has(input.value) ? undefined : input;
     };
   },
+  decide: (part) =>
+    decideQueue(part, ({ input, output }) => {
+      return { kind: input.op, value: input.op === 'enqueue' ? input.value : output?.value };
+    }),
+  writtenValue: (input) => (input.op === 'enqueue' ? input.value : undefined),
+  isLegalSequence,
   stateKey: (elements) => JSON.stringify(elements),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
@@ -45,3 +53,14 @@ export const queueModel: Model<readonly Element[], QueueInput, QueueOutput> = {
     return callText('enqueue', input, [input.value], output === undefined ? '?' : undefined);
   },
 };
+
+function isLegalSequence(operations: readonly Operation<QueueInput, QueueOutput>[]): boolean {
+  const elements: Element[] = [];
+  let front = 0;
+  for (const { input, output } of operations) {
+    if (input.op === 'enqueue') elements.push(input.value);
+    else if (output !== undefined && output.value !== (elements[front] ?? null)) return false;
+    else if (front < elements.length) front++;
+  }
+  return true;
+}

@@ -1,3 +1,6 @@
+import type { SetEffect } from '../exact/collections/set-elements.ts';
+import { decideSet } from '../exact/collections/set.ts';
+import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
@@ -59,6 +62,9 @@ export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
       return input.op === 'add' && !seen.has(input.value) ? undefined : input;
     };
   },
+  decide: (part) => decideSet(part, effectOf),
+  writtenValue: (input) => (input.op === 'add' ? input.value : undefined),
+  isLegalSequence,
   stateKey: (elements) => JSON.stringify(elements),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
@@ -69,6 +75,34 @@ export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
   },
   describeState: (elements) => `{${elements.map((each) => JSON.stringify(each)).join(', ')}}`,
 };
+
+function effectOf({ input, output }: Operation<SetInput, SetOutput>): SetEffect {
+  if (input.op === 'read') return { kind: 'read', values: output?.values };
+  const { op: kind, value } = input;
+  if (kind === 'contains') return { kind, value, present: output?.present };
+  return { kind, value, changed: output?.changed };
+}
+
+function isLegalSequence(operations: readonly Operation<SetInput, SetOutput>[]): boolean {
+  const elements = new Set<Element>();
+  return operations.every(({ input, output }) => {
+    if (input.op === 'read') {
+      if (output === undefined) return true;
+      const { values = [] } = output;
+      const isDistinct = new Set(values).size === values.length;
+      return (
+        isDistinct && values.length === elements.size && values.every((each) => elements.has(each))
+      );
+    }
+    const present = elements.has(input.value);
+    if (input.op === 'contains') return output === undefined || output.present === present;
+    if (input.op === 'add') elements.add(input.value);
+    else elements.delete(input.value);
+    return (
+      output?.changed === undefined || output.changed === (present === (input.op === 'remove'))
+    );
+  });
+}
 
 function isContent(values: readonly Element[] | undefined, elements: readonly Element[]): boolean {
   if (values?.length !== elements.length) return false;

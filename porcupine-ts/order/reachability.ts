@@ -1,4 +1,5 @@
 import { type DependencyGraph, Edge, NONE } from './graph.ts';
+import type { Versions } from './problem.ts';
 
 /** The maximum total size of the vector clocks, in 32-bit words (256 MiB). */
 const MAX_WORDS = 2 ** 26;
@@ -20,16 +21,22 @@ export class Reachability {
   private readonly tails: number[] = [];
   /** 1 for the nodes whose chain is reserved for their successor in the same session. */
   private readonly isReserved: Uint8Array;
+  /** 1 for the nodes that need a chain. A node that precedes nothing and writes nothing does not. */
+  private readonly needsChain: Uint8Array;
   /** The clocks of all nodes, with `width` words for each. */
   private clocks: Int32Array = new Int32Array(0);
   private width = 0;
 
-  private constructor(graph: DependencyGraph) {
+  private constructor(graph: DependencyGraph, { writerOf }: Versions) {
     this.graph = graph;
     this.chainOf = new Int32Array(graph.nodeCount);
-    this.positionOf = new Int32Array(graph.nodeCount);
+    // The initial position exceeds every clock, so a node without a chain precedes nothing.
+    this.positionOf = new Int32Array(graph.nodeCount).fill(graph.nodeCount + 1);
     this.isReserved = new Uint8Array(graph.nodeCount);
+    this.needsChain = Uint8Array.from(graph.firstOut, (edge) => (edge === NONE ? 0 : 1));
+    for (const writer of writerOf) if (writer !== NONE) this.needsChain[writer] = 1;
     for (let edge = 0; edge < graph.edgeCount; edge++) {
+      if (this.needsChain[graph.to[edge]!] === 0) continue;
       if (this.continuesChain(edge)) this.isReserved[graph.from[edge]!] = 1;
     }
   }
@@ -40,13 +47,9 @@ export class Reachability {
    *
    * @param order - a topological order of the graph
    */
-  static of(graph: DependencyGraph, order: readonly number[]): Reachability | undefined {
-    const reachability = new Reachability(graph);
+  static of(graph: DependencyGraph, versions: Versions, order: readonly number[]): Reachability | undefined {
+    const reachability = new Reachability(graph, versions);
     return order.every((node) => reachability.add(node)) ? reachability : undefined;
-  }
-
-  get chainCount(): number {
-    return this.tails.length;
   }
 
   /** Returns true if there is a path of one or more edges from `a` to `b`. */
@@ -109,6 +112,7 @@ export class Reachability {
         if (count > clocks[node * width + each]!) clocks[node * width + each] = count;
       }
     }
+    if (this.needsChain[node] === 0) return true;
     if (chain === NONE) {
       chain = tails.findIndex((tail) => this.isReserved[tail] === 0 && this.precedes(tail, node));
     }

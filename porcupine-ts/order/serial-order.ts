@@ -48,7 +48,7 @@ function inferUntilStable({ graph, versions }: OrderProblem, budget: StepBudget)
     const order = graph.topologicalOrder();
     if (order === undefined) return false;
     if (round === MAX_ROUNDS || budget.pollNow() !== undefined) return true;
-    const reachability = Reachability.of(graph, order);
+    const reachability = Reachability.of(graph, versions, order);
     if (reachability === undefined) return true;
     const { edgeCount } = graph;
     inferEdges(graph, versions, reachability, Edge.writeWrite | Edge.readWrite);

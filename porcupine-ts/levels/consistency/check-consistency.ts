@@ -106,7 +106,7 @@ function checkCausalLevels(
     verdicts.addAnomaly(cycleAnomaly('causal', 'read before written', reason, findCycle(graph)!));
     return graph;
   }
-  const reachability = Reachability.of(graph, order);
+  const reachability = Reachability.of(graph, readsFrom.versions, order);
   if (reachability === undefined) {
     for (const level of ['causal', 'causal+'] as const) verdicts.leaveUnknown(level, 'memory');
     return graph;

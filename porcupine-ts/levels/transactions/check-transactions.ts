@@ -1,6 +1,6 @@
 import { checkOperations } from '../../check.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import type { Timeline } from '../../history/timeline.ts';
+import { NEVER, type Timeline, timelineOfStamps } from '../../history/timeline.ts';
 import { validateHistory } from '../../history/validate-history.ts';
 import type { Element } from '../../models/sequence.ts';
 import {
@@ -46,6 +46,9 @@ export interface TransactionOptions extends LevelLimits {
  * With repeated values, the general linearizability search is tried up to this many transactions.
  */
 const MAX_GENERAL_SEARCH = 10_000;
+
+/** The delays, in calls and returns, after which a commit is first assumed to be visible to all. */
+const DELAYS = [0, 32, 256, 2048];
 
 /**
  * Checks a history of transactions against all isolation levels, and names its anomalies.
@@ -162,25 +165,28 @@ class IsolationCheck {
     const isSplit = level === 'snapshot-isolation';
     const versions = unorderedVersions(this.keys, isSplit);
     const priorityOf = (node: number): number => timeline.callAt[isSplit ? node >> 1 : node] ?? 0;
-    const search = (constraint: 'real time' | 'sessions' | 'none', share: number): OrderOutcome => {
+    const search = (share: number, constrain?: (copy: DependencyGraph) => void): OrderOutcome => {
       const copy = graph.clone();
-      if (constraint === 'real time') addRealTimeEdges(copy, timeline);
-      if (constraint === 'sessions') addSessionEdges(copy, history.all.slice(0, history.count));
+      constrain?.(copy);
       const problem = { graph: isSplit ? splitTransactions(copy) : copy, versions, priorityOf };
       const outcome = findSerialOrder(problem, budget, share * budget.stepsLeft);
       if (outcome.verdict !== 'ok' || !isSplit) return outcome;
       const commits = outcome.order.filter((node) => node % 2 === 1);
       return { verdict: 'ok', order: commits.map((node) => node >> 1) };
     };
-    if (level === 'strict-serializable') return search('real time', 1 / 3);
-    // Most databases also respect real time or sessions, and those edges make the search much
-    // smaller. Only the search without them can show that there is no order.
-    const hints = isSplit ? (['real time', 'sessions'] as const) : (['sessions'] as const);
-    for (const constraint of history.isList && !isSplit ? [] : hints) {
-      const outcome = search(constraint, 1 / 4);
+    if (level === 'strict-serializable') return search(1 / 3, (copy) => addRealTimeEdges(copy, timeline));
+    // Most databases respect sessions, or real time up to some delay, and those edges make the
+    // search much smaller. Only the search without them can show that there is no order.
+    const delays = DELAYS.filter((delay) => delay < timeline.entries.length && (isSplit || delay > 0));
+    const hints = [
+      ...delays.map((delay) => (copy: DependencyGraph) => addRealTimeEdges(copy, withLateReturns(timeline, delay))),
+      (copy: DependencyGraph) => addSessionEdges(copy, history.all.slice(0, history.count)),
+    ];
+    for (const hint of history.isList && !isSplit ? [] : hints) {
+      const outcome = search(1 / 6, hint);
       if (outcome.verdict === 'ok') return outcome;
     }
-    return search('none', isSplit ? 1 : 1 / 2);
+    return search(isSplit ? 1 : 1 / 2);
   }
 
   /**
@@ -199,4 +205,10 @@ class IsolationCheck {
       `one order; every other order also violates ${level}`;
     this.verdicts.addAnomaly({ ...example, level, reason });
   }
+}
+
+/** Returns a timeline in which every return is moved later by the given number of positions. */
+function withLateReturns({ callAt, returnAt, returnedCount }: Timeline, delay: number): Timeline {
+  const returns = Array.from(returnAt, (position) => (position === NEVER ? Infinity : position + delay));
+  return timelineOfStamps(Float64Array.from([...callAt, ...returns]), returnedCount);
 }

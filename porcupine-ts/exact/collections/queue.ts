@@ -1,0 +1,271 @@
+/**
+ * Decides a FIFO queue history with unique elements in O(n log n).
+ *
+ * Such a history is linearizable unless an element is dequeued without being enqueued, is dequeued
+ * twice or overtakes another, or a dequeue finds the queue empty although it never was (Henzinger,
+ * Sezgin and Vafeiadis 2013). This module looks for those violations while it builds an order.
+ */
+import type { Operation } from '../../history/operation.ts';
+import type { Part } from '../../history/partition.ts';
+import { NEVER } from '../../history/timeline.ts';
+import type { Decision, Evidence } from '../../model/decision.ts';
+import { brief, OperationPhrases, type OperationText } from '../operation-phrases.ts';
+
+/** An operation on a queue. A dequeue's value is null for an empty queue, undefined if unknown. */
+export interface QueueEffect {
+  readonly kind: 'enqueue' | 'dequeue';
+  readonly value: unknown;
+}
+
+/** Marks a missing operation. */
+const NONE = -1;
+
+/**
+ * The passage of one element through the queue, with the first and last gap of the timeline in
+ * which its enqueue and its dequeue can take effect. A dequeue that found the queue empty is an item
+ * without an enqueue, which enters and leaves in the same gap.
+ */
+interface Item {
+  readonly enqueue: number;
+  dequeue: number;
+  readonly enterFrom: number;
+  enterUntil: number;
+  leaveFrom: number;
+  leaveUntil: number;
+}
+
+/**
+ * Returns undefined if a completed dequeue has an unknown result. If elements repeat, this assumes
+ * that equal elements leave in the order of their calls, and returns undefined if that fails.
+ */
+export function decideQueue<I, O>(
+  part: Part<I, O>,
+  effectOf: (operation: Operation<I, O>) => QueueEffect,
+): Decision | undefined {
+  const effects = part.operations.map(effectOf);
+  const { byReturn } = part.timeline;
+  if (byReturn.some((each) => effects[each]!.value === undefined)) return undefined;
+  const queue = new QueueHistory(part, effects);
+  const outcome = queue.matchDequeues() ?? queue.placeEmptyDequeues() ?? queue.sortItems();
+  if (Array.isArray(outcome)) return { verdict: 'ok', order: linearize(outcome) };
+  const isProof = !queue.hasRepeats || outcome.kind === NEVER_ENQUEUED;
+  return isProof ? { verdict: 'illegal', ...outcome } : undefined;
+}
+
+const NEVER_ENQUEUED = 'element never enqueued';
+
+class QueueHistory {
+  /** True if an element is enqueued more than once. */
+  hasRepeats = false;
+  private readonly part: Part<unknown, unknown>;
+  private readonly effects: readonly QueueEffect[];
+  private readonly phrases: OperationPhrases;
+  /** The operations in call order. */
+  private readonly byCall: Int32Array;
+  private items: Item[] = [];
+
+  constructor(part: Part<unknown, unknown>, effects: readonly QueueEffect[]) {
+    this.part = part;
+    this.effects = effects;
+    this.phrases = new OperationPhrases(part, (operation) => textOf(effects[operation]!));
+    this.byCall = part.timeline.entries.filter((entry) => entry < effects.length);
+  }
+
+  /** Creates an item for each element. Returns evidence if a dequeue has no matching enqueue. */
+  matchDequeues(): Evidence | undefined {
+    const { effects, byCall, items } = this;
+    const { callAt, returnAt } = this.part.timeline;
+    const itemsOf = new Map<unknown, { items: Item[]; matched: number }>();
+    for (const enqueue of byCall.filter((each) => effects[each]!.kind === 'enqueue')) {
+      const [enterFrom, enterUntil] = [callAt[enqueue]!, returnAt[enqueue]! - 1];
+      const item = {
+        enqueue,
+        dequeue: NONE,
+        enterFrom,
+        enterUntil,
+        leaveFrom: NEVER,
+        leaveUntil: NEVER,
+      };
+      items.push(item);
+      const same = itemsOf.get(effects[enqueue]!.value);
+      if (same === undefined) itemsOf.set(effects[enqueue]!.value, { items: [item], matched: 0 });
+      else this.hasRepeats = same.items.push(item) > 1;
+    }
+    const pending: number[] = [];
+    for (const dequeue of byCall.filter((each) => effects[each]!.kind === 'dequeue')) {
+      const { value } = effects[dequeue]!;
+      if (value === undefined) pending.push(dequeue);
+      if (value === undefined || value === null) continue;
+      const same = itemsOf.get(value);
+      const item = same?.items[same.matched++];
+      if (item === undefined) return this.unmatched(dequeue, same?.items[0]);
+      if (returnAt[dequeue]! < item.enterFrom) return this.dequeuedEarly(dequeue, item);
+      this.assign(item, dequeue);
+    }
+    // A pending enqueue whose element was never dequeued can be omitted.
+    this.items = items.filter((item) => item.dequeue !== NONE || returnAt[item.enqueue] !== NEVER);
+    // The element that must enter first is the most urgent one for a pending dequeue to remove.
+    const left = this.items
+      .filter((item) => item.dequeue === NONE)
+      .sort((a, b) => a.enterUntil - b.enterUntil);
+    for (const [rank, item] of left.slice(0, pending.length).entries())
+      this.assign(item, pending[rank]!);
+    return undefined;
+  }
+
+  /** Finds a gap for each dequeue of null. Returns evidence if the queue is never empty for one. */
+  placeEmptyDequeues(): Evidence | undefined {
+    const { entries, callAt, returnAt, byReturn } = this.part.timeline;
+    /** For each gap, the item that stays longest among those that must have entered before it. */
+    const occupant: (Item | undefined)[] = Array.from(entries, () => undefined);
+    const later = (a: Item | undefined, b: Item | undefined): Item | undefined =>
+      (b?.leaveFrom ?? -1) > (a?.leaveFrom ?? -1) ? b : a;
+    for (const item of this.items) {
+      const gap = item.enterUntil + 1;
+      if (gap < occupant.length) occupant[gap] = later(occupant[gap], item);
+    }
+    for (let gap = 1; gap < occupant.length; gap++)
+      occupant[gap] = later(occupant[gap - 1], occupant[gap]);
+    for (const dequeue of byReturn) {
+      if (this.effects[dequeue]!.value !== null) continue;
+      const blockers: Item[] = [];
+      let gap = callAt[dequeue]!;
+      while (gap < returnAt[dequeue]! && gap < (occupant[gap]?.leaveFrom ?? -1)) {
+        blockers.push(occupant[gap]!);
+        gap = occupant[gap]!.leaveFrom;
+      }
+      if (gap >= returnAt[dequeue]!) return this.neverEmpty(dequeue, blockers);
+      this.items.push({
+        enqueue: NONE,
+        dequeue,
+        enterFrom: gap,
+        enterUntil: gap,
+        leaveFrom: gap,
+        leaveUntil: gap,
+      });
+    }
+    return undefined;
+  }
+
+  /**
+   * Returns the items in the order in which they pass through the queue, or evidence that there is
+   * no such order. An item can be next if no remaining item must enter or leave before it.
+   */
+  sortItems(): Item[] | Evidence {
+    const sortedBy = (key: (item: Item) => number): Item[] =>
+      this.items.toSorted((a, b) => key(a) - key(b));
+    const [byEnterFrom, byEnterUntil] = [
+      sortedBy((i) => i.enterFrom),
+      sortedBy((i) => i.enterUntil),
+    ];
+    const [byLeaveFrom, byLeaveUntil] = [
+      sortedBy((i) => i.leaveFrom),
+      sortedBy((i) => i.leaveUntil),
+    ];
+    const halfReady = new Set<Item>();
+    const sorted = new Set<Item>();
+    const allow = (item: Item): unknown => (halfReady.has(item) ? sorted : halfReady).add(item);
+    let [mayEnter, mayLeave, mustEnter, mustLeave] = [0, 0, 0, 0];
+    while (sorted.size < this.items.length) {
+      const { size } = sorted;
+      while (sorted.has(byEnterUntil[mustEnter]!)) mustEnter++;
+      while (sorted.has(byLeaveUntil[mustLeave]!)) mustLeave++;
+      const [older, newer] = [byEnterUntil[mustEnter]!, byLeaveUntil[mustLeave]!];
+      while ((byEnterFrom[mayEnter]?.enterFrom ?? Infinity) <= older.enterUntil)
+        allow(byEnterFrom[mayEnter++]!);
+      while ((byLeaveFrom[mayLeave]?.leaveFrom ?? Infinity) <= newer.leaveUntil)
+        allow(byLeaveFrom[mayLeave++]!);
+      if (sorted.size === size) return this.overtaken(older, newer);
+    }
+    return [...sorted];
+  }
+
+  private assign(item: Item, dequeue: number): void {
+    const { callAt, returnAt } = this.part.timeline;
+    item.dequeue = dequeue;
+    item.leaveFrom = Math.max(callAt[dequeue]!, item.enterFrom);
+    item.leaveUntil = returnAt[dequeue]! - 1;
+    item.enterUntil = Math.min(item.enterUntil, item.leaveUntil);
+  }
+
+  private unmatched(dequeue: number, item: Item | undefined): Evidence {
+    const { phrases } = this;
+    if (item === undefined) {
+      return this.evidence(
+        NEVER_ENQUEUED,
+        `${phrases.did(dequeue)}, which no client enqueued`,
+        dequeue,
+        [],
+      );
+    }
+    const reason = `${phrases.did(item.dequeue)}, and ${phrases.did(dequeue)}, but it was enqueued only once`;
+    return this.evidence('element dequeued twice', reason, dequeue, [item]);
+  }
+
+  private dequeuedEarly(dequeue: number, item: Item): Evidence {
+    const { phrases } = this;
+    const reason =
+      `${phrases.did(dequeue)} (${phrases.return(dequeue)}) before ` +
+      `${phrases.did(item.enqueue)} (${phrases.call(item.enqueue)})`;
+    return this.evidence('element dequeued before it was enqueued', reason, dequeue, [item]);
+  }
+
+  private neverEmpty(dequeue: number, blockers: readonly Item[]): Evidence {
+    const { phrases } = this;
+    const elements = blockers.map(({ enqueue }) => phrases.what(enqueue)).join(' or ');
+    const reason =
+      `${phrases.did(dequeue)} (${phrases.call(dequeue)}, ${phrases.return(dequeue)}), but the ` +
+      `queue contained ${elements} during all that time`;
+    return this.evidence('empty result from a non-empty queue', reason, dequeue, blockers);
+  }
+
+  private overtaken(older: Item, newer: Item): Evidence {
+    const { phrases } = this;
+    const element = phrases.what(older.enqueue);
+    const isLost = older.dequeue === NONE || this.effects[older.dequeue]!.value === undefined;
+    const fate = isLost
+      ? `no dequeue returned ${element}`
+      : `${element} was dequeued only later (${phrases.call(older.dequeue)})`;
+    const reason =
+      `${phrases.did(newer.dequeue)} (${phrases.return(newer.dequeue)}), although ${element} ` +
+      `was enqueued before ${phrases.what(newer.enqueue)} and ${fate}`;
+    return this.evidence(isLost ? 'element lost' : 'elements out of order', reason, newer.dequeue, [
+      older,
+      newer,
+    ]);
+  }
+
+  private evidence(
+    kind: string,
+    reason: string,
+    culprit: number,
+    items: readonly Item[],
+  ): Evidence {
+    const operations = new Set([
+      ...items.flatMap(({ enqueue, dequeue }) => [enqueue, dequeue]),
+      culprit,
+    ]);
+    operations.delete(NONE);
+    return { kind, reason: this.phrases.where + reason, culprit, operations: [...operations] };
+  }
+}
+
+/** Gives each operation the earliest gap that the order of the items allows, and sorts by gap. */
+function linearize(items: readonly Item[]): number[] {
+  const steps: { operation: number; gap: number }[] = [];
+  let [entered, left] = [0, 0];
+  for (const { enqueue, dequeue, enterFrom, leaveFrom } of items) {
+    entered = Math.max(entered, enterFrom);
+    left = Math.max(left, entered, leaveFrom);
+    if (enqueue !== NONE) steps.push({ operation: enqueue, gap: entered });
+    if (dequeue !== NONE) steps.push({ operation: dequeue, gap: left });
+  }
+  // The sort is stable, so the operations within one gap stay in the order of their items.
+  return steps.sort((a, b) => a.gap - b.gap).map(({ operation }) => operation);
+}
+
+function textOf({ kind, value }: QueueEffect): OperationText {
+  if (value === null)
+    return { did: 'found', done: 'found', what: 'the queue empty', changes: false };
+  return { did: `${kind}d`, done: `${kind}d`, what: brief(value), changes: true };
+}

@@ -1,0 +1,198 @@
+/** The states and moves of the beam search in `repeated-values.ts`. */
+import { NEVER, type Timeline } from '../history/timeline.ts';
+import type { ValueEffect } from './unique-values.ts';
+
+/** A write, followed by the operations up to the next write. Times are timeline positions. */
+interface Block {
+  /** Orders the blocks: twice the time of the write, plus 1 unless it was inserted into the past. */
+  readonly rank: number;
+  /** The block's write, or -1 for the block of the initial value. */
+  readonly write: number;
+  readonly start: number;
+  /** The time of the next block's write, or {@link NEVER} for the current block. */
+  readonly end: number;
+  /** The register's value at the end of the block. */
+  readonly value: unknown;
+}
+
+/** A list of the placed operations, newest first. Candidates share their common history. */
+interface Placement {
+  readonly operation: number;
+  readonly block: Block;
+  readonly previous: Placement | undefined;
+}
+
+/** A legal order of all operations that have returned, and of some that are in progress. */
+export interface Candidate {
+  /** The operations that were called and are not placed. */
+  readonly unplaced: readonly number[];
+  readonly current: Block;
+  /** The earlier blocks that an unplaced compare-and-set may still extend. */
+  readonly recent: readonly Block[];
+  readonly placed: Placement | undefined;
+  /** Estimates how easy the candidate is to extend. Unplaced writes help, and unplaced reads hurt. */
+  readonly score: number;
+  /** Equal for candidates with the same value and the same unplaced operations. */
+  readonly hash: number;
+}
+
+/** The maximum number of compare-and-sets that one move uses to produce a value. */
+const MAX_CHAIN = 3;
+
+/** Generates the ways in which a {@link Candidate} can be extended. */
+export class RegisterMoves {
+  private readonly timeline: Timeline;
+  private readonly effects: readonly ValueEffect[];
+  private readonly valueNumbers = new Map<unknown, number>();
+
+  constructor(timeline: Timeline, effects: readonly ValueEffect[]) {
+    this.timeline = timeline;
+    this.effects = effects;
+  }
+
+  start(value: unknown): Candidate {
+    return this.create([], { rank: -1, write: -1, start: -1, end: NEVER, value }, [], undefined);
+  }
+
+  /** Adds newly called operations, and returns the extensions in which `due` is placed. */
+  pass(before: Candidate, calls: readonly number[], due: number): Candidate[] {
+    const candidate =
+      calls.length === 0
+        ? before
+        : this.extend({ ...before, unplaced: [...before.unplaced, ...calls] }, before.current, []);
+    if (!candidate.unplaced.includes(due)) return [candidate];
+    const effect = this.effects[due]!;
+    const now = this.timeline.returnAt[due]!;
+    if (effect.kind === 'write') return this.startBlock(candidate, [due], now);
+    if (effect.kind === 'read') return this.supply(candidate, effect.value, [due], now);
+    if (effect.kind === 'cas' && effect.held === true)
+      return this.supply(candidate, effect.from, [due], now);
+    // A failed compare-and-set is still unplaced, so any change of the value will place it.
+    const { current, unplaced } = candidate;
+    return unplaced.flatMap((operation) => {
+      const other = this.effects[operation]!;
+      if (other.kind === 'write' && other.value !== current.value) {
+        return this.startBlock(candidate, [operation], now).filter(
+          (each) => !each.unplaced.includes(due),
+        );
+      }
+      const isChange = other.kind === 'cas' && other.held !== false && other.from === current.value;
+      return isChange ? [this.extend(candidate, current, [operation])] : [];
+    });
+  }
+
+  /** Returns the placed operations in linearization order. */
+  linearizationOf({ placed }: Candidate): number[] {
+    const all: Placement[] = [];
+    for (let each = placed; each !== undefined; each = each.previous) all.push(each);
+    return all
+      .reverse()
+      .sort((a, b) => a.block.rank - b.block.rank || a.block.write - b.block.write)
+      .map(({ operation }) => operation);
+  }
+
+  /** Returns the ways to place a chain of operations whose first one needs the given value. */
+  private supply(
+    candidate: Candidate,
+    value: unknown,
+    chain: readonly number[],
+    now: number,
+  ): Candidate[] {
+    const { callAt, returnAt } = this.timeline;
+    const { current, recent, unplaced } = candidate;
+    const found = [current, ...recent]
+      .filter((block) => block.value === value && chain.every((each) => callAt[each]! < block.end))
+      .map((block) => this.extend(candidate, block, chain));
+    // Of equal writes, use the one that returns first, both for the present and for the past.
+    let [write, earlyWrite]: (number | undefined)[] = [];
+    const sooner = (a: number | undefined, b: number): number =>
+      a === undefined || returnAt[b]! < returnAt[a]! ? b : a;
+    for (const operation of unplaced) {
+      const effect = this.effects[operation]!;
+      if (effect.kind === 'write' && effect.value === value) {
+        write = sooner(write, operation);
+        if (callAt[operation]! < current.start) earlyWrite = sooner(earlyWrite, operation);
+      } else if (effect.kind === 'cas' && effect.held !== false && effect.to === value) {
+        if (chain.length > MAX_CHAIN || chain.includes(operation)) continue;
+        found.push(...this.supply(candidate, effect.from, [operation, ...chain], now));
+      }
+    }
+    for (const each of new Set([write, earlyWrite])) {
+      if (each !== undefined) found.push(...this.startBlock(candidate, [each, ...chain], now));
+    }
+    return found;
+  }
+
+  /** Places a chain that starts with a write: now, and if possible just before the current block. */
+  private startBlock(candidate: Candidate, chain: readonly number[], now: number): Candidate[] {
+    const { current, recent } = candidate;
+    const write = chain[0]!;
+    const next = { rank: 2 * now + 1, write, start: now, end: NEVER, value: undefined };
+    const ended = [...recent, { ...current, end: now }];
+    const found = [this.extend({ ...candidate, current: next, recent: ended }, next, chain)];
+    const { start } = current;
+    if (chain.every((each) => this.timeline.callAt[each]! < start)) {
+      const hidden = { rank: 2 * start, write, start, end: start, value: undefined };
+      found.push(this.extend({ ...candidate, recent: [...recent, hidden] }, hidden, chain));
+    }
+    return found;
+  }
+
+  /** Appends operations to a block, each followed by the read-only operations that it allows. */
+  private extend(candidate: Candidate, block: Block, chain: readonly number[]): Candidate {
+    const { callAt } = this.timeline;
+    let { placed, unplaced } = candidate;
+    let { value } = block;
+    for (const operation of chain.length === 0 ? [-1] : chain) {
+      const effect = this.effects[operation];
+      if (effect?.kind === 'read') continue;
+      if (effect?.kind === 'write' || effect?.kind === 'cas') {
+        value = effect.kind === 'cas' ? effect.to : effect.value;
+        placed = { operation, block, previous: placed };
+      }
+      const left: number[] = [];
+      for (const other of unplaced) {
+        if (callAt[other]! < block.end && this.isSatisfied(other, value)) {
+          placed = { operation: other, block, previous: placed };
+        } else if (other !== operation) left.push(other);
+      }
+      unplaced = left;
+    }
+    const replace = (each: Block): Block => (each === block ? { ...block, value } : each);
+    return this.create(unplaced, replace(candidate.current), candidate.recent.map(replace), placed);
+  }
+
+  /** Returns true if the operation changes nothing and is legal while the register has the value. */
+  private isSatisfied(operation: number, value: unknown): boolean {
+    const effect = this.effects[operation]!;
+    if (effect.kind === 'cas') return effect.held === false && effect.from !== value;
+    return effect.kind === 'nothing' || (effect.kind === 'read' && effect.value === value);
+  }
+
+  private create(
+    unplaced: readonly number[],
+    current: Block,
+    blocks: readonly Block[],
+    placed: Placement | undefined,
+  ): Candidate {
+    const { valueNumbers, timeline } = this;
+    if (!valueNumbers.has(current.value)) valueNumbers.set(current.value, valueNumbers.size);
+    let [score, hash, firstCall] = [0, mix(~valueNumbers.get(current.value)!), NEVER];
+    for (const operation of unplaced) {
+      const { kind } = this.effects[operation]!;
+      const isPending = timeline.returnAt[operation] === NEVER;
+      score += kind === 'write' || isPending ? 1 : -1;
+      hash = (hash + mix(operation)) | 0;
+      if (kind === 'cas' && !isPending)
+        firstCall = Math.min(firstCall, timeline.callAt[operation]!);
+    }
+    const recent = blocks.filter(({ end }) => end > firstCall);
+    return { unplaced, current, recent, placed, score, hash };
+  }
+}
+
+/** Scrambles the bits of an integer, so that sums of different integers rarely collide. */
+function mix(integer: number): number {
+  const product = Math.imul(integer + 0x632be5ab, 0x9e3779b1);
+  return Math.imul(product ^ (product >>> 15), 0x85ebca6b) ^ (product >>> 13);
+}
