@@ -101,6 +101,14 @@ export class Runs {
     return isOurs && set.length === 0 && isDrawn && options.faults === undefined;
   }
 
+  /** Prints the seeds that an interruption stopped, each with the command that runs it again. */
+  reportInterruptedSeeds(): void {
+    for (const seed of this.workers.interruptedSeeds) {
+      const message = `Interrupted while seed ${seed} of ${this.info.name} was still running.`;
+      process.stderr.write(`${message} To run it again:\n  ${this.reproOf(seed)}\n`);
+    }
+  }
+
   async close(): Promise<void> {
     await this.workers.release();
   }

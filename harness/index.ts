@@ -84,6 +84,7 @@ export type { Tester } from './define/tester.ts';
 export type { LastEntry, MessageLabel, MessagesView, Said, Sent } from './define/view.ts';
 export { consistent, isolated } from './judge/levels.ts';
 export { linearizable } from './judge/linearizable.ts';
+export { namingAnomalies, type RegisterView } from './judge/name-anomaly.ts';
 export { judgedOn } from './judge/part-of-history.ts';
 export { chaosProbes, seen, withFault } from './judge/probes.ts';
 export type { Check } from './judge/check.ts';

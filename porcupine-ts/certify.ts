@@ -20,7 +20,7 @@ export function certify<S, I, O>(
 ): void {
   const problem = orderProblem(part.timeline, order);
   if (problem !== undefined) {
-    throw new ModelError(model.name, `decide answered an order that ${problem}`);
+    throw new ModelError(model.name, `decide returned an order that ${problem}`);
   }
   // If the fast verification fails, `replay` finds the illegal step and reports it.
   const sequence = (): Operation<I, O>[] =>
@@ -48,10 +48,10 @@ export function replay<S, I, O>(
     const { input, output } = operations.at(index)!;
     const after = model.step(state, input, output);
     if (after === ILLEGAL) {
-      const orElse = model.decide === undefined ? '' : ', or decide answered a wrong order';
+      const orElse = model.decide === undefined ? '' : ', or decide returned an invalid order';
       throw new ModelError(
         model.name,
-        `step answered differently on the same state and operation ` +
+        `step returned different results for the same state and operation ` +
           `(${JSON.stringify(input)})${orElse}`,
       );
     }
@@ -71,11 +71,11 @@ function orderProblem(
   let lastCall = -1;
   for (let place = 0; place < order.length; place++) {
     const operation = order[place]!;
-    if (placed[operation] !== 0) return 'has an operation twice, or one that is not there';
+    if (placed[operation] !== 0) return 'repeats an operation or contains an unknown index';
     placed[operation] = 1;
-    if (returnAt[operation]! < lastCall) return 'breaks real time';
+    if (returnAt[operation]! < lastCall) return 'contradicts real-time order';
     if (callAt[operation]! > lastCall) lastCall = callAt[operation]!;
     if (returnAt[operation] !== NEVER) returned++;
   }
-  return returned === returnedCount ? undefined : 'leaves out an operation that returned';
+  return returned === returnedCount ? undefined : 'omits a completed operation';
 }

@@ -269,7 +269,8 @@ describe('a verbose check', () => {
     const wrong = { ...decided, partitionKey: () => 'x' };
     const legal = history.slice(0, 1);
     expect(() => checkOperations(wrong, legal, { verbose: true })).toThrow(
-      'decide says that a part is illegal',
+      'model register: decide reported a part as illegal, but the search found a ' +
+        'linearization',
     );
   });
 
@@ -299,8 +300,8 @@ describe('a violation', () => {
       kind: 'read fits nowhere',
       attempt: { prefix: [0, 1, 2], state: '"b"', candidates: [3] },
       reason:
-        'key "x": client 4: read("x") -> "a" (called at 6, returned at 7) cannot be linearized; ' +
-        'the longest legal sequence without it has 3 of 5 operations and ends in state "b"',
+        'key "x": client 4: read("x") -> "a" (called at 6, returned at 7) cannot be linearized. ' +
+        'The longest valid order without it has 3 of 5 operations and ends in state "b"',
     });
   });
 

@@ -87,7 +87,7 @@ export class Findings<S, I, O> {
       const part = this.parts[number]!;
       const search = new PartitionSearch(this.model, part, new MemoryBudget(), { verbose: true });
       if (search.advance(STEPS_TO_SHOW) === 'ok') {
-        const message = 'decide says that a part is illegal, but there is a linearization of it';
+        const message = 'decide reported a part as illegal, but the search found a linearization';
         throw new ModelError(this.model.name, message);
       }
       search.assertPure();

@@ -151,7 +151,7 @@ function describePart<S, I, O>(
       const { input, output } = history[index]!;
       const next = model.step(state, input, output);
       if (next === ILLEGAL) {
-        throw new ModelError(model.name, 'step answered differently on the same arguments');
+        throw new ModelError(model.name, 'step returned different results for the same arguments');
       }
       state = next;
       return states.numberOf(state);

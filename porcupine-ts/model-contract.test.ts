@@ -26,7 +26,9 @@ describe('a model that breaks its contract is reported', () => {
       init: () => 0,
       step: (state) => (calls++ < 2 ? state + 1 : ILLEGAL),
     };
-    expect(() => checkOperations(model, one)).toThrow('answered differently');
+    expect(() => checkOperations(model, one)).toThrow(
+      'model moody: step returned different results for the same arguments',
+    );
   });
 
   test('states that cannot be compared', () => {
@@ -68,7 +70,9 @@ describe('a model that breaks its contract is reported', () => {
     };
     const three = [...one, done(1, 4, 5, 'c', 0)];
     for (const options of [{}, { maxSteps: 2 }, { verbose: true }]) {
-      expect(() => checkOperations(moody(), three, options)).toThrow('answered differently');
+      expect(() => checkOperations(moody(), three, options)).toThrow(
+        'model moody: step returned different results for the same arguments',
+      );
     }
   });
 
@@ -100,7 +104,9 @@ describe('a model that breaks its contract is reported', () => {
       step: (state) => state + 1,
       isReadOnly: () => true,
     };
-    expect(() => checkOperations(model, one)).toThrow('isReadOnly says that "a" changes no state');
+    expect(() => checkOperations(model, one)).toThrow(
+      'model sly: isReadOnly returned true for "a", but step changed the state',
+    );
   });
 
   test('a key that is not a function of the state', () => {
@@ -111,9 +117,9 @@ describe('a model that breaks its contract is reported', () => {
       step: (state, _input, output) => (output === 0 ? state + 1 : ILLEGAL),
       stateKey: () => keys++,
     };
-    expect(() => checkOperations(model, one)).toThrow('stateKey answered differently');
+    expect(() => checkOperations(model, one)).toThrow('stateKey returned different keys');
     const illegal = [...one, done(1, 4, 5, 'c', 1)];
-    expect(() => checkOperations(model, illegal)).toThrow('stateKey answered differently');
+    expect(() => checkOperations(model, illegal)).toThrow('stateKey returned different keys');
   });
 
   test('an initial state that differs between calls', () => {
@@ -123,7 +129,7 @@ describe('a model that breaks its contract is reported', () => {
       init: () => inits++,
       step: (state) => state,
     };
-    expect(() => checkOperations(model, one)).toThrow('init answered differently');
+    expect(() => checkOperations(model, one)).toThrow('init returned a different state');
   });
 });
 
@@ -141,16 +147,22 @@ describe('an exact algorithm that returns an invalid order is reported', () => {
   });
 
   test.each([
-    [[0, 1], 'leaves out an operation that returned'],
-    [[0, 1, 2, 2], 'has an operation twice'],
-    [[0, 1, 2, 3], 'or one that is not there'],
-    [[1, 0, 2], 'breaks real time'],
+    [[0, 1], 'omits a completed operation'],
+    [[0, 1, 2, 2], 'repeats an operation'],
+    [
+      [0, 1, 2, 3],
+      'model decided: decide returned an order that repeats an operation or contains an ' +
+        'unknown index',
+    ],
+    [[1, 0, 2], 'contradicts real-time order'],
   ])('%j %s', (order, problem) => {
     expect(() => checkOperations(decided(order), history)).toThrow(problem);
   });
 
   test('an order with a result that the model does not allow', () => {
     const wrong = [done(1, 0, 1, 1, 0), done(1, 2, 3, 0, 0)];
-    expect(() => checkOperations(decided([0, 1]), wrong)).toThrow('decide answered a wrong order');
+    expect(() => checkOperations(decided([0, 1]), wrong)).toThrow(
+      'decide returned an invalid order',
+    );
   });
 });

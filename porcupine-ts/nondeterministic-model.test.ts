@@ -88,7 +88,7 @@ describe('a nondeterministic model', () => {
     expect(() => checkOperations(toModel({ ...lossy, init: () => [] }), [])).not.toThrow();
     const history = [{ clientId: 1, call: 0, input: { op: 'read' } as const }];
     expect(() => checkOperations(toModel({ ...lossy, init: () => [] }), history)).toThrow(
-      'init answered no state',
+      'init returned no states',
     );
     const opaque = { name: 'opaque', init: () => [new Set()], step: () => [new Set()] };
     expect(() => checkOperations(toModel(opaque), history)).toThrow(ModelError);

@@ -47,7 +47,7 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<r
     init: () => {
       const states = toSet(model, model.init());
       if (states.length > 0) return states;
-      throw new ModelError(model.name, 'init answered no state; there must be at least one');
+      throw new ModelError(model.name, 'init returned no states; it must return at least one');
     },
     step: (states, input, output) => {
       const after = toSet(

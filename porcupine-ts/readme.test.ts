@@ -20,9 +20,9 @@ test.each([
   [
     'first',
     0,
-    /^the register held null from the start to 6 at the earliest \(client 2 read null\), but /,
+    /^the register must have held null from the start to 6 \(client 2 read null\)\. But /,
   ],
-  ['verbose', 3, /^client 2: read\(\) -> 0 .* cannot be linearized; .* ends in state 1$/],
+  ['verbose', 3, /^client 2: read\(\) -> 0 .* cannot be linearized\. .* ends in state 1$/],
   ['online', 4, /^client 2 found no key "x" .* after client 2 had read version 1 /],
 ])('the %s example of the README does what it says', (_name, number, reason) => {
   const { verdict, violation } = run(examples[number]!);

@@ -40,6 +40,7 @@ export type { Timer } from './node/timer.ts';
 export type { Channel, Received } from './node/channel.ts';
 export { CrashSignal } from './node/crash-signal.ts';
 export type { Machine, NodeOptions } from './machine/machine.ts';
+export type { BlockedMutex } from './node/blocked-mutex.ts';
 export type { Condition, Mutex } from './node/mutex.ts';
 export type { WaitGroup } from './node/wait-group.ts';
 export type { Content } from './disk/content.ts';

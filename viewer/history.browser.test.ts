@@ -108,8 +108,8 @@ describePages('the page of a history', (pages) => {
     expect(await card.innerText()).toMatch(
       /stale read\s+client bob read version 1 of key "apples"/,
     );
-    expect(await card.innerText()).toContain('These 2 answers are impossible together');
-    const stuck = page.getByRole('region', { name: 'What could not come next' });
+    expect(await card.innerText()).toContain('These 2 results contradict each other');
+    const stuck = page.getByRole('region', { name: 'Operations that cannot come next' });
     expect(await stuck.innerText()).toMatch(/After 3 operations the state is "7", version 2/);
     expect(await stuck.innerText()).toContain('bob get("apples") -> "10", version 1, OK');
     // Away from it, and back by key and by the words above.
@@ -200,7 +200,7 @@ describePages('the page of a history', (pages) => {
 
   test('of no operations has words for it', async () => {
     const page = await opened(htmlOf([]));
-    expect(await page.getByRole('tabpanel').innerText()).toContain('nothing to judge');
+    expect(await page.getByRole('tabpanel').innerText()).toContain('nothing to check');
     await press(page, 'n', 't', 'v', '0', ']', 'z');
   });
 

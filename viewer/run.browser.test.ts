@@ -35,7 +35,7 @@ describePages('the page of a run', (pages) => {
     test('begins at it, in words, and leads to the operation and back', async () => {
       const page = await opened(await pageOf('kv/chaos', '3', 'KV3'));
       const card = page.locator('#violation');
-      expect(await card.innerText()).toMatch(/linearizable[^]*which nobody wrote/);
+      expect(await card.innerText()).toMatch(/linearizable[^]*which no client wrote/);
       expect(await where(page)).toContain('event 495');
       await card.getByRole('button', { name: 'The operation' }).click();
       const details = page.locator('.details-card');

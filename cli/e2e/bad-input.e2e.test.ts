@@ -249,7 +249,7 @@ describe('check', () => {
 
     expect([text.code, json.code]).toEqual([1, 1]);
     expect(text.out).toMatch(/^violation {2}2 operations in 1 partition, model versioned-kv: /i);
-    expect(text.out).toContain('  This answer is impossible:\n');
+    expect(text.out).toContain('  This result is impossible:\n');
     expect(text.out).toMatch(/^ +\|-\| +3 +c1 +\[10, 15\] +get\("k"\) -> "x", version 4, OK$/m);
     const culprit = { line: 3, client: 'c1', call: 10, return: 15, input: { op: 'get', key: 'k' } };
     expect(JSON.parse(json.out)).toMatchObject({

@@ -183,9 +183,11 @@ export class Target {
     return this.code.reduce((text, code) => code.mapStack(text), stack);
   }
 
-  private mapped({ stack }: RunResult): { stack?: string } {
-    if (stack === undefined) return {};
-    return { stack: this.mapStack(stack) };
+  private mapped({ stack, note }: RunResult): { stack?: string; note?: string } {
+    return {
+      ...(stack !== undefined && { stack: this.mapStack(stack) }),
+      ...(note !== undefined && { note: this.mapStack(note) }),
+    };
   }
 }
 

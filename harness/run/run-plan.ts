@@ -25,6 +25,7 @@ import type { Revealed } from '../define/view.ts';
 import { signatureOf, type Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { measureOperations } from './operation-metrics.ts';
+import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { ScenarioTester, type ReadInput } from './scenario-tester.ts';
 import { underFaults } from './under-faults.ts';
 
@@ -115,7 +116,8 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (hit.length > 0) tester.count('under faults', hit.length);
   if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
   options.judging?.();
-  const finding = verdictOf(scenario, tester);
+  const found = verdictOf(scenario, tester);
+  const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
   const result = resultOf(scenario, tester, finding);
   const unchecked = finding === undefined ? uncheckedOf(scenario, tester, options) : [];
   return {
@@ -130,6 +132,23 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     spans: tester.timeline(),
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
   };
+}
+
+/**
+ * Adds to a failure where tasks are stuck waiting for a mutex, if any are. Recording a stack at
+ * every `lock` would slow down all runs, so this repeats the run to get the stacks.
+ */
+async function explainStuckMutexes(
+  finding: Finding,
+  scenario: Scenario,
+  { world, plan, hasFinished }: ScenarioTester,
+  options: RunOptions,
+): Promise<Finding> {
+  const isIdle = !hasFinished && world.failure === undefined && world.kernel.queue.size === 0;
+  if (stuckMutexes(world, isIdle).length === 0) return finding;
+  const unobserved = { ...options, trace: undefined, metrics: undefined, recordCalls: undefined };
+  const again = await execute(scenario, plan, unobserved, YIELD_EVERY, true);
+  return withMutexWaits(finding, stuckMutexes(again.world, isIdle));
 }
 
 /** The reference implementation reports every event, so only other code leaves checks out. */
@@ -152,6 +171,7 @@ async function execute(
   plan: Plan,
   options: RunOptions,
   yieldEvery: number,
+  recordsLockStacks = false,
 ): Promise<ScenarioTester> {
   const { host, trace, metrics, monitor, recordFates, recordCalls, isStrict } = options;
   const { implementation = ours, heapBytes = unknownHeap, readInput = noInput } = options;
@@ -171,6 +191,7 @@ async function execute(
     recordCalls,
     selectors: Object.fromEntries(selectors),
   });
+  world.kernel.recordsLockStacks = recordsLockStacks;
   for (const invariant of scenario.invariants ?? []) {
     const { name, watches } = invariant;
     const check: Invariant['check'] = (state, change) =>

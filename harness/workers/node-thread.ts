@@ -64,6 +64,8 @@ export class Thread {
   private readonly worker: Worker;
   private readonly watchdog: WatchdogReader;
   private plan: Plan | undefined;
+  /** The seeds of the latest request. Empty if it is not a request to run seeds. */
+  private seeds: readonly string[] = [];
   private askedAtMs = 0;
   private settle: ((reply: Reply) => void) | undefined;
   private refuse: ((error: Error) => void) | undefined;
@@ -84,6 +86,11 @@ export class Thread {
     this.worker.on('exit', (code) => this.onExit(code));
   }
 
+  /** The seed that the worker is running. Undefined unless it is working on a list of seeds. */
+  get runningSeed(): string | undefined {
+    return this.isBusy ? this.seeds[this.watchdog.seedIndex] : undefined;
+  }
+
   /** Sends a request that runs code under test. Kills the worker if it exceeds a limit. */
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
@@ -92,6 +99,7 @@ export class Thread {
       void this.kill();
     });
     this.isBusy = true;
+    this.seeds = order.kind === 'seeds' ? order.seeds : [];
     try {
       return await this.send(order);
     } finally {

@@ -12,7 +12,9 @@ const INCARNATION = 2;
 const NAME_LENGTH = 3;
 const EVENT = 4;
 const THREAD = 5;
-const INTS = 6;
+const SEED_INDEX = 6;
+/** An even number, so that the time after the integers is aligned. */
+const INTS = 8;
 const NAME_BYTES = 64;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
@@ -74,6 +76,11 @@ export class WatchdogWriter {
     this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
   };
 
+  /** Records which seed of the current request is starting. */
+  startSeed(index: number): void {
+    this.ints[SEED_INDEX] = index;
+  }
+
   /** Records that no code under test is running. */
   readonly idle = (): void => {
     this.ints[TIMEOUT_FACTOR] = 0;
@@ -114,10 +121,16 @@ export class WatchdogReader {
     return this.ints[THREAD] as number;
   }
 
+  /** The index of the running seed among those of the current request. */
+  get seedIndex(): number {
+    return this.ints[SEED_INDEX] as number;
+  }
+
   /** Resets the timer. Call it when the worker receives a request. */
   start(): void {
     this.entries = this.ints[ENTRIES] as number;
     this.since = 0;
+    this.ints[SEED_INDEX] = 0;
   }
 
   /**

@@ -87,7 +87,8 @@ async function handleRequest(order: Order): Promise<Answer> {
     const { monitor, judging } = watchdog;
     if (order.kind === 'seeds') {
       const results: RunResult[] = [];
-      for (const seed of order.seeds) {
+      for (const [index, seed] of order.seeds.entries()) {
+        watchdog.startSeed(index);
         const job: Job = { from: { seed }, isTraced: false };
         results.push((await target.run(job, { planned: check, monitor, judging })).result);
       }

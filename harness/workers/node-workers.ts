@@ -40,13 +40,18 @@ interface SeedsDone {
  *     await workers.close();
  */
 export class Workers {
+  /** The seeds of a sweep that were running when the signal was aborted. */
+  interruptedSeeds: readonly string[] = [];
   private readonly options: WorkersOptions;
   private readonly threads: (Thread | undefined)[];
   private opened: { readonly spec: TargetSpec; readonly info: TargetInfo } | undefined;
   private isClosed: boolean;
   /** Paths of all user code that these workers have loaded. */
   private readonly loaded = new Set<string>();
-  private readonly abort = (): void => void this.close();
+  private readonly abort = (): void => {
+    this.interruptedSeeds = this.threads.flatMap((thread) => thread?.runningSeed ?? []);
+    void this.close();
+  };
 
   constructor(options: WorkersOptions) {
     this.options = options;
@@ -237,7 +242,9 @@ function expected<Kind extends Reply['kind']>(
  * reading the source map is slow and a worker may die after every run.
  */
 function withOwnSources(result: RunResult): RunResult {
-  return result.stack === undefined ? result : { ...result, stack: inOwnSources(result.stack) };
+  const { stack, note } = result;
+  const mapped = stack === undefined ? result : { ...result, stack: inOwnSources(stack) };
+  return note?.includes('.js:') === true ? { ...mapped, note: inOwnSources(note) } : mapped;
 }
 
 function undefinedIfClosed(error: unknown): undefined {

@@ -7,7 +7,9 @@ import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import type { Check } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
+import { namingAnomalies } from '../judge/name-anomaly.ts';
 import { judgedOn } from '../judge/part-of-history.ts';
+import { bankSteps } from './bank-registers.ts';
 
 /** One step of a transaction. It reads an account and may change it. */
 export interface Step {
@@ -70,11 +72,22 @@ function stepText({ key, add, set }: Step): string {
   return `${key} ${add < 0 ? '-' : '+'} ${Math.abs(add)}`;
 }
 
-/** Checks strict serializability by search. Suitable for about 100 transactions over a few keys. */
-export const transactionsAreSerializable: Check = linearizable(bankModel, {
-  name: 'strictly serializable',
-  description: 'each transaction appears to take effect atomically between its call and its return',
-});
+/**
+ * Checks strict serializability by search, and names the anomaly if it fails. Suitable for about
+ * 100 transactions over a few keys.
+ */
+export const transactionsAreSerializable: Check = namingAnomalies(
+  linearizable(bankModel, {
+    name: 'strictly serializable',
+    description:
+      'each transaction appears to take effect atomically between its call ' + 'and its return',
+  }),
+  {
+    model: bankModel,
+    initialValue: FIRST_BALANCE,
+    stepsOf: (lines) => bankSteps(lines, FIRST_BALANCE),
+  },
+);
 
 /**
  * Checks that each account on its own is linearizable. Use it for systems that guarantee nothing

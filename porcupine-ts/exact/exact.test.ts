@@ -35,24 +35,24 @@ describe('registers', () => {
 
   test('a read of a value that was never written', () => {
     expect(reasonOf(registerModel, [a, done(2, 2, 3, read, { value: 'b' })])).toBe(
-      'client 2 read "b", which nobody wrote',
+      'client 2 read "b", which no client wrote',
     );
   });
 
   test('a read that returns before the write is called', () => {
     const history = [done(2, 0, 1, read, { value: 'a' }), done(1, 2, 3, write('a'), {})];
     expect(reasonOf(registerModel, history)).toBe(
-      'client 2 had read "a" (returned at 1) before client 1 wrote "a" (called at 2); ' +
-        '"a" was written once',
+      'client 2 had read "a" (returned at 1) before client 1 wrote "a" (called at 2), ' +
+        'although "a" was written only once',
     );
   });
 
   test('an old value after one write has replaced it', () => {
     const history = [a, done(2, 2, 3, write('b'), {}), done(3, 4, 5, read, { value: 'a' })];
     expect(reasonOf(registerModel, history)).toBe(
-      'the register held "a" from 1 at the latest (client 1 wrote "a") to 4 at the earliest ' +
-        '(client 3 read "a"), but in between client 2 wrote "b" (called at 2, returned at 3); ' +
-        '"a" was written once',
+      'the register must have held "a" from 1 to 4 (client 1 wrote "a", and later client 3 ' +
+        'read "a"). But within that interval, client 2 wrote "b" (called at 2, returned at ' +
+        '3), and "a" was written only once',
     );
   });
 
@@ -64,7 +64,9 @@ describe('registers', () => {
       done(4, 6, 7, read, { value: 'a' }),
     ];
     expect(reasonOf(registerModel, history)).toContain(
-      'but in between client 3 read "b" (called at 4, returned at 5)',
+      'the register must have held "a" from 1 to 6 (client 1 wrote "a", and later client 4 ' +
+        'read "a"). But within that interval, client 3 read "b" (called at 4, returned at 5),' +
+        ' and "a" was written only once',
     );
   });
 
@@ -77,16 +79,17 @@ describe('registers', () => {
       ),
     ];
     expect(reasonOf(registerModel, history)).toBe(
-      'the register held "a" from 3 at the latest (client 3 read "a") to 6 at the earliest ' +
-        '(client 3 read "a"), and the register held "b" from 5 at the latest (client 3 read "b") ' +
-        'to 8 at the earliest (client 3 read "b"); "a" was written once',
+      'the register must have held "a" from 3 to 6 (client 3 read "a", and later client 3 ' +
+        'read "a"). But the register must have held "b" from 5 to 8 (client 3 read "b", and ' +
+        'later client 3 read "b"). These intervals overlap, and "a" was written only once',
     );
   });
 
   test('the initial value cannot return after a write', () => {
     expect(reasonOf(registerModel, [a, done(2, 2, 3, read, { value: null })])).toContain(
-      'the register held null from the start to 2 at the earliest (client 2 read null), ' +
-        'but in between client 1 wrote "a"',
+      'the register must have held null from the start to 2 (client 2 read null). But ' +
+        'within that interval, client 1 wrote "a" (called at 0, returned at 1), and no client' +
+        ' wrote null back',
     );
   });
 
@@ -110,8 +113,8 @@ describe('registers', () => {
     const other = done(2, 6, 7, write('b'), {});
     const stale = [...legal, other, done(3, 8, 9, read, { value: 'a' })];
     expect(reasonOf(registerModel, stale)).toBe(
-      'client 3 read "a" (called at 8) after client 2 wrote "b" (called at 6, returned at 7), ' +
-        'and nobody was writing "a" from 6 to 9',
+      'client 3 read "a" (called at 8) after client 2 wrote "b" (called at 6, returned at ' +
+        '7), but no write of "a" was in progress between 6 and 9',
     );
     const clear = done(2, 2, 3, { op: 'write', value: null } as const, {});
     expect(isSearched(registerModel, [a, clear, done(3, 4, 5, read, { value: null })])).toBe(false);
@@ -139,7 +142,8 @@ describe('compare-and-set registers', () => {
       done(2, 0, 9, cas(null, 'b'), { ok: true }),
     ];
     expect(reasonOf(casRegisterModel, history)).toBe(
-      'client 1 changed null to "a", and client 2 changed null to "b"; nobody wrote null again',
+      'client 1 changed null to "a", and client 2 changed null to "b", but no client wrote ' +
+        'null back',
     );
   });
 
@@ -183,12 +187,14 @@ describe('write-once registers', () => {
 
   test('accept only one write', () => {
     const history = [1, 2].map((client) => done(client, 0, 9, write('a'), { ok: true }));
-    expect(reasonOf(writeOnceRegisterModel, history)).toContain('the register is written once');
+    expect(reasonOf(writeOnceRegisterModel, history)).toContain(
+      'client 1 wrote "a", and client 2 wrote "a", but the register accepts only one write',
+    );
   });
 
-  test('reject no write before the first', () => {
+  test('cannot reject a write before one has succeeded', () => {
     expect(reasonOf(writeOnceRegisterModel, [done(1, 0, 1, write('a'), { ok: false })])).toBe(
-      'client 1 was refused to write "a", and nobody else can have written before',
+      'client 1 failed to write "a", but no earlier write can have succeeded',
     );
     const history = [done(1, 0, 1, write('a'), { ok: false }), pending(2, 0, write('b'))];
     expect(reasonOf(writeOnceRegisterModel, history)).toBe('ok');
@@ -214,26 +220,26 @@ describe('lists', () => {
 
   test.each([
     [
-      'neither is a beginning of the other',
+      'two reads of which neither is a prefix of the other',
       [done(4, 1, 2, read, { values: [1, 3] }), done(5, 1, 2, read, { values: [1, 2] })],
-      'client 4 read [1, 3], and client 5 read [1, 2]: neither is the beginning of the other, ' +
-        'as place 2 is 3 there and 2 here',
+      'client 4 read [1, 3], and client 5 read [1, 2]: neither is a prefix of the other, ' +
+        'because element 2 is 3 in the first and 2 in the second',
     ],
     [
-      'an element from nowhere',
+      'a read of an element that was never appended',
       [done(4, 1, 2, read, { values: [1, 7, 2] }), done(5, 1, 2, read, { values: [1, 7] })],
-      'client 5 read [1, 7] with 7, which nobody appended',
+      'client 5 read [1, 7], containing 7, which no client appended',
     ],
     [
-      'an element twice',
+      'a read that repeats an element',
       [done(4, 1, 2, read, { values: [1, 1] })],
-      'client 4 read [1, 1] with 1 twice, and it was appended once',
+      'client 4 read [1, 1], containing 1 twice, although it was appended only once',
     ],
     [
-      'a shorter list later',
+      'a later read of a shorter list',
       [done(4, 1, 2, read, { values: [1, 2] }), done(5, 3, 4, read, { values: [1] })],
-      'client 4 had read [1, 2] (returned at 2) before client 5 read [1] (called at 3); ' +
-        'a list only grows',
+      'client 4 had read [1, 2] (returned at 2) before client 5 read [1] (called at 3), ' +
+        'although a list only grows',
     ],
   ])('%s', (_, reads, reason) => {
     expect(reasonOf(appendListModel, [...appends, ...reads])).toBe(reason);
@@ -246,7 +252,8 @@ describe('lists', () => {
       done(3, 3, 4, read, { values: [2] }),
     ];
     expect(reasonOf(appendListModel, history)).toBe(
-      'client 1 had appended 1 (returned at 1) before client 3 read [2] without it (called at 3)',
+      'client 1 had appended 1 (returned at 1) before client 3 read [2] (called at 3), ' +
+        'which lacks that append',
     );
   });
 
@@ -257,8 +264,8 @@ describe('lists', () => {
       done(3, 0, 9, read, { values: [2, 1] }),
     ];
     expect(reasonOf(appendListModel, history)).toBe(
-      'client 1 had appended 1 (returned at 1) before client 2 appended 2 (called at 2); ' +
-        'but client 3 read [2, 1]',
+      'client 1 had appended 1 (returned at 1) before client 2 appended 2 (called at 2), ' +
+        'but client 3 read [2, 1], which has them in the opposite order',
     );
   });
 
@@ -279,9 +286,10 @@ describe('strings with append', () => {
 
   test.each([
     [
-      'a text from nowhere',
+      'a read of text that was never appended',
       [done(4, 1, 2, get, { value: 'abx' })],
-      'key "k": client 4 read "abx", but nobody appended what comes after the first 2 characters',
+      'key "k": client 4 read "abx", but no append explains the text after the first 2 ' +
+        'characters',
     ],
     [
       'a text that ends too early',
@@ -289,36 +297,38 @@ describe('strings with append', () => {
       'key "k": client 5 read "a", which begins with nothing that was put or appended',
     ],
     [
-      'a text twice',
+      'a read that repeats an append',
       [done(4, 1, 2, get, { value: 'abab' })],
-      'key "k": client 4 read "abab", but "ab" was appended once and is read in more places',
+      'key "k": client 4 read "abab", but "ab" was appended only once and appears more ' + 'often',
     ],
     [
-      'neither is a beginning of the other',
+      'two reads of which neither is a prefix of the other',
       [done(4, 1, 2, get, { value: 'abc' }), done(5, 1, 2, get, { value: 'abd' })],
-      'key "k": client 4 read "abc", and client 5 read "abd": neither is the beginning of the ' +
-        'other (they differ at character 3), though nothing was put',
+      'key "k": client 4 read "abc", and client 5 read "abd": neither is a prefix of the ' +
+        'other (they differ at character 3), although there was no put',
     ],
     [
-      'two appends to one text',
+      'two appends that extend the same string',
       [done(4, 0, 30, append('e'), { value: 'ab' }), done(5, 0, 9, append('f'), { value: 'ab' })],
-      'key "k": client 5 appended "f" to "ab", but client 4 appended "e" to "ab", too',
+      'key "k": client 5 appended "f" to "ab", but client 4 appended "e" to "ab", so two ' +
+        'appends extended the same string',
     ],
     [
-      'a shorter text later',
+      'a later read of a shorter string',
       [done(4, 1, 2, get, { value: 'abc' }), done(5, 3, 4, get, { value: 'ab' })],
-      'key "k": client 4 had read "abc" (returned at 2) before client 5 read "ab" (called at 3); ' +
-        'a text only grows until the next put',
+      'key "k": client 4 had read "abc" (returned at 2) before client 5 read "ab" (called ' +
+        'at 3), although a string only grows until the next put',
     ],
     [
-      'a text that was put over',
+      'a read of a string that a put had replaced',
       [
         done(4, 31, 32, get, { value: 'abcd' }),
         done(5, 33, 34, put('p'), {}),
         done(4, 35, 36, get, { value: 'abcd' }),
       ],
-      'nothing had been put from the start to 35 at the earliest (client 4 read "abcd"), ' +
-        'but in between client 5 put "p" (called at 33, returned at 34)',
+      'key "k": no put can have taken effect from the start to 35 (client 4 read "abcd"). ' +
+        'But within that interval, client 5 put "p" (called at 33, returned at 34), and a ' +
+        'string only grows until the next put',
     ],
   ])('%s', (_, others, reason) => {
     expect(reasonOf(appendModel, [...texts, ...others])).toContain(reason);
@@ -331,7 +341,8 @@ describe('strings with append', () => {
       done(3, 3, 4, get, { value: 'b' }),
     ];
     expect(reasonOf(appendModel, history)).toContain(
-      'client 1 had appended "a" (returned at 1) before client 3 read "b" without it',
+      'key "k": client 1 had appended "a" (returned at 1) before client 3 read "b" (called ' +
+        'at 3), which lacks that append',
     );
   });
 
@@ -355,7 +366,7 @@ describe('strings with append', () => {
     ];
     expect(reasonOf(appendModel, history)).toBe(
       'key "k": client 1 had appended "a" (returned at 1) before client 2 appended "b" ' +
-        '(called at 4), but in "ba", as client 3 read, it is the other way round',
+        '(called at 4), but client 3 read "ba", which implies the opposite order',
     );
   });
 
@@ -392,14 +403,15 @@ describe('logs', () => {
       'client 1 appended "a" at index 1, and client 2 appended "b" at index 1',
     ],
     [
-      'another value than was appended',
+      'a value that differs from the appended one',
       [done(2, 2, 3, at(1), { value: 'b' })],
-      'the entry at index 1 is "a" there and "b" here',
+      'client 1 appended "a" at index 1, and client 2 found "b" at index 1: the entry at ' +
+        'index 1 cannot be both "a" and "b"',
     ],
     [
       'more entries than appends',
       [done(2, 2, 3, read, { values: ['a', 'b'] })],
-      'client 2 read ["a", "b"], but no more than 1 can have been appended',
+      'client 2 read ["a", "b"], but the history has only 1 append',
     ],
     [
       'an entry that is gone',
@@ -412,9 +424,10 @@ describe('logs', () => {
       'had appended "c" at index 3 (returned at 3) before client 3 appended "b" at index 2',
     ],
     [
-      'a hole',
+      'an index that no append can have filled',
       [done(2, 2, 3, append('c'), { index: 3 }), pending(3, 4, append('b'))],
-      'so there is an entry at index 2, but by then no append can have put it there',
+      'client 2 appended "c" at index 3 (returned at 3), so the log had an entry at index ' +
+        '2, but no append that was called by then can have written it',
     ],
   ])('%s', (_, others, reason) => {
     expect(reasonOf(logModel, [a, ...others])).toContain(reason);
@@ -434,12 +447,17 @@ describe('logs', () => {
     expect(order).toContain(0);
     expect(reasonOf(logModel, [...history.slice(2), history[1]!])).toBe('ok');
     const late = [history[0]!, { ...history[0]!, clientId: 'later' }, ...history.slice(3)];
-    expect(reasonOf(logModel, late)).toContain('so there is an entry at index 1');
+    expect(reasonOf(logModel, late)).toContain(
+      'client 3 appended "c" at index 2 (returned at 5), so the log had an entry at index ' +
+        '1, but no append that was called by then can have written it',
+    );
   });
 
   test('an index before the first is illegal', () => {
     const history = [done(1, 0, 1, append('a'), { index: 0 })];
-    expect(reasonOf(logModel, history)).toContain('before the first index');
+    expect(reasonOf(logModel, history)).toContain(
+      'client 1 appended "a" at index 0, but the log starts at a higher index',
+    );
     expect(reasonOf(createLogModel({ firstIndex: 0 }), history)).toBe('ok');
   });
 });

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK, NONE } from './blocks/blocks.ts';
 import type { Decision, Evidence } from '../model/decision.ts';
-import { brief, type OperationText } from './operation-phrases.ts';
+import { formatValue, type OperationText } from './operation-phrases.ts';
 import { BlockObject } from './blocks/block-object.ts';
 
 /** The effect of an operation on an append-only list. */
@@ -44,13 +44,13 @@ class GrownList extends BlockObject<ListEffect> {
     }
   }
 
-  held(block: number): string {
+  describeState(block: number): string {
     return block === INITIAL_BLOCK
-      ? `the list was a beginning of ${brief(this.elements)}`
-      : 'the list was longer';
+      ? `the list must have been a prefix of ${formatValue(this.elements)}`
+      : 'the list must have had an additional element';
   }
 
-  law(): string {
+  describeInvariant(): string {
     return 'a list only grows';
   }
 
@@ -64,7 +64,7 @@ class GrownList extends BlockObject<ListEffect> {
 
   /** Finds two reads of which neither is a prefix of the other. */
   findDisagreement(): Evidence | undefined {
-    const { elements, longest, words } = this;
+    const { elements, longest, wording } = this;
     for (const [operation, effect] of this.effects.entries()) {
       if (effect.kind !== 'read' || !this.returned(operation)) continue;
       const { values } = effect;
@@ -74,9 +74,11 @@ class GrownList extends BlockObject<ListEffect> {
         return {
           kind: 'lists that disagree',
           reason:
-            `${words.where}${words.did(longest)}, and ${words.did(operation)}: neither is the ` +
-            `beginning of the other, as place ${place + 1} is ` +
-            `${brief(elements[place])} there and ${brief(values[place])} here`,
+            `${wording.where}${wording.did(longest)}, and ` +
+            `${wording.did(operation)}: neither is a ` +
+            `prefix of the other, because element ${place + 1} is ` +
+            `${formatValue(elements[place])} in the first and ` +
+            `${formatValue(values[place])} in the second`,
           culprit: operation,
           operations: [longest, operation],
         };
@@ -85,7 +87,7 @@ class GrownList extends BlockObject<ListEffect> {
     return undefined;
   }
 
-  fillBlocks(): Evidence | 'unqualified' | undefined {
+  fillBlocks(): Evidence | 'not applicable' | undefined {
     const { blocks, effects } = this;
     const problem = this.placeAppends();
     if (problem !== undefined) return problem;
@@ -100,7 +102,7 @@ class GrownList extends BlockObject<ListEffect> {
   }
 
   /** Assigns the appends of the elements that were read to the initial block. */
-  private placeAppends(): Evidence | 'unqualified' | undefined {
+  private placeAppends(): Evidence | 'not applicable' | undefined {
     const { blocks, elements } = this;
     const appends = new Map<unknown, number>();
     const repeated = new Set<unknown>();
@@ -112,19 +114,19 @@ class GrownList extends BlockObject<ListEffect> {
     for (const [place, element] of elements.entries()) {
       const append = appends.get(element);
       // A Map would match NaN, but the model compares with `===`, where NaN equals nothing.
-      if (repeated.has(element) || Number.isNaN(element)) return 'unqualified';
+      if (repeated.has(element) || Number.isNaN(element)) return 'not applicable';
       if (append === undefined) {
         return this.explainImpossibleRead(
           'element that nobody appended',
           place + 1,
-          ', which nobody appended',
+          ', which no client appended',
         );
       }
       if (blocks.has(append)) {
         return this.explainImpossibleRead(
           'element read twice',
           place + 1,
-          ' twice, and it was appended once',
+          ' twice, although it was appended only once',
         );
       }
       blocks.place(append, INITIAL_BLOCK, 2 * place + 1);
@@ -134,7 +136,7 @@ class GrownList extends BlockObject<ListEffect> {
 
   /** Explains why no read can have returned the first `length` elements of the longest list. */
   private explainImpossibleRead(kind: string, length: number, why: string): Evidence {
-    const { longest, words } = this;
+    const { longest, wording } = this;
     const element = this.elements[length - 1];
     let reader = longest;
     let shortest = this.elements.length;
@@ -146,7 +148,7 @@ class GrownList extends BlockObject<ListEffect> {
     }
     return {
       kind,
-      reason: `${words.where}${words.did(reader)} with ${brief(element)}${why}`,
+      reason: `${wording.where}${wording.did(reader)}, containing ${formatValue(element)}${why}`,
       culprit: reader,
       operations: [reader],
     };
@@ -159,9 +161,9 @@ class GrownList extends BlockObject<ListEffect> {
 
   protected textOf(effect: ListEffect): OperationText {
     if (effect.kind === 'append') {
-      return { did: 'appended', done: 'appended', what: brief(effect.value), changes: true };
+      return { did: 'appended', done: 'appended', what: formatValue(effect.value), changes: true };
     }
-    const what = effect.kind === 'read' ? brief(effect.values) : 'nothing';
+    const what = effect.kind === 'read' ? formatValue(effect.values) : 'nothing';
     return { did: 'read', done: 'read', what, changes: false };
   }
 }

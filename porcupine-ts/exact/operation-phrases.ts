@@ -79,12 +79,12 @@ export class OperationPhrases {
 }
 
 /** Formats a value as JSON, keeping only both ends of a long string and the end of a long list. */
-export function brief(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (Array.isArray(value) && value.length > ELEMENTS_SHOWN) {
-    const last = value.slice(-ELEMENTS_SHOWN / 2).map(brief);
+    const last = value.slice(-ELEMENTS_SHOWN / 2).map(formatValue);
     return `[..., ${last.join(', ')}] (${value.length} elements)`;
   }
-  if (Array.isArray(value)) return `[${value.map(brief).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   if (typeof value !== 'string' || value.length <= TEXT_SHOWN) {
     return value === undefined ? 'nothing' : JSON.stringify(value);
   }

@@ -4,7 +4,9 @@ import type { ValueEffect } from './unique-values.ts';
 
 /** A write, followed by the operations up to the next write. Times are timeline positions. */
 interface Block {
-  /** Orders the blocks: twice the time of the write, plus 1 unless it was inserted into the past. */
+  /**
+   * Orders the blocks: twice the time of the write, plus 1 unless it was inserted into the past.
+   */
   readonly rank: number;
   /** The block's write, or -1 for the block of the initial value. */
   readonly write: number;
@@ -30,14 +32,21 @@ export interface Candidate {
   /** The earlier blocks that an unplaced compare-and-set may still extend. */
   readonly recent: readonly Block[];
   readonly placed: Placement | undefined;
-  /** Estimates how easy the candidate is to extend. Unplaced writes help, and unplaced reads hurt. */
+  /**
+   * Estimates how easy the candidate is to extend. Unplaced writes help, and unplaced reads hurt.
+   */
   readonly score: number;
-  /** Equal for candidates with the same value and the same unplaced operations. */
+  /** Sums up how late each unplaced compare-and-set could extend an earlier block. */
+  readonly lateness: number;
+  /** Equal for candidates with the same value, unplaced operations and ways to place them. */
   readonly hash: number;
 }
 
 /** The maximum number of compare-and-sets that one move uses to produce a value. */
 const MAX_CHAIN = 3;
+
+/** The maximum number of earlier blocks that a candidate keeps. */
+const MAX_RECENT = 128;
 
 /** Generates the ways in which a {@link Candidate} can be extended. */
 export class RegisterMoves {
@@ -68,17 +77,13 @@ export class RegisterMoves {
     if (effect.kind === 'cas' && effect.held === true)
       return this.supply(candidate, effect.from, [due], now);
     // A failed compare-and-set is still unplaced, so any change of the value will place it.
-    const { current, unplaced } = candidate;
-    return unplaced.flatMap((operation) => {
+    const changes = candidate.unplaced.flatMap((operation) => {
       const other = this.effects[operation]!;
-      if (other.kind === 'write' && other.value !== current.value) {
-        return this.startBlock(candidate, [operation], now).filter(
-          (each) => !each.unplaced.includes(due),
-        );
-      }
-      const isChange = other.kind === 'cas' && other.held !== false && other.from === current.value;
-      return isChange ? [this.extend(candidate, current, [operation])] : [];
+      if (other.kind === 'write') return this.startBlock(candidate, [operation], now);
+      if (other.kind !== 'cas' || other.held === false) return [];
+      return this.supply(candidate, other.from, [operation], now);
     });
+    return changes.filter(({ unplaced }) => !unplaced.includes(due));
   }
 
   /** Returns the placed operations in linearization order. */
@@ -123,7 +128,9 @@ export class RegisterMoves {
     return found;
   }
 
-  /** Places a chain that starts with a write: now, and if possible just before the current block. */
+  /**
+   * Places a chain that starts with a write: now, and if possible just before the current block.
+   */
   private startBlock(candidate: Candidate, chain: readonly number[], now: number): Candidate[] {
     const { current, recent } = candidate;
     const write = chain[0]!;
@@ -162,7 +169,9 @@ export class RegisterMoves {
     return this.create(unplaced, replace(candidate.current), candidate.recent.map(replace), placed);
   }
 
-  /** Returns true if the operation changes nothing and is legal while the register has the value. */
+  /**
+   * Returns true if the operation changes nothing and is legal while the register has the value.
+   */
   private isSatisfied(operation: number, value: unknown): boolean {
     const effect = this.effects[operation]!;
     if (effect.kind === 'cas') return effect.held === false && effect.from !== value;
@@ -177,17 +186,24 @@ export class RegisterMoves {
   ): Candidate {
     const { valueNumbers, timeline } = this;
     if (!valueNumbers.has(current.value)) valueNumbers.set(current.value, valueNumbers.size);
+    let lateness = 0;
     let [score, hash, firstCall] = [0, mix(~valueNumbers.get(current.value)!), NEVER];
     for (const operation of unplaced) {
-      const { kind } = this.effects[operation]!;
-      const isPending = timeline.returnAt[operation] === NEVER;
-      score += kind === 'write' || isPending ? 1 : -1;
-      hash = (hash + mix(operation)) | 0;
-      if (kind === 'cas' && !isPending)
-        firstCall = Math.min(firstCall, timeline.callAt[operation]!);
+      const effect = this.effects[operation]!;
+      const call = timeline.callAt[operation]!;
+      let fitsEarlier = false;
+      if (effect.kind === 'cas' && effect.held !== false) {
+        firstCall = Math.min(firstCall, call);
+        const block = blocks.findLast(({ value, end }) => value === effect.from && end > call);
+        fitsEarlier = block !== undefined;
+        lateness += block?.end ?? 0;
+      }
+      const isOptional = timeline.returnAt[operation] === NEVER;
+      score += effect.kind === 'write' || isOptional || fitsEarlier ? 1 : -1;
+      hash = (hash + mix(2 * operation + Number(fitsEarlier))) | 0;
     }
-    const recent = blocks.filter(({ end }) => end > firstCall);
-    return { unplaced, current, recent, placed, score, hash };
+    const recent = blocks.filter(({ end }) => end > firstCall).slice(-MAX_RECENT);
+    return { unplaced, current, recent, placed, score, lateness, hash };
   }
 }
 

@@ -24,6 +24,13 @@ test.each([
   }
 });
 
+test.each([5, 20, 100])('50 clients that compare and set %i values need no search', (values) => {
+  const workload = casRegister({ keys: 1, values });
+  const history = closedLoop(workload, { clients: 50, operations: 2000 }, randomSource(values));
+
+  expect(checkOperations(workload.model, history, { maxSteps: 1 }).verdict).toBe('ok');
+});
+
 test('a stale read of a repeated value is explained with two operations', () => {
   let at = 0;
   const done = (
@@ -54,7 +61,7 @@ test('a stale read among 50 clients and few values is found without a search', (
 
   expect(steps).toBe(0);
   expect(violation!.reason).toMatch(
-    /^client late read "old" .* and nobody was writing "old" from /,
+    /^client late read "old" .* but no write of "old" was in progress /,
   );
   expect(minimise(workload.model, history, violation!).core.length).toBeLessThanOrEqual(3);
 });

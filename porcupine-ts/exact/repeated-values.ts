@@ -10,7 +10,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { NEVER, type Timeline } from '../history/timeline.ts';
 import { type Candidate, RegisterMoves } from './register-moves.ts';
-import type { ValueEffect } from './unique-values.ts';
+import { expectedValueOf, type ValueEffect } from './unique-values.ts';
 
 /** The number of candidates to keep. It grows by `WIDTH_FACTOR` after each failure. */
 const MIN_WIDTH = 2;
@@ -22,7 +22,9 @@ const REWIND_RETURNS = 64;
 const MIN_WORK = 50_000_000;
 const WORK_PER_OPERATION = 4000;
 
-/** Returns undefined if the search finds no linearization, which does not prove that none exists. */
+/**
+ * Returns undefined if the search finds no linearization, which does not prove that none exists.
+ */
 export function orderRepeatedValues<I, O>(
   { operations, timeline }: Part<I, O>,
   initial: unknown,
@@ -49,27 +51,23 @@ function callsBeforeEachReturn(
   { entries, returnAt, operationCount }: Timeline,
   effects: readonly ValueEffect[],
 ): number[][] {
-  const wanted = new Set<unknown>();
-  for (const effect of effects) {
-    if (effect.kind !== 'nothing' && effect.kind !== 'write')
-      wanted.add(effect.kind === 'cas' ? effect.from : effect.value);
-  }
+  const observed = new Set(effects.map((effect) => expectedValueOf(effect)?.found));
+  for (const effect of effects) if (effect.kind === 'cas') observed.add(effect.from);
+  // Any write may be the reason why a compare-and-set failed.
+  const hasFailedCas = effects.some((effect) => effect.kind === 'cas' && effect.held === false);
+  const isUsefulIfPending = (effect: ValueEffect): boolean =>
+    effect.kind === 'cas' ||
+    (effect.kind === 'write' && (hasFailedCas || observed.has(effect.value)));
   const calls: number[][] = [[]];
   for (const entry of entries) {
-    const effect = effects[entry];
     if (entry >= operationCount) calls.push([]);
-    else if (
-      returnAt[entry] !== NEVER ||
-      effect?.kind === 'cas' ||
-      (effect?.kind === 'write' && wanted.has(effect.value))
-    ) {
+    else if (returnAt[entry] !== NEVER || isUsefulIfPending(effects[entry]!))
       calls.at(-1)!.push(entry);
-    }
   }
   return calls;
 }
 
-/** Passes all returns. Where all candidates fail, it repeats the last stretch with a wider beam. */
+/** Passes all returns. Where all candidates fail, it repeats the last returns with a wider beam. */
 function beamSearch(
   moves: RegisterMoves,
   start: Candidate,
@@ -102,10 +100,18 @@ function beamSearch(
   return beam[0];
 }
 
-/** Sorts candidates from the most to the least promising, and removes the equivalent ones. */
+/**
+ * Sorts candidates from the most to the least promising. Of those with the same hash, it keeps only
+ * the ones that can insert a write or a compare-and-set at a later point than the others.
+ */
 function distinct(candidates: Candidate[]): Candidate[] {
-  const seen = new Set<number>();
+  const latenessOf = new Map<number, number>();
   return candidates
-    .sort((a, b) => b.score - a.score || b.current.start - a.current.start)
-    .filter(({ hash }) => !seen.has(hash) && seen.add(hash));
+    .sort(
+      (a, b) => b.score - a.score || b.current.start - a.current.start || b.lateness - a.lateness,
+    )
+    .filter(
+      ({ hash, lateness }) =>
+        lateness > (latenessOf.get(hash) ?? -1) && latenessOf.set(hash, lateness),
+    );
 }

@@ -1,8 +1,8 @@
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import type { Decision } from '../model/decision.ts';
-import { foundBy, textOfValue, type ValueEffect, writtenBy } from './unique-values.ts';
-import { brief, OperationPhrases } from './operation-phrases.ts';
+import { expectedValueOf, textOfValue, type ValueEffect, writtenValueOf } from './unique-values.ts';
+import { formatValue, OperationPhrases } from './operation-phrases.ts';
 
 /** A completed operation, and a value that the register held at some point during it. */
 interface Observation {
@@ -38,8 +38,8 @@ export function findStaleValue<I, O>(
   for (const entry of entries) {
     const operation = entry % operationCount;
     const effect = effects[operation]!;
-    const wanted = foundBy(effect);
-    const written = writtenBy(effect);
+    const wanted = expectedValueOf(effect);
+    const written = writtenValueOf(effect);
     if (entry < operationCount) {
       if (written !== undefined) {
         const until = writtenUntil.get(written.written) ?? -1;
@@ -52,16 +52,16 @@ export function findStaleValue<I, O>(
     const observation = before.get(operation);
     before.delete(operation);
     if (wanted && observation && (writtenUntil.get(wanted.found) ?? -1) < observation.call) {
-      return stale(part, effects, operation, observation);
+      return explainStaleRead(part, effects, operation, observation);
     }
-    const value = shownBy(effect);
+    const value = observedValueOf(effect);
     if (value !== undefined) observations.add({ operation, call: callAt[operation]!, value });
   }
   return undefined;
 }
 
 /** Returns a value that the register held during the operation, or undefined if none is known. */
-function shownBy(effect: ValueEffect): unknown {
+function observedValueOf(effect: ValueEffect): unknown {
   if (effect.kind === 'cas') return effect.held === true ? ANOTHER : undefined;
   return effect.kind === 'nothing' ? undefined : effect.value;
 }
@@ -85,22 +85,24 @@ class LatestObservations {
   }
 }
 
-function stale(
+function explainStaleRead(
   part: Part<unknown, unknown>,
   effects: readonly ValueEffect[],
   culprit: number,
   observation: Observation,
 ): Decision {
-  const words = new OperationPhrases(part, (operation) => textOfValue(effects[operation]!));
+  const wording = new OperationPhrases(part, (operation) => textOfValue(effects[operation]!));
   const earlier = observation.operation;
-  const value = brief(foundBy(effects[culprit]!)!.found);
+  const value = formatValue(expectedValueOf(effects[culprit]!)!.found);
   return {
     verdict: 'illegal',
     kind: 'state read after it was replaced',
     reason:
-      `${words.where}${words.did(culprit)} (${words.call(culprit)}) after ` +
-      `${words.did(earlier)} (${words.call(earlier)}, ${words.return(earlier)}), and nobody was ` +
-      `writing ${value} from ${words.callStamp(earlier)} to ${words.returnStamp(culprit)}`,
+      `${wording.where}${wording.did(culprit)} (${wording.call(culprit)}) after ` +
+      `${wording.did(earlier)} (${wording.call(earlier)}, ` +
+      `${wording.return(earlier)}), but no write of ` +
+      `${value} was in progress between ${wording.callStamp(earlier)} and ` +
+      wording.returnStamp(culprit),
     culprit,
     operations: [earlier, culprit],
   };

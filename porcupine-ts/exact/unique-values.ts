@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK } from './blocks/blocks.ts';
 import type { Decision, Evidence } from '../model/decision.ts';
-import { brief, type OperationText } from './operation-phrases.ts';
+import { formatValue, type OperationText } from './operation-phrases.ts';
 import { BlockObject } from './blocks/block-object.ts';
 
 /** The effect of an operation on a register. */
@@ -60,44 +60,47 @@ class UniqueValues extends BlockObject<ValueEffect> {
     this.firstValues = [initial];
   }
 
-  held(block: number): string {
-    return `the register held ${brief(this.firstValues[block])}`;
+  describeState(block: number): string {
+    return `the register must have held ${formatValue(this.firstValues[block])}`;
   }
 
-  law(block: number): string {
-    const value = brief(this.firstValues[block]);
-    return block === INITIAL_BLOCK ? `nobody wrote ${value} again` : `${value} was written once`;
+  describeInvariant(block: number): string {
+    const value = formatValue(this.firstValues[block]);
+    return block === INITIAL_BLOCK
+      ? `no client wrote ${value} back`
+      : `${value} was written only once`;
   }
 
   /** Finds the writer of each observed value. Every such value must have exactly one. */
-  findWriters(): Evidence | 'unqualified' | undefined {
+  findWriters(): Evidence | 'not applicable' | undefined {
     const { effects, writers, repeated, found } = this;
     for (const [operation, effect] of effects.entries()) {
-      const value = writtenBy(effect);
+      const value = writtenValueOf(effect);
       if (value === undefined) continue;
       if (writers.has(value.written)) repeated.add(value.written);
       else writers.set(value.written, operation);
     }
     for (const [operation, effect] of effects.entries()) {
-      const value = foundBy(effect);
+      const value = expectedValueOf(effect);
       if (value === undefined || !this.returned(operation)) continue;
       // A Map would match NaN, but the model compares with `===`, where NaN equals nothing.
-      if (Number.isNaN(value.found)) return 'unqualified';
+      if (Number.isNaN(value.found)) return 'not applicable';
       found.set(value.found, found.get(value.found) ?? operation);
     }
     // The loop also visits values that are added while it runs.
     for (const [value, finder] of found) {
       const writer = writers.get(value);
-      if (value === this.initial ? writer !== undefined : repeated.has(value)) return 'unqualified';
+      if (value === this.initial ? writer !== undefined : repeated.has(value))
+        return 'not applicable';
       if (value === this.initial) continue;
-      if (writer === undefined) return this.nobodyWrote(value, finder);
+      if (writer === undefined) return this.explainUnwrittenValue(value, finder);
       const effect = effects[writer]!;
       // Its new value was observed, so the compare-and-set succeeded even if its result is unknown.
       if (effect.kind === 'cas' && !found.has(effect.from)) found.set(effect.from, writer);
     }
     const looks = (effect: ValueEffect, operation: number): boolean =>
       this.returned(operation) && this.mayConstrain(effect);
-    return effects.some(looks) ? 'unqualified' : undefined;
+    return effects.some(looks) ? 'not applicable' : undefined;
   }
 
   /** Returns true for a possibly failed compare-and-set whose failure would constrain the order. */
@@ -119,7 +122,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
         else others.push(operation);
       } else if (this.succeeded(effect, operation)) {
         const other = this.replacedBy.get(effect.from);
-        if (other !== undefined) return this.replacedTwice(other, operation);
+        if (other !== undefined) return this.explainDoubleReplacement(other, operation);
         this.replacedBy.set(effect.from, operation);
       } else if (effect.kind !== 'write' && this.returned(operation)) blocks.release(operation);
     }
@@ -133,7 +136,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
       if (found.has(effect.value)) this.fillFrom(effect.value, block, 1, readers);
     }
     const cycle = [...this.replacedBy.values()].find((operation) => !blocks.has(operation));
-    return cycle === undefined ? undefined : this.circular(cycle);
+    return cycle === undefined ? undefined : this.explainCycle(cycle);
   }
 
   /** Fills a block with the reads of a value, the compare-and-set that replaced it, and so on. */
@@ -164,34 +167,37 @@ class UniqueValues extends BlockObject<ValueEffect> {
     );
   }
 
-  private nobodyWrote(value: unknown, finder: number): Evidence {
-    const { words } = this;
+  private explainUnwrittenValue(value: unknown, finder: number): Evidence {
+    const { wording } = this;
     const detail =
       this.effects[finder]!.kind === 'read'
-        ? ', which nobody wrote'
-        : `, but nobody wrote ${brief(value)}`;
+        ? ', which no client wrote'
+        : `, but no client wrote ${formatValue(value)}`;
     return {
       kind: 'value that nobody wrote',
-      reason: `${words.where}${words.did(finder)}${detail}`,
+      reason: `${wording.where}${wording.did(finder)}${detail}`,
       culprit: finder,
       operations: [finder],
     };
   }
 
-  private replacedTwice(first: number, second: number): Evidence {
-    const { words } = this;
+  private explainDoubleReplacement(first: number, second: number): Evidence {
+    const { wording } = this;
     const { from } = this.effects[first] as { from: unknown };
     const writer = this.writers.get(from);
-    const once = writer === undefined ? `nobody wrote ${brief(from)} again` : `it was written once`;
+    const once =
+      writer === undefined
+        ? `no client wrote ${formatValue(from)} back`
+        : `${formatValue(from)} was written only once`;
     return {
       kind: 'value replaced twice',
-      reason: `${words.where}${words.did(first)}, and ${words.did(second)}; ${once}`,
+      reason: `${wording.where}${wording.did(first)}, and ${wording.did(second)}, but ${once}`,
       culprit: second,
       operations: [...(writer === undefined ? [] : [writer]), first, second],
     };
   }
 
-  private circular(start: number): Evidence {
+  private explainCycle(start: number): Evidence {
     const cycle = [start];
     // Every value has one writer and was replaced once, so following the writers leads back to
     // `start`.
@@ -204,8 +210,8 @@ class UniqueValues extends BlockObject<ValueEffect> {
     return {
       kind: 'values that come from each other',
       reason:
-        `${this.words.where}${cycle.map((each) => this.words.did(each)).join('; ')}: ` +
-        'each needs the value that another leaves, and none can be first',
+        `${this.wording.where}${cycle.map((each) => this.wording.did(each)).join('; ')}: ` +
+        'each compare-and-set expects the value that another one writes, so none can be first',
       culprit: start,
       operations: cycle,
     };
@@ -220,11 +226,11 @@ class UniqueValues extends BlockObject<ValueEffect> {
 export function textOfValue(effect: ValueEffect): OperationText {
   switch (effect.kind) {
     case 'write':
-      return { did: 'wrote', done: 'written', what: brief(effect.value), changes: true };
+      return { did: 'wrote', done: 'written', what: formatValue(effect.value), changes: true };
     case 'read':
-      return { did: 'read', done: 'read', what: brief(effect.value), changes: false };
+      return { did: 'read', done: 'read', what: formatValue(effect.value), changes: false };
     case 'cas': {
-      const what = `${brief(effect.from)} to ${brief(effect.to)}`;
+      const what = `${formatValue(effect.from)} to ${formatValue(effect.to)}`;
       return { did: 'changed', done: 'changed', what, changes: true };
     }
     case 'nothing':
@@ -235,14 +241,14 @@ export function textOfValue(effect: ValueEffect): OperationText {
 /**
  * Returns the value that an operation writes if it takes effect, or undefined if it writes nothing.
  */
-export function writtenBy(effect: ValueEffect): { readonly written: unknown } | undefined {
+export function writtenValueOf(effect: ValueEffect): { readonly written: unknown } | undefined {
   if (effect.kind === 'write') return { written: effect.value };
   if (effect.kind !== 'cas' || effect.held === false) return undefined;
   return { written: effect.to };
 }
 
 /** Returns the value that the register must have held to produce the operation's result. */
-export function foundBy(effect: ValueEffect): { readonly found: unknown } | undefined {
+export function expectedValueOf(effect: ValueEffect): { readonly found: unknown } | undefined {
   if (effect.kind === 'read') return { found: effect.value };
   return effect.kind === 'cas' && effect.held === true ? { found: effect.from } : undefined;
 }

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK, NONE } from './blocks/blocks.ts';
 import type { Decision, Evidence } from '../model/decision.ts';
-import { brief, type OperationText } from './operation-phrases.ts';
+import { formatValue, type OperationText } from './operation-phrases.ts';
 import { BlockObject } from './blocks/block-object.ts';
 
 /** The effect of an operation on a write-once register. */
@@ -37,12 +37,12 @@ export function decideWrittenOnce<I, O>(
 }
 
 class WrittenOnce extends BlockObject<OnceEffect> {
-  held(): string {
-    return 'the register was in use';
+  describeState(): string {
+    return 'the register must have kept its state';
   }
 
-  law(): string {
-    return 'the register is written once and never cleared';
+  describeInvariant(): string {
+    return 'a write-once register is never overwritten or cleared';
   }
 
   /** Finds two operations that report different values, or two successful writes. */
@@ -64,8 +64,8 @@ class WrittenOnce extends BlockObject<OnceEffect> {
       return {
         kind: twice ? 'two writes accepted' : 'two values',
         reason:
-          `${this.words.where}${this.words.did(first)}, and ${this.words.did(operation)}; ` +
-          'the register is written once',
+          `${this.wording.where}${this.wording.did(first)}, and ${this.wording.did(operation)}, ` +
+          'but the register accepts only one write',
         culprit: operation,
         operations: [first, operation],
       };
@@ -82,7 +82,7 @@ class WrittenOnce extends BlockObject<OnceEffect> {
       else if (effect.kind === 'nothing') blocks.release(operation);
       else if (effect.kind === 'read' && effect.value === null) {
         blocks.place(operation, INITIAL_BLOCK, BEFORE);
-      } else if (writer === NONE) return this.nobodyWrote(operation);
+      } else if (writer === NONE) return this.explainUnwrittenValue(operation);
       else blocks.place(operation, INITIAL_BLOCK, AFTER);
     }
     return undefined;
@@ -117,11 +117,11 @@ class WrittenOnce extends BlockObject<OnceEffect> {
     return writer;
   }
 
-  private nobodyWrote(operation: number): Evidence {
-    const { words } = this;
+  private explainUnwrittenValue(operation: number): Evidence {
+    const { wording } = this;
     return {
       kind: 'value that nobody wrote',
-      reason: `${words.where}${words.did(operation)}, and nobody else can have written before`,
+      reason: `${wording.where}${wording.did(operation)}, but no earlier write can have succeeded`,
       culprit: operation,
       operations: [operation],
     };
@@ -131,10 +131,10 @@ class WrittenOnce extends BlockObject<OnceEffect> {
     if (effect.kind === 'nothing') {
       return { did: 'read', done: 'read', what: 'an unknown value', changes: false };
     }
-    const what = brief(effect.value);
+    const what = formatValue(effect.value);
     if (effect.kind === 'read') return { did: 'read', done: 'read', what, changes: false };
     return effect.wrote === false
-      ? { did: 'was refused to write', done: 'been refused to write', what, changes: false }
+      ? { did: 'failed to write', done: 'failed to write', what, changes: false }
       : { did: 'wrote', done: 'written', what, changes: true };
   }
 }

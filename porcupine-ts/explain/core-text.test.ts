@@ -36,7 +36,7 @@ describe('describeMinimal', () => {
 
   test('lists the core with bars, timestamps and clients, and counts the rest', () => {
     expect(explained(stale)).toEqual([
-      'These 3 answers contradict each other:',
+      'These 3 results contradict each other:',
       '               operation  client  when',
       '  |-|          0          w       [0, 1]  write("a")',
       '      |-|      1          w       [2, 5]  write("b")',
@@ -44,10 +44,10 @@ describe('describeMinimal', () => {
     ]);
     const more = [...stale, pending('x', 0, { op: 'write', value: 'x' } as const)];
     expect(explained(more).at(-1)).toBe(
-      'no matter when 1 other operation took effect after its call, if at all',
+      'This holds regardless of whether and when 1 other operation took effect.',
     );
     expect(explained([...more, write('y', 0, 3, 'y')]).at(-1)).toBe(
-      'no matter when 2 other operations took effect after their calls, if at all',
+      'This holds regardless of whether and when 2 other operations took effect.',
     );
   });
 
@@ -59,7 +59,7 @@ describe('describeMinimal', () => {
 
   test('calls a single result impossible', () => {
     expect(explained([read('c', 0, 1, 'never')])).toEqual([
-      'This answer is impossible:',
+      'This result is impossible:',
       '       operation  client  when',
       '  |-|  0          c       [0, 1]  read() -> "never"',
     ]);
@@ -87,11 +87,11 @@ describe('describeMinimal', () => {
     );
     const history = [...writes, write('w', 1000, 1001, 'b'), read('r', 1002, 1003, 'same')];
     expect(explained(history)).toEqual([
-      'These 2 answers contradict each other:',
+      'These 2 results contradict each other:',
       '           operation  client  when',
       '  |-|      30         w       [1000, 1001]  write("b")',
       '      |-|  31         r       [1002, 1003]  read() -> "same"',
-      'whatever the 30 operations before them did',
+      'This holds regardless of what the 30 earlier operations did.',
     ]);
   });
 
@@ -104,7 +104,7 @@ describe('describeMinimal', () => {
       done<CounterInput, CounterOutput>('r', 1002, 1003, { op: 'read' }, { value: 30 }),
     ];
     const lines = explainedBy(counterModel, history);
-    expect(lines[0]).toBe('These 32 answers contradict each other:');
+    expect(lines[0]).toBe('These 32 results contradict each other:');
     expect(lines[2]).toMatch(/^ {2}12 /);
     expect(lines.length).toBe(23);
     expect(lines.at(-1)).toBe('  and 12 earlier ones');

@@ -20,7 +20,7 @@ const MAX_LISTED = 20;
 /** Longer descriptions are shortened in the middle. */
 const MAX_CHARACTERS = 160;
 /** If any timestamp is this large, all are shown relative to the first call. */
-const STAMP_MAX = 1_000_000;
+const MAX_PLAIN_TIMESTAMP = 1_000_000;
 
 /**
  * Formats a minimal contradiction as several lines of text. It lists the operations in call order,
@@ -41,7 +41,7 @@ export function describeMinimal<S, I, O>(
     ['', ...(core.length <= MAX_DRAWN ? drawIntervals(operations) : [])],
     [placeName, ...listed.map((index) => String(placeOf(index)))],
     ['client', ...operations.map(({ clientId }) => String(clientId))],
-    ['when', ...stamps(operations)],
+    ['when', ...formatIntervals(operations)],
     ['', ...operations.map((operation) => shorten(describeCall(model, operation)))],
   ].filter((column) => column.length > 1);
   const rows = ['', ...operations].map((_, row) => {
@@ -50,31 +50,31 @@ export function describeMinimal<S, I, O>(
   });
   const one = core.length === 1;
   const title = one
-    ? 'This answer is impossible'
-    : `These ${core.length} answers contradict each other`;
+    ? 'This result is impossible'
+    : `These ${core.length} results contradict each other`;
   return [
-    isMinimal ? `${title}:` : `${title} (there may be fewer that do; the budget was used up):`,
+    isMinimal ? `${title}:` : `${title} (the step limit ended the search for a smaller set):`,
     ...rows,
     ...(core.length > MAX_LISTED ? [`  and ${core.length - MAX_LISTED} earlier ones`] : []),
-    ...earlier(before.length),
-    ...others(relaxed.length),
+    ...describeEarlier(before.length),
+    ...describeRelaxed(relaxed.length),
   ].join('\n');
 }
 
-function earlier(count: number): string[] {
+function describeEarlier(count: number): string[] {
   if (count === 0) return [];
-  return [`whatever ${count === 1 ? 'the operation' : `the ${count} operations`} before them did`];
+  const operations = count === 1 ? 'the earlier operation' : `the ${count} earlier operations`;
+  return [`This holds regardless of what ${operations} did.`];
 }
 
-function others(count: number): string[] {
+function describeRelaxed(count: number): string[] {
   if (count === 0) return [];
-  const [who, whose] =
-    count === 1 ? ['1 other operation', 'its call'] : [`${count} other operations`, 'their calls'];
-  return [`no matter when ${who} took effect after ${whose}, if at all`];
+  const operations = count === 1 ? '1 other operation' : `${count} other operations`;
+  return [`This holds regardless of whether and when ${operations} took effect.`];
 }
 
 /** Formats intervals as `[1.2 s, 1.3 s]` or `[10, 20]`. Large timestamps are shown as offsets. */
-function stamps(operations: readonly Operation<unknown, unknown>[]): string[] {
+function formatIntervals(operations: readonly Operation<unknown, unknown>[]): string[] {
   if (operations.every(hasTime)) {
     return operations.map((operation) => {
       const end = operation.return === undefined ? 'pending' : returnedAt(operation);
@@ -82,7 +82,7 @@ function stamps(operations: readonly Operation<unknown, unknown>[]): string[] {
     });
   }
   const all = operations.flatMap(({ call, return: end }) => [call, end ?? call]);
-  const isLarge = all.some((stamp) => Math.abs(stamp) >= STAMP_MAX);
+  const isLarge = all.some((stamp) => Math.abs(stamp) >= MAX_PLAIN_TIMESTAMP);
   const origin = isLarge ? Math.min(...all) : 0;
   const text = (stamp: number): string => `${isLarge ? '+' : ''}${stamp - origin}`;
   return operations.map(

@@ -67,13 +67,13 @@ describe('versioned key/value store', () => {
     ]);
     expect(text).toMatchInlineSnapshot(`
       "client ann read version 1 of key "x" (called at 15) after client ann's put at
-      version 1 had been OK (returned at 9)
+      version 1 had succeeded (returned at 9)
 
-      These 2 answers contradict each other:
+      These 2 results contradict each other:
                  line  client  when
         |-|      3     ann     [5, 9]    put("x", "2", version 1) -> OK
             |-|  7     ann     [15, 19]  get("x") -> "1", version 1, OK
-      no matter when 4 other operations took effect after their calls, if at all"
+      This holds regardless of whether and when 4 other operations took effect."
     `);
   });
 
@@ -88,13 +88,13 @@ describe('versioned key/value store', () => {
     ]);
     expect(text).toMatchInlineSnapshot(`
       "client ann read version 1 of key "x" (called at 20) after client bob's put at
-      version 1 had been OK (returned at 9)
+      version 1 had succeeded (returned at 9)
 
-      These 2 answers contradict each other:
+      These 2 results contradict each other:
                  line  client  when
         |-|      2     bob     [5, 9]    put("x", "2", version 1) -> OK
             |-|  5     ann     [20, 24]  get("x") -> "1", version 1, OK
-      no matter when 3 other operations took effect after their calls, if at all"
+      This holds regardless of whether and when 3 other operations took effect."
     `);
   });
 
@@ -107,14 +107,14 @@ describe('versioned key/value store', () => {
       ['ann', 13, 15, get(), found('3', 2)],
     ]);
     expect(text).toMatchInlineSnapshot(`
-      "two OK puts at version 1 of key "x": by client bob (called at 5, returned at 9)
-      and client cyd (called at 6, returned at 12)
+      "two puts succeeded at version 1 of key "x": by client bob (called at 5, returned
+      at 9) and client cyd (called at 6, returned at 12)
 
-      These 2 answers contradict each other:
+      These 2 results contradict each other:
                  line  client  when
         |---|    2     bob     [5, 9]   put("x", "2", version 1) -> OK
           |---|  3     cyd     [6, 12]  put("x", "3", version 1) -> OK
-      no matter when 2 other operations took effect after their calls, if at all"
+      This holds regardless of whether and when 2 other operations took effect."
     `);
   });
 
@@ -128,10 +128,10 @@ describe('versioned key/value store', () => {
     expect(text).toMatchInlineSnapshot(`
       "client cyd read value "7" at version 2 of key "x", but client bob wrote "2"
 
-      This answer is impossible:
+      This result is impossible:
              line  client  when
         |-|  3     cyd     [9, 11]  get("x") -> "7", version 2, OK
-      no matter when 2 other operations took effect after their calls, if at all"
+      This holds regardless of whether and when 2 other operations took effect."
     `);
   });
 
@@ -144,14 +144,14 @@ describe('versioned key/value store', () => {
       ['dan', 16, 20, put('3', 1), OK],
     ]);
     expect(text).toMatchInlineSnapshot(`
-      "client cyd's put at version 1 of key "x" was refused with ErrVersion (called at
-      8, returned at 12), but the key was at no later version yet: client dan wrote
-      version 2 (called at 16)
+      "client cyd's put at version 1 of key "x" was rejected with ErrVersion (called at
+      8, returned at 12), but the key had not reached a later version yet: client dan
+      wrote version 2 (called at 16)
 
-      This answer is impossible:
+      This result is impossible:
              line  client  when
         |-|  3     cyd     [8, 12]  put("x", "2", version 1) -> ErrVersion
-      no matter when 2 other operations took effect after their calls, if at all"
+      This holds regardless of whether and when 2 other operations took effect."
     `);
   });
 
@@ -164,13 +164,13 @@ describe('versioned key/value store', () => {
     ]);
     expect(text).toMatchInlineSnapshot(`
       "client bob found no key "x" (called at 6) after client ann's put at version 0
-      had been OK (returned at 4)
+      had succeeded (returned at 4)
 
-      These 2 answers contradict each other:
+      These 2 results contradict each other:
                  line  client  when
         |-|      1     ann     [0, 4]  put("x", "1", version 0) -> OK
             |-|  4     bob     [6, 8]  get("x") -> "", version 0, ErrNoKey
-      no matter when 2 other operations took effect after their calls, if at all"
+      This holds regardless of whether and when 2 other operations took effect."
     `);
   });
 });
@@ -188,14 +188,14 @@ test('a lock held by two clients', () => {
   ]);
   expect(text).toMatchInlineSnapshot(`
     "key "l": client cyd: acquire("l") by "cyd" (called at 10, returned at 16) cannot
-    be linearized; the longest legal sequence without it has 3 of 6 operations and
-    ends in state held by "bob"
+    be linearized. The longest valid order without it has 3 of 6 operations and ends
+    in state held by "bob"
 
-    These 2 answers contradict each other:
+    These 2 results contradict each other:
                line  client  when
       |---|    2     bob     [1, 12]   acquire("l") by "bob"
         |---|  4     cyd     [10, 16]  acquire("l") by "cyd"
-    no matter when 2 other operations took effect after their calls, if at all"
+    This holds regardless of whether and when 2 other operations took effect."
   `);
 });
 
@@ -211,16 +211,16 @@ test('a register read new, then old', () => {
     ['dan', 18, 40, write(3)],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "the register held 1 from 2 at the latest (client ann wrote 1) to 16 at the
-    earliest (client cyd read 1), but in between client bob read 2 (called at 10,
-    returned at 14); 1 was written once
+    "the register must have held 1 from 2 to 16 (client ann wrote 1, and later client
+    cyd read 1). But within that interval, client bob read 2 (called at 10, returned
+    at 14), and 1 was written only once
 
-    These 3 answers contradict each other:
+    These 3 results contradict each other:
                    line  client  when
       |-|          1     ann     [0, 2]    write(1)
           |-|      4     bob     [10, 14]  read() -> 2
               |-|  5     cyd     [16, 20]  read() -> 1
-    no matter when 3 other operations took effect after their calls, if at all"
+    This holds regardless of whether and when 3 other operations took effect."
   `);
 });
 
@@ -235,14 +235,14 @@ test('two readers see the elements of a list in different orders', () => {
     ['ann', 13, 20, append('c')],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "client cyd read ["a", "b"], and client dan read ["b", "a"]: neither is the
-    beginning of the other, as place 1 is "a" there and "b" here
+    "client cyd read ["a", "b"], and client dan read ["b", "a"]: neither is a prefix
+    of the other, because element 1 is "a" in the first and "b" in the second
 
-    These 2 answers contradict each other:
+    These 2 results contradict each other:
                line  client  when
       |---|    3     cyd     [10, 12]  read() -> ["a","b"]
         |---|  4     dan     [11, 15]  read() -> ["b","a"]
-    no matter when 3 other operations took effect after their calls, if at all"
+    This holds regardless of whether and when 3 other operations took effect."
   `);
 });
 
@@ -257,15 +257,14 @@ test('a queue that dequeues one element twice', () => {
     ['bob', 12, 15, dequeue, { value: 'job 2' }],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "client cyd: dequeue() -> "job 1" (called at 6, returned at 11) cannot be
-    linearized; the longest legal sequence without it has 3 of 5 operations and ends
-    in state ["job 2"]
+    "client bob dequeued "job 1", and client cyd dequeued "job 1", but it was
+    enqueued only once
 
-    These 2 answers contradict each other:
+    These 2 results contradict each other:
                line  client  when
       |---|    3     bob     [4, 8]   dequeue() -> "job 1"
         |---|  4     cyd     [6, 11]  dequeue() -> "job 1"
-    no matter when 2 other operations took effect after their calls, if at all"
+    This holds regardless of whether and when 2 other operations took effect."
   `);
 });
 
@@ -279,14 +278,14 @@ test('a counter that lost an increment', () => {
     ['bob', 10, 14, { op: 'read' }, { value: 3 }],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "client ann: read() -> 1 (called at 7, returned at 9) cannot be linearized; the
-    longest legal sequence without it has 3 of 5 operations and ends in state 3
+    "client ann: read() -> 1 (called at 7, returned at 9) cannot be linearized. The
+    longest valid order without it has 3 of 5 operations and ends in state 3
 
-    These 3 answers contradict each other:
+    These 3 results contradict each other:
                    line  client  when
       |---|        1     ann     [0, 4]  add(1)
         |---|      2     bob     [2, 6]  add(1)
               |-|  4     ann     [7, 9]  read() -> 1
-    no matter when 1 other operation took effect after its call, if at all"
+    This holds regardless of whether and when 1 other operation took effect."
   `);
 });

@@ -8,7 +8,12 @@ import { describeOperation, describeState } from './describe.ts';
 /** Converts an exact algorithm's evidence to a violation with indices into the whole history. */
 export function provenViolation<I, O>(part: Part<I, O>, evidence: Evidence): Violation<I, O> {
   const { kind, reason, culprit, operations } = evidence;
-  return { ...about(part, culprit), operations: global(part, operations), kind, reason };
+  return {
+    ...locationOf(part, culprit),
+    operations: toHistoryIndices(part, operations),
+    kind,
+    reason,
+  };
 }
 
 /**
@@ -25,26 +30,27 @@ export function searchedViolation<S, I, O>(
   const operation = part.operations[culprit]!;
   const candidates = search.illegalCandidates();
   const attempt: Attempt = {
-    prefix: global(part, longest.order),
+    prefix: toHistoryIndices(part, longest.order),
     state: describeState(model, states.get(longest.state)),
-    candidates: global(part, candidates),
+    candidates: toHistoryIndices(part, candidates),
   };
   const involved = candidates.includes(culprit) ? candidates : [...candidates, culprit];
   // Omit the prefix if there is no key, or only the default empty key.
   const where = (part.key ?? '') === '' ? '' : `key ${JSON.stringify(part.key)}: `;
   return {
-    ...about(part, culprit),
-    operations: global(part, involved),
+    ...locationOf(part, culprit),
+    operations: toHistoryIndices(part, involved),
+    // Saved regressions contain this kind, so it must keep its wording.
     kind: `${kindOf(operation.input)} fits nowhere`,
     reason:
-      `${where}${describeOperation(model, operation)} cannot be linearized; the longest ` +
-      `legal sequence without it has ${longest.order.length} of ${part.operations.length} ` +
+      `${where}${describeOperation(model, operation)} cannot be linearized. The longest ` +
+      `valid order without it has ${longest.order.length} of ${part.operations.length} ` +
       `operations and ends in state ${attempt.state}`,
     attempt,
   };
 }
 
-function about<I, O>(
+function locationOf<I, O>(
   { key, operations, indices, leftOut = [] }: Part<I, O>,
   culprit: number,
 ): Pick<Violation<I, O>, 'partition' | 'partitionOperations' | 'index' | 'operation'> {
@@ -56,7 +62,10 @@ function about<I, O>(
   };
 }
 
-function global({ indices }: Part<unknown, unknown>, locals: readonly number[]): number[] {
+function toHistoryIndices(
+  { indices }: Part<unknown, unknown>,
+  locals: readonly number[],
+): number[] {
   return locals.map((local) => indices[local]!);
 }
 

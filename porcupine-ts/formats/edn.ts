@@ -91,7 +91,7 @@ export class EdnReader {
         return this.text.slice(start, this.at);
       }
     }
-    return this.expected('an object that ends (is the file cut off?)');
+    return this.expected('a closing brace for this object');
   }
 
   /** Skips the next character. */
@@ -181,7 +181,7 @@ export class EdnReader {
 
   private string(): string {
     const end = this.match(STRING);
-    if (end === this.at) this.expected('a string that ends');
+    if (end === this.at) this.expected('a closing quote for this string');
     const written = this.text.slice(this.at + 1, end - 1);
     this.at = end;
     if (!written.includes('\\')) return written;

@@ -81,8 +81,11 @@ describe("Jepsen's etcd log", () => {
     [jepsen('0 :invoke :cas 1'), 'line 2: value: expected a pair like [1 2], got "1"'],
     [jepsen('9 :ok :read :timed-out'), 'line 2: value: expected a number, got ":timed-out"'],
     [jepsen('9 :invoke :write 1'), 'line 2: process 9 calls write, but its read of line 1 has not'],
-    [jepsen('9 :ok :write 1'), 'line 2: process 9 ends write, but has read of line 1 open'],
-    [jepsen('1 :ok :write 1'), 'line 2: process 1 ends write, but has nothing open'],
+    [
+      jepsen('9 :ok :write 1'),
+      'line 2: process 9 completes write, but its call in progress is read (line 1)',
+    ],
+    [jepsen('1 :ok :write 1'), 'line 2: process 1 completes write, but it has no call in progress'],
   ])('%j is rejected', (line, message) => {
     const text = `${jepsen('9 :invoke :read nil')}\n${line}`;
     expect(messageOf(() => parseJepsenLog(text))).toContain(message);
@@ -133,7 +136,7 @@ describe("Porcupine's key/value log", () => {
     ['{:process 0, :type :invoke, :f :get, :value nil}', 'line 2: :key: expected a string, got no'],
     [edn('9 :ok :get j "a"'), 'line 2: :key: expected "k" as in the call, got "j"'],
     [edn('9 :invoke :get k nil'), 'line 2: process 9 calls get, but its get of line 1 has not ret'],
-    [edn('8 :ok :get k nil'), 'line 2: process 8 ends get, but has nothing open'],
+    [edn('8 :ok :get k nil'), 'line 2: process 8 completes get, but it has no call in progress'],
   ])('%j is rejected', (line, message) => {
     const text = `${edn('9 :invoke :get k nil')}\n${line}`;
     expect(messageOf(() => parsePorcupineKv(text))).toContain(message);

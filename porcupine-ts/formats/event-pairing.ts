@@ -110,8 +110,9 @@ export class EventPairing<I, O> {
   private openFor(event: LogEvent): OpenOperation<I, O> {
     const begun = this.open.get(event.process);
     if (begun?.event.name === event.name) return begun;
-    const has = begun === undefined ? 'nothing' : `${begun.event.name} of line ${begun.event.line}`;
-    throw new HistoryError(`process ${event.process} ends ${event.name}, but has ${has} open`, {
+    const open = begun && `its call in progress is ${begun.event.name} (line ${begun.event.line})`;
+    const problem = open ?? 'it has no call in progress';
+    throw new HistoryError(`process ${event.process} completes ${event.name}, but ${problem}`, {
       line: event.line,
     });
   }

@@ -15,8 +15,10 @@ const line = (event: Event): string =>
 
 /** Writers for each format in which Jepsen or Maelstrom stores a history. */
 const forms: Readonly<Record<string, (events: readonly Event[]) => string>> = {
-  'history.edn, a map a line': (events) => `${events.map(map).join('\n')}\n`,
+  'history.edn, one map per line': (events) => `${events.map(map).join('\n')}\n`,
   'history.edn, one vector': (events) => `[${events.map(map).join('\n ')}]\n`,
+  'history.edn, with a discarded event': (events) =>
+    `[${events.map(map).join('\n')} #_{:type :ok}]`,
   'history.edn, tagged': (events) =>
     events.map((e, i) => `#jepsen.history.Op${map(e, i)}`).join('\n'),
   'history.edn, a map on several lines': (events) =>

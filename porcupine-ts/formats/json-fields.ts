@@ -99,7 +99,7 @@ function parseObject({ number, text, isEnded }: NumberedLine): Readonly<Record<s
     const how = text.startsWith('[')
       ? '; a history has one object per line, with no enclosing list'
       : !isEnded && number > 1
-        ? ' (the last line, without a line end: is the file cut off?)'
+        ? ' (this last line has no newline, so the file may be truncated)'
         : '';
     throw new HistoryError(`not JSON: ${excerpt(text)}${how}`, { line: number });
   }

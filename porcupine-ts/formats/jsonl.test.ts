@@ -107,7 +107,11 @@ describe('the header', () => {
   });
 
   test.each([
-    [{ kind: 'history', format: 2 }, 'line 1: format: version 2 is newer than this program'],
+    [
+      { kind: 'history', format: 2 },
+      'line 1: format: version 2 is not supported; the newest supported version is 1, so ' +
+        'upgrade Faultlab',
+    ],
     [{ kind: 'history', format: 0 }, 'line 1: format: expected 1, got 0'],
     [{ kind: 'history', format: 'one' }, 'line 1: format: expected a number, got "one"'],
     [{ kind: 'plan', format: 1 }, 'line 1: kind: expected "history", got "plan"'],

@@ -4,7 +4,11 @@ import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 import { buildTimeline } from '../history/timeline.ts';
-import { findClientOverlap, overlapProblem, stampProblem } from '../history/validate-history.ts';
+import {
+  findClientOverlap,
+  overlapProblem,
+  timestampProblem,
+} from '../history/validate-history.ts';
 import { isAnnotationLine, readAnnotationLine } from './annotation-line.ts';
 import { ExactTimestamps } from './exact-timestamps.ts';
 import { readFlatKvLine } from './flat-kv-line.ts';
@@ -96,7 +100,7 @@ export class LineReader {
     const rebased = timestamps.isNeeded ? timestamps.rebase(all, annotations) : undefined;
     const operations = rebased?.operations ?? all;
     for (const operation of rebased?.operations ?? []) {
-      if (stampProblem(operation) === undefined) continue;
+      if (timestampProblem(operation) === undefined) continue;
       throw new HistoryError('the return is before the call', { line: lineOf(operation) });
     }
     if (!isRising) checkIdentities(operations);
@@ -126,8 +130,11 @@ function checkHeader(line: JsonLine): void {
   line.word('kind', 'history');
   const version = line.finiteNumber('format');
   if (version > HISTORY_FORMAT_VERSION) {
-    const newest = `the newest known here is ${HISTORY_FORMAT_VERSION}`;
-    throw line.error(`version ${version} is newer than this program; ${newest}`, 'format');
+    const newest = `the newest supported version is ${HISTORY_FORMAT_VERSION}`;
+    throw line.error(
+      `version ${version} is not supported; ${newest}, so upgrade Faultlab`,
+      'format',
+    );
   }
   if (version !== HISTORY_FORMAT_VERSION) throw line.unexpected('format', '1');
 }
@@ -147,7 +154,7 @@ function checkOperation(
   model: AnyModel,
 ): void {
   const { input, output } = operation;
-  const problem = stampProblem(operation) ?? model.validate?.(input, output);
+  const problem = timestampProblem(operation) ?? model.validate?.(input, output);
   if (problem !== undefined) throw line.error(problem);
 }
 

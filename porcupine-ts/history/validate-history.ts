@@ -25,7 +25,7 @@ type AnyOperation = Operation<unknown, unknown>;
  */
 export function validateHistory(history: readonly AnyOperation[]): Timeline {
   for (let index = 0; index < history.length; index++) {
-    const problem = stampProblem(history[index]!);
+    const problem = timestampProblem(history[index]!);
     if (problem !== undefined) throw new HistoryError(problem, { operation: index });
   }
   const timeline = buildTimeline(history);
@@ -51,7 +51,7 @@ export function overlapProblem(earlier: AnyOperation, later: AnyOperation, place
 /**
  * Describes what is wrong with an operation's timestamps, or returns undefined if they are valid.
  */
-export function stampProblem(operation: AnyOperation): string | undefined {
+export function timestampProblem(operation: AnyOperation): string | undefined {
   if (!Number.isFinite(operation.call)) {
     return `call must be a finite number, not ${String(operation.call)}`;
   }

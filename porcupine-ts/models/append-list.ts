@@ -1,7 +1,7 @@
 import { decideGrownList, type ListEffect } from '../exact/grown-list.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { type Element, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
 import { ELEMENT, ELEMENTS, operationProblem } from '../model/shape.ts';
 
@@ -38,7 +38,7 @@ export const appendListModel: Model<Sequence, AppendListInput, AppendListOutput>
   writtenValue: (input) => (input.op === 'append' ? input.value : undefined),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
-    if (input.op === 'read') return callText('read', input, [], answerText(output?.values));
+    if (input.op === 'read') return callText('read', input, [], resultText(output?.values));
     return callText('append', input, [input.value], output === undefined ? '?' : undefined);
   },
   describeState: (list) => `[${list.text}]`,

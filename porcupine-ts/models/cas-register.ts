@@ -3,7 +3,7 @@ import { findStaleValue } from '../exact/stale-value.ts';
 import { decideUniqueValues, type ValueEffect } from '../exact/unique-values.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { RegisterValue } from './register.ts';
 import { FLAG, operationProblem, optional, SCALAR } from '../model/shape.ts';
 
@@ -53,9 +53,9 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
     if (input.op === 'write') return callText('write', input, [input.value]);
-    if (input.op === 'read') return callText('read', input, [], answerText(output?.value));
-    const answer = output?.ok === undefined ? '?' : output.ok ? 'ok' : 'refused';
-    return callText('cas', input, [input.from, input.to], answer);
+    if (input.op === 'read') return callText('read', input, [], resultText(output?.value));
+    const result = output?.ok === undefined ? '?' : output.ok ? 'ok' : 'failed';
+    return callText('cas', input, [input.from, input.to], result);
   },
 };
 

@@ -1,5 +1,5 @@
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { INTEGER, operationProblem, optional } from '../model/shape.ts';
 
 /** Adds an integer, which may be negative, or reads the counter. */
@@ -31,8 +31,8 @@ export const counterModel: Model<number, CounterInput, CounterOutput> = {
   isReadOnly: (input) => input.op === 'read' || input.delta === 0,
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
-    if (input.op === 'read') return callText('read', input, [], answerText(output?.value));
+    if (input.op === 'read') return callText('read', input, [], resultText(output?.value));
     const silent = output !== undefined && output.value === undefined;
-    return callText('add', input, [input.delta], silent ? undefined : answerText(output?.value));
+    return callText('add', input, [input.delta], silent ? undefined : resultText(output?.value));
   },
 };

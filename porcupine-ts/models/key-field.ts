@@ -26,14 +26,14 @@ export function callText(
   name: string,
   { key }: KeyField,
   values: readonly unknown[],
-  answer?: string,
+  result?: string,
 ): string {
   const all = key === undefined ? values : [key, ...values];
   const call = `${name}(${all.map((value) => JSON.stringify(value)).join(', ')})`;
-  return answer === undefined ? call : `${call} -> ${answer}`;
+  return result === undefined ? call : `${call} -> ${result}`;
 }
 
 /** Formats a result on one line, or `?` if it is unknown. */
-export function answerText(answer: unknown): string {
-  return answer === undefined ? '?' : JSON.stringify(answer);
+export function resultText(result: unknown): string {
+  return result === undefined ? '?' : JSON.stringify(result);
 }

@@ -42,8 +42,8 @@ export const lockModel: Model<LockState, LockInput, LockOutput> = {
   },
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: ({ op, name, owner }, output) => {
-    const answer = output === undefined ? ' -> ?' : '';
-    return `${op}(${JSON.stringify(name)}) by ${JSON.stringify(owner)}${answer}`;
+    const result = output === undefined ? ' -> ?' : '';
+    return `${op}(${JSON.stringify(name)}) by ${JSON.stringify(owner)}${result}`;
   },
   describeState: (holder) => (holder === null ? 'free' : `held by ${JSON.stringify(holder)}`),
 };

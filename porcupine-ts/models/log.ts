@@ -2,7 +2,7 @@ import { decideIndexedLog } from '../exact/indexed-log/decide.ts';
 import type { LogEffect } from '../exact/indexed-log/indexed-log.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { type Element, elementAt, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
 import { COUNT, ELEMENT, ELEMENTS, operationProblem, orNull } from '../model/shape.ts';
 
@@ -74,10 +74,10 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
     stateKey: (log) => log.text,
     validate: (input, output) => operationProblem(SHAPES, input, output),
     describeOperation: (input, output) => {
-      if (input.op === 'read') return callText('read', input, [], answerText(output?.values));
+      if (input.op === 'read') return callText('read', input, [], resultText(output?.values));
       if (input.op === 'get')
-        return callText('get', input, [input.index], answerText(output?.value));
-      return callText('append', input, [input.value], answerText(output?.index));
+        return callText('get', input, [input.index], resultText(output?.value));
+      return callText('append', input, [input.value], resultText(output?.index));
     },
     describeState: (log) => `[${log.text}]`,
   };

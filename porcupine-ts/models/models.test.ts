@@ -217,7 +217,7 @@ test('log: an append returns its index, counted from the first index', () => {
 test.each([
   [registerModel, { op: 'write', value: 1 }, {}, 'write(1)'],
   [registerModel, { op: 'read', key: 'x' }, undefined, 'read("x") -> ?'],
-  [writeOnceRegisterModel, { op: 'write', value: 1 }, { ok: false }, 'write(1) -> refused'],
+  [writeOnceRegisterModel, { op: 'write', value: 1 }, { ok: false }, 'write(1) -> failed'],
   [setModel, { op: 'add', key: 's', value: 1 }, {}, 'add("s", 1)'],
   [setModel, { op: 'remove', value: 1 }, { changed: true }, 'remove(1) -> true'],
   [queueModel, { op: 'dequeue' }, { value: null }, 'dequeue() -> null'],

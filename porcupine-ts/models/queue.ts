@@ -1,7 +1,7 @@
 import { decideQueue } from '../exact/collections/queue.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
 import { ELEMENT, operationProblem, orNull } from '../model/shape.ts';
 
@@ -49,7 +49,7 @@ export const queueModel: Model<readonly Element[], QueueInput, QueueOutput> = {
   stateKey: (elements) => JSON.stringify(elements),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
-    if (input.op === 'dequeue') return callText('dequeue', input, [], answerText(output?.value));
+    if (input.op === 'dequeue') return callText('dequeue', input, [], resultText(output?.value));
     return callText('enqueue', input, [input.value], output === undefined ? '?' : undefined);
   },
 };

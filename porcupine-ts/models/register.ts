@@ -3,7 +3,7 @@ import { findStaleValue } from '../exact/stale-value.ts';
 import { decideUniqueValues, type ValueEffect } from '../exact/unique-values.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { operationProblem, SCALAR } from '../model/shape.ts';
 
 /** A register's value, which is null until the first write. */
@@ -45,7 +45,7 @@ export const registerModel: Model<RegisterValue, RegisterInput, RegisterOutput> 
   describeOperation: (input, output) =>
     input.op === 'write'
       ? callText('write', input, [input.value])
-      : callText('read', input, [], answerText(output?.value)),
+      : callText('read', input, [], resultText(output?.value)),
 };
 
 function effectOf({ input, output }: Operation<RegisterInput, RegisterOutput>): ValueEffect {

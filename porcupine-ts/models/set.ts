@@ -2,7 +2,7 @@ import type { SetEffect } from '../exact/collections/set-elements.ts';
 import { decideSet } from '../exact/collections/set.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
 import { ELEMENT, ELEMENTS, FLAG, operationProblem, optional } from '../model/shape.ts';
 
@@ -68,10 +68,10 @@ export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
   stateKey: (elements) => JSON.stringify(elements),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
-    if (input.op === 'read') return callText('read', input, [], answerText(output?.values));
-    const answer = input.op === 'contains' ? output?.present : output?.changed;
-    const silent = output !== undefined && input.op !== 'contains' && answer === undefined;
-    return callText(input.op, input, [input.value], silent ? undefined : answerText(answer));
+    if (input.op === 'read') return callText('read', input, [], resultText(output?.values));
+    const result = input.op === 'contains' ? output?.present : output?.changed;
+    const silent = output !== undefined && input.op !== 'contains' && result === undefined;
+    return callText(input.op, input, [input.value], silent ? undefined : resultText(result));
   },
   describeState: (elements) => `{${elements.map((each) => JSON.stringify(each)).join(', ')}}`,
 };

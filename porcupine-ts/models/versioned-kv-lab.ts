@@ -32,10 +32,10 @@ export const versionedKvLabModel: Model<VersionedKvState, VersionedKvInput, Vers
       const legal = output === undefined || ('value' in output && output.value === state.value);
       return legal ? state : ILLEGAL;
     }
-    const answer = input.version === state.version ? 'OK' : 'ErrVersion';
-    const legal = output === undefined || output.err === 'ErrMaybe' || output.err === answer;
+    const result = input.version === state.version ? 'OK' : 'ErrVersion';
+    const legal = output === undefined || output.err === 'ErrMaybe' || output.err === result;
     if (!legal) return ILLEGAL;
-    return answer === 'OK' ? written(state, input) : state;
+    return result === 'OK' ? written(state, input) : state;
   },
   isReadOnly: isVersionedKvReadOnly,
   decide: (part) => decideVersionedKv(part, 'lab'),

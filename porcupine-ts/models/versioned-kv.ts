@@ -63,10 +63,10 @@ function stepPut(
   put: VersionedPut,
   output: VersionedPutOutput | undefined,
 ): VersionedKvState | typeof ILLEGAL {
-  const answer = answerToPut(state, put);
-  const legal = output === undefined || output.err === 'ErrMaybe' || output.err === answer;
+  const result = resultOfPut(state, put);
+  const legal = output === undefined || output.err === 'ErrMaybe' || output.err === result;
   if (!legal) return ILLEGAL;
-  return answer === 'OK' ? written(state, put) : state;
+  return result === 'OK' ? written(state, put) : state;
 }
 
 /** Returns true if the read can never become legal, given that versions only increase. */
@@ -81,7 +81,7 @@ function isPast(
   return output.value !== state.value;
 }
 
-function answerToPut(state: VersionedKvState, put: VersionedPut): VersionedPutOutput['err'] {
+function resultOfPut(state: VersionedKvState, put: VersionedPut): VersionedPutOutput['err'] {
   if (put.version === state.version) return 'OK';
   return state.version === 0 ? 'ErrNoKey' : 'ErrVersion';
 }

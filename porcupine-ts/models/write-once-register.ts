@@ -1,7 +1,7 @@
 import { decideWrittenOnce, type OnceEffect } from '../exact/written-once.ts';
 import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { answerText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
 import { ELEMENT, FLAG, operationProblem, orNull } from '../model/shape.ts';
 
@@ -40,9 +40,9 @@ export const writeOnceRegisterModel: Model<Element | null, WriteOnceInput, Write
   decide: (part) => decideWrittenOnce(part, effectOf),
   validate: (input, output) => operationProblem(SHAPES, input, output),
   describeOperation: (input, output) => {
-    if (input.op === 'read') return callText('read', input, [], answerText(output?.value));
-    const answer = output?.ok === undefined ? '?' : output.ok ? 'ok' : 'refused';
-    return callText('write', input, [input.value], answer);
+    if (input.op === 'read') return callText('read', input, [], resultText(output?.value));
+    const result = output?.ok === undefined ? '?' : output.ok ? 'ok' : 'failed';
+    return callText('write', input, [input.value], result);
   },
   describeState: (value) => (value === null ? 'not written' : JSON.stringify(value)),
 };

@@ -184,7 +184,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     this.outcome = {
       kind: `${kindOf(operation.input)} fits nowhere`,
       reason:
-        `${describeOperation(model, operation)} cannot be linearized; the operations that ` +
+        `${describeOperation(model, operation)} cannot be linearized. The operations that ` +
         `returned before it lead to state ${named}${others}, and no order of the ` +
         'concurrent operations reaches a state that allows it',
       culprit: operation,

@@ -36,7 +36,7 @@ describe('an online check of a register', () => {
       partitionOperations: 2,
     });
     expect(checker.violation?.reason).toMatch(
-      /^client 2: read\(\) -> null \(called at 2, .* cannot be linearized; .* state "a", and no/,
+      /^client 2: read\(\) -> null \(called at 2, .* cannot be linearized\. .* state "a", and no/,
     );
     expect(checker.held).toBe(0);
     checker.call('r', 2, read);
@@ -160,11 +160,14 @@ describe('misuse is reported with the event number, and the event is ignored', (
   checker.abandon('b');
 
   test.each([
-    [() => checker.call('a', 3, read), 'event 3: operation "a" is called while one of that id'],
+    [
+      () => checker.call('a', 3, read),
+      'event 3: operation "a" was called again before it returned',
+    ],
     [() => checker.call('c', 1, read), 'event 3: client 1 called before its operation "a"'],
-    [() => checker.return('c', {}), 'event 3: return of operation "c", which is not open'],
-    [() => checker.return('b', {}), 'event 3: return of operation "b", which is not open'],
-    [() => checker.abandon('b'), 'event 3: abandon of operation "b", which is not open'],
+    [() => checker.return('c', {}), 'event 3: return of operation "c", which is not in progress'],
+    [() => checker.return('b', {}), 'event 3: return of operation "b", which is not in progress'],
+    [() => checker.abandon('b'), 'event 3: abandon of operation "b", which is not in progress'],
   ])('%s', (misuse, message) => {
     expect(misuse).toThrow(HistoryError);
     expect(misuse).toThrow(message);
@@ -221,7 +224,7 @@ describe('versioned KV', () => {
       kind: 'stale read',
       reason:
         'client 3 read version 3 of key "x" (called at 11) ' +
-        "after client 1's put at version 4 had been OK (returned at 9)",
+        "after client 1's put at version 4 had succeeded (returned at 9)",
       ids: ['g', 4],
     });
   });

@@ -120,7 +120,7 @@ export class OnlineChecker<S, I, O> {
   call(id: OperationId, clientId: string | number, input: I): void {
     if (this.result !== undefined) throw this.misuse('call after finish');
     if (this.open.has(id)) {
-      throw this.misuse(`operation ${JSON.stringify(id)} is called while one of that id is open`);
+      throw this.misuse(`operation ${JSON.stringify(id)} was called again before it returned`);
     }
     const other = this.callOf.get(clientId);
     if (other !== undefined) {
@@ -247,7 +247,7 @@ export class OnlineChecker<S, I, O> {
     if (this.result !== undefined) throw this.misuse(`${what} after finish`);
     const call = this.open.get(id);
     if (call === undefined) {
-      throw this.misuse(`${what} of operation ${JSON.stringify(id)}, which is not open`);
+      throw this.misuse(`${what} of operation ${JSON.stringify(id)}, which is not in progress`);
     }
     this.open.delete(id);
     this.callOf.delete(call.operation.clientId);

@@ -14,6 +14,8 @@ export class OrderPrefix {
   readonly nodes: number[] = [];
   /** Number of nodes that must still be placed. */
   requiredLeft: number = 0;
+  /** Number of nodes that the last call of {@link lengthAtDeadlock} visited. */
+  nodesVisited: number = 0;
   private readonly problem: OrderProblem;
   /** The index of each node in `nodes`, or {@link NONE} if it is not placed. */
   private readonly indexOf: Int32Array;
@@ -140,7 +142,7 @@ export class OrderPrefix {
     const stepOf = new Map<number, number>();
     const lengths: number[] = [];
     let node = start;
-    while (!stepOf.has(node)) {
+    for (this.nodesVisited = 1; !stepOf.has(node); this.nodesVisited++) {
       const waiter = node;
       const version = this.blockingVersion(waiter);
       let length = 0;

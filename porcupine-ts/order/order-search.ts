@@ -95,7 +95,7 @@ export class OrderSearch {
     for (const node of waiting) {
       if (prefix.isOptional(node)) continue;
       hopeless = Math.min(hopeless, prefix.lengthAtDeadlock(node) ?? hopeless);
-      this.budget.steps++;
+      this.budget.steps += Math.ceil(prefix.nodesVisited / 2);
     }
     while (choices.length > 0 && choices.at(-1)!.length >= hopeless) choices.pop();
   }

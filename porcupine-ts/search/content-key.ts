@@ -46,7 +46,7 @@ export function stateContentKey(modelName: string, state: unknown): string {
     if (!(error instanceof TypeError)) throw error;
     throw new ModelError(
       modelName,
-      `cannot tell its states apart (${error.message}); ` +
+      `cannot compare its states (${error.message}); ` +
         'states must be plain data, or the model needs stateKey',
     );
   }

@@ -163,7 +163,7 @@ export class PartitionSearch<S, I, O> {
       if (state === NO_STATE) break;
     }
     if (state === expected) return;
-    throw new ModelError(this.model.name, 'step answered differently on the same arguments');
+    throw new ModelError(this.model.name, 'step returned different results for the same arguments');
   }
 
   private tryCandidate(operation: number): void {

@@ -49,7 +49,7 @@ export class ReadOnlyOperations {
   refuse(input: unknown): never {
     throw new ModelError(
       this.modelName,
-      `isReadOnly says that ${JSON.stringify(input)} changes no state, but step changed it`,
+      `isReadOnly returned true for ${JSON.stringify(input)}, but step changed the state`,
     );
   }
 }

@@ -66,14 +66,17 @@ export class States<S, I, O> {
    */
   assertUnchanged(): void {
     if (this.numberOf(this.model.init()) !== INITIAL_STATE && this.model.stateKey === undefined) {
-      throw new ModelError(this.model.name, 'init answered differently when it was called again');
+      throw new ModelError(
+        this.model.name,
+        'init returned a different state when it was called again',
+      );
     }
     this.states.forEach((state, number) => {
       if (this.numberOf(state) === number) return;
       const cause =
         this.model.stateKey === undefined
           ? 'step or init changed a state after returning it; they must return new states'
-          : 'stateKey answered differently on the same state; ' +
+          : 'stateKey returned different keys for the same state; ' +
             'it must depend on the content alone, and step and init must return new states';
       throw new ModelError(this.model.name, cause);
     });

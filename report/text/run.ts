@@ -59,7 +59,9 @@ function reasonLines(result: RunResult, width: number): string[] {
     const line = `   ${when}  ${padded(clean(who), 6)}  ${clean(text)}`;
     lines.push(isCulprit === true ? `${line}  ${pc.red('<- here')}` : line);
   }
-  if (note !== undefined) lines.push(...wrap(note, '   ', width));
+  for (const line of note?.split('\n') ?? []) {
+    lines.push(...wrap(line.trimStart(), line.startsWith(' ') ? '     ' : '   ', width));
+  }
   return lines;
 }
 

@@ -66,6 +66,10 @@ export class Kernel {
   /** True once the run has failed or was asked to stop. */
   stopped = false;
   failure: Failure | undefined = undefined;
+  /**
+   * If true, mutexes record the stack of each caller. This is slow, and does not change the run.
+   */
+  recordsLockStacks = false;
 
   readonly digest: Digest = new Digest();
   readonly queue: EventQueue<SimEvent> = new EventQueue();

@@ -6,6 +6,7 @@ import { eventLabel, SimEvent, type EventLabel, type Owner } from '../kernel/eve
 import type { Kernel } from '../kernel/kernel.ts';
 import { LeakError } from '../kernel/failure.ts';
 import { formatUs, msToUs } from '../kernel/time.ts';
+import type { BlockedMutex } from './blocked-mutex.ts';
 import type { CallRecorder, Reached, Trap } from './code-point.ts';
 import { CrashSignal } from './crash-signal.ts';
 import type { Timer } from './timer.ts';
@@ -66,6 +67,8 @@ export class Incarnation implements Owner {
   /** The crash points that are armed for this incarnation. Undefined if there are none. */
   traps: readonly Trap[] | undefined = undefined;
   recorder: CallRecorder | undefined = undefined;
+  /** The mutexes that tasks are waiting for. Undefined until a task has had to wait. */
+  contendedMutexes: Set<{ blocked(): BlockedMutex }> | undefined = undefined;
   /** Number of env calls so far. */
   calls = 0;
 

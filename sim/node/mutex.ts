@@ -1,10 +1,12 @@
+import type { BlockedMutex, LockCall } from './blocked-mutex.ts';
 import type { Incarnation } from './incarnation.ts';
 
 /** A lock for the tasks of one node. It is not re-entrant, and waiters are served in FIFO order. */
 export class Mutex {
   private readonly owner: Incarnation;
-  private isLocked = false;
-  private readonly waiting: (() => void)[] = [];
+  /** The call that holds the lock. Undefined while the mutex is unlocked. */
+  private holder: LockCall | undefined = undefined;
+  private readonly waiting: (LockCall & { readonly resume: () => void })[] = [];
 
   /** Node code should create mutexes with {@link Env.mutex}. */
   constructor(owner: Incarnation) {
@@ -14,13 +16,16 @@ export class Mutex {
   async lock(): Promise<void> {
     const { owner } = this;
     const call = owner.enter('mutex.lock');
+    const stack = owner.kernel.recordsLockStacks ? new Error().stack : undefined;
     // Under a `late-wakes` fault, let other tasks overtake this one even if the lock is free.
     if (owner.lateUs !== undefined) await new Promise<void>((resume) => owner.wake(resume));
-    if (!this.isLocked) {
-      this.isLocked = true;
+    const sinceUs = owner.kernel.now;
+    if (this.holder === undefined) {
+      this.holder = { sinceUs, stack };
       return owner.exit(call);
     }
-    const locked = new Promise<void>((resume) => this.waiting.push(resume));
+    const locked = new Promise<void>((resume) => this.waiting.push({ sinceUs, stack, resume }));
+    (owner.contendedMutexes ??= new Set()).add(this);
     owner.exit(call);
     await locked;
   }
@@ -28,11 +33,17 @@ export class Mutex {
   /** Releases the lock to the longest-waiting task, if any. Throws if the mutex is not locked. */
   unlock(): void {
     const call = this.owner.enter('mutex.unlock');
-    if (!this.isLocked) throw new Error('unlock of an unlocked mutex');
+    if (this.holder === undefined) throw new Error('unlock of an unlocked mutex');
     const next = this.waiting.shift();
-    if (next === undefined) this.isLocked = false;
-    else this.owner.wake(next);
+    this.holder = next && { sinceUs: this.owner.kernel.now, stack: next.stack };
+    if (this.waiting.length === 0) this.owner.contendedMutexes?.delete(this);
+    if (next !== undefined) this.owner.wake(next.resume);
     this.owner.exit(call);
+  }
+
+  /** Describes the holder and the waiters, for failure reports. The mutex must be locked. */
+  blocked(): BlockedMutex {
+    return { node: this.owner.id, holder: this.holder!, waiters: [...this.waiting] };
   }
 
   /** Runs `fn` while holding the lock, and releases the lock even if `fn` throws. */

@@ -3,7 +3,7 @@ import { Facts } from '../parts/facts.tsx';
 import { Verdict } from '../parts/verdict.tsx';
 import type { HistoryApp } from './history-app.ts';
 
-/** What was judged, and how. */
+/** Shows the verdict, and facts about the history and its check. */
 export function AboutPanel({ app }: { readonly app: HistoryApp }): VNode {
   const { data, axes } = app;
   const { about, annotations, clients, keys, violations } = data;
@@ -18,7 +18,7 @@ export function AboutPanel({ app }: { readonly app: HistoryApp }): VNode {
         <Verdict verdict={about.verdict} />
       </h2>
       <p class="long">{about.file}</p>
-      {about.undecided !== undefined && <p class="odd">{about.undecided}: that is not a pass</p>}
+      {about.undecided !== undefined && <p class="odd">{about.undecided}. This is not a pass.</p>}
       {about.remarks.map((text) => (
         <p key={text} class="odd">
           {text}
@@ -33,20 +33,20 @@ export function AboutPanel({ app }: { readonly app: HistoryApp }): VNode {
           ['keys', String(keys.length)],
           ['violations', String(violations.length)],
           ['annotations', String(annotations.length)],
-          ['from first to last', span],
-          ['judged by', about.steps === 0 ? 'exact algorithm' : `${about.steps} search steps`],
+          ['duration', span],
+          ['decided by', about.steps === 0 ? 'exact algorithm' : `${about.steps} search steps`],
           ['Faultlab', data.faultlab],
         ]}
       />
-      <h3>What is shown</h3>
+      <h3>About the diagram</h3>
       <p>
-        Every operation took effect at one instant between its call and its return, if the history
-        is linearizable: the pins stand at such instants. Where it is not, the pins go as far as an
-        order was found, and the operations that could not come next are marked.
+        In a linearizable history, every operation takes effect at one instant between its call and
+        its return. The pins mark these instants. If the history is not linearizable, the pins show
+        the longest valid order, and the operations that cannot come next are marked.
       </p>
       <p class="dim">
-        An instant is as early as the order allows; it could be anywhere in the interval that keeps
-        the order.
+        Each pin is placed as early as possible. Any other position that keeps the order would be
+        equally valid.
       </p>
     </div>
   );

@@ -5,35 +5,35 @@ import { momentText, lengthText } from '../time/ticks.ts';
 import type { TimeWindow } from '../time/time-window.ts';
 import type { HistoryData } from './history-data.ts';
 
-/** `time`: to scale. `rank`: calls and returns at equal distances, in their order. */
+/** The `time` axis is to scale. The `rank` axis spaces all calls and returns equally. */
 export type AxisKind = 'time' | 'rank';
 
-/** Where calls and returns lie, in units of which a window shows ten at least. */
+/** An axis with the coordinates of all calls and returns. A window spans at least ten units. */
 export interface HistoryAxis extends Axis {
   readonly kind: AxisKind;
-  /** By operation. */
+  /** The coordinate of each operation's call. */
   readonly from: Float64Array;
-  /** NaN if it never returned. */
+  /** The coordinate of each operation's return, or NaN if it is pending. */
   readonly until: Float64Array;
 }
 
-/** The axes of a history, and how to get from one to the other. */
+/** Both axes of a history, and the event positions that convert between them. */
 export interface Axes {
   readonly time: HistoryAxis;
   readonly rank: HistoryAxis;
-  /** By operation: positions of call and return; the latter past the end if there is none. */
+  /** The position of each operation's call and return. A pending return is past the end. */
   readonly callAt: Int32Array;
   readonly returnAt: Int32Array;
   /** Number of calls and returns. */
   readonly count: number;
-  /** Position of a stamp of the file; between two if it is none of theirs. */
+  /** Returns the position of a timestamp, which is fractional if it lies between two events. */
   positionOf(stamp: number): number;
 }
 
 const RANK_UNITS = 10;
-/** Stamps from here on are counted from the first. */
+/** If a timestamp is at least this large, labels show offsets from the first timestamp. */
 const STAMP_MAX = 1_000_000;
-/** Room before the first event and after the last, as a share of the whole. */
+/** The margin before the first event and after the last, as a fraction of the axis. */
 const MARGIN = 0.02;
 const THIN = '\u202F';
 
@@ -66,12 +66,12 @@ export function axesOf(data: HistoryData): Axes {
   };
 }
 
-/** The same place on another axis. */
+/** Converts a coordinate from one axis to another. */
 export function moved(unit: number, from: Axis, to: Axis): number {
   return unitAt(to, positionIn(from.events, unit));
 }
 
-/** The place of a position, which may lie between two events. */
+/** Returns the coordinate of a position, which may lie between two events. */
 export function unitAt({ events, bounds }: Axis, position: number): number {
   if (events.length === 0) return 0;
   const last = events.length - 1;
@@ -82,7 +82,7 @@ export function unitAt({ events, bounds }: Axis, position: number): number {
   return before + (position - whole) * (after - before);
 }
 
-/** A step beyond the first or the last event takes half of the margin. */
+/** Returns the width of one position beyond the first or last event, which is half the margin. */
 function edge({ fromUs, untilUs }: TimeWindow): number {
   return ((untilUs - fromUs) * MARGIN) / 2;
 }
@@ -119,7 +119,7 @@ interface Scale {
   readonly factor: number;
 }
 
-/** Stamps may be a few numbers or nanoseconds of a day: units are a million at least in all. */
+/** Chooses a scale on which the timestamps span at least a million units. */
 function scaleOf(stamps: Float64Array): Scale {
   const first = stamps[0] ?? 0;
   const last = stamps.at(-1) ?? 0;
@@ -155,7 +155,7 @@ const RANK_WORDS: Pick<Axis, 'label' | 'distance'> = {
   distance: (units) => `${grouped(String(Math.round(units / RANK_UNITS)))} events`,
 };
 
-/** `1 234 567`: groups of three before the point. */
+/** Separates the digits before the decimal point into groups of three, as in `1 234 567`. */
 function grouped(text: string): string {
   const [whole = '', fraction] = text.split('.');
   const head = whole.replace(/\B(?=(\d{3})+$)/g, THIN);

@@ -4,15 +4,15 @@ import { xOf } from '../canvas/frame.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { barsIn, calmRole, inWindow, roleOf, type Role, type Scene } from './scene.ts';
 
-/** Bars of one role that are narrower and touch become one. */
+/** Adjacent bars with the same role are merged if they are narrower than this, in px. */
 const THIN_PX = 3;
-/** What must not be overlooked is as wide as this. */
+/** The minimum width of a highlighted bar, in px. */
 const SPECIAL_PX = 5;
 
 const SPECIAL: ReadonlySet<Role> = new Set(['culprit', 'stuck', 'about', 'current']);
 const FAINT: ReadonlySet<Role> = new Set(['left', 'elsewhere', 'doubtful']);
 
-/** The operations of a client. What cannot be told apart on the screen is drawn as one. */
+/** Draws a client's operations, merging the bars that are too narrow to distinguish. */
 export function drawBars(scene: Scene, row: HistoryRow): void {
   const { data, shown, state, width, window } = scene;
   const { top, height } = barsIn(scene, row);
@@ -38,14 +38,14 @@ export function drawBars(scene: Scene, row: HistoryRow): void {
       flush();
       run = { x: left, end: Math.max(right, left + 1), role };
     }
-    // All that end on the pixel that is drawn already.
+    // Skip the operations that end on the pixel that was just drawn.
     const next = lowerBound(row.until, window.fromUs + (run.end + 0.5) * unitsAPixel) - 1;
     if (next > i) i = Math.min(next, end - 1);
   }
   flush();
 }
 
-/** What is wrong, chosen or found, on top and wide enough to be seen. */
+/** Draws the illegal, selected and matching operations on top, widened so that they are visible. */
 export function drawSpecials(scene: Scene, row: HistoryRow, wanted: Iterable<number>): void {
   const { state, width } = scene;
   const { top, height } = barsIn(scene, row);
@@ -63,7 +63,7 @@ export function drawSpecials(scene: Scene, row: HistoryRow, wanted: Iterable<num
   }
 }
 
-/** Below what was found. */
+/** Underlines the operations that match the search. */
 export function drawFound(scene: Scene, row: HistoryRow): void {
   const { context, palette, state, width } = scene;
   if (state.found.length === 0) return;

@@ -3,19 +3,19 @@ import { xOf } from '../canvas/frame.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { barsIn, type Scene } from './scene.ts';
 
-/** More instants than these in sight are drawn as what they cover of each pixel. */
+/** If more pins than this are visible, they are drawn as one vertical line per pixel. */
 const EACH_MAX = 900;
-/** Instants closer than this have no head, and closer than that no number, in px. */
+/** The minimum distance between pins for drawing their heads, and for their numbers, in px. */
 const HEAD_ROOM_PX = 9;
 const NUMBER_ROOM_PX = 30;
 const RADIUS = 3.5;
 
-/** Where each operation takes effect, and in what order. */
+/** Draws a pin where each operation takes effect, and a line that connects the pins in order. */
 export function drawOrder(scene: Scene): void {
   const { shown, window, rows } = scene;
   if (shown === undefined) return;
   const { points } = shown;
-  // One more on both sides, so that the line leaves the picture.
+  // Include one more pin on each side, so that the line continues past the edges.
   const first = Math.max(0, lowerBound(points, window.fromUs) - 1);
   const end = Math.min(points.length, lowerBound(points, window.untilUs) + 1);
   if (end <= first) return;
@@ -26,7 +26,7 @@ export function drawOrder(scene: Scene): void {
 
 type YOf = (operation: number) => number;
 
-/** The heads of instants stand on the bars. */
+/** Returns a function that gives the y coordinate of a pin's head, at the top of its bar. */
 function heightsOf(scene: Scene, rows: readonly HistoryRow[]): YOf {
   const tops = new Map(rows.map((row) => [row.key, barsIn(scene, row).top]));
   const { data } = scene;
@@ -60,7 +60,7 @@ function drawEach(scene: Scene, first: number, end: number, yOf: YOf): void {
   const now = Math.min(Math.max(state.step, first), end);
   const seen = lowerBound(points, window.untilUs) - lowerBound(points, window.fromUs);
   const room = width / Math.max(1, seen);
-  // Where there are many, the line hides what it leads through.
+  // Fade the line where the pins are dense, because it would hide the bars.
   const fade = Math.min(1, Math.max(0.25, room / 12));
   line(Math.max(first, now - 1), end, palette.dim, 0.5 * fade);
   line(first, now, palette.text, 0.75 * fade);
@@ -70,7 +70,7 @@ function drawEach(scene: Scene, first: number, end: number, yOf: YOf): void {
   }
 }
 
-/** A pin through the bar, with its head on it: full where it has happened. */
+/** Draws one pin. Its head is filled if the operation has taken effect at the current step. */
 function drawInstant(scene: Scene, place: number, x: number, y: number, room: number): void {
   const { context, palette, state } = scene;
   const isDone = place < state.step;
@@ -97,7 +97,7 @@ function drawInstant(scene: Scene, place: number, x: number, y: number, room: nu
   context.fillText(String(place + 1), x + RADIUS + 3, y + 3);
 }
 
-/** By pixel, from the highest to the lowest row that the order touches there. */
+/** Draws, for each pixel column, a line across all rows that have a pin in that column. */
 function drawDense(scene: Scene, first: number, end: number, yOf: YOf): void {
   const { context, palette, shown, state } = scene;
   const { points, order } = shown!;

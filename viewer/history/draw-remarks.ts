@@ -4,10 +4,10 @@ import { AXIS_PX } from '../canvas/time-axis.ts';
 import { TRACK_PX, type HistoryRow, type Remark } from './history-rows.ts';
 import { type Scene } from './scene.ts';
 
-/** A remark about a point in time is as wide as this, in px. */
+/** The width of an annotation that marks a single instant, in px. */
 const POINT_PX = 5;
 
-/** While something of a tag lasts, everything below it is shaded. */
+/** Shades the diagram below each tagged annotation, such as a fault, for its duration. */
 export function drawShades(scene: Scene): void {
   const { context, palette, rows, width, height } = scene;
   for (const row of rows) {
@@ -22,12 +22,12 @@ export function drawShades(scene: Scene): void {
   }
 }
 
-/** The remarks of a row, each on its track. */
+/** Draws the annotations of a row, each on its track. */
 export function drawRemarks(scene: Scene, row: HistoryRow): void {
   for (const remark of row.remarks) drawRemark(scene, row, remark);
 }
 
-/** Where a remark is drawn. */
+/** Returns the rectangle of an annotation. */
 export function boxOf(scene: Scene, row: HistoryRow, { from, until, track }: Remark): Box {
   const left = xOf(scene, from);
   return {
@@ -48,7 +48,7 @@ function drawRemark(scene: Scene, row: HistoryRow, remark: Remark): void {
     const shown = { ...box, left: Math.max(-2, box.left), right: Math.min(width + 2, box.right) };
     return drawBar(scene, shown, { ...look, text: () => description, textHue: textColor });
   }
-  // A point has its words beside it.
+  // An instant is too narrow for its label, so draw the label next to it.
   drawBar(scene, box, { ...look, text: () => '' });
   const { context } = scene;
   context.fillStyle = palette.text;

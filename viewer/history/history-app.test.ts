@@ -48,8 +48,8 @@ const randomApp = (seed: number): HistoryApp => {
   );
 };
 
-describe('where operations take effect', () => {
-  test('is within them, and in the order that was found, on both axes', () => {
+describe('the instants at which operations take effect', () => {
+  test('are within their intervals and follow the linearization, on both axes', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const app = randomApp(seed);
       for (const axis of ['time', 'rank'] as const) {
@@ -69,7 +69,7 @@ describe('where operations take effect', () => {
     }
   });
 
-  test('two between the same events share what is between them', () => {
+  test('are spaced evenly between the same two events', () => {
     const { shown, axes } = appOf([write('a', 0, 30), write('b', 10, 20)]);
     const [first, second] = shown!.points;
     expect(first).toBeLessThan(second!);
@@ -78,12 +78,12 @@ describe('where operations take effect', () => {
 });
 
 describe('the axes', () => {
-  test('rank sets all calls and returns at one distance', () => {
+  test('the rank axis spaces all calls and returns equally', () => {
     const { rank } = appOf([write('a', 0, 1), write('a', 5, 1000)]).axes;
     expect([...rank.events]).toEqual([10, 20, 30, 40]);
   });
 
-  test('a place goes there and back', () => {
+  test('a coordinate survives conversion to the other axis and back', () => {
     const { axes } = randomApp(3);
     for (const unit of [25, 100, 333.3, 1400]) {
       expect(moved(moved(unit, axes.rank, axes.time), axes.time, axes.rank)).toBeCloseTo(unit, 3);
@@ -100,7 +100,7 @@ describe('the axes', () => {
     expect([from >= fromUs, from <= untilUs]).toEqual([true, true]);
   });
 
-  test('stamps are told as they are, large ones from the first', () => {
+  test('labels show small timestamps unchanged, and large ones as offsets', () => {
     expect(appOf([write('a', 5, 40)]).axes.time.label(4_000_000, 1_000_000)).toMatch(/^\d+$/);
     const large = appOf([write('a', 5e9, 5e9 + 40)]).axes.time;
     expect(large.label(large.events[1]!, 100_000)).toBe('+40');
@@ -108,7 +108,7 @@ describe('the axes', () => {
 });
 
 describe('rows', () => {
-  test('have the operations of one key only, if it is shown alone', () => {
+  test('contain only the operations of one key if the others are hidden', () => {
     const app = appOf([write('a', 0, 1), write('b', 2, 3, 'y'), write('a', 4, 5, 'y')]);
     expect(app.rows.map(({ title }) => title)).toEqual(['a', 'b']);
     app.showPart(0, true);
@@ -120,12 +120,12 @@ describe('rows', () => {
     ]);
   });
 
-  test('what never returned gives way to the next call of its client', () => {
+  test('a pending operation ends at the next call of its client', () => {
     const [row] = appOf([write('a', 0, undefined), write('a', 10, 20)]).rows;
     expect(row!.until[0]).toBe(row!.from[1]);
   });
 
-  test('annotations lie in the row of their tag, or of their client', () => {
+  test('annotations appear in the row of their tag or client', () => {
     const annotations = [
       { tag: 'faults', start: 1, end: 4, description: 'cut off' },
       { tag: 'faults', start: 2, end: 3, description: 'slow' },
@@ -157,7 +157,7 @@ describe('steps', () => {
     expect([app.state.step, app.current]).toEqual([0, -1]);
   });
 
-  test('keep what they are at in sight', () => {
+  test('keep the current operation visible', () => {
     const app = randomApp(5);
     app.zoom(0.05, app.axis.bounds.fromUs);
     app.goTo(Infinity);
@@ -179,14 +179,14 @@ describe('a violation', () => {
     read('b', 2, 3, null, 'y'),
   ];
 
-  test('is where the page begins: its key alone, as far as an order goes', () => {
+  test('is shown first, with only its key and its longest order', () => {
     const app = appOf(history);
     expect(app.state).toMatchObject({ part: 1, isOnly: true, step: 1, selected: 3 });
     expect(app.shown!.order.stuck).toEqual([3]);
     expect(app.aboutOf(1)).toContain(3);
   });
 
-  test('of several, one leads to the next and round', () => {
+  test('leads to the next one, and the last leads back to the first', () => {
     const app = appOf([...history, write('c', 0, 1, 'z'), read('c', 2, 3, null, 'z')]);
     const parts = [0, 1, 2].map(() => {
       const { part } = app.state;
@@ -196,7 +196,7 @@ describe('a violation', () => {
     expect(parts).toEqual(['y', 'z', 'y']);
   });
 
-  test('an operation in no order is looked at where the order breaks off', () => {
+  test('selecting an operation that is in no order shows the end of the order', () => {
     const app = appOf(history);
     app.goTo(0);
     app.select(3);
@@ -219,7 +219,7 @@ describe('search', () => {
     expect(app.state.found).toEqual(found);
   });
 
-  test('goes to what was found, also where another key was shown alone', () => {
+  test('selects a match even if its key was hidden', () => {
     app.showPart(0, true);
     app.search('y');
     app.stepFound(1);
@@ -227,7 +227,7 @@ describe('search', () => {
   });
 });
 
-test('an undecided history shows how far it came', () => {
+test('an undecided history shows its longest valid order', () => {
   const app = appOf(
     Array.from({ length: 12 }, (_, i) => write(`c${i}`, 0, 10)).concat(read('r', 20, 21, 'nobody')),
     { algorithm: 'search', maxSteps: 30 },

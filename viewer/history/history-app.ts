@@ -8,44 +8,44 @@ import { historyRows, type HistoryRow } from './history-rows.ts';
 import { instantsOf, pointsOn } from './points.ts';
 import { foundIn } from './search.ts';
 
-/** What somebody looks at in a history, and how. */
+/** The view state of a history page. */
 export interface HistoryState extends AppState {
   readonly axis: AxisKind;
-  /** The part whose linearization is shown; -1 = the history has no operations. */
+  /** The part whose linearization is shown, or -1 if the history has no operations. */
   readonly part: number;
-  /** Are only its operations shown? */
+  /** True if only the operations of that part are shown. */
   readonly isOnly: boolean;
-  /** Which of the part's linearizations is shown. */
+  /** The index of the shown linearization among those of the part. */
   readonly order: number;
-  /** How many operations of it have taken effect; the state after them is shown. */
+  /** Number of operations that have taken effect. The page shows the state after them. */
   readonly step: number;
-  /** Text that keys must have to be listed. */
+  /** Only keys that contain this text are listed. */
   readonly keyQuery: string;
 }
 
-/** A part whose linearization is shown, and where its operations take effect. */
+/** The shown linearization, and the points at which its operations take effect. */
 export interface Shown {
   readonly order: Order;
-  /** By operation of the history: its place in the order, from 1; 0 = it has none. */
+  /** The one-based place of each operation in the order, or 0 if it is not in the order. */
   readonly placeOf: Uint32Array;
-  /** By place: where on the axis. */
+  /** The axis coordinate of each place in the order. */
   readonly points: Float64Array;
 }
 
-/** Speeds at which a linearization is played: steps a second. */
+/** The playback speeds, in steps per second. */
 const STEP_SPEEDS: readonly number[] = [0.5, 1, 2, 5, 10, 20, 50, 100, 500];
 
-/** A violation is shown with so many operations around it, at most. */
+/** The maximum number of operations to show around a violation. */
 const AROUND = 40;
 
-/** What is done to the page of a history. */
+/** The state and the actions of a history page. */
 export class HistoryApp extends App<HistoryRow> {
   readonly data: HistoryData;
   readonly axes: Axes;
   readonly store: Store<HistoryState>;
   readonly head: Head;
   protected readonly speeds: readonly number[] = STEP_SPEEDS;
-  /** What has been played of the next step. */
+  /** The fraction of the next step that playback has covered. */
   private played = 0;
   private rowsNow: { key: string; rows: readonly HistoryRow[] } | undefined = undefined;
   private shownNow: { key: string; shown: Shown } | undefined = undefined;
@@ -56,7 +56,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.axes = axesOf(data);
     const { file, model, undecided, verdict } = data.about;
     const [first] = data.violations;
-    // The last part of a path: the whole is under About.
+    // Show only the file name here. The About tab has the full path.
     const name = file.split(/[/\\]/).at(-1) ?? file;
     this.head = { verdict, name, title: file, note: model, violation: first, undecided };
     this.store = new Store<HistoryState>({
@@ -94,7 +94,7 @@ export class HistoryApp extends App<HistoryRow> {
     return this.rowsNow.rows;
   }
 
-  /** The linearization that is shown; undefined if there is none. */
+  /** The shown linearization, or undefined if there is none. */
   get shown(): Shown | undefined {
     const { axis, order, part } = this.state;
     const key = `${axis} ${part} ${order}`;
@@ -145,14 +145,14 @@ export class HistoryApp extends App<HistoryRow> {
     return `${this.state.speed} /s`;
   }
 
-  /** The last operation that has taken effect; -1 = none. */
+  /** The last operation that has taken effect, or -1 before the first step. */
   get current(): number {
     return this.shown?.order.operations[this.state.step - 1] ?? -1;
   }
 
   // --- steps ------------------------------------------------------------------------------------
 
-  /** To a step, and into sight. */
+  /** Moves to a step, and scrolls it into view. */
   goTo(step: number): void {
     const next = Math.min(Math.max(0, step), this.last);
     this.store.set({ step: next, selected: this.shown?.order.operations[next - 1] ?? -1 });
@@ -165,7 +165,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.goTo(this.state.step + by);
   }
 
-  /** To the last step before a moment. */
+  /** Moves to the last step before an axis coordinate. */
   moveCursor(us: number): void {
     this.store.set({ step: lowerBound(this.shown?.points ?? [], us) });
   }
@@ -177,18 +177,18 @@ export class HistoryApp extends App<HistoryRow> {
     this.played = this.isAtEnd ? 0 : this.played - whole;
   }
 
-  /** Another of the part's linearizations, or beginnings of one. */
+  /** Shows another complete or partial linearization of the current part. */
   showOrder(order: number): void {
     if (this.data.ordersOf(this.state.part)[order] === undefined) return;
     this.store.set({ order });
     this.goTo(this.last);
   }
 
-  /** Look at an operation, in its part, and in an order that has it, if there is one. */
+  /** Selects an operation, and shows its part and, if possible, an order that contains it. */
   select(operation: number): void {
     const part = this.data.partOf[operation];
     if (part === undefined) return;
-    // A filter that hides it would be in the way.
+    // Switch the key filter if it hides the operation.
     if (this.state.isOnly && part !== this.state.part) this.showPart(part, true);
     const orders = this.data.ordersOf(part);
     const isHere = part === this.state.part;
@@ -197,7 +197,7 @@ export class HistoryApp extends App<HistoryRow> {
     const other = has(order) ? order : orders.findIndex((_, i) => has(i));
     this.store.set({ part, order: Math.max(0, other < 0 ? order : other), tab: 'Steps' });
     const place = this.shown?.placeOf[operation] ?? 0;
-    // What is in no order is looked at where this one breaks off.
+    // If the operation is in no order, show the end of the current order.
     this.store.set({ selected: operation, step: place > 0 ? place : this.last });
     this.revealOperation(operation);
   }
@@ -214,7 +214,9 @@ export class HistoryApp extends App<HistoryRow> {
 
   // --- violations and parts ---------------------------------------------------------------------
 
-  /** To a violation: its part, where its longest linearization breaks off, and what is to blame. */
+  /**
+   * Shows a violation at the end of its part's longest linearization, and selects its operation.
+   */
   toViolation(number: number = this.violationNow() + 1): void {
     const { violations } = this.data;
     if (violations.length === 0) return;
@@ -227,13 +229,13 @@ export class HistoryApp extends App<HistoryRow> {
     this.revealOperation(culprit);
   }
 
-  /** The number of the violation that is looked at; -1 = none. */
+  /** Returns the index of the selected violation, or -1 if none is selected. */
   private violationNow(): number {
     const { part, selected } = this.state;
     return this.data.violations.findIndex((it) => it.part === part && it.culprit === selected);
   }
 
-  /** Operations that the violation of a part is about. */
+  /** Returns the operations that are involved in a part's violation. */
   aboutOf(part: number): readonly number[] {
     const violation = this.data.violationOf(part);
     if (violation === undefined) return [];
@@ -243,7 +245,7 @@ export class HistoryApp extends App<HistoryRow> {
     );
   }
 
-  /** The smallest contradiction, if it lies in this part. */
+  /** Returns the smallest contradiction, or undefined if it is not in this part. */
   coreOf(part: number): HistoryData['about']['core'] {
     const { core } = this.data.about;
     return core?.operations.some((i) => this.data.partOf[i] === part) === true ? core : undefined;
@@ -273,14 +275,16 @@ export class HistoryApp extends App<HistoryRow> {
     this.store.set({ axis, window: within(window, to.bounds) });
   }
 
-  /** To the operation that is selected, or the step; with a few beside it. */
+  /**
+   * Zooms to the selected operation, or else to the current step, and a few operations around it.
+   */
   showSelection(): void {
     const { selected } = this.state;
     const operation = selected >= 0 ? selected : this.current;
     if (operation >= 0) this.showOperations([operation], operation);
   }
 
-  /** A window that has them; if they lie far apart, one that has the one that matters most. */
+  /** Zooms to show the operations. If they are far apart, shows only `most`, the main one. */
   private showOperations(operations: readonly number[], most: number): void {
     const { axis, data } = this;
     const endOf = (operation: number): number =>
@@ -288,19 +292,19 @@ export class HistoryApp extends App<HistoryRow> {
         ? (axis.from[operation] as number)
         : (axis.until[operation] as number);
     const { fromUs, untilUs } = axis.bounds;
-    // What a few operations take on the average: one alone says little.
+    // The average width of a few operations, which is enough to give some context.
     const usual = Math.min(1, AROUND / Math.max(1, this.shownCount())) * (untilUs - fromUs);
     const from = Math.min(...operations.map((operation) => axis.from[operation] as number));
     const until = Math.max(...operations.map(endOf));
     const isFar = until - from > 3 * usual;
     const [first, last] = isFar ? [axis.from[most] as number, endOf(most)] : [from, until];
     const span = last - first;
-    // Wide enough for what is around it, and no wider than lets one see what it is about.
+    // Leave room for context, but keep the operations large enough to read.
     const length = span === 0 ? usual : Math.min(Math.max(1.8 * span, usual), 6 * span);
     this.setWindow(around((first + last) / 2, length, axis.bounds));
   }
 
-  /** Number of operations that the rows show. */
+  /** Returns the number of operations in the shown rows. */
   private shownCount(): number {
     return this.rows.reduce((sum, { operations }) => sum + operations.length, 0);
   }
@@ -312,7 +316,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.revealRow(operation);
   }
 
-  /** Scroll to the client of an operation, if it is out of sight. */
+  /** Scrolls to the row of an operation's client if it is not visible. */
   private revealRow(operation: number): void {
     const name = `client ${this.data.client[operation]}`;
     const row = this.rows.find(({ key }) => key === name);

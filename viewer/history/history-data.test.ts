@@ -26,7 +26,7 @@ const model = registerModel as Parameters<typeof pictured<unknown, unknown, unkn
 const read_ = (bytes: Uint8Array): HistoryData => new HistoryData(new PageFile(bytes));
 
 describe('the page of a history', () => {
-  test('holds all that was found, of histories of every verdict', () => {
+  test('contains the complete result, for every verdict', () => {
     const verdicts = new Set<string>();
     for (let seed = 1; seed <= 60; seed++) {
       const random = randomSource(seed);
@@ -44,7 +44,7 @@ describe('the page of a history', () => {
     expect([...verdicts].toSorted()).toEqual(['illegal', 'ok', 'unknown']);
   });
 
-  test('numbers operations by their calls, and knows their lines', () => {
+  test('numbers operations in call order, and keeps their lines', () => {
     const { bytes } = pictured(model, [read('b', 20, 30, 'v'), write('a', 1, 2, 'v')]);
     const data = read_(bytes);
     expect([...data.line]).toEqual([2, 1]);
@@ -52,25 +52,25 @@ describe('the page of a history', () => {
     expect(data.textOf(0)).toBe('write("x", "v")');
   });
 
-  test('tells the clients 1 and "1" apart', () => {
+  test('distinguishes the clients 1 and "1"', () => {
     const { bytes } = pictured(model, [write(1, 1, 9, 'v'), write('1', 2, 5, 'w')]);
     expect(read_(bytes).clients).toEqual(['1', '1']);
   });
 
-  test('keeps stamps that are no whole numbers', () => {
+  test('keeps fractional timestamps', () => {
     const { bytes } = pictured(model, [write(1, -0.25, 1e300, 'v')]);
     const { calls, returns } = read_(bytes);
     expect([...calls, ...returns]).toEqual([-0.25, 1e300]);
   });
 
-  test('cuts long texts in the middle, and says so', () => {
+  test('shortens long descriptions in the middle, with a note', () => {
     const long = `${'a'.repeat(500)}the end`;
     const data = read_(pictured(model, [write(1, 1, 2, long)], { textMax: 100 }).bytes);
     expect(data.textOf(0)).toMatch(/^write\("x", "aa.* … \(421 characters\) … aa.*the end"\)$/);
     expect(data.about.remarks).toEqual([expect.stringContaining('longer than 100 characters')]);
   });
 
-  test('of no operations is one, too', () => {
+  test('may have no operations', () => {
     const data = read_(pictured(model, []).bytes);
     expect([data.length, data.keys.length, data.about.verdict]).toEqual([0, 0, 'vacuous']);
   });
@@ -114,10 +114,10 @@ function expectSame(data: HistoryData, info: ReturnType<typeof pictured>['info']
   }
 }
 
-describe('a damaged page of a history is refused', () => {
+describe('a damaged page of a history', () => {
   const { bytes } = pictured(model, [write(1, 1, 2, 'v'), read(2, 3, 4, 'w')]);
 
-  test('whatever byte of its tables is another one, it is refused or read to the end', () => {
+  test('is either rejected or fully readable, whichever byte is changed', () => {
     const head = new TextDecoder().decode(bytes).indexOf(']}');
     let refused = 0;
     for (let at = head + 2; at < bytes.length; at++) {

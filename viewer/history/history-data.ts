@@ -10,24 +10,24 @@ import {
 import { Texts, unpackNumbers } from '../../report/page/packed.ts';
 import { unpackStamps } from '../../report/page/packed-stamps.ts';
 
-/** A linearization, or the beginning of one. */
+/** A complete or partial linearization. */
 export interface Order {
   readonly operations: Uint32Array;
-  /** For each of them the state after it, in words; '' if it was left out. */
+  /** Returns the state after the operation at a place, or '' if the page omits that state. */
   readonly stateAfter: (place: number) => string;
-  /** Operations that could come next, were they not illegal there. */
+  /** The operations that real time allows next, but whose results are illegal there. */
   readonly stuck: readonly number[];
 }
 
-/** A checked history as its page holds it, in columns; operations are numbered by their calls. */
+/** A checked history, decoded from its page into columns. Operations are numbered in call order. */
 export class HistoryData {
   readonly about: HistoryAbout;
   readonly faultlab: string;
   readonly length: number;
   readonly calls: Float64Array;
-  /** NaN: it never returned. */
+  /** The timestamp of each return, or NaN for a pending operation. */
   readonly returns: Float64Array;
-  /** The same in µs, where that is known. */
+  /** The times of the calls and returns in µs, if the history has them. */
   readonly times: { readonly calls: Float64Array; readonly returns: Float64Array } | undefined;
   readonly client: Uint32Array;
   readonly line: Uint32Array;
@@ -50,7 +50,9 @@ export class HistoryData {
     const counts = about?.counts as Partial<HistoryCounts> | undefined;
     const { operations, parts } = counts ?? {};
     if (!isCount(operations) || !isCount(parts) || !Array.isArray(about.remarks)) {
-      throw new PageError('The head of the data in this page does not tell of a history.');
+      throw new PageError(
+        'The data in this page is damaged: its header does not describe a history.',
+      );
     }
     this.about = about;
     this.faultlab = file.faultlab;
@@ -76,7 +78,7 @@ export class HistoryData {
     this.line = column(file, 'line', operations, Infinity);
     this.partOf = column(file, 'partOf', operations, parts);
     if (this.keys.length !== parts) {
-      throw new PageError('There are not as many keys in this page as it says.');
+      throw new PageError('The data in this page is damaged: it has the wrong number of keys.');
     }
     const verdicts = column(file, 'verdicts', parts, PART_VERDICTS.length);
     this.verdicts = Array.from(verdicts, (verdict) => PART_VERDICTS[verdict] ?? 'unknown');
@@ -90,17 +92,17 @@ export class HistoryData {
     return this.clients[this.client[operation] as number] ?? '';
   }
 
-  /** Input and output on one line. */
+  /** Returns an operation's input and output on one line. */
   textOf(operation: number): string {
     return this.texts.at(this.text[operation] as number);
   }
 
-  /** Equal texts have equal numbers. */
+  /** Returns a number that is equal for operations with the same description. */
   textId(operation: number): number {
     return this.text[operation] as number;
   }
 
-  /** What else its file says of it, as JSON; '' = nothing. */
+  /** Returns an operation's other metadata as JSON, or '' if it has none. */
   moreOf(operation: number): string {
     return this.moreTexts.at(this.more[operation] as number);
   }
@@ -113,18 +115,18 @@ export class HistoryData {
     return this.byPart.get(part);
   }
 
-  /** The linearization of a part, or the beginnings of one that were found, the longest first. */
+  /** Returns a part's linearization, or its partial linearizations from longest to shortest. */
   ordersOf(part: number): readonly Order[] {
     return this.orders.of(part);
   }
 
-  /** The state of a part before any operation, in words. */
+  /** Returns the description of a part's initial state. */
   firstStateOf(part: number): string {
     return this.orders.firstState(part);
   }
 }
 
-/** The orders of all parts; those of a part are made when somebody looks at it. */
+/** The linearizations of all parts. Those of a part are decoded on first use. */
 class OrderTables {
   private readonly lengths: Uint32Array;
   private readonly shared: Uint32Array;
@@ -132,10 +134,10 @@ class OrderTables {
   private readonly after: Uint32Array;
   private readonly stuckCounts: Uint32Array;
   private readonly stuck: Uint32Array;
-  /** By part: where its orders and states begin; one more at the end. */
+  /** The offset of each part's orders and states. The last element is the total. */
   private readonly firstOrder: Float64Array;
   private readonly firstStateAt: Float64Array;
-  /** By order: where its places, and what could not come next, begin. */
+  /** The offset of each order's operations, and of the operations that cannot follow it. */
   private readonly firstPlace: Float64Array;
   private readonly firstStuck: Float64Array;
   private readonly states: Texts;
@@ -144,25 +146,28 @@ class OrderTables {
   constructor(file: PageFile, counts: HistoryCounts) {
     const { operations, parts, orders, places, stuck } = counts;
     if (![orders, places, stuck].every(isCount)) {
-      throw new PageError('The head of the data in this page does not tell of linearizations.');
+      throw new PageError('The data in this page is damaged: its header has no linearizations.');
     }
     this.states = new Texts(file.section('states'));
-    this.firstOrder = sums(column(file, 'orderCounts', parts, Infinity));
-    this.firstStateAt = sums(column(file, 'stateCounts', parts, Infinity));
+    this.firstOrder = prefixSums(column(file, 'orderCounts', parts, Infinity));
+    this.firstStateAt = prefixSums(column(file, 'stateCounts', parts, Infinity));
     this.lengths = column(file, 'lengths', orders, operations + 1);
     this.shared = column(file, 'shared', orders, operations + 1);
     this.places = column(file, 'places', places, operations);
     this.after = column(file, 'after', places, Infinity);
     this.stuckCounts = column(file, 'stuckCounts', orders, operations + 1);
     this.stuck = column(file, 'stuck', stuck, operations);
-    this.firstPlace = sums(this.lengths.map((length, i) => length - (this.shared[i] as number)));
-    this.firstStuck = sums(this.stuckCounts);
+    this.firstPlace = prefixSums(
+      this.lengths.map((length, i) => length - (this.shared[i] as number)),
+    );
+    this.firstStuck = prefixSums(this.stuckCounts);
     const isWhole =
       this.firstOrder.at(-1) === orders &&
       this.firstPlace.at(-1) === places &&
       this.firstStuck.at(-1) === stuck &&
       this.firstStateAt.at(-1) === this.states.length;
-    if (!isWhole) throw new PageError('The linearizations in this page do not fit together.');
+    if (!isWhole)
+      throw new PageError('The data in this page is damaged: its linearizations are inconsistent.');
   }
 
   firstState(part: number): string {
@@ -208,14 +213,14 @@ class OrderTables {
   }
 }
 
-/** The sums of all before, and of all. */
-function sums(counts: Uint32Array): Float64Array {
+/** Returns the prefix sums of `counts`. The last element is the total. */
+function prefixSums(counts: Uint32Array): Float64Array {
   const sum = new Float64Array(counts.length + 1);
   for (let i = 0; i < counts.length; i++) sum[i + 1] = (sum[i] as number) + (counts[i] as number);
   return sum;
 }
 
-/** @throws PageError if it is not as long as it says, or a number is not below the bound */
+/** @throws PageError if the table has the wrong length, or a number is not below the bound */
 function column(file: PageFile, name: string, length: number, bound: number): Uint32Array {
   const numbers = unpackNumbers(file.section(name), new Uint32Array(length));
   if (bound !== Infinity && numbers.some((number) => number >= bound)) {
@@ -255,6 +260,6 @@ function violationsOf(file: PageFile, { length, keys }: HistoryData): readonly P
       typeof kind === 'string' &&
       typeof reason === 'string',
   );
-  if (!isWhole) throw new PageError('A violation in this page is about what is not there.');
+  if (!isWhole) throw new PageError('A violation in this page refers to an unknown operation.');
   return violations as readonly PartViolation[];
 }

@@ -4,12 +4,12 @@ import { boxOf } from './draw-remarks.ts';
 import { type HistoryRow, type Remark } from './history-rows.ts';
 import { barsIn, type Scene } from './scene.ts';
 
-/** What lies below the pointer. */
+/** The operation or annotation under the pointer. */
 export type HistoryHit =
   | { readonly kind: 'operation'; readonly operation: number }
   | { readonly kind: 'remark'; readonly remark: Remark };
 
-/** The pointer may be beside a thing by so much, in px. */
+/** The maximum distance between the pointer and an item that it selects, in px. */
 const NEAR_PX = 3;
 
 export function hitIn(scene: Scene, x: number, y: number): HistoryHit | undefined {
@@ -25,7 +25,7 @@ export function hitIn(scene: Scene, x: number, y: number): HistoryHit | undefine
   return operation === undefined ? undefined : { kind: 'operation', operation };
 }
 
-/** The one below the pointer; else what must not be overlooked, else what is next to it. */
+/** Returns the operation at an x coordinate, preferring a highlighted one and then the nearest. */
 function operationAt(scene: Scene, row: HistoryRow, x: number): number | undefined {
   const first = lowerBound(row.until, usAt(scene, x - NEAR_PX - 2));
   const last = lowerBound(row.from, usAt(scene, x + NEAR_PX));
@@ -37,7 +37,7 @@ function operationAt(scene: Scene, row: HistoryRow, x: number): number | undefin
     const right = Math.max(left, xOf(scene, row.until[i] as number));
     const away = x < left ? left - x : x > right ? x - right : 0;
     const isSpecial = operation === scene.culprit || scene.stuck.has(operation);
-    // Of several on one pixel what is wrong is meant.
+    // If several bars share a pixel, prefer a highlighted one.
     const distance = isSpecial && away <= NEAR_PX + 2 ? -1 : away;
     if (distance < least) [best, least] = [operation, distance];
   }

@@ -1,26 +1,26 @@
 import type { Binding } from '../app/keys.ts';
 import type { HistoryApp } from './history-app.ts';
 
-/** What the keys do to a history, beside what they do on all pages. */
+/** The keyboard shortcuts of a history page, in addition to those of all pages. */
 export const HISTORY_KEYS: readonly Binding<HistoryApp>[] = [
   {
     keys: ['n', 'p', '→', '←'],
-    does: 'next step, step back',
+    does: 'next or previous step',
     run: (app, key) => app.stepBy(key === 'n' || key === '→' ? 1 : -1),
   },
   {
     keys: ['PgDn', 'PgUp'],
-    does: 'ten steps on, back',
+    does: 'ten steps forward or back',
     run: (app, key) => app.stepBy(key === 'PgDn' ? 10 : -10),
   },
   {
     keys: ['Home', 'End'],
-    does: 'before the first step, after the last',
+    does: 'go to the start or the end',
     run: (app, key) => app.goTo(key === 'Home' ? 0 : Infinity),
   },
   {
     keys: ['o'],
-    does: 'another partial linearization',
+    does: 'next partial linearization',
     run: (app) => {
       const { order, part } = app.state;
       app.showOrder((order + 1) % Math.max(1, app.data.ordersOf(part).length));
@@ -28,12 +28,12 @@ export const HISTORY_KEYS: readonly Binding<HistoryApp>[] = [
   },
   {
     keys: [']', '['],
-    does: 'next key of the history, previous',
+    does: 'next or previous key of the history',
     run: (app, key) => app.stepPart(key === ']' ? 1 : -1),
   },
   {
     keys: ['k'],
-    does: 'this key alone, all keys',
+    does: 'show only this key, or all keys',
     run: (app) => {
       const { isOnly } = app.state;
       app.store.set({ isOnly: !isOnly && app.data.keys.length > 1, scroll: 0 });
@@ -41,7 +41,7 @@ export const HISTORY_KEYS: readonly Binding<HistoryApp>[] = [
   },
   {
     keys: ['t'],
-    does: 'axis: time to scale, or rank',
+    does: 'switch between the time axis and the rank axis',
     run: (app) => app.setAxis(app.state.axis === 'time' ? 'rank' : 'time'),
   },
 ];

@@ -13,30 +13,30 @@ import type { Scene } from './scene.ts';
 import { StepsPanel } from './steps-panel.tsx';
 import { TIMELINE } from './timeline.ts';
 
-/** The page of a history: operations over time, and the order that was found for them. */
+/** The page of a history, which shows the operations over time and their linearization. */
 export const HISTORY_PAGE: PageParts<HistoryApp, HistoryRow, Scene, HistoryHit> = {
   labels: {
-    stage: 'Picture',
+    stage: 'Diagram',
     corner: 'whole history',
-    strip: 'The whole history, and the part of it that is shown',
-    picture: 'A row a client, a bar an operation, and where each takes effect',
+    strip: 'Overview of the whole history, with the visible range',
+    picture: 'One row per client and one bar per operation, with a pin where it takes effect',
   },
   search: {
     placeholder: 'Search operations  /',
-    label: 'Search operations: a word, a client, or :12 for line 12',
+    label: 'Search operations by text or client, or enter :12 for line 12',
   },
   keys: HISTORY_KEYS,
   views: [],
   steps: [
-    { text: '|◂', title: 'Before the first', key: 'Home' },
+    { text: '|◂', title: 'Go to the start', key: 'Home' },
     { text: '◂', title: 'Step back', key: 'p', isDisabled: ({ state }) => state.step === 0 },
     { text: '▸', title: 'Next step', key: 'n', isDisabled: ({ isAtEnd }) => isAtEnd },
-    { text: '▸|', title: 'After the last', key: 'End' },
+    { text: '▸|', title: 'Go to the end', key: 'End' },
   ],
   tools: [
     {
       text: 'Rank',
-      title: 'Calls and returns at equal distances, or time to scale',
+      title: 'Space calls and returns equally instead of by time',
       key: 't',
       isOn: ({ state }) => state.axis === 'rank',
     },
@@ -82,7 +82,7 @@ function Where({ app }: { readonly app: HistoryApp }): VNode {
 function Reading(): VNode {
   return (
     <>
-      <h2>How to read the picture</h2>
+      <h2>How to read the diagram</h2>
       <dl class="legend">
         {LEGEND.map(([name, text]) => (
           <div key={name}>
@@ -94,9 +94,9 @@ function Reading(): VNode {
         ))}
       </dl>
       <p class="dim">
-        A row is a client, a bar an operation from its call to its return. A pin stands where an
-        operation takes effect, the line leads from one to the next. The wheel zooms where the
-        pointer is, with Shift it pans, with Alt it scrolls; dragging pans.
+        Each row is a client, and each bar is an operation from its call to its return. A pin marks
+        where an operation takes effect, and the line connects the pins in order. Use the mouse
+        wheel to zoom, with Shift to pan, and with Alt to scroll. You can also drag to pan.
       </p>
     </>
   );
@@ -106,9 +106,9 @@ const LEGEND: readonly (readonly [string, string])[] = [
   ['done', 'has taken effect'],
   ['later', 'takes effect later in this order'],
   ['current', 'takes effect at this step'],
-  ['culprit', '✗ the violation: look at it first'],
-  ['about', '! the violation is about it, too'],
-  ['stuck', '✗ cannot come next, its answer is impossible there'],
-  ['left', 'in no place of this order'],
-  ['pending', 'open to the right: it never returned'],
+  ['culprit', '✗ exposes the violation; look here first'],
+  ['about', '! is involved in the violation'],
+  ['stuck', '✗ cannot come next, because its result would be wrong'],
+  ['left', 'is not in this order'],
+  ['pending', 'never returned, so its bar is open on the right'],
 ];

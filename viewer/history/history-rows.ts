@@ -5,7 +5,7 @@ import { tracksOf } from '../model/operations.ts';
 import { unitAt, type Axes, type HistoryAxis } from './axes.ts';
 import type { HistoryData } from './history-data.ts';
 
-/** An annotation at its place. */
+/** An annotation with its coordinates on the axis and its track within a row. */
 export interface Remark {
   readonly annotation: Annotation;
   readonly from: number;
@@ -13,26 +13,26 @@ export interface Remark {
   readonly track: number;
 }
 
-/** A row of the picture. */
+/** A row of the diagram, for one client or one annotation tag. */
 export interface HistoryRow extends PlacedRow {
-  /** Above the bars, each on its track. */
+  /** The annotations, which are drawn above the bars. */
   readonly remarks: readonly Remark[];
-  /** By call. */
+  /** The row's operations, in call order. */
   readonly operations: Uint32Array;
-  /** Of them: where they begin and end on the axis; what never returned ends at the next call. */
+  /** The start and end of each bar. A pending operation ends at its client's next call. */
   readonly from: Float64Array;
   readonly until: Float64Array;
-  /** Has a row no client, but the annotations of a tag? */
+  /** True if the row shows the annotations of a tag instead of a client. */
   readonly isTag: boolean;
 }
 
 export const TRACK_PX = 20;
-/** Height of a client's row without annotations: the more clients, the less. */
+/** Returns the height of a row without annotations, which shrinks as clients are added. */
 function rowHeight(clients: number): number {
   return clients <= 8 ? 46 : clients <= 18 ? 34 : 26;
 }
 
-/** The rows of all operations, or of those of one part. */
+/** Builds the rows for all operations, or for the operations of one part. */
 export function historyRows(
   data: HistoryData,
   axes: Axes,
@@ -51,14 +51,14 @@ export function historyRows(
   const rows: Omit<HistoryRow, 'y'>[] = [];
   const none = { operations: new Uint32Array(0), from: EMPTY, until: EMPTY };
   const titles = new Set(clients.map((client) => data.clients[client] ?? ''));
-  // Of clients that have no row here, too: a crash of theirs may be why.
+  // Also show the annotations of clients without a row, because a crash may explain that.
   const others = [...remarks.clients].filter(([client]) => !titles.has(client));
-  for (const [tag, told] of [...remarks.tags, ...others]) {
-    const height = tracksIn(told) * TRACK_PX + 6;
+  for (const [tag, rowRemarks] of [...remarks.tags, ...others]) {
+    const height = tracksIn(rowRemarks) * TRACK_PX + 6;
     rows.push({
       key: `tag ${rows.length}`,
       title: tag,
-      remarks: told,
+      remarks: rowRemarks,
       isTag: true,
       ...none,
       height,
@@ -66,10 +66,17 @@ export function historyRows(
   }
   for (const client of clients) {
     const title = data.clients[client] ?? '';
-    const told = remarks.clients.get(title) ?? [];
+    const rowRemarks = remarks.clients.get(title) ?? [];
     const bars = barsOf(data, axis, byClient.get(client) ?? []);
-    const height = tracksIn(told) * TRACK_PX + rowPx;
-    rows.push({ key: `client ${client}`, title, remarks: told, isTag: false, ...bars, height });
+    const height = tracksIn(rowRemarks) * TRACK_PX + rowPx;
+    rows.push({
+      key: `client ${client}`,
+      title,
+      remarks: rowRemarks,
+      isTag: false,
+      ...bars,
+      height,
+    });
   }
   return stacked(rows);
 }

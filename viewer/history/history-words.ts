@@ -2,16 +2,16 @@ import type { Axis } from '../time/axis.ts';
 import type { HistoryApp } from './history-app.ts';
 import type { HistoryHit } from './history-hit.ts';
 
-/** What is said of the thing below the pointer: a head, and lines. */
+/** Returns the tooltip for the item under the pointer, as a heading followed by lines. */
 export function hoverWords(app: HistoryApp, hit: HistoryHit): string[] {
   if (hit.kind === 'remark') {
     const { start, end, description, details } = hit.remark.annotation;
     const { from, until } = hit.remark;
     const when = from === until ? placeText(app.axis, from) : rangeText(app.axis, from, until);
     const stamps = end === undefined || end === start ? [start] : [start, end];
-    // Between two stamps of the file there are none that say anything.
-    const told = stamps.every(Number.isInteger) ? ` (${stamps.join(' to ')})` : '';
-    return [description, ...(details === undefined ? [] : [details]), `${when}${told}`];
+    // Omit interpolated timestamps, because they do not appear in the file.
+    const timestamps = stamps.every(Number.isInteger) ? ` (${stamps.join(' to ')})` : '';
+    return [description, ...(details === undefined ? [] : [details]), `${when}${timestamps}`];
   }
   const { operation } = hit;
   const { data } = app;
@@ -26,13 +26,13 @@ export function hoverWords(app: HistoryApp, hit: HistoryHit): string[] {
   ];
 }
 
-/** When an operation was called and returned, in words. */
+/** Describes when an operation was called and when it returned. */
 export function whenText({ axes, data }: HistoryApp, operation: number): string {
-  // In time whatever the axis: ranks tell nothing that the picture does not show.
+  // Always use the time axis, because the diagram already shows the ranks.
   const { time } = axes;
   const from = time.from[operation] as number;
   if (data.isPending(operation)) {
-    return `called at ${placeText(time, from)}, never returned: it may take effect any time later`;
+    return `called at ${placeText(time, from)} and never returned, so it may take effect later`;
   }
   return rangeText(time, from, time.until[operation] as number);
 }
@@ -48,19 +48,20 @@ function placeText(axis: Axis, unit: number): string {
     .replace(/\.$/, '');
 }
 
-/** Where an operation stands in the order that is shown, in words; '' = nothing to say. */
+/** Describes an operation's place in the shown order. Returns '' if no order is shown. */
 export function placeWords(app: HistoryApp, operation: number): string {
   const { data, shown, state } = app;
   const part = data.partOf[operation] as number;
-  if (part !== state.part) return `of key ${keyText(data.keys[part])}; click to see its order`;
+  if (part !== state.part)
+    return `belongs to key ${keyText(data.keys[part])}; click to see its order`;
   if (shown === undefined) return '';
   const place = shown.placeOf[operation] as number;
   const count = shown.order.operations.length;
   if (place > 0) return `number ${place} of ${count} in this order`;
   if (shown.order.stuck.includes(operation)) {
-    return `✗ cannot come next: after ${count} operations its answer is impossible`;
+    return `✗ cannot come next: its result is impossible after ${count} operations`;
   }
-  if (data.isPending(operation)) return 'this order does without its effect';
+  if (data.isPending(operation)) return 'has no effect in this order';
   return 'not in this order';
 }
 
@@ -76,22 +77,24 @@ function stateWords({ data, shown, state }: HistoryApp, operation: number): stri
     : [`state before: ${before}`, `after: ${after}`];
 }
 
-/** The state after a step of what is shown. */
+/** Returns the state after a step of the shown order. */
 export function stateAt({ data, shown, state }: HistoryApp, step: number): string {
   return step === 0 ? data.firstStateOf(state.part) : (shown?.order.stateAfter(step - 1) ?? '');
 }
 
 export function stateText(state: string): string {
-  return state === '' ? '(left out of this page: too long)' : short(state);
+  return state === '' ? '(omitted because it is too long)' : short(state);
 }
 
-/** A key as a person would write it down: an empty one can be seen. */
+/** Formats a key for display, with a placeholder for an empty key. */
 export function keyText(key: string | undefined): string {
   return key === undefined || key === '' ? '(no key)' : short(key);
 }
 
-const MOST = 240;
+const MAX_TEXT_LENGTH = 240;
 
 function short(text: string): string {
-  return text.length <= MOST ? text : `${text.slice(0, MOST / 2)} … ${text.slice(-MOST / 2)}`;
+  return text.length <= MAX_TEXT_LENGTH
+    ? text
+    : `${text.slice(0, MAX_TEXT_LENGTH / 2)} … ${text.slice(-MAX_TEXT_LENGTH / 2)}`;
 }

@@ -8,10 +8,10 @@ import { keyText } from './history-words.ts';
 const ROW_PX = 26;
 const MARKS = { ok: '✓', illegal: '✗', unknown: '?' } as const;
 const CLASSES = { ok: 'good', illegal: 'bad', unknown: 'odd' } as const;
-/** What comes first in the list. */
+/** The sort order of the verdicts in the list. */
 const URGENCY = { illegal: 0, unknown: 1, ok: 2 } as const;
 
-/** The parts of the history, each with its verdict: what is wrong first. */
+/** Lists the keys of the history with their verdicts, starting with the illegal ones. */
 export function KeysPanel({ app }: { readonly app: HistoryApp }): VNode {
   const { part, isOnly, keyQuery } = useStore(app.store, 'part', 'isOnly', 'keyQuery');
   const { data } = app;
@@ -41,7 +41,7 @@ export function KeysPanel({ app }: { readonly app: HistoryApp }): VNode {
           all keys <span class="dim">{data.keys.length}</span>
         </button>
       </div>
-      {parts.length === 0 && <p class="empty">No key is like that.</p>}
+      {parts.length === 0 && <p class="empty">No key matches the filter.</p>}
       <List
         label="Keys"
         count={parts.length}

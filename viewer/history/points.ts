@@ -2,9 +2,9 @@ import type { Axis } from '../time/axis.ts';
 import { unitAt, type Axes } from './axes.ts';
 
 /**
- * An instant for each operation of an order: within its interval, and one after the other. Each is
- * as early as those before it allow; those that fall between the same two events share what is
- * between them. Answers fractions of positions, ascending.
+ * Chooses an instant for each operation of an order, as an ascending fractional position. Each
+ * instant is within its operation's interval, and is as early as the order allows. Instants between
+ * the same two events are spaced evenly.
  */
 export function instantsOf(order: Uint32Array, { callAt }: Axes): Float64Array {
   const gaps = new Int32Array(order.length);
@@ -25,7 +25,7 @@ export function instantsOf(order: Uint32Array, { callAt }: Axes): Float64Array {
   return instants;
 }
 
-/** Where the instants lie on an axis. */
+/** Converts instants to coordinates on an axis. */
 export function pointsOn(axis: Axis, instants: Float64Array): Float64Array {
   return instants.map((position) => unitAt(axis, position));
 }

@@ -4,13 +4,13 @@ import type { HistoryApp, HistoryState, Shown } from './history-app.ts';
 import type { HistoryData } from './history-data.ts';
 import { TRACK_PX, tracksIn, type HistoryRow } from './history-rows.ts';
 
-/** All that drawing needs to know, for one frame. */
+/** The data needed to draw one frame. */
 export interface Scene extends Frame {
   readonly data: HistoryData;
   readonly state: HistoryState;
   readonly rows: readonly HistoryRow[];
   readonly shown: Shown | undefined;
-  /** After the last event there is nothing. */
+  /** The coordinate at which the history ends. */
   readonly endUs: number;
   readonly stuck: ReadonlySet<number>;
   readonly about: ReadonlySet<number>;
@@ -32,7 +32,7 @@ export function sceneOf(app: HistoryApp, frame: Frame): Scene {
   };
 }
 
-/** Height of the bars of a row, and where they begin. */
+/** Returns the top and the height of a row's bars. */
 export function barsIn(scene: Scene, row: HistoryRow): { top: number; height: number } {
   const above = tracksIn(row.remarks) * TRACK_PX;
   const rest = row.height - above;
@@ -40,7 +40,7 @@ export function barsIn(scene: Scene, row: HistoryRow): { top: number; height: nu
   return { top: topOf(scene, row) + row.height - height - (rest > 40 ? 6 : 3), height };
 }
 
-/** What an operation is in the picture; what comes first outweighs what comes later. */
+/** The way an operation is drawn. If several roles apply, the first in this list is used. */
 export type Role =
   'culprit' | 'stuck' | 'about' | 'current' | 'done' | 'later' | 'left' | 'elsewhere' | 'doubtful';
 
@@ -52,7 +52,7 @@ export function roleOf(scene: Scene, operation: number): Role {
   return calmRole(data, shown, state, operation);
 }
 
-/** As if there were nothing wrong. */
+/** Returns an operation's role without the highlights of a violation. */
 export function calmRole(
   data: HistoryData,
   shown: Shown | undefined,
@@ -67,7 +67,7 @@ export function calmRole(
   return place < step ? 'done' : 'later';
 }
 
-/** Which operations of a row are in the window: from the first number to before the second. */
+/** Returns the half-open range of a row's operations that are visible in the window. */
 export function inWindow({ window }: Scene, { from, until }: HistoryRow): [number, number] {
   return [lowerBound(until, window.fromUs), lowerBound(from, window.untilUs + 1e-9)];
 }

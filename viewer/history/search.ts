@@ -1,8 +1,8 @@
 import type { HistoryData } from './history-data.ts';
 
 /**
- * Operations whose words, client or notes contain a text, whatever its case, in the order of their
- * calls. `:12` finds the operation of line 12 of the file.
+ * Returns, in call order, the operations whose description, client or metadata contains the query,
+ * ignoring case. The query `:12` finds the operation on line 12 of the file.
  */
 export function foundIn(data: HistoryData, query: string): number[] {
   const wanted = query.trim().toLowerCase();
@@ -13,7 +13,7 @@ export function foundIn(data: HistoryData, query: string): number[] {
     return at < 0 ? [] : [at];
   }
   const clients = data.clients.map((name) => name.toLowerCase().includes(wanted));
-  // Equal texts are looked into once.
+  // Search each distinct description only once.
   const texts = new Map<number, boolean>();
   const found: number[] = [];
   for (let operation = 0; operation < data.length; operation++) {

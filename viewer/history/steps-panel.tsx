@@ -6,13 +6,13 @@ import { OperationList, STEP_PX, StepRow, type OperationWords } from '../parts/o
 import type { HistoryApp } from './history-app.ts';
 import { keyText, placeWords, stateAt, stateText, whenText } from './history-words.ts';
 
-/** The violation, the step, and all steps of the order that is shown. */
+/** Shows the violation, the selected operation, and the steps of the shown order. */
 export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
   const state = useStore(app.store, 'part', 'isOnly', 'order', 'step', 'selected');
   const { part, isOnly, step } = state;
   const { data, shown } = app;
   if (data.length === 0) {
-    return <p class="empty">This history has no operations: there is nothing to judge.</p>;
+    return <p class="empty">This history has no operations, so there is nothing to check.</p>;
   }
   const verdict = data.verdicts[part];
   const count = data.keys.length;
@@ -30,7 +30,7 @@ export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
             type="button"
             class="chip"
             aria-pressed={isOnly}
-            title="Show the operations of this key alone (k)"
+            title="Show only the operations of this key (k)"
             onClick={() => app.store.set({ isOnly: !isOnly, scroll: 0 })}
           >
             only this key
@@ -78,24 +78,28 @@ function ViolationCard({ app }: { readonly app: HistoryApp }): VNode | null {
   const { culprit, involved, kind, reason } = violation;
   const core = app.coreOf(part);
   const listed = core?.operations ?? involved;
-  const answers = listed.length === 1 ? 'This answer is' : `These ${listed.length} answers are`;
+  const title =
+    listed.length === 1
+      ? 'This result is impossible'
+      : `These ${listed.length} results contradict each other`;
   return (
     <section class="card violation" aria-label="Violation">
       <h2>✗ {kind}</h2>
       <p>{reason}</p>
       {core === undefined ? (
-        <h3>It is about</h3>
+        <h3>Operations involved</h3>
       ) : (
         <h3>
-          {answers} impossible{listed.length === 1 ? '' : ' together'}
-          {!core.isMinimal && ' (fewer may be)'}
+          {title}
+          {!core.isMinimal && ' (a smaller set may exist)'}
         </h3>
       )}
       <Operations app={app} operations={listed} culprit={culprit} />
       {core !== undefined && core.relaxed > 0 && (
         <p class="dim">
-          no matter when {core.relaxed === 1 ? 'one other' : `${core.relaxed} others`} took effect,
-          if at all
+          This holds regardless of whether and when{' '}
+          {core.relaxed === 1 ? '1 other operation' : `${core.relaxed} other operations`} took
+          effect.
         </p>
       )}
     </section>
@@ -103,34 +107,41 @@ function ViolationCard({ app }: { readonly app: HistoryApp }): VNode | null {
 }
 
 function UndecidedCard({ app }: { readonly app: HistoryApp }): VNode {
-  const why = app.data.about.undecided ?? 'it was not searched to the end';
+  const why = app.data.about.undecided ?? 'The search did not finish';
   return (
     <section class="card undecided" aria-label="Undecided">
       <h2 class="odd">? undecided</h2>
       <p>
-        {why}: that is no pass.{' '}
-        {app.shown === undefined ? 'Nothing was put in order.' : 'Below is how far it came.'}
+        {why}. This is not a pass.{' '}
+        {app.shown === undefined
+          ? 'No valid order was found.'
+          : 'The longest valid order is below.'}
       </p>
     </section>
   );
 }
 
-/** What could not come next. */
+/** Lists the operations that cannot extend the partial linearization. */
 function StuckCard({ app }: { readonly app: HistoryApp }): VNode {
   const { shown, state } = app;
   const stuck = shown?.order.stuck ?? [];
   const count = shown?.order.operations.length ?? 0;
   return (
-    <section class="card stuck" aria-label="What could not come next">
+    <section class="card stuck" aria-label="Operations that cannot come next">
       <h3>
-        {count === 0 ? 'At the very start' : `After ${count} operations`} the state is{' '}
+        {count === 0 ? 'At the start' : `After ${count} operations`} the state is{' '}
         {stateText(stateAt(app, state.step))}
       </h3>
       {stuck.length === 0 ? (
-        <p>No operation was tried here whose answer is impossible.</p>
+        <p>The search found no operation with an impossible result here.</p>
       ) : (
         <>
-          <p>{stuck.length === 1 ? 'This cannot' : `These ${stuck.length} cannot`} come next:</p>
+          <p>
+            {stuck.length === 1
+              ? 'This operation cannot'
+              : `These ${stuck.length} operations cannot`}{' '}
+            come next:
+          </p>
           <Operations app={app} operations={stuck} culprit={-1} />
         </>
       )}
@@ -154,7 +165,7 @@ function wordsIn({ data }: HistoryApp, operation: number): OperationWords {
   return { client: data.clientOf(operation), text: data.textOf(operation), line: line ?? 0 };
 }
 
-/** The operation that is selected, or that of the step. */
+/** Shows the selected operation, or else the operation of the current step. */
 function SelectionCard({ app }: { readonly app: HistoryApp }): VNode | null {
   const { selected } = app.state;
   const { data } = app;
@@ -185,7 +196,7 @@ function SelectionCard({ app }: { readonly app: HistoryApp }): VNode | null {
   );
 }
 
-/** Tags of its line; as text where they were cut. */
+/** Parses an operation's metadata. Returns the text unchanged if it was truncated. */
 function parsed(json: string): unknown {
   try {
     return JSON.parse(json);
@@ -194,7 +205,7 @@ function parsed(json: string): unknown {
   }
 }
 
-/** Which of several partial linearizations is shown. */
+/** Shows the length of the linearization, and buttons to switch between partial ones. */
 function OrderChoice({ app }: { readonly app: HistoryApp }): VNode | null {
   const { part, order } = app.state;
   const { data, shown } = app;
@@ -208,7 +219,7 @@ function OrderChoice({ app }: { readonly app: HistoryApp }): VNode | null {
       <span>
         {what}{' '}
         <span class="dim">
-          of {length} of {all} operations
+          with {length} of {all} operations
         </span>
       </span>
       {orders.length > 1 && (

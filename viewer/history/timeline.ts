@@ -9,7 +9,7 @@ import { hitIn, type HistoryHit } from './history-hit.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { sceneOf, type Scene } from './scene.ts';
 
-/** Rows of clients, and the order in which their operations take effect. */
+/** Draws one row per client, and the order in which the operations take effect. */
 export const TIMELINE: Drawing<HistoryApp, Scene, HistoryHit> = {
   frameOf: sceneOf,
   draw,

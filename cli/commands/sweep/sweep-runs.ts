@@ -103,7 +103,9 @@ export async function sweep(
     ? { summary: sum, folders: new Map<string, string>() }
     : await recordFailures(runs, sum);
   file?.end(summary);
-  return progress.end(summary, folders);
+  const ended = progress.end(summary, folders);
+  runs.reportInterruptedSeeds();
+  return ended;
 }
 
 function openFile(path: string, header: SweepHeader, before: StoredSweep | undefined): SweepWriter {

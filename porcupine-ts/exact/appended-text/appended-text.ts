@@ -2,7 +2,7 @@ import type { Part } from '../../history/partition.ts';
 import { NEVER, type Timeline } from '../../history/timeline.ts';
 import { INITIAL_BLOCK, NONE } from '../blocks/blocks.ts';
 import type { Evidence } from '../../model/decision.ts';
-import { brief, type OperationText } from '../operation-phrases.ts';
+import { formatValue, type OperationText } from '../operation-phrases.ts';
 import { type Reader, type Window, Windows } from './windows.ts';
 import { SEVERAL, type Source, Sources } from './sources.ts';
 import { BlockObject, type Problem } from '../blocks/block-object.ts';
@@ -64,14 +64,17 @@ export class AppendedText extends BlockObject<TextEffect> {
     this.epochOf = effects.map(() => undefined);
   }
 
-  held(block: number): string {
+  describeState(block: number): string {
     const put = this.putOf[block] ?? NONE;
-    if (put === NONE) return 'nothing had been put';
-    return `the text began with ${this.words.what(put)}, as put by ${this.words.client(put)},`;
+    if (put === NONE) return 'no put can have taken effect';
+    return (
+      `the string must have started with ${this.wording.client(put)}'s ` +
+      `${this.wording.what(put)}`
+    );
   }
 
-  law(): string {
-    return 'a text only grows until the next put';
+  describeInvariant(): string {
+    return 'a string only grows until the next put';
   }
 
   witness(block: number): number {
@@ -85,16 +88,16 @@ export class AppendedText extends BlockObject<TextEffect> {
   /** Determines which put each observed string starts with. */
   findStarts(): Problem | undefined {
     for (const [operation, effect] of this.effects.entries()) {
-      const found = this.foundBy(operation, effect);
+      const found = this.expectedValueOf(operation, effect);
       if (found === undefined) continue;
       const put = this.putUnder(found, operation);
-      if (put === SEVERAL) return 'unqualified';
+      if (put === SEVERAL) return 'not applicable';
       if (put === undefined) {
         const why =
           this.puts.finder.longestAt(found, 0) === NONE
             ? 'which begins with nothing that was put or appended'
             : 'but what it begins with had not been put yet, or had been replaced';
-        return this.impossible('text that nobody wrote', operation, why);
+        return this.explainImpossible('text that nobody wrote', operation, why);
       }
       const epoch = this.epochs.get(put) ?? this.openEpoch(put);
       this.epochOf[operation] = epoch;
@@ -116,7 +119,7 @@ export class AppendedText extends BlockObject<TextEffect> {
       for (let length = start.length; length < longest.length;) {
         const window = windows.at(length);
         const append = this.appendAt(longest, length, window);
-        if (append === SEVERAL) return 'unqualified';
+        if (append === SEVERAL) return 'not applicable';
         if (append === NONE) return this.explainMissingAppend(epoch, length, window);
         appends.push(append);
         windows.add(append);
@@ -177,7 +180,7 @@ export class AppendedText extends BlockObject<TextEffect> {
   private readersByLength({ readers }: Epoch): Reader[] {
     const found = readers.map((operation) => {
       const effect = this.effects[operation]!;
-      const { length } = this.foundBy(operation, effect)!;
+      const { length } = this.expectedValueOf(operation, effect)!;
       return { operation, length, appends: effect.kind === 'append' };
     });
     return found.sort((a, b) => a.length - b.length);
@@ -232,16 +235,16 @@ export class AppendedText extends BlockObject<TextEffect> {
   private placeReader(operation: number, effect: TextEffect): Evidence | undefined {
     const epoch = this.epochOf[operation];
     if (epoch === undefined) return undefined;
-    const found = this.foundBy(operation, effect)!;
+    const found = this.expectedValueOf(operation, effect)!;
     const { longest, appends, block } = epoch;
     // Comparing a slice is a fast contiguous memory comparison.
     if (found !== longest && longest.slice(0, found.length) !== found) {
-      return this.disagree(epoch, operation, found);
+      return this.explainDisagreement(epoch, operation, found);
     }
     const count = epoch.appendsAt[found.length]!;
     if (count === NONE) {
       const why = 'which ends in the middle of what was put or appended';
-      return this.impossible('text cut in the middle', operation, why);
+      return this.explainImpossible('text cut in the middle', operation, why);
     }
     if (effect.kind === 'get') {
       this.blocks.place(operation, block, 2 * count + 1);
@@ -249,21 +252,21 @@ export class AppendedText extends BlockObject<TextEffect> {
     }
     const next = appends[count] ?? epoch.last;
     if (next === operation) return undefined;
-    if (next !== NONE) return this.appendedTwice(epoch, next, operation);
+    if (next !== NONE) return this.explainDoubleAppend(epoch, next, operation);
     if (this.blocks.has(operation)) {
       const why = 'but what it appended was read elsewhere';
-      return this.impossible('append found elsewhere', operation, why);
+      return this.explainImpossible('append found elsewhere', operation, why);
     }
     epoch.last = operation;
     this.blocks.place(operation, block, 2 * count + 2);
     return undefined;
   }
 
-  private impossible(kind: string, operation: number, why: string): Evidence {
-    const { words } = this;
+  private explainImpossible(kind: string, operation: number, why: string): Evidence {
+    const { wording } = this;
     return {
       kind,
-      reason: `${words.where}${words.did(operation)}, ${why}`,
+      reason: `${wording.where}${wording.did(operation)}, ${why}`,
       culprit: operation,
       operations: [operation],
     };
@@ -273,31 +276,35 @@ export class AppendedText extends BlockObject<TextEffect> {
   private explainMissingAppend(epoch: Epoch, length: number, window: Window): Evidence {
     const number = this.appended.finder.longestAt(epoch.longest, length);
     if (number === NONE) {
-      const why = `but nobody appended what comes after the first ${length} characters`;
-      return this.impossible('text that nobody wrote', this.shortestBeyond(epoch, length), why);
+      const why = `but no append explains the text after the first ${length} characters`;
+      return this.explainImpossible(
+        'text that nobody wrote',
+        this.shortestBeyond(epoch, length),
+        why,
+      );
     }
     const sources = this.appended.sourcesOf(number);
     // An append that is not used elsewhere must have been ruled out by its timing.
     const source = sources.find((each) => !this.blocks.has(each));
-    if (source !== undefined) return this.outOfTime(epoch, source, window);
+    if (source !== undefined) return this.explainWrongOrder(epoch, source, window);
     const times = sources.length === 1 ? 'once' : `${sources.length} times`;
-    const text = brief(this.appended.finder.texts[number]);
-    const why = `but ${text} was appended ${times} and is read in more places`;
-    return this.impossible('append read twice', this.shortestBeyond(epoch, length), why);
+    const text = formatValue(this.appended.finder.texts[number]);
+    const why = `but ${text} was appended only ${times} and appears more often`;
+    return this.explainImpossible('append read twice', this.shortestBeyond(epoch, length), why);
   }
 
   /** Explains an append whose real-time order contradicts its position in the observed string. */
-  private outOfTime({ reader, longest }: Epoch, source: number, window: Window): Evidence {
-    const { words } = this;
+  private explainWrongOrder({ reader, longest }: Epoch, source: number, window: Window): Evidence {
+    const { wording } = this;
     const { callAt, returnAt } = this.part.timeline;
     const late = callAt[source]! > returnAt[window.before]!;
     const [first, second] = late ? [window.before, source] : [source, window.after];
     return {
       kind: 'append read out of its time',
       reason:
-        `${words.where}${words.hadDone(first)} (${words.return(first)}) before ` +
-        `${words.did(second)} (${words.call(second)}), but in ${brief(longest)}, ` +
-        `as ${words.client(reader)} read, it is the other way round`,
+        `${wording.where}${wording.hadDone(first)} (${wording.return(first)}) before ` +
+        `${wording.did(second)} (${wording.call(second)}), but ${wording.client(reader)} read ` +
+        `${formatValue(longest)}, which implies the opposite order`,
       culprit: second,
       operations: [...new Set([first, second, reader])],
     };
@@ -308,7 +315,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     let shortest = longest.length;
     let found = reader;
     for (const operation of readers) {
-      const other = this.foundBy(operation, this.effects[operation]!)!.length;
+      const other = this.expectedValueOf(operation, this.effects[operation]!)!.length;
       if (other <= length || other >= shortest) continue;
       shortest = other;
       found = operation;
@@ -316,38 +323,43 @@ export class AppendedText extends BlockObject<TextEffect> {
     return found;
   }
 
-  private disagree({ longest, reader, put }: Epoch, operation: number, found: string): Evidence {
-    const { words } = this;
+  private explainDisagreement(
+    { longest, reader, put }: Epoch,
+    operation: number,
+    found: string,
+  ): Evidence {
+    const { wording } = this;
     let same = 0;
     while (same < found.length && found.charCodeAt(same) === longest.charCodeAt(same)) same++;
-    const since = put === NONE ? 'nothing was put' : `both begin with what ${words.did(put)}`;
+    const since =
+      put === NONE ? 'there was no put' : `both start with the same put (${wording.did(put)})`;
     return {
       kind: 'texts that disagree',
       reason:
-        `${words.where}${words.did(reader)}, and ${words.did(operation)}: neither is the ` +
-        `beginning of the other (they differ at character ${same + 1}), though ${since}`,
+        `${wording.where}${wording.did(reader)}, and ${wording.did(operation)}: neither is a ` +
+        `prefix of the other (they differ at character ${same + 1}), although ${since}`,
       culprit: operation,
       operations: [...(put === NONE ? [] : [put]), reader, operation],
     };
   }
 
-  private appendedTwice({ reader }: Epoch, next: number, operation: number): Evidence {
-    const { words } = this;
+  private explainDoubleAppend({ reader }: Epoch, next: number, operation: number): Evidence {
+    const { wording } = this;
     const { value, before } = this.effects[next] as Extract<TextEffect, { kind: 'append' }>;
     const other =
       before === undefined
-        ? `${words.did(reader)}, where ${brief(value)} follows`
-        : `${words.did(next)}, too`;
+        ? `${wording.did(reader)}, in which ${formatValue(value)} comes next instead`
+        : `${wording.did(next)}, so two appends extended the same string`;
     return {
       kind: 'two appends to one text',
-      reason: `${words.where}${words.did(operation)}, but ${other}`,
+      reason: `${wording.where}${wording.did(operation)}, but ${other}`,
       culprit: operation,
       operations: [...new Set([next, reader, operation])],
     };
   }
 
   /** Returns the string that an operation observed, if its result reveals one. */
-  private foundBy(operation: number, effect: TextEffect): string | undefined {
+  private expectedValueOf(operation: number, effect: TextEffect): string | undefined {
     if (!this.returned(operation)) return undefined;
     if (effect.kind === 'get') return effect.value;
     return effect.kind === 'append' ? effect.before : undefined;
@@ -360,12 +372,17 @@ export class AppendedText extends BlockObject<TextEffect> {
   protected textOf(effect: TextEffect): OperationText {
     switch (effect.kind) {
       case 'get':
-        return { did: 'read', done: 'read', what: brief(effect.value), changes: false };
+        return { did: 'read', done: 'read', what: formatValue(effect.value), changes: false };
       case 'put':
-        return { did: 'put', done: 'put', what: brief(effect.value), changes: true };
+        return { did: 'put', done: 'put', what: formatValue(effect.value), changes: true };
       case 'append': {
-        const to = effect.before === undefined ? '' : ` to ${brief(effect.before)}`;
-        return { did: 'appended', done: 'appended', what: brief(effect.value) + to, changes: true };
+        const to = effect.before === undefined ? '' : ` to ${formatValue(effect.before)}`;
+        return {
+          did: 'appended',
+          done: 'appended',
+          what: formatValue(effect.value) + to,
+          changes: true,
+        };
       }
       case 'nothing':
         return { did: 'read', done: 'read', what: 'an unknown value', changes: false };

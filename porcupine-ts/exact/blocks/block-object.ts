@@ -8,14 +8,14 @@ import { explainLostAppend } from './lost-append.ts';
 import { placeBlocks } from './place-blocks.ts';
 
 /** Why block placement is skipped: the part is already illegal, or the algorithm does not apply. */
-export type Problem = Evidence | 'unqualified';
+export type Problem = Evidence | 'not applicable';
 
 /**
  * Base class for objects that are decided with blocks. Each subclass assigns operations to blocks.
  */
 export abstract class BlockObject<E> implements BlockPhrases {
   readonly blocks: Blocks;
-  readonly words: OperationPhrases;
+  readonly wording: OperationPhrases;
   protected readonly part: Part<unknown, unknown>;
   /** The effect of each operation on the object. */
   protected readonly effects: readonly E[];
@@ -24,16 +24,16 @@ export abstract class BlockObject<E> implements BlockPhrases {
     this.part = part;
     this.effects = effects;
     this.blocks = new Blocks(part.timeline);
-    this.words = new OperationPhrases(part, (operation) => this.textOf(effects[operation]!));
+    this.wording = new OperationPhrases(part, (operation) => this.textOf(effects[operation]!));
   }
 
-  abstract held(block: number): string;
-  abstract law(block: number): string;
+  abstract describeState(block: number): string;
+  abstract describeInvariant(block: number): string;
   protected abstract textOf(effect: E): OperationText;
 
   /** Places the blocks and returns the decision, unless filling them already found a `problem`. */
   decide(problem: Problem | undefined): Decision | undefined {
-    if (problem === 'unqualified') return undefined;
+    if (problem === 'not applicable') return undefined;
     if (problem !== undefined) return { verdict: 'illegal', ...problem };
     const { timeline } = this.part;
     const placement = placeBlocks(timeline, this.blocks);

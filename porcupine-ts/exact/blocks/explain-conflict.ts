@@ -7,11 +7,11 @@ import type { Zones } from './zones.ts';
 
 /** The phrases that an object type provides for explaining a conflict between blocks. */
 export interface BlockPhrases {
-  readonly words: OperationPhrases;
-  /** Describes the state during a block, for example `the register held "a"`. */
-  held(block: number): string;
-  /** Explains why the block's state cannot recur, for example `"a" was written once`. */
-  law(block: number): string;
+  readonly wording: OperationPhrases;
+  /** Describes the state during a block, for example `the register must have held "a"`. */
+  describeState(block: number): string;
+  /** Explains why the block's state cannot recur, for example `"a" was written only once`. */
+  describeInvariant(block: number): string;
   /** Returns an operation that observed all of the block's changes in order, if there is one. */
   witness?(block: number): number;
   isAppend?(operation: number): boolean;
@@ -34,17 +34,20 @@ function explainOrder(
   { block, earlier, later }: Extract<Conflict, { kind: 'order' }>,
   phrases: BlockPhrases,
 ): Evidence {
-  const { words } = phrases;
-  const bothChange = words.changes(earlier) && words.changes(later);
+  const { wording } = phrases;
+  const bothChange = wording.changes(earlier) && wording.changes(later);
   const witness = bothChange ? (phrases.witness?.(block) ?? NONE) : NONE;
-  const why = witness === NONE ? phrases.law(block) : `but ${words.did(witness)}`;
+  const why =
+    witness === NONE
+      ? `, although ${phrases.describeInvariant(block)}`
+      : `, but ${wording.did(witness)}, which has them in the opposite order`;
   return {
-    kind: orderKind(words.changes(earlier), words.changes(later)),
+    kind: orderKind(wording.changes(earlier), wording.changes(later)),
     reason:
-      `${words.where}${words.hadDone(later)} (${words.return(later)}) before ` +
-      `${words.did(earlier)} (${words.call(earlier)}); ${why}`,
+      `${wording.where}${wording.hadDone(later)} (${wording.return(later)}) before ` +
+      `${wording.did(earlier)} (${wording.call(earlier)})${why}`,
     culprit: earlier,
-    operations: known([later, earlier, witness]),
+    operations: withoutNone([later, earlier, witness]),
   };
 }
 
@@ -60,14 +63,15 @@ function explainOverlap(
   zones: Zones,
   phrases: BlockPhrases,
 ): Evidence {
-  const { words } = phrases;
+  const { wording } = phrases;
   return {
     kind: 'two states at one time',
     reason:
-      `${words.where}${during(held, zones, phrases)}, and ${during(other, zones, phrases)}; ` +
-      phrases.law(held),
+      `${wording.where}${describeInterval(held, zones, phrases)}. But ` +
+      `${describeInterval(other, zones, phrases)}. ` +
+      `These intervals overlap, and ${phrases.describeInvariant(held)}`,
     culprit: zones.calledLast[held]!,
-    operations: known([...endsOf(held, zones), ...endsOf(other, zones)]),
+    operations: withoutNone([...endsOf(held, zones), ...endsOf(other, zones)]),
   };
 }
 
@@ -78,7 +82,7 @@ function explainInside(
   zones: Zones,
   phrases: BlockPhrases,
 ): Evidence {
-  const { words } = phrases;
+  const { wording } = phrases;
   const opened = zones.calledLast[other]!;
   const closed = zones.returnsFirst[other]!;
   // Prefer naming one operation that lies wholly inside, which is clearer than two that overlap.
@@ -90,36 +94,40 @@ function explainInside(
         : NONE;
   const between =
     alone === NONE
-      ? `${phrases.held(other)} at some time from ${words.callStamp(opened)} ` +
-        `(${words.did(opened)}) to ${words.returnStamp(closed)} (${words.did(closed)})`
-      : `in between ${words.did(alone)} (${words.call(alone)}, ${words.return(alone)})`;
+      ? `${phrases.describeState(other)} at some point between ${wording.callStamp(opened)} and ` +
+        `${wording.returnStamp(closed)} (${wording.did(opened)}, and ${wording.did(closed)})`
+      : `${wording.did(alone)} (${wording.call(alone)}, ${wording.return(alone)})`;
   return {
     kind: 'state read after it was replaced',
-    reason: `${words.where}${during(held, zones, phrases)}, but ${between}; ${phrases.law(held)}`,
+    reason:
+      `${wording.where}${describeInterval(held, zones, phrases)}. ` +
+      `But within that interval, ${between}, ` +
+      `and ${phrases.describeInvariant(held)}`,
     culprit: zones.calledLast[held]!,
-    operations: known([...endsOf(held, zones), ...(alone === NONE ? [opened, closed] : [alone])]),
+    operations: withoutNone([
+      ...endsOf(held, zones),
+      ...(alone === NONE ? [opened, closed] : [alone]),
+    ]),
   };
 }
 
 /**
- * Describes a block's forward zone, for example `the register held "a" from 10 at the latest
- * (client 1 wrote "a") to 50 at the earliest (client 2 read "a")`.
+ * Describes the interval during which a block's state must have lasted, for example `the register
+ * must have held "a" from 10 to 50 (client 1 wrote "a", and later client 2 read "a")`.
  */
-function during(block: number, zones: Zones, phrases: BlockPhrases): string {
-  const { words } = phrases;
+function describeInterval(block: number, zones: Zones, phrases: BlockPhrases): string {
+  const { wording } = phrases;
   const [first, last] = endsOf(block, zones);
-  const start =
-    first === NONE
-      ? 'the start'
-      : `${words.returnStamp(first)} at the latest (${words.did(first)})`;
-  const end = `${words.callStamp(last)} at the earliest (${words.did(last)})`;
-  return `${phrases.held(block)} from ${start} to ${end}`;
+  const start = first === NONE ? 'the start' : wording.returnStamp(first);
+  const proof =
+    first === NONE ? wording.did(last) : `${wording.did(first)}, and later ${wording.did(last)}`;
+  return `${phrases.describeState(block)} from ${start} to ${wording.callStamp(last)} (${proof})`;
 }
 
 function endsOf(block: number, zones: Zones): readonly [number, number] {
   return [zones.returnsFirst[block]!, zones.calledLast[block]!];
 }
 
-function known(operations: readonly number[]): number[] {
+function withoutNone(operations: readonly number[]): number[] {
   return [...new Set(operations)].filter((operation) => operation !== NONE);
 }

@@ -20,18 +20,19 @@ export function explainLostAppend(
   // The other block must consist of just one append that was never observed.
   if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
-  const { words } = phrases;
+  const { wording } = phrases;
   const last = zones.calledLast[held]!;
-  const witness = words.changes(last) ? phrases.witness?.(held) : last;
+  const witness = wording.changes(last) ? phrases.witness?.(held) : last;
   if (witness === undefined || witness < 0) return undefined;
-  const lost = `${words.hadDone(append)} (${words.return(append)}) before `;
+  const lost = `${wording.hadDone(append)} (${wording.return(append)}) before `;
   const seen =
     witness === last
-      ? `${words.did(last)} without it (${words.call(last)})`
-      : `${words.did(last)} (${words.call(last)}), but ${words.did(witness)}`;
+      ? `${wording.did(last)} (${wording.call(last)}), which lacks that append`
+      : `${wording.did(last)} (${wording.call(last)}), but ${wording.did(witness)}, ` +
+        'which lacks the first append';
   return {
     kind: 'lost append',
-    reason: words.where + lost + seen,
+    reason: wording.where + lost + seen,
     culprit: witness,
     operations: [...new Set([append, last, witness])],
   };

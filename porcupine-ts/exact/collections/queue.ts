@@ -9,7 +9,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Part } from '../../history/partition.ts';
 import { NEVER } from '../../history/timeline.ts';
 import type { Decision, Evidence } from '../../model/decision.ts';
-import { brief, OperationPhrases, type OperationText } from '../operation-phrases.ts';
+import { formatValue, OperationPhrases, type OperationText } from '../operation-phrases.ts';
 
 /** An operation on a queue. A dequeue's value is null for an empty queue, undefined if unknown. */
 export interface QueueEffect {
@@ -22,8 +22,8 @@ const NONE = -1;
 
 /**
  * The passage of one element through the queue, with the first and last gap of the timeline in
- * which its enqueue and its dequeue can take effect. A dequeue that found the queue empty is an item
- * without an enqueue, which enters and leaves in the same gap.
+ * which its enqueue and its dequeue can take effect. A dequeue that found the queue empty is an
+ * item without an enqueue, which enters and leaves in the same gap.
  */
 interface Item {
   readonly enqueue: number;
@@ -198,7 +198,9 @@ class QueueHistory {
         [],
       );
     }
-    const reason = `${phrases.did(item.dequeue)}, and ${phrases.did(dequeue)}, but it was enqueued only once`;
+    const reason =
+      `${phrases.did(item.dequeue)}, and ${phrases.did(dequeue)}, ` +
+      `but it was enqueued only once`;
     return this.evidence('element dequeued twice', reason, dequeue, [item]);
   }
 
@@ -267,5 +269,5 @@ function linearize(items: readonly Item[]): number[] {
 function textOf({ kind, value }: QueueEffect): OperationText {
   if (value === null)
     return { did: 'found', done: 'found', what: 'the queue empty', changes: false };
-  return { did: `${kind}d`, done: `${kind}d`, what: brief(value), changes: true };
+  return { did: `${kind}d`, done: `${kind}d`, what: formatValue(value), changes: true };
 }

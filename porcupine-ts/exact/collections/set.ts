@@ -14,7 +14,7 @@ import { addRealTimeEdges } from '../../order/client-edges.ts';
 import { DependencyGraph, Edge, NONE } from '../../order/graph.ts';
 import { Versions } from '../../order/problem.ts';
 import { findSerialOrder } from '../../order/serial-order.ts';
-import { brief, OperationPhrases, type OperationText } from '../operation-phrases.ts';
+import { formatValue, OperationPhrases, type OperationText } from '../operation-phrases.ts';
 import { type Lifetime, lifetimesOf, type SetEffect } from './set-elements.ts';
 
 /** The search for an order gives up after this many steps per operation, plus a constant. */
@@ -196,8 +196,8 @@ class SetConstraints {
 
 function textOf(effect: SetEffect): OperationText {
   if (effect.kind === 'read')
-    return { did: 'read', done: 'read', what: brief(effect.values), changes: false };
-  const what = brief(effect.value);
+    return { did: 'read', done: 'read', what: formatValue(effect.values), changes: false };
+  const what = formatValue(effect.value);
   if (effect.kind !== 'contains' && effect.changed !== false) {
     const verb = effect.kind === 'add' ? 'added' : 'removed';
     return { did: verb, done: verb, what, changes: true };

@@ -1,7 +1,7 @@
 import type { Part } from '../../history/partition.ts';
 import { EXACTLY, INITIAL_BLOCK, NONE, NOT_LEFT, REACHED } from '../blocks/blocks.ts';
 import type { Evidence } from '../../model/decision.ts';
-import { brief, type OperationText } from '../operation-phrases.ts';
+import { formatValue, type OperationText } from '../operation-phrases.ts';
 import { fillHoles, type Hole } from './fill-holes.ts';
 import { BlockObject } from '../blocks/block-object.ts';
 
@@ -31,11 +31,11 @@ export class IndexedLog extends BlockObject<LogEffect> {
     this.firstIndex = firstIndex;
   }
 
-  held(): string {
+  describeState(): string {
     return 'the log grew';
   }
 
-  law(): string {
+  describeInvariant(): string {
     return 'a log only grows, and has no holes';
   }
 
@@ -49,14 +49,14 @@ export class IndexedLog extends BlockObject<LogEffect> {
 
   /** Determines the value at each index. Returns evidence if two operations disagree. */
   findEntries(): Evidence | undefined {
-    const { effects, words } = this;
+    const { effects, wording } = this;
     let witness = NONE;
     let appends = 0;
     for (const [operation, effect] of effects.entries()) {
       if (effect.kind === 'append') appends++;
       if (!this.returned(operation)) continue;
       const { index, length } = reachOf(effect);
-      if (index < 1) return this.beforeTheFirst(operation);
+      if (index < 1) return this.explainIndexTooLow(operation);
       if (length > this.length) {
         this.length = length;
         witness = operation;
@@ -66,8 +66,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
       return {
         kind: 'more entries than appends',
         reason:
-          `${words.where}${words.did(witness)}, ` +
-          `but no more than ${appends} can have been appended`,
+          `${wording.where}${wording.did(witness)}, ` +
+          `but the history has only ${appends} ${appends === 1 ? 'append' : 'appends'}`,
         culprit: witness,
         operations: [witness],
       };
@@ -133,20 +133,22 @@ export class IndexedLog extends BlockObject<LogEffect> {
   }
 
   private claim(operation: number, index: number): Evidence | undefined {
-    const { claimed, words } = this;
+    const { claimed, wording } = this;
     const other = claimed[index]!;
     claimed[index] = operation;
     if (other === NONE) return undefined;
     return {
       kind: 'two appends at one index',
-      reason: `${words.where}${words.did(other)}, and ${words.did(operation)}`,
+      reason:
+        `${wording.where}${wording.did(other)}, and ${wording.did(operation)}, ` +
+        'but an index holds only one entry',
       culprit: operation,
       operations: [other, operation],
     };
   }
 
   private recordValue(operation: number, index: number, value: unknown): Evidence | undefined {
-    const { revealedBy, values, words } = this;
+    const { revealedBy, values, wording } = this;
     const other = revealedBy[index]!;
     if (other === NONE) {
       revealedBy[index] = operation;
@@ -157,8 +159,9 @@ export class IndexedLog extends BlockObject<LogEffect> {
     return {
       kind: 'two values at one index',
       reason:
-        `${words.where}${words.did(other)}, and ${words.did(operation)}: ` +
-        `the entry ${this.at(index)} is ${brief(values[index])} there and ${brief(value)} here`,
+        `${wording.where}${wording.did(other)}, and ${wording.did(operation)}: ` +
+        `the entry ${this.at(index)} cannot be both ${formatValue(values[index])} ` +
+        `and ${formatValue(value)}`,
       culprit: operation,
       operations: [other, operation],
     };
@@ -182,7 +185,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
       holes.push({ index, found, deadline: this.part.timeline.returnAt[first[index]!]! });
     }
     const filled = fillHoles(holes, fillers);
-    if ('empty' in filled) return this.cannotFill(filled.empty, first[filled.empty.index]!);
+    if ('empty' in filled)
+      return this.explainUnfilledIndex(filled.empty, first[filled.empty.index]!);
     for (const [nth, { index }] of holes.entries()) claimed[index] = filled[nth]!;
     return undefined;
   }
@@ -208,24 +212,27 @@ export class IndexedLog extends BlockObject<LogEffect> {
     return first;
   }
 
-  private cannotFill({ index, found }: Hole, first: number): Evidence {
-    const { words } = this;
+  private explainUnfilledIndex({ index, found }: Hole, first: number): Evidence {
+    const { wording } = this;
     const revealedBy = this.revealedBy[index]!;
-    const what = found === undefined ? 'an entry' : brief(found.value);
+    const what = found === undefined ? 'an entry' : formatValue(found.value);
     return {
       kind: 'entry that nobody appended',
       reason:
-        `${words.where}${words.did(first)} (${words.return(first)}), so there is ${what} ` +
-        `${this.at(index)}, but by then no append can have put it there`,
+        `${wording.where}${wording.did(first)} (${wording.return(first)}), ` +
+        `so the log had ${what} ` +
+        `${this.at(index)}, but no append that was called by then can have written it`,
       culprit: first,
       operations: revealedBy === NONE || revealedBy === first ? [first] : [revealedBy, first],
     };
   }
 
-  private beforeTheFirst(operation: number): Evidence {
+  private explainIndexTooLow(operation: number): Evidence {
     return {
       kind: 'entry before the first',
-      reason: `${this.words.where}${this.words.did(operation)}, before the first index`,
+      reason:
+        `${this.wording.where}${this.wording.did(operation)}, but ` +
+        `the log starts at a higher index`,
       culprit: operation,
       operations: [operation],
     };
@@ -235,10 +242,15 @@ export class IndexedLog extends BlockObject<LogEffect> {
     switch (effect.kind) {
       case 'append': {
         const at = effect.index === undefined ? '' : ` ${this.at(effect.index)}`;
-        return { did: 'appended', done: 'appended', what: brief(effect.value) + at, changes: true };
+        return {
+          did: 'appended',
+          done: 'appended',
+          what: formatValue(effect.value) + at,
+          changes: true,
+        };
       }
       case 'get': {
-        const what = effect.value === null ? 'nothing' : brief(effect.value);
+        const what = effect.value === null ? 'nothing' : formatValue(effect.value);
         return {
           did: 'found',
           done: 'found',
@@ -247,7 +259,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
         };
       }
       case 'read':
-        return { did: 'read', done: 'read', what: brief(effect.values), changes: false };
+        return { did: 'read', done: 'read', what: formatValue(effect.values), changes: false };
       case 'nothing':
         return { did: 'read', done: 'read', what: 'an unknown value', changes: false };
     }

@@ -1,7 +1,7 @@
 import type { Evidence } from '../../model/decision.ts';
 import type { Bounds } from './bounds.ts';
 import { MAY_WRITE, SAW, WROTE } from './claims.ts';
-import { claimed, keyOf, span, claimOf, who } from './phrases.ts';
+import { describeClaim, keyOf, describeInterval, claimOf, clientOf } from './phrases.ts';
 import { noPlaceReason } from './reasons.ts';
 import type { Sweep } from './sweep.ts';
 import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
@@ -25,14 +25,18 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
     named.push(index);
     phrases.push(phrase(index));
   };
-  const whole = (index: number): string => `${claimed(claimAt(index))} (${span(claimAt(index))})`;
+  const whole = (index: number): string =>
+    `${describeClaim(claimAt(index))} (${describeInterval(claimAt(index))})`;
   for (const put of bindingRefusals(table, sweep, version)) name(put, whole);
   const writers = writersAt(table, version);
-  if (writers.length === 0) phrases.push(`nobody else may have written version ${version + 1}`);
+  if (writers.length === 0) phrases.push(`no other put can have written version ${version + 1}`);
   for (const put of writers.slice(0, 2)) {
     name(put, (index) => {
       const may = claimAt(index).claim === WROTE ? 'wrote' : 'may have written';
-      return `${who(claimAt(index))} ${may} version ${version + 1} (${span(claimAt(index))})`;
+      return (
+        `${clientOf(claimAt(index))} ${may} version ${version + 1} ` +
+        `(${describeInterval(claimAt(index))})`
+      );
     });
   }
   // Add the operations that constrain the stuck version itself.

@@ -49,11 +49,12 @@ function lab(...history: readonly VersionedKvOperation[]): string {
 describe('single results are illegal', () => {
   test('if they are wrong in every state', () => {
     expect(strict(get([1, 0, 1], 0, 'a'))).toBe(
-      'client 1\'s get of key "x" answered ErrNoKey with value "a" and version 0, which is never ' +
-        'right',
+      'client 1\'s get of key "x" returned ErrNoKey with value "a" and version 0, which is ' +
+        'not a valid result',
     );
     expect(strict(put([1, 0, 1], 0, 'ErrNoKey'))).toBe(
-      'client 1\'s put at version 0 of key "x" was refused with ErrNoKey, but a put at version 0 ' +
+      'client 1\'s put at version 0 of key "x" was rejected with ErrNoKey, but ' +
+        'a put at version 0 ' +
         'creates the key',
     );
     expect(lab(put([1, 0, 1], 4, 'ErrNoKey'))).toContain('the official tests expect ErrVersion');
@@ -61,10 +62,11 @@ describe('single results are illegal', () => {
 
   test('if they refer to an unreachable version, however large', () => {
     expect(strict(...versions(1), get([1, 20, 21], 2 ** 40))).toBe(
-      'client 1 read version 1099511627776 of key "x", which nobody wrote',
+      'client 1 read version 1099511627776 of key "x", which no client wrote',
     );
     expect(strict(...versions(1), put([1, 20, 21], 2 ** 40))).toBe(
-      'client 1\'s put at version 1099511627776 of key "x" was OK, but nobody wrote version ' +
+      'client 1\'s put at version 1099511627776 of key "x" succeeded, ' +
+        'but no client wrote version ' +
         '1099511627776',
     );
     const refused = [put([1, 20, 21], 2 ** 40, 'ErrVersion'), put([2, 20, 21], -1, 'ErrMaybe')];
@@ -103,16 +105,16 @@ describe('gets', () => {
         'by client 0, was called (at 5)',
     );
     expect(strict(...versions(1), get([1, 6, 7], 2))).toBe(
-      'client 1 read version 2 of key "x", which nobody wrote',
+      'client 1 read version 2 of key "x", which no client wrote',
     );
     expect(strict(...versions(1), put([1, 6, 7], 2), get([1, 8, 9], 3))).toBe(
-      'client 1\'s put at version 2 of key "x" was OK, but nobody wrote version 2',
+      'client 1\'s put at version 2 of key "x" succeeded, but no client wrote version 2',
     );
   });
 
   test('must find a key that exists', () => {
     expect(strict(...versions(1), get([1, 7, 8], 0))).toBe(
-      'client 1 found no key "x" (called at 7) after client 0\'s put at version 0 had been OK ' +
+      'client 1 found no key "x" (called at 7) after client 0\'s put at version 0 had succeeded ' +
         '(returned at 5)',
     );
     expect(lab(...versions(1), get([1, 7, 8], 0))).toContain('client 1 read "" (version 0) of key');
@@ -122,7 +124,8 @@ describe('gets', () => {
 describe('puts', () => {
   test('cannot create the same version twice', () => {
     expect(strict(put([3, 0, 9], 0), put([7, 1, 5], 0, 'OK', 'b'))).toBe(
-      'two OK puts at version 0 of key "x": by client 3 (called at 0, returned at 9) and client ' +
+      'two puts succeeded at version 0 of key "x": by client 3 (called at 0, returned at 9) ' +
+        'and client ' +
         '7 ' +
         '(called at 1, returned at 5)',
     );
@@ -130,7 +133,8 @@ describe('puts', () => {
 
   test('must take effect in version order', () => {
     expect(strict(put([1, 10, 12], 0), put([2, 5, 8], 1))).toBe(
-      'client 2\'s put at version 1 of key "x" was OK (returned at 8) before the put that wrote ' +
+      'client 2\'s put at version 1 of key "x" succeeded (returned at 8) before ' +
+        'the put that wrote ' +
         'version 1, by client 1, was called (at 10)',
     );
   });
@@ -141,41 +145,47 @@ describe('puts', () => {
     expect(during(5, 14)).toBe('ok');
     expect(during(17, 22)).toBe('ok');
     expect(during(16, 18)).toBe(
-      'client 1\'s put at version 2 of key "x" was refused with ErrVersion (called at 16, ' +
-        'returned ' +
-        "at 18), but the key was at version 2 all the time: client 0's put at version 1 had been " +
-        'OK (returned at 15), and client 0 wrote version 3 (called at 20)',
+      'client 1\'s put at version 2 of key "x" was rejected with ErrVersion (called at 16, ' +
+        "returned at 18), but the key was at version 2 throughout that call: client 0's put " +
+        'at version 1 had succeeded (returned at 15), and client 0 wrote version 3 (called at' +
+        ' 20)',
     );
     expect(strict(...versions(2), put([1, 16, 18], 2, 'ErrVersion'))).toMatch(
-      /returned at 15\), and nobody else wrote version 3$/,
+      /returned at 15\), and no other client wrote version 3$/,
     );
     expect(
       strict(...versions(1), open(5, 6, 1), put([1, 7, 8], 1, 'ErrVersion'), get([2, 9, 10], 1)),
-    ).toContain('client 2 still saw version 1 (called at 9)');
+    ).toContain('client 2 still read version 1 (called at 9)');
   });
 
   test('only get ErrVersion from an existing key, in the strict model', () => {
     const early = [put([1, 0, 2], 7, 'ErrVersion'), put([0, 3, 4], 0)];
     expect(strict(...early)).toBe(
-      'client 1\'s put at version 7 of key "x" was refused with ErrVersion (returned at 2) ' +
+      'client 1\'s put at version 7 of key "x" was rejected with ErrVersion (returned at 2) ' +
         'before ' +
         'the put that wrote version 1, by client 0, was called (at 3)',
     );
     expect(lab(...early)).toBe('ok');
-    expect(strict(put([1, 0, 2], 7, 'ErrVersion'))).toContain('but nobody wrote version 1');
+    expect(strict(put([1, 0, 2], 7, 'ErrVersion'))).toContain('but no client wrote version 1');
     // There is no version before 1, so ErrVersion at version 1 requires version 2.
     const first = [put([0, 0, 9], 0), put([1, 1, 8], 1, 'ErrVersion')];
-    expect(strict(...first)).toContain('but the key was at no later version yet');
+    expect(strict(...first)).toContain(
+      'client 1\'s put at version 1 of key "x" was rejected with ErrVersion (called at 1, ' +
+        'returned at 8), but the key had not reached a later version yet: no other client ' +
+        'wrote version 2',
+    );
     expect(lab(...first)).toBe('ok');
-    expect(lab(put([1, 0, 2], 0, 'ErrVersion'))).toContain('there was no such key all the time');
+    expect(lab(put([1, 0, 2], 0, 'ErrVersion'))).toContain(
+      'the key did not exist during that call',
+    );
   });
 
   test('only get ErrNoKey before the key exists', () => {
     const verdictAt = (call: number) => strict(...versions(2), put([1, call, 30], 2, 'ErrNoKey'));
     expect(verdictAt(5)).toBe('ok');
     expect(verdictAt(6)).toBe(
-      'client 1\'s put at version 2 of key "x" was refused with ErrNoKey (called at 6) after ' +
-        "client 0's put at version 0 had been OK (returned at 5)",
+      'client 1\'s put at version 2 of key "x" was rejected with ErrNoKey (called at 6) after ' +
+        "client 0's put at version 0 had succeeded (returned at 5)",
     );
   });
 });
@@ -185,7 +195,9 @@ describe('puts of unknown effect', () => {
     const either = [put([1, 0, 5], 0, 'ErrMaybe', 'a'), put([2, 0, 5], 0, 'ErrMaybe', 'b')];
     expect(strict(...either, get([3, 6, 7], 1, 'b'), put([3, 8, 9], 1))).toBe('ok');
     // One of the two puts must have created version 1.
-    expect(strict(...either, get([3, 6, 7], 0))).toContain('there was no such key all the time');
+    expect(strict(...either, get([3, 6, 7], 0))).toContain(
+      'the key did not exist during that call',
+    );
     expect(strict(...either, get([3, 6, 7], 1, 'c'))).toContain(
       'but the 2 puts that may have written it had other values',
     );
@@ -195,12 +207,12 @@ describe('puts of unknown effect', () => {
     const late = [get([2, 6, 7], 0), get([2, 8, 9], 1)];
     expect(strict(open(1, 0, 0), ...late)).toBe('ok');
     expect(strict(put([1, 0, 5], 0, 'ErrMaybe'), ...late)).toBe(
-      'client 2 found no key "x" (called at 6) after the last put that may have written version ' +
-        '1, ' +
-        'by client 1, had ended (returned at 5); and client 2 read version 1 of key "x"',
+      'client 2 found no key "x" (called at 6) after the last put that may have written ' +
+        'version 1, by client 1, had returned (returned at 5), and that version existed, ' +
+        'because client 2 read version 1 of key "x"',
     );
     const noOutput = { clientId: 1, call: 0, return: 5, input: put([1, 0, 5], 0).input };
-    expect(strict(noOutput, ...late)).toContain('had ended (returned at 5)');
+    expect(strict(noOutput, ...late)).toContain('had finished (returned at 5)');
   });
 
   test('are all named if they only conflict in combination', () => {
@@ -217,13 +229,14 @@ describe('puts of unknown effect', () => {
     expect(violation?.kind).toBe('no place for a transition');
     expect(violation?.operations).toEqual([3, 4, 1, 2]);
     expect(violation?.reason).toBe(
-      'no place for the transition to version 3 of key "x": version 2 was created between 8 and ' +
+      'key "x" cannot have reached version 3 at any time that fits all of these: ' +
+        'version 2 was created between 8 and ' +
         '18; ' +
-        'client 3\'s put at version 2 of key "x" was refused with ErrVersion (called at 20, ' +
+        'client 3\'s put at version 2 of key "x" was rejected with ErrVersion (called at 20, ' +
         'returned at 21); client 4 wrote version 3 (called at 22, returned at 50); ' +
-        'client 1\'s put at version 1 of key "x" answered ErrMaybe (called at 10, returned at ' +
+        'client 1\'s put at version 1 of key "x" returned ErrMaybe (called at 10, returned at ' +
         '18); ' +
-        'client 2\'s put at version 1 of key "x" was OK (called at 8, returned at 40)',
+        'client 2\'s put at version 1 of key "x" succeeded (called at 8, returned at 40)',
     );
   });
 });
@@ -234,11 +247,11 @@ describe("the lab's gets, which only report the value,", () => {
     expect(lab(...stale)).toBe(
       'client 1 read "v1" (version 1) of key "x" (called at 16) after client 0\'s put at version ' +
         '1 ' +
-        'had been OK (returned at 15)',
+        'had succeeded (returned at 15)',
     );
     expect(lab(...versions(2), get([1, 16, 17], 7, 'v2'))).toBe('ok');
     expect(lab(...versions(2), get([1, 16, 17], 2, 'c'))).toBe(
-      'client 1 read "c" of key "x", which nobody wrote',
+      'client 1 read "c" of key "x", which no client wrote',
     );
   });
 

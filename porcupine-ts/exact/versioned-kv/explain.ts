@@ -57,11 +57,11 @@ function wrongOrder(table: VersionTable, bounds: Bounds): Evidence | undefined {
     const [lateSaid, earlySaid] = [claimAt(table, late), claimAt(table, early)];
     const need =
       earlySaid.claim === UNSURE ? [operationRequiring(table, earlySaid.version + 1)] : [];
-    const [needing] = need.map((index) => claimAt(table, index));
+    const [dependent] = need.map((index) => claimAt(table, index));
     if (lateSaid.claim === SAW || lateSaid.claim === FOUND_NO_KEY) {
-      return evidence(staleReason(lateSaid, earlySaid, needing), late, early, ...need);
+      return evidence(staleReason(lateSaid, earlySaid, dependent), late, early, ...need);
     }
-    return evidence(prematureReason(earlySaid, lateSaid, needing), early, late, ...need);
+    return evidence(prematureReason(earlySaid, lateSaid, dependent), early, late, ...need);
   }
   return undefined;
 }
@@ -69,16 +69,16 @@ function wrongOrder(table: VersionTable, bounds: Bounds): Evidence | undefined {
 /** Explains that an operation requires a version that no put can have written. */
 function missing(table: VersionTable, version: number): Evidence {
   const { part, claims, reader, firstPut, puts } = table;
-  const needing = operationRequiring(table, version);
+  const dependent = operationRequiring(table, version);
   const others: number[] = [];
-  if (needing === reader[version]) {
+  if (dependent === reader[version]) {
     for (let at = firstPut[version - 1]!; at < firstPut[version]!; at++) {
       if (claims.claim[puts[at]!] !== REFUSED) others.push(puts[at]!);
     }
   }
   const otherClaims = others.map((put) => claimOf(part, claims, put));
-  const reason = missingReason(claimAt(table, needing), version, otherClaims);
-  return evidence(reason, needing, ...others.slice(0, 3));
+  const reason = missingReason(claimAt(table, dependent), version, otherClaims);
+  return evidence(reason, dependent, ...others.slice(0, 3));
 }
 
 function operationRequiring({ claims, reader, writer }: VersionTable, version: number): number {

@@ -42,7 +42,7 @@ export function quote(text: string): string {
 }
 
 /** Names an operation's client, for example `client 3`. */
-export function who({ operation }: ClaimedOperation): string {
+export function clientOf({ operation }: ClaimedOperation): string {
   return `client ${String(operation.clientId)}`;
 }
 
@@ -57,7 +57,7 @@ export function valueOf({ operation: { input, output } }: ClaimedOperation): str
 }
 
 /** Describes an operation's timing, for example `called at 1, returned at 5`. */
-export function span({ operation }: ClaimedOperation): string {
+export function describeInterval({ operation }: ClaimedOperation): string {
   const end =
     operation.return === undefined ? 'never returned' : `returned at ${returnedAt(operation)}`;
   return `called at ${calledAt(operation)}, ${end}`;
@@ -66,44 +66,46 @@ export function span({ operation }: ClaimedOperation): string {
 /** Names a put, for example `client 4's put at version 7 of key "x"`. */
 export function putOf(put: ClaimedOperation): string {
   const { version } = put.operation.input as VersionedPut;
-  return `${who(put)}'s put at version ${version} of ${keyOf(put)}`;
+  return `${clientOf(put)}'s put at version ${version} of ${keyOf(put)}`;
 }
 
 /** Describes a claim with its key, for example `client 3 read version 7 of key "x"`. */
-export function claimed(subject: ClaimedOperation): string {
-  if (subject.claim !== SAW) return `${putOf(subject)} ${outcome(subject)}`;
+export function describeClaim(subject: ClaimedOperation): string {
+  if (subject.claim !== SAW) return `${putOf(subject)} ${describeOutcome(subject)}`;
   const { version, flavour } = subject;
-  if (version === 0 && flavour === 'strict') return `${who(subject)} found no ${keyOf(subject)}`;
-  return `${who(subject)} read ${seen(subject)} of ${keyOf(subject)}`;
+  if (version === 0 && flavour === 'strict')
+    return `${clientOf(subject)} found no ${keyOf(subject)}`;
+  return `${clientOf(subject)} read ${describeRead(subject)} of ${keyOf(subject)}`;
 }
 
 /**
  * Describes an earlier claim without its key, for example `client 3 had read version 7`. A put with
  * unknown effect is described as the last put that may have written its version.
  */
-export function hadClaimed(subject: ClaimedOperation): string {
+export function describeEarlierClaim(subject: ClaimedOperation): string {
   const { operation, claim } = subject;
-  if (claim === SAW) return `${who(subject)} had read ${seen(subject)}`;
+  if (claim === SAW) return `${clientOf(subject)} had read ${describeRead(subject)}`;
   const { version } = operation.input as VersionedPut;
-  if (claim === WROTE) return `${who(subject)}'s put at version ${version} had been OK`;
+  if (claim === WROTE) return `${clientOf(subject)}'s put at version ${version} had succeeded`;
   return claim === REFUSED
-    ? `${who(subject)}'s put at version ${version} had been refused with ErrVersion`
-    : `the last put that may have written version ${version + 1}, by ${who(subject)}, had ended`;
+    ? `${clientOf(subject)}'s put at version ${version} had been rejected with ErrVersion`
+    : `the last put that may have written version ${version + 1}, ` +
+        `by ${clientOf(subject)}, had finished`;
 }
 
 /**
  * Describes what a get observed: `version 7`, or in the lab flavour its value and inferred version.
  */
-function seen(get: ClaimedOperation): string {
+function describeRead(get: ClaimedOperation): string {
   const { version } = get.operation.output as VersionedGetOutput;
   if (get.flavour === 'strict') return `version ${version}`;
   return get.version === UNREACHABLE ? valueOf(get) : `${valueOf(get)} (version ${get.version})`;
 }
 
-function outcome({ operation, claim }: ClaimedOperation): string {
-  if (claim === WROTE) return 'was OK';
-  if (claim === REFUSED) return 'was refused with ErrVersion';
-  if (claim === FOUND_NO_KEY) return 'was refused with ErrNoKey';
+function describeOutcome({ operation, claim }: ClaimedOperation): string {
+  if (claim === WROTE) return 'succeeded';
+  if (claim === REFUSED) return 'was rejected with ErrVersion';
+  if (claim === FOUND_NO_KEY) return 'was rejected with ErrNoKey';
   if (claim === MAY_WRITE) return 'never returned';
-  return operation.output === undefined ? 'returned an unknown answer' : 'answered ErrMaybe';
+  return operation.output === undefined ? 'returned an unknown result' : 'returned ErrMaybe';
 }

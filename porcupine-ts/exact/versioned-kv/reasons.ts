@@ -2,7 +2,16 @@ import type { VersionedGetOutput } from './operation.ts';
 import { calledAt, returnedAt } from '../../history/format-time.ts';
 import type { Evidence } from '../../model/decision.ts';
 import { type Claim, FOUND_NO_KEY, REFUSED, SAW, UNSURE, WROTE } from './claims.ts';
-import { claimed, hadClaimed, keyOf, putOf, quote, span, valueOf, who } from './phrases.ts';
+import {
+  describeClaim,
+  describeEarlierClaim,
+  keyOf,
+  putOf,
+  quote,
+  describeInterval,
+  valueOf,
+  clientOf,
+} from './phrases.ts';
 import type { ClaimedOperation } from './phrases.ts';
 
 /** The kind and explanation of a violation. See `Evidence`. */
@@ -15,7 +24,7 @@ const OTHER_VALUE = 'read of another value than was written';
 export function impossibleReason(wrong: ClaimedOperation): Reason {
   const { operation, claim, flavour } = wrong;
   if (claim === SAW)
-    return { kind: NEVER_WRITTEN, reason: `${claimed(wrong)}, which nobody wrote` };
+    return { kind: NEVER_WRITTEN, reason: `${describeClaim(wrong)}, which no client wrote` };
   const { input, output } = operation;
   if (claim === WROTE && input.op === 'put') {
     return missingReason(wrong, input.version, []);
@@ -24,10 +33,10 @@ export function impossibleReason(wrong: ClaimedOperation): Reason {
     const why =
       flavour === 'strict'
         ? 'a put at version 0 creates the key'
-        : 'the official tests expect ErrVersion from it if there is no such key';
+        : 'the official tests expect ErrVersion if the key does not exist';
     return {
       kind: 'ErrNoKey from a put that never answers it',
-      reason: `${putOf(wrong)} was refused with ErrNoKey, but ${why}`,
+      reason: `${putOf(wrong)} was rejected with ErrNoKey, but ${why}`,
     };
   }
   const { err, value, version } = output as Partial<VersionedGetOutput>;
@@ -37,7 +46,9 @@ export function impossibleReason(wrong: ClaimedOperation): Reason {
       : `${String(err)} with value ${quote(value)} and version ${String(version)}`;
   return {
     kind: 'get with an answer that contradicts itself',
-    reason: `${who(wrong)}'s get of ${keyOf(wrong)} answered ${answer}, which is never right`,
+    reason:
+      `${clientOf(wrong)}'s get of ${keyOf(wrong)} returned ${answer}, ` +
+      'which is not a valid result',
   };
 }
 
@@ -48,24 +59,25 @@ export function contradictionReason(earlier: ClaimedOperation, later: ClaimedOpe
     return {
       kind: 'two OK puts at one version',
       reason:
-        `two OK puts at version ${earlier.version} of ${key}: by ${who(earlier)} ` +
-        `(${span(earlier)}) and ${who(later)} (${span(later)})`,
+        `two puts succeeded at version ${earlier.version} of ${key}: by ${clientOf(earlier)} ` +
+        `(${describeInterval(earlier)}) and ${clientOf(later)} (${describeInterval(later)})`,
     };
   }
   if (earlier.claim === SAW && later.claim === SAW) {
     return {
       kind: 'two values of one version',
       reason:
-        `${who(earlier)} read value ${valueOf(earlier)} at version ${earlier.version} of ${key}, ` +
-        `but ${who(later)} read ${valueOf(later)} at the same version`,
+        `${clientOf(earlier)} read value ${valueOf(earlier)} at ` +
+        `version ${earlier.version} of ${key}, ` +
+        `but ${clientOf(later)} read ${valueOf(later)} at the same version`,
     };
   }
   const [get, put] = earlier.claim === SAW ? [earlier, later] : [later, earlier];
   return {
     kind: OTHER_VALUE,
     reason:
-      `${who(get)} read value ${valueOf(get)} at version ${get.version} of ${key}, ` +
-      `but ${who(put)} wrote ${valueOf(put)}`,
+      `${clientOf(get)} read value ${valueOf(get)} at version ${get.version} of ${key}, ` +
+      `but ${clientOf(put)} wrote ${valueOf(put)}`,
   };
 }
 
@@ -73,12 +85,12 @@ export function contradictionReason(earlier: ClaimedOperation, later: ClaimedOpe
  * Explains an operation that observed a version after another had already observed or created a
  * later one.
  *
- * @param needing - proves that the later version existed, if `early` only may have created it
+ * @param dependent - proves that the later version existed, if `early` only may have created it
  */
 export function staleReason(
   late: ClaimedOperation,
   early: ClaimedOperation,
-  needing?: ClaimedOperation,
+  dependent?: ClaimedOperation,
 ): Reason {
   let kind = 'stale read';
   if (late.claim === FOUND_NO_KEY) kind = 'ErrNoKey after the key existed';
@@ -86,34 +98,40 @@ export function staleReason(
   return {
     kind,
     reason:
-      `${claimed(late)} (called at ${calledAt(late.operation)}) after ${hadClaimed(early)} ` +
-      `(returned at ${returnedAt(early.operation)})${besides(needing)}`,
+      `${describeClaim(late)} (called at ${calledAt(late.operation)}) ` +
+      `after ${describeEarlierClaim(early)} ` +
+      `(returned at ${returnedAt(early.operation)})${describeProof(dependent)}`,
   };
 }
 
 /**
  * Explains an operation that observed or created a version before that version's creator was
- * called. `needing` is as in {@link staleReason}.
+ * called. `dependent` is as in {@link staleReason}.
  */
 export function prematureReason(
   early: ClaimedOperation,
   creator: ClaimedOperation,
-  needing?: ClaimedOperation,
+  dependent?: ClaimedOperation,
 ): Reason {
   const { operation, claim, version } = creator;
   const put = claim === WROTE ? 'the put that wrote' : 'the first put that may have written';
-  const what = early.claim === UNSURE ? `of ${keyOf(early)}, ${hadClaimed(early)}` : claimed(early);
+  const what =
+    early.claim === UNSURE
+      ? `of ${keyOf(early)}, ${describeEarlierClaim(early)}`
+      : describeClaim(early);
   return {
     kind: prematureKind(early.claim),
     reason:
       `${what} (returned at ${returnedAt(early.operation)}) before ${put} ` +
-      `version ${version + 1}, by ${who(creator)}, was called (at ${calledAt(operation)})` +
-      besides(needing),
+      `version ${version + 1}, by ${clientOf(creator)}, was called (at ${calledAt(operation)})` +
+      describeProof(dependent),
   };
 }
 
-function besides(needing: ClaimedOperation | undefined): string {
-  return needing === undefined ? '' : `; and ${claimed(needing)}`;
+function describeProof(dependent: ClaimedOperation | undefined): string {
+  return dependent === undefined
+    ? ''
+    : `, and that version existed, because ${describeClaim(dependent)}`;
 }
 
 function prematureKind(claim: Claim): string {
@@ -129,29 +147,29 @@ function prematureKind(claim: Claim): string {
  * at the previous version, whose values differ from the one that was read.
  */
 export function missingReason(
-  needing: ClaimedOperation,
+  dependent: ClaimedOperation,
   missing: number,
   others: readonly ClaimedOperation[],
 ): Reason {
-  const { claim, version } = needing;
+  const { claim, version } = dependent;
   const [put] = others;
   if (put !== undefined) {
     const had =
       others.length === 1
-        ? `the only put that may have written it, by ${who(put)}, had ${valueOf(put)}`
+        ? `the only put that may have written it, by ${clientOf(put)}, had ${valueOf(put)}`
         : `the ${others.length} puts that may have written it had other values`;
     return {
       kind: OTHER_VALUE,
       reason:
-        `${who(needing)} read value ${valueOf(needing)} at version ${missing} ` +
-        `of ${keyOf(needing)}, but ${had}`,
+        `${clientOf(dependent)} read value ${valueOf(dependent)} at version ${missing} ` +
+        `of ${keyOf(dependent)}, but ${had}`,
     };
   }
-  if (claim === SAW && version === missing) return impossibleReason(needing);
+  if (claim === SAW && version === missing) return impossibleReason(dependent);
   let kind = NEVER_WRITTEN;
   if (claim === WROTE) kind = 'OK put at a version that nobody wrote';
   if (claim === REFUSED) kind = 'ErrVersion of a key that nobody wrote';
-  return { kind, reason: `${claimed(needing)}, but nobody wrote version ${missing}` };
+  return { kind, reason: `${describeClaim(dependent)}, but no client wrote version ${missing}` };
 }
 
 /**
@@ -171,36 +189,42 @@ export function refusedReason(
   const from =
     since === undefined
       ? ''
-      : `${hadClaimed(since)} (returned at ${returnedAt(since.operation)}), and `;
-  let during = `the key was at version ${version} all the time`;
-  if (version === 0) during = 'there was no such key all the time';
-  else if (since === undefined) during = 'the key was at no later version yet';
+      : `${describeEarlierClaim(since)} (returned at ${returnedAt(since.operation)}), and `;
+  let during = `the key was at version ${version} throughout that call`;
+  if (version === 0) during = 'the key did not exist during that call';
+  else if (since === undefined) during = 'the key had not reached a later version yet';
   const sure = refused.claim === REFUSED;
   return {
     kind: sure
       ? 'ErrVersion although the version matched'
       : 'put without effect that must have had one',
     reason:
-      `${claimed(refused)} (${span(refused)})${sure ? '' : ' and had no effect'}, but ${during}: ` +
+      `${describeClaim(refused)} ` +
+      `(${describeInterval(refused)})${sure ? '' : ' and had no effect'}, but ${during}: ` +
       `${from}${untilPhrase(version, until)}`,
   };
 }
 
 function untilPhrase(version: number, until: ClaimedOperation | undefined): string {
-  if (until === undefined) return `nobody else wrote version ${version + 1}`;
+  if (until === undefined) return `no other client wrote version ${version + 1}`;
   const call = `(called at ${calledAt(until.operation)})`;
   if (until.claim === SAW) {
-    return `${who(until)} still ${version === 0 ? 'found none' : `saw version ${version}`} ${call}`;
+    return (
+      `${clientOf(until)} still ` +
+      `${version === 0 ? 'found no key' : `read version ${version}`} ${call}`
+    );
   }
-  if (until.claim === FOUND_NO_KEY) return `${who(until)} was still told ErrNoKey ${call}`;
-  const put = until.claim === WROTE ? 'wrote' : 'was the first who may have written';
-  return `${who(until)} ${put} version ${version + 1} ${call}`;
+  if (until.claim === FOUND_NO_KEY) return `${clientOf(until)} still got ErrNoKey ${call}`;
+  const put = until.claim === WROTE ? 'wrote' : 'made the first put that may have written';
+  return `${clientOf(until)} ${put} version ${version + 1} ${call}`;
 }
 
 /** The fallback explanation, which lists the constraints that leave no time for a transition. */
 export function noPlaceReason(key: string, version: number, bounds: readonly string[]): Reason {
   return {
     kind: 'no place for a transition',
-    reason: `no place for the transition to version ${version} of ${key}: ${bounds.join('; ')}`,
+    reason:
+      `${key} cannot have reached version ${version} at any time that fits all of these: ` +
+      bounds.join('; '),
   };
 }

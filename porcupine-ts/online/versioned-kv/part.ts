@@ -11,7 +11,14 @@ import type {
 } from '../../exact/versioned-kv/operation.ts';
 import type { OnlineOutcome, OnlinePart } from '../../model/online-part.ts';
 import { Queue } from '../queue.ts';
-import { blocked, contradiction, impossible, late, premature, type Step } from './reasons.ts';
+import {
+  explainBlockedStep,
+  explainContradiction,
+  explainImpossible,
+  explainStale,
+  explainPremature,
+  type Step,
+} from './reasons.ts';
 import {
   type KvOperation,
   lastGap,
@@ -110,9 +117,9 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private settleGet(get: KvOperation, answer: VersionedGetOutput): void {
     const { value, version } = answer;
     if (claimOfGet(answer) === IMPOSSIBLE || !isVersion(version)) {
-      this.outcome = impossible(get);
+      this.outcome = explainImpossible(get);
     } else if (version < this.top) {
-      this.outcome = late(get, this.passedBy!);
+      this.outcome = explainStale(get, this.passedBy!);
     } else if (version === 0 || this.learnValue(version, value, get)) {
       this.note(version, (record) => {
         record.firstSeen ??= get;
@@ -129,13 +136,13 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     const named = isVersion(version);
     switch (put.output?.err) {
       case 'OK':
-        if (!named) this.outcome = impossible(put);
-        else if (past) this.outcome = late(put, this.passedBy!);
+        if (!named) this.outcome = explainImpossible(put);
+        else if (past) this.outcome = explainStale(put, this.passedBy!);
         else this.settleWrite(put, version, value);
         return;
       case 'ErrNoKey':
-        if (version === 0) this.outcome = impossible(put);
-        else if (top > 0) this.outcome = late(put, this.passedBy!);
+        if (version === 0) this.outcome = explainImpossible(put);
+        else if (top > 0) this.outcome = explainStale(put, this.passedBy!);
         else this.note(0, (record) => record.sawUntil(put));
         return;
       case 'ErrVersion':
@@ -156,14 +163,14 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
         if (put.return !== undefined) this.settleRefusal(put, version);
         return;
       default:
-        this.outcome = impossible(put);
+        this.outcome = explainImpossible(put);
     }
   }
 
   private settleWrite(put: KvOperation, version: number, value: string): void {
     const first = this.records.get(version)?.written;
     if (first !== undefined) {
-      this.outcome = contradiction(first, put);
+      this.outcome = explainContradiction(first, put);
     } else if (this.learnValue(version + 1, value, put)) {
       this.note(version, (record) => {
         record.written = put;
@@ -184,7 +191,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     const record = this.records.get(version);
     if (record?.value !== undefined) {
       if (record.value === value) return true;
-      this.outcome = contradiction(record.valueFrom!, from);
+      this.outcome = explainContradiction(record.valueFrom!, from);
       return false;
     }
     this.note(version, (fresh) => {
@@ -273,7 +280,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   /** Advances the frontier by one version. Returns false if that is impossible. */
   private take(step: Step): boolean {
     if (!this.frontier.advance(step.record.summarize(step.writers, this.spans))) {
-      this.outcome = blocked(step);
+      this.outcome = explainBlockedStep(step);
       return false;
     }
     return this.arrive(step);
@@ -296,7 +303,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     const record = this.records.get(this.top);
     const seenBy = record?.seenBy ?? NEVER;
     if (gaps.lows[0]! > seenBy) {
-      this.outcome = premature(record!.firstSeen!, step);
+      this.outcome = explainPremature(record!.firstSeen!, step);
       return false;
     }
     let interval = gaps.count - 1;

@@ -10,12 +10,12 @@ import {
   WROTE,
 } from '../../exact/versioned-kv/claims.ts';
 import {
-  claimed,
-  hadClaimed,
+  describeClaim,
+  describeEarlierClaim,
   keyOf,
-  span,
+  describeInterval,
   type ClaimedOperation,
-  who,
+  clientOf,
 } from '../../exact/versioned-kv/phrases.ts';
 import {
   contradictionReason,
@@ -59,7 +59,7 @@ export interface Step {
 }
 
 /** Explains a result that is wrong in every state. */
-export function impossible(operation: KvOperation): KvEvidence {
+export function explainImpossible(operation: KvOperation): KvEvidence {
   return evidence(impossibleReason(withClaim(operation)), operation);
 }
 
@@ -68,21 +68,21 @@ export function impossible(operation: KvOperation): KvEvidence {
  *
  * @param passedBy - the operation that had proved a later version
  */
-export function late(operation: KvOperation, passedBy: KvOperation): KvEvidence {
+export function explainStale(operation: KvOperation, passedBy: KvOperation): KvEvidence {
   const [subject, passed] = [withClaim(operation), withClaim(passedBy)];
   if (subject.claim !== WROTE && passed.claim !== UNSURE) {
     return evidence(staleReason(subject, passed), operation, passedBy);
   }
   const kind = subject.claim === WROTE ? 'OK put at a version of the past' : 'stale read';
-  const before = passed.claim === UNSURE ? claimed(passed) : hadClaimed(passed);
+  const before = passed.claim === UNSURE ? describeClaim(passed) : describeEarlierClaim(passed);
   const reason =
-    `${claimed(subject)} (called at ${calledAt(operation)}) after ${before} ` +
+    `${describeClaim(subject)} (called at ${calledAt(operation)}) after ${before} ` +
     `(returned at ${returnedAt(passedBy)})`;
   return evidence({ kind, reason }, operation, passedBy);
 }
 
 /** Explains two OK puts at one version, or two values for one version. */
-export function contradiction(first: KvOperation, second: KvOperation): KvEvidence {
+export function explainContradiction(first: KvOperation, second: KvOperation): KvEvidence {
   const [earlier, later] = [withClaim(first), withClaim(second)];
   if (earlier.claim === UNSURE || earlier.claim === MAY_WRITE) {
     // The earlier put is the only one that may have written the version that was read.
@@ -95,12 +95,12 @@ export function contradiction(first: KvOperation, second: KvOperation): KvEviden
 }
 
 /** Explains a get that observed the next version before it can have been created. */
-export function premature(get: KvOperation, step: Step): KvEvidence {
-  return wrongOrder(get, step) ?? noPlace(step, get);
+export function explainPremature(get: KvOperation, step: Step): KvEvidence {
+  return wrongOrder(get, step) ?? explainConstraints(step, get);
 }
 
 /** Explains a next version that must exist but cannot have been created at any time. */
-export function blocked(step: Step): KvEvidence {
+export function explainBlockedStep(step: Step): KvEvidence {
   const { version, record, writers, proof, keptBy } = step;
   if (writers.length === 0) {
     const subject = withClaim(proof);
@@ -116,16 +116,16 @@ export function blocked(step: Step): KvEvidence {
   }
   const last = writers.reduce((a, b) => (lastGap(a) < lastGap(b) ? b : a));
   if (keptBy !== undefined && keptBy.call > lastGap(last)) {
-    const needing = withClaim(last).claim === WROTE ? [] : [proof];
-    const [need] = needing.map(withClaim);
+    const dependent = withClaim(last).claim === WROTE ? [] : [proof];
+    const [need] = dependent.map(withClaim);
     return evidence(
       staleReason(withClaim(keptBy), withClaim(last), need),
       keptBy,
       last,
-      ...needing,
+      ...dependent,
     );
   }
-  return wrongOrder(proof, step) ?? wrongRefusal(step) ?? noPlace(step);
+  return wrongOrder(proof, step) ?? wrongRefusal(step) ?? explainConstraints(step);
 }
 
 /**
@@ -133,7 +133,7 @@ export function blocked(step: Step): KvEvidence {
  * yet.
  */
 function wrongOrder(early: KvOperation, { keptBy, writers }: Step): KvEvidence | undefined {
-  if (keptBy !== undefined && keptBy.call > early.return!) return late(keptBy, early);
+  if (keptBy !== undefined && keptBy.call > early.return!) return explainStale(keptBy, early);
   const first = writers[0]!;
   if (first.call < early.return!) return undefined;
   return evidence(prematureReason(withClaim(early), withClaim(first)), early, first);
@@ -159,7 +159,7 @@ function wrongRefusal(step: Step): KvEvidence | undefined {
 }
 
 /** The fallback explanation, which lists the constraints on the step. */
-function noPlace(step: Step, get?: KvOperation): KvEvidence {
+function explainConstraints(step: Step, get?: KvOperation): KvEvidence {
   const { version, record, earliest, writers, proof, passedBy } = step;
   const { firstSeen, lastSeen, left, refused } = record;
   const bounds = [get, lastSeen, left, passedBy, firstSeen, ...refused, proof];
@@ -171,8 +171,8 @@ function noPlace(step: Step, get?: KvOperation): KvEvidence {
     const subject = withClaim(operation);
     const may = subject.claim === WROTE ? 'wrote' : 'may have written';
     return writers.includes(operation)
-      ? `${who(subject)} ${may} version ${version + 1} (${span(subject)})`
-      : `${claimed(subject)} (${span(subject)})`;
+      ? `${clientOf(subject)} ${may} version ${version + 1} (${describeInterval(subject)})`
+      : `${describeClaim(subject)} (${describeInterval(subject)})`;
   });
   if (version > 0) phrases.unshift(`version ${version} was not created before ${earliest}`);
   const [culprit = proof, ...others] = named;

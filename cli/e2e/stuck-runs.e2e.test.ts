@@ -1,0 +1,67 @@
+/** Tests that a deadlock and an interrupted sweep both say where to look. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { start } from '../testing/built-command.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-stuck-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Writes a scenario whose `setup` starts on line 3 of the file. */
+function writeScenario(file: string, setup: string): string {
+  const head = "import { defineScenario, z } from 'faultlab/scenarios';";
+  const fields = "name: 'stuck', description: 'a test', params: z.object({}), layers: {}";
+  const plan = "plan: () => ({ profile: 'lab-reliable' })";
+  const definition = `{ ${fields}, ${plan}, setup(t) {\n${setup}\n} }`;
+  const text = `${head}\nexport default defineScenario(${definition});`;
+  writeFileSync(path.join(folder, file), text);
+  return file;
+}
+
+test.each([
+  ['nothing else is running', ''],
+  [
+    'another task is still running',
+    "env.spawn('tick', async () => { for (;;) await env.sleep(1000); });",
+  ],
+])('a deadlock names the tasks and their lines if %s', async (_name, other) => {
+  const setup = `t.addClient('c0', async (env) => { const [a, b] = [env.mutex(), env.mutex()];
+    async function forward() { await a.lock();
+      await env.sleep(5); await b.lock(); }
+    async function backward() { await b.with(async function inner() {
+      await env.sleep(5); await a.lock(); }); }
+    ${other} await Promise.all([forward(), backward()]); });`;
+  const file = writeScenario('deadlock.scenario.ts', setup);
+  const { code, out } = await start(`run ${file} --json`, { cwd: folder }).done;
+  const { reason, note, signature } = JSON.parse(out) as Record<string, string>;
+
+  expect(code).toBe(1);
+  expect(reason).toContain('Probable deadlock: 2 tasks of c0 are stuck waiting for a mutex');
+  expect(signature).not.toContain('mutex');
+  const places = Array.from(
+    note!.matchAll(/(locked|waits for it) in (\w+) \(\S+scenario\.ts:(\d+)/g),
+    (found) => found.slice(1).join(' '),
+  );
+  expect(places.toSorted()).toEqual([
+    'locked backward 6',
+    'locked forward 4',
+    'waits for it forward 5',
+    'waits for it inner 7',
+  ]);
+});
+
+test('an interrupted sweep names the seed that was still running', async () => {
+  const setup = `t.addClient('c0', async () => {
+    if (t.plan.seed === '7') { console.log('looping'); for (;;) {} } });`;
+  const file = writeScenario('slow.scenario.ts', setup);
+  const env = { FAULTLAB_HANG_MS: '3600000' };
+  const { child, done } = start(`sweep ${file} --count 30 --jobs 1`, { cwd: folder, env });
+  child.stderr!.on('data', (text: string) => text.includes('looping') && child.kill('SIGTERM'));
+  const { code, err } = await done;
+
+  expect(code).toBe(130);
+  expect(err).toMatch(
+    /seed 7 of stuck was still running\. To run it again:\n.*slow\.scenario\.ts --seed 7/,
+  );
+});
