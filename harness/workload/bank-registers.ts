@@ -44,10 +44,10 @@ export function bankSteps(lines: readonly HistoryLine[], firstBalance: number): 
     return steps;
   });
   const all = transactions.flat();
-  const doubtful = new Map(
+  const doubtful = new Map<unknown, Set<number> | undefined>(
     Array.from(unknownChanges, ([key, changes]) => {
       const known = all.filter((step) => step[1] === key).map((step) => step[2] as number);
-      return [key as unknown, reachableBalances([firstBalance, ...known], changes)];
+      return [key, reachableBalances([firstBalance, ...known], changes)];
     }),
   );
   const isReliable = ([f, key, value]: MicroOperation): boolean =>

@@ -80,7 +80,7 @@ export const transactionsAreSerializable: Check = namingAnomalies(
   linearizable(bankModel, {
     name: 'strictly serializable',
     description:
-      'each transaction appears to take effect atomically between its call ' + 'and its return',
+      'each transaction appears to take effect atomically between its call and its return',
   }),
   {
     model: bankModel,

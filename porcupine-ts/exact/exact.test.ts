@@ -299,7 +299,7 @@ describe('strings with append', () => {
     [
       'a read that repeats an append',
       [done(4, 1, 2, get, { value: 'abab' })],
-      'key "k": client 4 read "abab", but "ab" was appended only once and appears more ' + 'often',
+      'key "k": client 4 read "abab", but "ab" was appended only once and appears more often',
     ],
     [
       'two reads of which neither is a prefix of the other',

@@ -68,8 +68,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     const put = this.putOf[block] ?? NONE;
     if (put === NONE) return 'no put can have taken effect';
     return (
-      `the string must have started with ${this.wording.client(put)}'s ` +
-      `${this.wording.what(put)}`
+      `the string must have started with ${this.wording.client(put)}'s ` + this.wording.what(put)
     );
   }
 
