@@ -76,7 +76,7 @@ async function dragging(page: Page): Promise<number> {
   const { x, y, width } = (await page.locator('canvas.diagram').boundingBox())!;
   await page.mouse.click(x + width / 2, y + 60);
   await page.getByRole('button', { name: 'Crash' }).click();
-  await page.locator('.notices', { hasText: 'As it was until' }).waitFor();
+  await page.locator('.notices', { hasText: 'The run is unchanged until' }).waitFor();
   const gaps = page.evaluate<number[]>(`new Promise((done) => {
     const gaps = [];
     let before = performance.now();

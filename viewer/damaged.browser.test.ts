@@ -12,23 +12,23 @@ describePages('a page that cannot be shown says why', (pages) => {
     return text;
   };
 
-  test('without data', async () => {
+  test('if it has no data', async () => {
     const html = htmlPage('x', run()).replace(/<script id="faultlab-data".*?<\/script>/, '');
-    expect(await alertOf(html)).toContain('holds no data');
+    expect(await alertOf(html)).toContain('contains no data');
   });
 
-  test('whose data was cut off', async () => {
+  test('if its data is truncated', async () => {
     const html = htmlPage('x', run());
     const at = html.indexOf('id="faultlab-data"');
-    expect(await alertOf(html.slice(0, at + 120))).toMatch(/damaged or cut off/);
+    expect(await alertOf(html.slice(0, at + 120))).toMatch(/damaged or truncated/);
   });
 
-  test('that is not base64', async () => {
+  test('if its data is not base64', async () => {
     const html = htmlPage('x', run()).replace(/(;base64">)./, '$1!');
     expect(await alertOf(html)).toContain('not base64');
   });
 
-  test('of a newer Faultlab', async () => {
+  test('if a newer Faultlab wrote it', async () => {
     const text = new TextDecoder('latin1').decode(run()).replace('"format":1', '"format":9');
     const newer = Uint8Array.from(text, (char) => char.charCodeAt(0));
     expect(await alertOf(htmlPage('x', newer))).toMatch(/format 9, written by Faultlab 9\.9\.9/);

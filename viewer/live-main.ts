@@ -2,15 +2,15 @@
  * The entry point of pages that can run simulations: the playground, and runs that can be changed.
  */
 import { CONFIG_ID, type PlaygroundConfig } from '../report/page/playground-config.ts';
-import { start, taken } from './app/start.tsx';
+import { start, takeElementText } from './app/start.tsx';
 import { fromBase64 } from './load/gzip.ts';
 import { DATA_ID, readData } from './load/read-data.ts';
 import { showPlayground } from './play/show-playground.tsx';
 import { showRun } from './play/show-run.tsx';
 
 start(async (root) => {
-  const data = taken(DATA_ID);
-  const encoded = taken(CONFIG_ID);
+  const data = takeElementText(DATA_ID);
+  const encoded = takeElementText(CONFIG_ID);
   // If the file was truncated after its recording, the recording can still be shown.
   if (encoded === undefined) return showRun(root, await readData(data));
   const config = JSON.parse(new TextDecoder().decode(fromBase64(encoded))) as PlaygroundConfig;

@@ -9,7 +9,7 @@ import { livePageOf, runOf } from './testing/views.ts';
 const linkTo = async (spec: unknown, digest: string): Promise<string> =>
   `#run=${await encodeRun(spec, digest)}`;
 
-describePages('a page that runs worlds', (pages) => {
+describePages('the timeline of a run that can be changed', (pages) => {
   let html: string;
   beforeAll(async () => {
     html = await livePageOf('raft/initial-election', '1');
@@ -20,13 +20,13 @@ describePages('a page that runs worlds', (pages) => {
     await page.getByRole('tab', { name: tab }).click();
     return page;
   };
-  /** Waits until a part of the page says something. */
+  /** Waits until a part of the page contains a string. */
   const says = (page: Page, part: string, text: string): Promise<void> =>
     page.locator(part, { hasText: text }).waitFor();
 
   test.each<[scenario: string, seed: string, specimen?: string]>([
-    ['kv/chaos', '3', 'KV3'],
-    ['shardkv/join-basic', '6'],
+    ['raft/late-votes', '3', 'R9'],
+    ['raft/chaos-3', '6'],
   ])('a link shows its run: %s seed %s', async (scenario, seed, specimen) => {
     const { result } = await runOf(scenario, seed, specimen);
     const page = await opened('Run');
@@ -37,9 +37,9 @@ describePages('a page that runs worlds', (pages) => {
     expect(await page.locator('.notices').innerText()).toBe('');
   });
 
-  const wish = { scenario: 'raft/quiet', seed: '1' };
+  const spec = { scenario: 'raft/quiet', seed: '1' };
 
-  test('what its address names is the first picture', async () => {
+  test('the first run shown is the one in the URL', async () => {
     const page = await opened('Run');
     const address = page.url();
     await page.goto('about:blank');
@@ -47,23 +47,23 @@ describePages('a page that runs worlds', (pages) => {
     expect(await page.locator('header').innerText()).toContain('raft/quiet');
   });
 
-  test('runs with the next seed, and back', async () => {
+  test('runs the next seed, and undoes that', async () => {
     const page = await opened('Try');
     await page.getByRole('button', { name: 'Next seed' }).click();
     await says(page, 'header', 'seed 2');
-    await page.waitForURL(/#run=/);
+    await page.waitForURL(/run=/);
     await page.getByRole('button', { name: 'Undo' }).click();
     await says(page, 'header', 'seed 1');
   });
 
-  test('a click on a lane crashes a server; the fault is dragged, and taken out', async () => {
+  test('a click on a lane crashes a server; the fault can be dragged and removed', async () => {
     const page = await opened('Try');
     await page.keyboard.press('0');
     const canvas = page.locator('canvas.diagram');
     const { x, y, width } = (await canvas.boundingBox())!;
     await page.mouse.click(x + width / 2, y + 60);
     await page.getByRole('button', { name: 'Crash' }).click();
-    await says(page, '.notices', 'As it was until');
+    await says(page, '.notices', 'The run is unchanged until');
     const start = page.getByLabel('Start of crash s0, in seconds');
     const before = await start.inputValue();
     await page.mouse.move(x + width * 0.82, y + 58);
@@ -71,35 +71,23 @@ describePages('a page that runs worlds', (pages) => {
     await page.mouse.move(x + width * 0.6, y + 58, { steps: 5 });
     await page.mouse.up();
     await expect.poll(() => start.inputValue()).not.toBe(before);
-    await page.getByRole('button', { name: 'Take out crash s0' }).click();
+    await page.getByRole('button', { name: 'Remove crash s0' }).click();
     await start.waitFor({ state: 'detached' });
   });
 
-  test('a mistake that is switched on is shown at a seed where it shows', async () => {
+  test('enabling a bug finds a run that exposes it', async () => {
     const page = await opened('Try');
-    await page.getByLabel('Mistake in the code').selectOption('R13');
+    await page.getByLabel('Known bug').selectOption('R13');
     await says(page, 'header', 'committed index 2 by counting replicas');
     await says(page, 'header', 'raft/figure-8-by-hand');
+    await says(page, '.top-bar', 'Deliberate bug R13');
+    await says(page, '.try', "The scenario's script injects");
     await page.getByRole('button', { name: /^Try 60/ }).click();
     await page.getByRole('button', { name: 'seed 2: violation, Commit Rule' }).click();
     await says(page, 'header', 'raft/figure-8-by-hand seed 2');
   });
 
-  test('a lesson goes from step to step, by keys alone', async () => {
-    const page = await opened('Learn');
-    await page.getByRole('button', { name: 'Why a server must remember its vote' }).focus();
-    await page.keyboard.press('Enter');
-    for (const act of ['Watch', 'Cut the link', 'Crash s1', 'Do not write']) {
-      const button = page.locator('.lesson-steps .primary', { hasText: act });
-      await button.focus();
-      await page.keyboard.press('Enter');
-      await button.waitFor({ state: 'detached' });
-    }
-    await says(page, 'header', 'two leaders in term 1: s0 and s2');
-    expect(await problemsIn(page)).toEqual([]);
-  });
-
-  test('keys alone suffice to let something happen', async () => {
+  test('a fault can be injected with the keyboard', async () => {
     const page = await opened('Try');
     await page.keyboard.press('n');
     await page.keyboard.press('x');
@@ -107,16 +95,16 @@ describePages('a page that runs worlds', (pages) => {
     expect(await problemsIn(page)).toEqual([]);
     await page.getByRole('button', { name: 'Pause' }).focus();
     await page.keyboard.press('Enter');
-    await says(page, '.notices', 'As it was until');
+    await says(page, '.notices', 'The run is unchanged until');
     await says(page, '.try-faults', 'pause s');
     expect(await problemsIn(page)).toEqual([]);
   });
 
-  test('a run that lasts too long is stopped, and the page goes on', async () => {
+  test('a long run can be stopped, and the page still works', async () => {
     const page = await opened('Try');
-    // Millions of events: it must not end before the click.
+    // This run has millions of events, so it cannot end before the click.
     const params = { chaosMs: 3_000_000, servers: 9, clients: 5, operations: 10_000, pumpMs: 5 };
-    const long = { ...wish, params };
+    const long = { ...spec, params };
     await page.goto(`${page.url().split('#')[0]}${await linkTo(long, '0')}`);
     await page.getByRole('button', { name: 'Stop' }).click();
     await says(page, '.notices', 'The run was stopped.');
@@ -124,46 +112,48 @@ describePages('a page that runs worlds', (pages) => {
     await says(page, 'header', 'raft/initial-election seed 2');
   });
 
-  test('a link that cannot be followed is told of, and what can be shown is', async () => {
+  test('an invalid link is reported, and the rest is shown', async () => {
     const markup = '<img src=x onerror=alert(1)>';
     const crash = { id: markup, kind: 'crash', node: 's0', atMs: 100_000, untilMs: 100_001 };
     const page = await opened('Try');
     const address = page.url();
-    for (const [told, sent] of [
-      [`no scenario "${markup}"`, { ...wish, scenario: markup }],
-      ['seed: ', { ...wish, seed: 5 }],
-      [`Bug ${markup} is unknown`, { ...wish, specimen: markup }],
-      [`fault ${markup}`, { ...wish, edits: { gone: [markup] } }],
-      ['the run has already ended', { ...wish, edits: { faults: [crash] } }],
-      [`unknown node "${markup}"`, { ...wish, edits: { faults: [{ ...crash, node: markup }] } }],
-      ['not quite the run that was sent', wish],
+    for (const [notice, sent] of [
+      [`no scenario "${markup}"`, { ...spec, scenario: markup }],
+      ['seed: ', { ...spec, seed: 5 }],
+      [`Bug ${markup} is unknown`, { ...spec, specimen: markup }],
+      [`fault ${markup}`, { ...spec, edits: { gone: [markup] } }],
+      ['the run has already ended', { ...spec, edits: { faults: [crash] } }],
+      [`unknown node "${markup}"`, { ...spec, edits: { faults: [{ ...crash, node: markup }] } }],
+      ['differs from the one that was shared', spec],
     ] as const) {
       // oxlint-disable-next-line no-await-in-loop
       await page.goto(`${address}${await linkTo(sent, '0')}`);
       // oxlint-disable-next-line no-await-in-loop
-      await says(page, '.notices', told);
+      await says(page, '.notices', notice);
     }
-    // Opened with nothing on the page yet.
+    // Open a truncated link in a fresh page.
     await page.goto('about:blank');
     await page.goto(`${address}#run=H4sIAAAAAAAAAw3KSwqAMBAE0bv02h8`);
-    await says(page, '.notices', 'cut short');
+    await says(page, '.notices', 'truncated or damaged');
     await says(page, 'header', 'raft/initial-election seed 1');
     expect(await page.locator('img').count()).toBe(0);
   });
 });
 
-describePages('a page that judges histories', (pages) => {
-  test('says what is wrong with a text, and shows a history; the way back keeps it', async () => {
+describePages('the checker page', (pages) => {
+  test('reports a syntax error, shows a history, and keeps the input after Back', async () => {
     const page = await pages.open(checkerPage('check'));
-    await page.getByLabel('History').fill('{"id":');
+    await page
+      .getByLabel('Open a file')
+      .setInputFiles({ name: 'h.jsonl', mimeType: 'text/plain', buffer: Buffer.from('{"id":') });
     await page.getByRole('button', { name: 'Check' }).click();
     await page.getByRole('alert').getByText('line 1: not JSON').waitFor();
-    await page.getByRole('button', { name: 'An example' }).click();
+    await page.getByRole('button', { name: 'Load an example' }).click();
     expect(await problemsIn(page)).toEqual([]);
-    const text = await page.getByLabel('History').inputValue();
+    const text = await page.getByRole('textbox', { name: 'History' }).inputValue();
     await page.getByRole('button', { name: 'Check' }).click();
     await page.locator('header', { hasText: 'key not found after it existed' }).waitFor();
     await page.goBack();
-    expect(await page.getByLabel('History').inputValue()).toBe(text);
+    expect(await page.getByRole('textbox', { name: 'History' }).inputValue()).toBe(text);
   });
 });

@@ -1,10 +1,10 @@
 /**
- * The page of what was recorded, and of histories that are pasted. Texts of a run become text
- * nodes, never markup.
+ * The entry point of pages that run no simulations: recorded runs, histories and the checker.
+ * Strings from a run are always rendered as text, never as markup.
  */
 import { PageError, type PageFile } from '../report/page/page-file.ts';
 import { showPage } from './app/page.tsx';
-import { start, taken } from './app/start.tsx';
+import { start, takeElementText } from './app/start.tsx';
 import { HistoryApp } from './history/history-app.ts';
 import { HistoryData } from './history/history-data.ts';
 import { HISTORY_PAGE } from './history/history-page.tsx';
@@ -13,12 +13,12 @@ import { DATA_ID, readData } from './load/read-data.ts';
 import { showRun } from './play/show-run.tsx';
 
 start(async (root) => {
-  const checker = taken(CHECKER_ID);
-  if (checker === undefined) show(root, await readData(taken(DATA_ID)));
+  const checker = takeElementText(CHECKER_ID);
+  if (checker === undefined) show(root, await readData(takeElementText(DATA_ID)));
   else showChecker(root, checker);
 });
 
-/** @throws PageError if it is damaged, or nothing that this viewer knows */
+/** @throws PageError if the file is damaged or of an unknown kind */
 function show(root: Element, file: PageFile): void {
   switch (file.kind) {
     case 'run':
@@ -28,8 +28,6 @@ function show(root: Element, file: PageFile): void {
       showPage(root, new HistoryApp(new HistoryData(file)), HISTORY_PAGE);
       break;
     default:
-      throw new PageError(
-        `This page holds a "${String(file.kind)}", which its viewer cannot show.`,
-      );
+      throw new PageError(`This page contains data of the unknown kind "${String(file.kind)}".`);
   }
 }

@@ -5,7 +5,7 @@ import { describePages, type Look } from './testing/node-pages.ts';
 import { line, reportOf } from './testing/recorded.ts';
 import { htmlOf, pageOf } from './testing/views.ts';
 
-describePages('the page of a run', (pages) => {
+describePages('the timeline', (pages) => {
   const opened = async (html: string, look?: Look): Promise<Page> => {
     const page = await pages.open(html, look);
     await page.locator('.viewer').waitFor();
@@ -19,11 +19,11 @@ describePages('the page of a run', (pages) => {
     ['kv/chaos', 'partition', 'version'],
     ['mapreduce/chaos-shared', 'pause', 'maps done'],
     ['shardkv/join-basic', 'is leader', 'Shards'],
-  ])('of %s tells its story, and what nodes know', async (scenario, told, known) => {
+  ])('shows the story and node state of %s', async (scenario, told, known) => {
     const page = await opened(await pageOf(scenario, '1'));
     expect(await page.locator('header').innerText()).toContain(scenario);
     expect(await page.getByRole('region', { name: 'Story' }).innerText()).toContain(told);
-    // At the end everything has been shown.
+    // By the end of the run, every node has shown its state.
     await page.locator('.story-row:not(.rest)').last().click();
     await tab(page, 'State');
     expect(await page.getByRole('tabpanel').innerText()).toContain(known);
@@ -31,8 +31,8 @@ describePages('the page of a run', (pages) => {
     expect(await page.getByRole('region', { name: 'Operations' }).innerText()).not.toBe('');
   });
 
-  describe('of a violation', () => {
-    test('begins at it, in words, and leads to the operation and back', async () => {
+  describe('with a violation', () => {
+    test('starts at the violation, and links to its operation and back', async () => {
       const page = await opened(await pageOf('kv/chaos', '3', 'KV3'));
       const card = page.locator('#violation');
       expect(await card.innerText()).toMatch(/linearizable[^]*which no client wrote/);
@@ -45,7 +45,7 @@ describePages('the page of a run', (pages) => {
       expect(await page.getByRole('tabpanel').innerText()).toContain('Operation of c3');
     });
 
-    test('causes are followed, and past and future told apart', async () => {
+    test('follows causes, and highlights the past and the future', async () => {
       const page = await opened(await pageOf('raft/late-votes', '1', 'R9'));
       expect(await page.locator('header').innerText()).toContain('two leaders in term 3');
       await tab(page, 'Event');
@@ -60,7 +60,7 @@ describePages('the page of a run', (pages) => {
     });
   });
 
-  test('answers the keys that its help names', async () => {
+  test('handles the keys that its help lists', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
     const tabs = ['Story', 'Event', 'State', 'Operations', 'Run'];
     for (const [i, name] of tabs.entries()) {
@@ -88,11 +88,11 @@ describePages('the page of a run', (pages) => {
     expect(await page.getByRole('status').innerText()).toMatch(/^\d+ of \d+$/);
   });
 
-  test('answers keys again from the moment at which its help closes', async () => {
+  test('handles keys again as soon as its help closes', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
     await page.keyboard.press('?');
     await page.getByRole('dialog').waitFor();
-    // The browser tells the page only later that a dialog was closed.
+    // The browser fires the dialog's close event only later.
     const focused = await page.evaluate(() => {
       document.querySelector('dialog')!.close();
       document.body.dispatchEvent(new KeyboardEvent('keydown', { key: '/', bubbles: true }));
@@ -127,7 +127,7 @@ describePages('the page of a run', (pages) => {
       .toBe('true');
   });
 
-  /** Some place in the lane of a node where there is something. */
+  /** Returns a point in a node's lane at which there is an item. */
   async function message(page: Page): Promise<[number, number]> {
     const lane = await page.locator('.gutter-row', { hasText: 'server' }).boundingBox();
     const box = (await page.locator('canvas.diagram').boundingBox())!;
@@ -140,17 +140,17 @@ describePages('the page of a run', (pages) => {
     throw new Error('there is nothing in the lane');
   }
 
-  test('hidden messages and nodes are gone, and come back', async () => {
+  test('hides and restores messages and nodes', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
-    await page.getByRole('button', { name: 'Show', exact: true }).click();
-    const box = page.getByRole('dialog', { name: 'What is shown' });
+    await page.getByRole('button', { name: 'Filter', exact: true }).click();
+    const box = page.getByRole('dialog', { name: 'Filter' });
     await box.getByLabel('c0').uncheck();
     expect(await page.locator('.gutter').innerText()).not.toContain('c0');
     await box.getByLabel('c0').check();
     expect(await page.locator('.gutter').innerText()).toContain('c0');
   });
 
-  test('texts of a run are text, whatever they say', async () => {
+  test('never renders strings from a run as markup', async () => {
     const owned = `document.title='owned'`;
     const evil = `</script><script>${owned}</script><img src=x onerror="${owned}">`;
     const history = [{ ...line(0, 0, 20), client: evil, input: { key: evil }, output: evil }];
@@ -168,14 +168,14 @@ describePages('the page of a run', (pages) => {
     const page = await opened(htmlOf({ ...base, result }));
     for (const key of ['l', 'g']) await page.keyboard.press(key);
     for (const name of ['Event', 'State', 'Operations', 'Run', 'Story']) await tab(page, name);
-    await page.getByRole('button', { name: 'Show', exact: true }).click();
+    await page.getByRole('button', { name: 'Filter', exact: true }).click();
     expect(await page.title()).toContain('</script>');
     expect(await page.title()).not.toBe('owned');
     expect(await page.locator('img').count()).toBe(0);
     expect(await page.locator('#violation').innerText()).toContain(evil);
   });
 
-  test('a run without a trace, without operations, has words for it', async () => {
+  test('explains that a run has no trace or operations', async () => {
     const page = await opened(htmlOf(reportOf([])));
     expect(await page.getByRole('tabpanel').innerText()).toContain('no trace');
     for (const [name, words] of [
@@ -192,14 +192,14 @@ describePages('the page of a run', (pages) => {
     const page = await opened(await pageOf('raft/late-votes', '1', 'R9'), { scheme });
     const problems: string[] = [];
     const rules = RULES[scheme];
-    // With what nodes know, and with graphs.
+    // Check again with node state and graphs shown.
     for (const key of ['l', 'g']) await page.keyboard.press(key);
     problems.push(...(await problemsIn(page, { rules })));
     for (const name of ['Event', 'State', 'Operations', 'Run']) {
       await tab(page, name);
       problems.push(...(await problemsIn(page, { rules, part: '[role=tabpanel]' })));
     }
-    await page.getByRole('button', { name: 'Show', exact: true }).click();
+    await page.getByRole('button', { name: 'Filter', exact: true }).click();
     problems.push(...(await problemsIn(page, { rules, part: 'dialog, [role=dialog]' })));
     await page.keyboard.press('?');
     problems.push(...(await problemsIn(page, { rules, part: 'dialog, [role=dialog]' })));

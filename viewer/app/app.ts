@@ -13,28 +13,26 @@ import {
 } from '../time/time-window.ts';
 import type { Store } from './store.ts';
 
-/** What somebody looks at, and how. */
+/** The state of the user interface that the run page and the history page share. */
 export interface AppState {
   readonly window: TimeWindow;
-  /**
-   * What is selected, by its number: a record of a run, an operation of a history; -1 = nothing.
-   */
+  /** The index of the selected record or operation, or -1 if nothing is selected. */
   readonly selected: number;
-  /** Where the pointer is on the axis; NaN = nowhere. */
+  /** The pointer's position on the time axis, or NaN if it is outside the diagram. */
   readonly pointerUs: number;
   readonly isPlaying: boolean;
   readonly speed: number;
   readonly tab: string;
   readonly query: string;
-  /** The numbers of what was found, ascending. */
+  /** The indexes of the search results, in ascending order. */
   readonly found: readonly number[];
-  /** How far down the rows are scrolled, and the height of what shows them, in px. */
+  /** The vertical scroll offset of the rows, in px. `viewHeight` is the visible height. */
   readonly scroll: number;
   readonly viewHeight: number;
   readonly open: 'none' | 'help' | 'filter';
 }
 
-/** How every page begins. */
+/** The initial state of a page. */
 export const FIRST_STATE: Omit<AppState, 'window' | 'speed' | 'tab'> = {
   selected: -1,
   pointerUs: NaN,
@@ -46,51 +44,49 @@ export const FIRST_STATE: Omit<AppState, 'window' | 'speed' | 'tab'> = {
   open: 'none',
 };
 
-/** The words at the top of a page. */
+/** The content of a page's header. */
 export interface Head {
   readonly verdict: string;
   readonly name: string;
   readonly note: string;
-  /** What the name is short for. */
+  /** A tooltip with the full form of the name. */
   readonly title?: string;
   readonly violation?: { readonly kind: string; readonly reason: string } | undefined;
-  /** Why there is no verdict. */
+  /** The reason why there is no verdict, if there is none. */
   readonly undecided?: string | undefined;
 }
 
-/**
- * When playing, the window moves on before the cursor is this near to its end, as a share of it.
- */
+/** During playback, the window advances when the cursor is within this share of its end. */
 const EDGE = 0.1;
 
-/** What is done to a page, whoever does it: a key, a button, the picture. */
+/** The actions of a timeline page. Keys, buttons and the diagram all call these methods. */
 export abstract class App<R extends PlacedRow = PlacedRow> {
   abstract readonly store: Store<AppState>;
   abstract readonly head: Head;
   abstract readonly axis: Axis;
   abstract readonly rows: readonly R[];
-  /** The moment whose state is shown; NaN = none, as before the first step of a history. */
+  /** The time whose state is shown, or NaN if there is none, as before a history's first step. */
   abstract readonly cursorUs: number;
   abstract readonly isAtEnd: boolean;
-  /** Stretches of time to be shaded in the strip, and moments of violations. */
+  /** The intervals that the overview shades, such as faults. */
   abstract readonly shades: readonly TimeWindow[];
   abstract readonly violations: readonly number[];
-  /** Speeds at which it can be played. */
+  /** The available playback speeds, in ascending order. */
   protected abstract readonly speeds: readonly number[];
 
-  /** The moment of something that can be selected. */
+  /** Returns the time of a selectable item. */
   abstract momentOf(item: number): number;
-  /** The cursor in words, as exact as a step. */
+  /** Formats the cursor's time with the precision of `stepUs`. */
   abstract cursorText(stepUs: number): string;
   abstract speedText(): string;
   abstract moveCursor(us: number): void;
   abstract clearSelection(): void;
-  /** To a violation by its number, from 0; without one to the next. */
+  /** Selects the violation with this index, or the next violation if no index is given. */
   abstract toViolation(number?: number): void;
   abstract showSelection(): void;
   protected abstract find(query: string): readonly number[];
   protected abstract showFound(item: number): void;
-  /** Play for so many seconds. */
+  /** Advances playback by a number of wall-clock seconds. */
   protected abstract playOn(seconds: number): void;
 
   get state(): AppState {
@@ -101,7 +97,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.store.set({ window: within(window, this.axis.bounds) });
   }
 
-  /** Zoom around a moment; without one around the cursor, if it is in sight. */
+  /** Zooms around a time. The default is the cursor if it is visible, and otherwise the centre. */
   zoom(factor: number, aroundUs?: number): void {
     const { window } = this.state;
     const { fromUs, untilUs } = window;
@@ -120,15 +116,15 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.setWindow(this.axis.bounds);
   }
 
-  /** Show so much of the axis around a moment; as much as is shown if it is not said. */
+  /** Centres the window on a time. By default the window keeps its length. */
   showAround(momentUs: number, length: number = lengthOf(this.state.window)): void {
     this.setWindow(around(momentUs, length, this.axis.bounds));
   }
 
-  /** Bring a stretch of time into sight, if none or little of it is. */
+  /** Scrolls or zooms out to an interval if little or none of it is visible. */
   protected reveal(fromUs: number, untilUs: number = fromUs): void {
     const { window } = this.state;
-    // In shares of the window.
+    // These positions are fractions of the window's width.
     const [from, until] = [toX(fromUs, window, 1), toX(untilUs, window, 1)];
     const seen = Math.min(until, 1) - Math.max(from, 0);
     if (seen >= Math.min(until - from, EDGE)) return;
@@ -140,7 +136,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     });
   }
 
-  /** Turn to the next stretch of time, as one turns a page, when the cursor leaves this one. */
+  /** Moves the window by most of its length when the cursor is about to leave it. */
   protected follow(): void {
     const { cursorUs } = this;
     const { window } = this.state;
@@ -150,7 +146,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.setWindow(panned(window, to * lengthOf(window), this.axis.bounds));
   }
 
-  /** The height of what shows the rows, in px. */
+  /** Sets the visible height of the rows, in px. */
   setViewHeight(viewHeight: number): void {
     this.store.set({ viewHeight });
     this.scrollBy(0);
@@ -161,7 +157,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.store.set({ scroll: Math.min(most, Math.max(0, this.state.scroll + px)) });
   }
 
-  /** Play from the cursor on; from the beginning if it is at the end. */
+  /** Starts or stops playback. If the cursor is at the end, playback starts from the beginning. */
   play(isPlaying: boolean = !this.state.isPlaying): void {
     this.store.set({ isPlaying });
     if (!isPlaying) return;
@@ -185,7 +181,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     if (query !== this.state.query) this.store.set({ query, found: this.find(query) });
   }
 
-  /** To the next one found after what is selected, or the one before. */
+  /** Selects the next or previous search result, and wraps around at the ends. */
   stepFound(by: 1 | -1): void {
     const { found, selected } = this.state;
     const next =

@@ -10,11 +10,11 @@ interface HeaderProps<A> {
   readonly app: A;
   readonly bindings: readonly Binding<A>[];
   readonly search: SearchWords;
-  /** What else can be shown. */
+  /** Buttons that toggle optional parts of the page. */
   readonly views: readonly Tool<A>[];
 }
 
-/** The verdict and why, the search, and what else can be shown. */
+/** The header of a timeline page: the verdict and its reason, the search box and the toggles. */
 export function Header<A extends App>({ app, bindings, search, views }: HeaderProps<A>): VNode {
   const { verdict, name, note, title = name, violation, undecided } = app.head;
   return (
@@ -29,7 +29,7 @@ export function Header<A extends App>({ app, bindings, search, views }: HeaderPr
             <b>{violation.kind}</b> {violation.reason}
           </button>
         )}
-        {undecided !== undefined && <span class="odd">{undecided}; that is not a pass</span>}
+        {undecided !== undefined && <span class="odd">{undecided}. This is not a pass.</span>}
       </p>
       <Search app={app} words={search} />
       <Tools app={app} bindings={bindings} tools={views} />

@@ -5,11 +5,11 @@ import type { Binding } from './keys.ts';
 interface HelpProps {
   readonly bindings: readonly Pick<Binding<never>, 'keys' | 'does'>[];
   readonly close: () => void;
-  /** How the picture is to be read. */
+  /** An explanation of the diagram. */
   readonly children: ComponentChildren;
 }
 
-/** What the keys do, and how a picture is to be read. */
+/** A dialog that lists the key bindings and explains the diagram. */
 export function Help({ bindings, close, children }: HelpProps): VNode {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);

@@ -1,13 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Store } from './store.ts';
 
-/** What a store holds; draws again when one of some fields changes. */
+/** Returns a store's state, and renders the component again when one of the fields changes. */
 export function useStore<T extends object>(store: Store<T>, ...fields: readonly (keyof T)[]): T {
   useValues(store, () => fields.map((field) => store.get()[field]));
   return store.get();
 }
 
-/** Draws again when one of some values changes that depend on what a store holds. */
+/** Renders the component again when a change of the store changes one of the values from `read`. */
 export function useValues<T extends object>(store: Store<T>, read: () => readonly unknown[]): void {
   const [, redraw] = useState(0);
   const latest = useRef(read);
@@ -21,7 +21,7 @@ export function useValues<T extends object>(store: Store<T>, read: () => readonl
       before = now;
       if (!isSame) redraw((n) => n + 1);
     };
-    // What is drawn first may have changed something before anybody listens.
+    // The store may have changed between the first render and this subscription.
     follow();
     return store.listen(follow);
   }, [store]);

@@ -1,22 +1,22 @@
 import type { App } from './app.ts';
 
-/** What some keys do to an app. */
+/** Binds keys to an action. */
 export interface Binding<A> {
-  /** By the names that the help gives them: `→`, `space`, `Esc`. */
+  /** The keys, by the names that the help dialog shows, such as `→`, `space` or `Esc`. */
   readonly keys: readonly string[];
   readonly does: string;
   readonly run: (app: A, key: string) => void;
 }
 
-/** What the keys of all pages do alike. */
+/** The bindings that all timeline pages have. */
 export const COMMON_KEYS: readonly Binding<App>[] = [
-  { keys: ['space'], does: 'play, pause', run: (app) => app.play() },
+  { keys: ['space'], does: 'play or pause', run: (app) => app.play() },
   {
     keys: ['.', ','],
     does: 'faster, slower',
     run: (app, key) => app.changeSpeed(key === '.' ? 1 : -1),
   },
-  { keys: ['v'], does: 'to the violation, to the next one', run: (app) => app.toViolation() },
+  { keys: ['v'], does: 'go to the next violation', run: (app) => app.toViolation() },
   {
     keys: ['+', '-'],
     does: 'zoom in, zoom out',
@@ -29,7 +29,7 @@ export const COMMON_KEYS: readonly Binding<App>[] = [
   },
   {
     keys: ['a', 'd'],
-    does: 'pan to earlier, later',
+    does: 'pan left, pan right',
     run: (app, key) => app.pan(key === 'a' ? -0.2 : 0.2),
   },
   {
@@ -40,10 +40,10 @@ export const COMMON_KEYS: readonly Binding<App>[] = [
   { keys: ['0'], does: 'show everything', run: (app) => app.showAll() },
   { keys: ['z'], does: 'zoom to the selection', run: (app) => app.showSelection() },
   { keys: ['/'], does: 'search', run: () => document.getElementById('search')?.focus() },
-  { keys: ['?'], does: 'this help', run: (app) => app.store.set({ open: 'help' }) },
+  { keys: ['?'], does: 'show this help', run: (app) => app.store.set({ open: 'help' }) },
   {
     keys: ['Esc'],
-    does: 'close, or select nothing',
+    does: 'close, or clear the selection',
     run: (app) => {
       if (app.state.open === 'none') app.clearSelection();
       else app.store.set({ open: 'none' });
@@ -51,11 +51,11 @@ export const COMMON_KEYS: readonly Binding<App>[] = [
   },
 ];
 
-/** A key for each tab: 1, 2, 3. */
+/** Binds the keys 1, 2, 3 and so on to the tabs. */
 export function tabKeys(tabs: readonly string[]): Binding<App> {
   return {
     keys: tabs.map((_, i) => String(i + 1)),
-    does: tabs.join(', ').toLowerCase(),
+    does: 'switch tabs',
     run: (app, key) => app.store.set({ tab: tabs[Number(key) - 1]! }),
   };
 }
@@ -73,7 +73,7 @@ const NAMES: Readonly<Record<string, string>> = {
   _: '-',
 };
 
-/** Do what a key is bound to. @returns is it bound? */
+/** Runs the action of a key. Returns false if the key is not bound. */
 export function press<A>(app: A, bindings: readonly Binding<A>[], key: string): boolean {
   const binding = bindings.find(({ keys }) => keys.includes(key));
   binding?.run(app, key);
@@ -81,15 +81,15 @@ export function press<A>(app: A, bindings: readonly Binding<A>[], key: string): 
 }
 
 /**
- * Let keys do what their bindings say, unless somebody types, or the help has them.
- * @returns ends it
+ * Handles key presses, except while the user types in a field or a dialog is open.
+ * @returns a function that removes the listener
  */
 export function listenToKeys<A extends App>(app: A, bindings: readonly Binding<A>[]): () => void {
   const onKey = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (isTyping(event) || document.querySelector('dialog[open]') !== null) return;
     const key = NAMES[event.key] ?? event.key;
-    // A button does what it says when space is pressed on it.
+    // Space must still activate a focused button.
     if (key === 'space' && event.target instanceof HTMLButtonElement) return;
     if (press(app, bindings, key)) event.preventDefault();
   };

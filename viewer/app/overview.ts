@@ -4,10 +4,10 @@ import { onTheme } from '../parts/theme.ts';
 import { toX } from '../time/time-window.ts';
 import type { App } from './app.ts';
 
-/** More marks than these are not drawn. */
+/** The maximum number of search results, and of violations, that are marked. */
 const MARKS = 4000;
 
-/** All of a run or a history in a strip. */
+/** A strip that shows a whole run or history, and the window within it. */
 export class Overview {
   private readonly app: App;
   private readonly strip: WindowStrip;
@@ -37,7 +37,7 @@ export class Overview {
     this.strip.close();
   }
 
-  /** Draws again where something has changed that can be seen here. */
+  /** Redraws the strip if any state that it shows has changed. */
   private follow(): void {
     const { axis, cursorUs, state } = this.app;
     const now = [axis, cursorUs, state.window, state.found];
@@ -46,7 +46,7 @@ export class Overview {
     this.strip.invalidate();
   }
 
-  /** Faults or remarks, how many events there are, what was found, and what is wrong. */
+  /** Draws the shaded intervals, the density of events, the search results and the violations. */
   private draw(context: CanvasRenderingContext2D, size: StripSize, palette: Palette): void {
     const { width, height } = size;
     const { app } = this;

@@ -14,20 +14,20 @@ import { Transport } from './transport.tsx';
 
 type Part<A> = (props: { readonly app: A }) => VNode | null;
 
-/** What a page of runs, or one of histories, has of its own. */
+/** The parts in which the run page and the history page differ. */
 export interface PageParts<A, R, F extends Frame, H> extends StageParts<A, R, F, H> {
   readonly search: SearchWords;
   readonly keys: readonly Binding<A>[];
-  /** Buttons: what else can be shown, steps back and on, how the picture is looked at. */
+  /** Buttons for the header. `steps` and `tools` are the buttons of the transport bar. */
   readonly views: readonly Tool<A>[];
   readonly steps: readonly Tool<A>[];
   readonly tools: readonly Tool<A>[];
   readonly Where: (props: { readonly app: A }) => VNode;
-  /** What is beside the picture, by name. */
+  /** The tabs of the side panel, by name. */
   readonly tabs: Readonly<Record<string, Part<A>>>;
-  /** How the picture is to be read. */
+  /** The explanation of the diagram in the help dialog. */
   readonly Reading: () => VNode;
-  /** Chooses what is shown. */
+  /** The popover that hides and shows parts of the diagram. */
   readonly Filter?: Part<A>;
 }
 
@@ -54,7 +54,7 @@ export function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>(
   const bindings = useMemo(() => [...keys, ...COMMON_KEYS, tabKeys(names)], [keys]);
   useEffect(() => listenToKeys(app, bindings), [app, bindings]);
   const { open, tab } = useStore(app.store, 'open', 'tab');
-  // It changes when another run is shown.
+  // The header changes when another run is shown.
   useValues(app.store, () => [app.head]);
   const Panel = tabs[tab];
   return (

@@ -3,12 +3,12 @@ import { useRef } from 'preact/hooks';
 import type { App } from './app.ts';
 import { useStore } from './hooks.ts';
 
-/** Search begins when somebody has stopped typing for so long, in ms. */
+/** The delay from the last keystroke to the search, in ms. */
 const TYPING_MS = 150;
 
 export interface SearchWords {
   readonly placeholder: string;
-  /** What can be searched for. */
+  /** The accessible label, which says what can be searched. */
   readonly label: string;
 }
 
@@ -17,7 +17,7 @@ interface SearchProps {
   readonly words: SearchWords;
 }
 
-/** A search box, how many were found, and the way from one to the next. */
+/** A search box with the number of results and buttons to move between them. */
 export function Search({ app, words }: SearchProps): VNode {
   const { query, found, selected } = useStore(app.store, 'query', 'found', 'selected');
   const timer = useRef(0);
@@ -45,10 +45,10 @@ export function Search({ app, words }: SearchProps): VNode {
       <span class="count dim" role="status">
         {query.trim() === '' ? '' : countText(found.indexOf(selected), found.length)}
       </span>
-      <button type="button" aria-label="Previous found" onClick={() => app.stepFound(-1)}>
+      <button type="button" aria-label="Previous result" onClick={() => app.stepFound(-1)}>
         ↑
       </button>
-      <button type="button" aria-label="Next found" onClick={() => app.stepFound(1)}>
+      <button type="button" aria-label="Next result" onClick={() => app.stepFound(1)}>
         ↓
       </button>
     </div>

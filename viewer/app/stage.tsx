@@ -8,14 +8,14 @@ import { useValues } from './hooks.ts';
 import { Overview } from './overview.ts';
 import { Timeline, type Drawing } from './timeline.ts';
 
-/** Names this far out of sight are there, so that scrolling shows no gaps, in px. */
+/** Row names within this distance of the visible area are rendered, to avoid gaps. In px. */
 const SPARE_PX = 200;
 
-/** What a stage shows: rows with their names, over time. */
+/** The parts that define a stage, which is a diagram of named rows over time. */
 export interface StageParts<A, R, F extends Frame, H> {
   readonly labels: {
     readonly stage: string;
-    /** What the strip shows, in the corner beside it. */
+    /** The caption to the left of the overview. */
     readonly corner: string;
     readonly strip: string;
     readonly picture: string;
@@ -23,11 +23,11 @@ export interface StageParts<A, R, F extends Frame, H> {
   readonly drawing: Drawing<A, F, H>;
   readonly RowName: (props: { readonly app: A; readonly row: R }) => VNode;
   readonly classOf: (row: R) => string;
-  /** Lines for what the pointer is over, the first in bold; none = nothing is told. */
+  /** Returns the lines of the tooltip. The first is bold, and an empty list shows no tooltip. */
   readonly linesOf: (app: A, hit: H) => readonly string[];
-  /** Below the picture, under the same names and over the same time: two cells a row. */
+  /** Extra rows below the diagram. Each has two grid cells: a name, and a plot on the same axis. */
   readonly Below?: (props: { readonly app: A }) => VNode | null;
-  /** Over the picture. */
+  /** Content that floats above the diagram. */
   readonly Overlay?: (props: { readonly app: A }) => VNode | null;
 }
 
@@ -36,7 +36,7 @@ interface StageProps<A, R, F extends Frame, H> {
   readonly parts: StageParts<A, R, F, H>;
 }
 
-/** The whole in a strip, names of rows, and the picture with what is said of a place in it. */
+/** The overview, the row names, and the diagram with its tooltip. */
 export function Stage<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
   app,
   parts,
@@ -91,7 +91,7 @@ interface TooltipProps {
   readonly lines: readonly string[];
 }
 
-/** On the side of the pointer where there is more room. */
+/** A tooltip on the side of the pointer that has more room. */
 function Tooltip({ at: { x, y }, box, lines: [head, ...lines] }: TooltipProps): VNode | null {
   if (head === undefined) return null;
   const { clientWidth: width, clientHeight: height } = box;
@@ -108,7 +108,7 @@ function Tooltip({ at: { x, y }, box, lines: [head, ...lines] }: TooltipProps): 
   );
 }
 
-/** The names of the rows that are in sight: there may be as many clients as operations. */
+/** The names of the visible rows only, because a history may have one client per operation. */
 function Gutter<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
   app,
   parts: { RowName, classOf },

@@ -1,4 +1,4 @@
-/** A value that tells those who listen when it changes. */
+/** An immutable state object that notifies listeners when it is replaced. */
 export class Store<T extends object> {
   private value: T;
   private readonly listeners = new Set<() => void>();
@@ -11,7 +11,7 @@ export class Store<T extends object> {
     return this.value;
   }
 
-  /** Replace some fields. */
+  /** Replaces some fields, and notifies the listeners if any of them changed. */
   set(change: Partial<T>): void {
     const next = { ...this.value, ...change };
     const isSame = Object.keys(change).every((key) =>
@@ -22,7 +22,7 @@ export class Store<T extends object> {
     for (const listener of this.listeners) listener();
   }
 
-  /** @returns ends it */
+  /** Adds a listener, and returns a function that removes it. */
   listen(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);

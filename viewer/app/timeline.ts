@@ -6,21 +6,21 @@ import { onTheme } from '../parts/theme.ts';
 import { lengthOf, toX } from '../time/time-window.ts';
 import type { App } from './app.ts';
 
-/** What is drawn below an axis: the lanes of a run, or the clients of a history. */
+/** The content below a time axis: the lanes of a run, or the clients of a history. */
 export interface Drawing<A, F extends Frame, H> {
   frameOf(app: A, frame: Frame): F;
   draw(frame: F): void;
-  /** What is at a place. */
+  /** Returns the item at a point, if there is one. */
   hitAt(frame: F, x: number, y: number): H | undefined;
   click(app: A, hit: H): void;
-  /** What a drag from a place moves, instead of the picture. Default: nothing. */
+  /** Returns the item that a drag from a point moves. By default a drag pans the diagram. */
   grabAt?(frame: F, x: number, y: number): Grip | undefined;
 }
 
-/** Told what the pointer is over; undefined = nothing. */
+/** Receives the item under the pointer, or undefined if there is none. */
 export type OnHover<H> = (hit: H | undefined, at: Place) => void;
 
-/** Rows over time: the axis, what is drawn below it, the cursor and the pointer. */
+/** Draws the time axis, a {@link Drawing} and the cursor on a canvas, and handles the pointer. */
 export class Timeline<A extends App, F extends Frame, H> implements Painter {
   private readonly surface: Surface;
   private readonly app: A;
@@ -104,7 +104,7 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     return this.last && this.drawing.hitAt(this.last, x, y);
   }
 
-  /** The cursor, and a thin line below the pointer. */
+  /** Draws the vertical lines of the cursor and the pointer. */
   private drawLines({ context, palette, height, window, width }: Frame): void {
     const line = (us: number, colour: string, thick: number): void => {
       context.fillStyle = colour;
@@ -116,10 +116,10 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     line(this.app.cursorUs, palette.select, 1.5);
   }
 
-  /** The axis, with the moments of cursor and pointer. */
+  /** Draws the axis, with flags for the times of the cursor and the pointer. */
   private drawHead({ context, palette, width, window }: Frame): void {
     const { axis, cursorUs, state } = this.app;
-    // No longer than a pixel: what is shown can be told apart.
+    // Show only as many digits as one pixel can distinguish.
     let step = axis.least;
     while (step * 10 <= lengthOf(window) / width) step *= 10;
     const flagAt = (us: number, text: string): Flag => ({ x: toX(us, window, width), width, text });

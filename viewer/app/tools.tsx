@@ -3,12 +3,12 @@ import type { App } from './app.ts';
 import { useValues } from './hooks.ts';
 import { press, type Binding } from './keys.ts';
 
-/** A button that does what a key does. */
+/** A button that runs the action of a key binding. */
 export interface Tool<A> {
   readonly text: string;
   readonly title: string;
   readonly key: string;
-  /** Is what it turns on and off on? */
+  /** For a toggle, returns true if it is on. */
   readonly isOn?: (app: A) => boolean;
   readonly isDisabled?: (app: A) => boolean;
 }
@@ -30,7 +30,7 @@ export function Tools<A extends App>({ app, bindings, tools }: ToolsProps<A>): V
           key={key}
           type="button"
           title={`${title} (${key})`}
-          // Signs are no names.
+          // A button that shows only a symbol needs a label for screen readers.
           aria-label={/\p{L}/u.test(text) ? undefined : title}
           aria-pressed={isOn?.(app)}
           disabled={isDisabled?.(app)}

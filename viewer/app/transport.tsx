@@ -7,10 +7,10 @@ import { Tools, type Tool } from './tools.tsx';
 interface TransportProps<A> {
   readonly app: A;
   readonly bindings: readonly Binding<A>[];
-  /** Back, and on: as many of one as of the other. */
+  /** The step buttons. The first half goes before the play button, and the rest after it. */
   readonly steps: readonly Tool<A>[];
   readonly tools: readonly Tool<A>[];
-  /** Where one is, in words. */
+  /** Shows the cursor's position as text. */
   readonly Where: (props: { readonly app: A }) => VNode;
 }
 
@@ -20,10 +20,10 @@ const ZOOM: readonly Tool<App>[] = [
   { text: 'All', title: 'Show everything', key: '0' },
 ];
 const VIOLATION: readonly Tool<App>[] = [
-  { text: '✗ Violation', title: 'To the violation, to the next one', key: 'v' },
+  { text: '✗ Violation', title: 'Go to the next violation', key: 'v' },
 ];
 
-/** Steps, speed, where one is, and how the picture is looked at. */
+/** The bar with the playback controls, the cursor's position and the zoom buttons. */
 export function Transport<A extends App>(props: TransportProps<A>): VNode {
   const { app, bindings, steps, tools, Where } = props;
   const { isPlaying } = useStore(app.store, 'isPlaying', 'speed');

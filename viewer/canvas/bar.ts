@@ -1,8 +1,8 @@
 import { fitted, type Frame } from './frame.ts';
 
-/** A bar that is narrower has no edge: many of them would be nothing but edges. */
+/** A bar that is narrower than this has no outline, because the outline would hide its fill. */
 const EDGE_PX = 5;
-/** A bar that is narrower has no text. */
+/** A bar that is narrower than this has no text. */
 const TEXT_PX = 24;
 
 export interface Box {
@@ -12,23 +12,23 @@ export interface Box {
   readonly height: number;
 }
 
-/** How a bar looks. What colour says is said by its edge and its text, too. */
+/** The appearance of a bar. Its outline and text should also convey what its colour does. */
 export interface BarLook {
   readonly hue: string;
   readonly alpha: number;
-  /** Asked for where there is room. */
+  /** Returns the bar's text. It is called only if the bar is wide enough. */
   readonly text: () => string;
   readonly textHue?: string | undefined;
   readonly edgeHue?: string;
   readonly dash?: readonly number[] | undefined;
-  /** It stands out: nothing below shines through, and its edge is there however narrow it is. */
+  /** If true, the bar is opaque and has an outline at any width. */
   readonly isSpecial?: boolean;
   readonly isBold?: boolean;
-  /** It has no end, and no edge there. */
+  /** If true, the bar has no end, and its outline is open on the right. */
   readonly isOpen?: boolean;
 }
 
-/** Something that takes time: a bar with a text in it. */
+/** Draws an interval as a bar with text. */
 export function drawBar(frame: Frame, { left, right, top, height }: Box, look: BarLook): void {
   const { context, palette } = frame;
   const { hue, alpha, text, textHue = palette.text, isSpecial = false, isBold = false } = look;
@@ -69,7 +69,7 @@ function drawEdge({ context }: Frame, { left, right, top, height }: Box, look: B
   context.setLineDash([]);
 }
 
-/** Around what is selected. */
+/** Draws the selection outline around a bar. */
 export function drawSelected({ context, palette }: Frame, { left, right, top, height }: Box): void {
   context.strokeStyle = palette.select;
   context.lineWidth = 2;

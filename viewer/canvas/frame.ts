@@ -2,18 +2,18 @@ import { toUs, toX, type TimeWindow } from '../time/time-window.ts';
 import type { Palette } from './palette.ts';
 import { AXIS_PX } from './time-axis.ts';
 
-/** What all drawing needs to know, for one frame. */
+/** The context for drawing one frame of a diagram. */
 export interface Frame {
   readonly context: CanvasRenderingContext2D;
   readonly width: number;
   readonly height: number;
   readonly palette: Palette;
   readonly window: TimeWindow;
-  /** How far down the rows are scrolled, in px. */
+  /** The vertical scroll offset of the rows, in px. */
   readonly scroll: number;
 }
 
-/** A row of the picture, in px from the top of all rows. */
+/** A row of the diagram. `y` is its distance from the top of the first row, in px. */
 export interface PlacedRow {
   readonly key: string;
   readonly title: string;
@@ -25,12 +25,12 @@ export function xOf({ window, width }: Frame, us: number): number {
   return toX(us, window, width);
 }
 
-/** The moment at a place of the canvas. */
+/** Returns the time at an x coordinate of the canvas. */
 export function usAt({ window, width }: Frame, x: number): number {
   return toUs(x, window, width);
 }
 
-/** Where a row begins on the canvas. */
+/** Returns the y coordinate of a row's top edge on the canvas. */
 export function topOf({ scroll }: Frame, { y }: PlacedRow): number {
   return y - scroll + AXIS_PX;
 }
@@ -40,7 +40,7 @@ export function isInSight(frame: Frame, row: PlacedRow): boolean {
   return top + row.height > AXIS_PX && top < frame.height;
 }
 
-/** Rows from the top to the bottom, each at its place. */
+/** Places rows below each other, and returns them with their positions. */
 export function stacked<R extends { readonly height: number }>(
   rows: readonly R[],
 ): (R & { readonly y: number })[] {
@@ -52,13 +52,13 @@ export function stacked<R extends { readonly height: number }>(
   });
 }
 
-/** The height of all rows, in px. */
+/** Returns the total height of the rows, in px. */
 export function heightOf(rows: readonly PlacedRow[]): number {
   const last = rows.at(-1);
   return last === undefined ? 0 : last.y + last.height;
 }
 
-/** The row at a place of the canvas. */
+/** Returns the row at a y coordinate of the canvas. */
 export function rowAt<R extends PlacedRow>(
   frame: Frame,
   rows: readonly R[],
@@ -75,10 +75,10 @@ export function rowAt<R extends PlacedRow>(
   return rows[low];
 }
 
-/** A text, cut where the room ends; nothing where there is none. */
+/** Draws text, shortened with an ellipsis to fit `room` px. Draws nothing if the room is tiny. */
 export function fitted({ context }: Frame, text: string, x: number, y: number, room: number): void {
   if (room < 12) return;
-  // Most letters are wider than this: what cannot fit is not measured, nor what fits in any case.
+  // Measuring is slow, so first drop the characters that cannot fit even at 2.5 px each.
   let shown = text.slice(0, Math.floor(room / 2.5));
   const isCut = shown.length < text.length;
   if (isCut || shown.length * 8 > room) {
@@ -86,7 +86,7 @@ export function fitted({ context }: Frame, text: string, x: number, y: number, r
     if (isCut || wanted > room) {
       const share = Math.max(0, room - 9) / Math.max(1, wanted);
       let length = Math.floor(shown.length * Math.min(1, share));
-      // What is left may be wider than what was cut off.
+      // The estimate assumes equal character widths, so the rest may still be too wide.
       while (length > 1 && context.measureText(`${shown.slice(0, length)}…`).width > room) length--;
       if (length < 2) return;
       shown = `${shown.slice(0, length)}…`;

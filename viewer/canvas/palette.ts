@@ -1,4 +1,4 @@
-/** The colours of a canvas: the tokens of the page, as they are just now. */
+/** The current values of the page's CSS colour tokens, for drawing on a canvas. */
 export class Palette {
   readonly text: string;
   readonly dim: string;
@@ -17,7 +17,7 @@ export class Palette {
   readonly veil: string;
   readonly sans: string;
   readonly mono: string;
-  /** Told apart by people of any colour vision; what they mean is also said in another way. */
+  /** A colour-blind-safe palette. No information may depend on these hues alone. */
   readonly hues: readonly string[];
   readonly grey: string;
 

@@ -1,19 +1,19 @@
 import { lengthOf, zoomed, panned, toUs, type TimeWindow } from '../time/time-window.ts';
 
-/** Who draws, and is told what is done to the picture. Places are in pixels of the page. */
+/** Draws on a {@link Surface} and receives its pointer events. Coordinates are in CSS pixels. */
 export interface Painter {
   draw(context: CanvasRenderingContext2D, width: number, height: number): void;
-  /** The pointer is here, or gone. */
+  /** Called when the pointer moves, and with undefined when it leaves. */
   hover?(at: Place | undefined): void;
   click?(at: Place, event: MouseEvent): void;
   doubleClick?(at: Place): void;
-  /** What a drag from here moves, instead of the picture. */
+  /** Returns the item that a drag from a point moves. If undefined, the drag pans the canvas. */
   grab?(at: Place): Grip | undefined;
-  /** Dragged, or turned by a wheel, up or down by so many pixels. */
+  /** Called to scroll vertically, after a drag or a turn of the wheel. */
   scroll?(byPx: number): void;
 }
 
-/** Something in the picture that is dragged. */
+/** An item that is being dragged. */
 export interface Grip {
   move(to: Place): void;
   drop(): void;
@@ -24,8 +24,8 @@ export interface Place {
   readonly y: number;
 }
 
-/** What part of time a surface shows, and who may change it. */
-export interface Timed {
+/** Reads and changes the time window that a surface shows. */
+export interface WindowControl {
   window(): TimeWindow;
   bounds(): TimeWindow;
   setWindow(window: TimeWindow): void;
@@ -38,9 +38,9 @@ interface Drag {
   readonly grip: Grip | undefined;
 }
 
-/** A wheel's notch zooms by so much. */
-const ZOOM_A_PIXEL = 0.0022;
-/** A pointer that moves no further than this has clicked, in px. */
+/** The natural logarithm of the zoom factor per pixel of wheel movement. */
+const ZOOM_PER_PIXEL = 0.0022;
+/** A press counts as a click if the pointer moves less than this, in px. */
 const CLICK_PX = 4;
 
 /**
@@ -51,9 +51,9 @@ export function scrollsOuterPage({ ctrlKey, shiftKey, altKey }: WheelEvent): boo
 }
 
 /**
- * A canvas over a stretch of time: it follows the size of its element and the pixels of the screen,
- * draws when it is told to, at most once a frame, and makes zooming and panning of what a pointer
- * does. The wheel zooms at the pointer; with Shift, or turned sideways, it pans; a drag pans.
+ * A canvas with a horizontal time axis. It follows the size of its element and the screen's pixel
+ * density, and redraws at most once per frame. The wheel zooms at the pointer. A drag, a sideways
+ * scroll or the wheel with Shift pans.
  */
 export class Surface {
   readonly canvas: HTMLCanvasElement;
@@ -61,14 +61,14 @@ export class Surface {
   height = 1;
   private readonly context: CanvasRenderingContext2D;
   private readonly painter: Painter;
-  private readonly time: Timed;
+  private readonly time: WindowControl;
   private readonly observer: ResizeObserver;
   private frame = 0;
   private drag: Drag | undefined = undefined;
 
-  constructor(canvas: HTMLCanvasElement, painter: Painter, time: Timed) {
+  constructor(canvas: HTMLCanvasElement, painter: Painter, time: WindowControl) {
     const context = canvas.getContext('2d');
-    if (context === null) throw new Error('this browser draws no canvas');
+    if (context === null) throw new Error('this browser does not support canvas');
     this.canvas = canvas;
     this.context = context;
     this.painter = painter;
@@ -85,12 +85,12 @@ export class Surface {
     this.resize();
   }
 
-  /** Draw with the next frame. */
+  /** Schedules a redraw for the next animation frame. */
   invalidate(): void {
     if (this.frame === 0) this.frame = requestAnimationFrame(() => this.drawNow());
   }
 
-  /** The moment below a place. */
+  /** Returns the time at an x coordinate. */
   momentAt(x: number): number {
     return toUs(x, this.time.window(), this.width);
   }
@@ -114,7 +114,7 @@ export class Surface {
     this.height = Math.max(1, clientHeight);
     this.canvas.width = Math.round(this.width * devicePixelRatio);
     this.canvas.height = Math.round(this.height * devicePixelRatio);
-    // At once: a canvas of a new size is empty.
+    // Resizing clears a canvas, so draw immediately to avoid a flicker.
     this.drawNow();
   }
 
@@ -128,7 +128,7 @@ export class Surface {
     if (event.altKey) this.painter.scroll?.(dy);
     else if (isSideways) this.pan(Math.abs(dx) > Math.abs(dy) ? dx : dy);
     else {
-      const factor = Math.exp(dy * ZOOM_A_PIXEL);
+      const factor = Math.exp(dy * ZOOM_PER_PIXEL);
       const { x } = this.placeOf(event);
       this.time.setWindow(zoomed(window, factor, this.momentAt(x), this.time.bounds()));
     }

@@ -3,18 +3,18 @@ import { lengthText, momentText, ticksOf } from '../time/ticks.ts';
 import { lengthOf, toX, type TimeWindow } from '../time/time-window.ts';
 import type { Palette } from './palette.ts';
 
-/** Height of the axis above the rows of a picture, in px. */
+/** The height of the time axis, in px. */
 export const AXIS_PX = 24;
 
-/** Room for the label of a mark, in px. */
+/** The minimum distance between labelled ticks, in px. */
 const LABEL_PX = 104;
 
-/** A gap that is narrower has no edges: many of them would be nothing but edges. */
+/** Idle gaps that are narrower than this are not drawn, in px. */
 const GAP_PX = 4;
 
 /**
- * The head of a picture: an axis whose labels tell the time unless something else is said.
- * @param flag will stand above it, and labels leave room for it
+ * Draws the time axis with its ticks and labels.
+ * @param flag a flag that will be drawn on the axis; labels leave room for it
  */
 export function drawAxis(
   context: CanvasRenderingContext2D,
@@ -55,23 +55,23 @@ export function drawAxis(
   for (const us of majors) tick(context, x(us), AXIS_PX - 9, AXIS_PX);
   context.stroke();
   context.fillStyle = palette.dim;
-  const tell = (us: number, step: number): void => {
+  const drawLabel = (us: number, step: number): void => {
     const text = label(us, step);
     if (!texts.has(text)) write(text, x(us) + 4);
     texts.add(text);
   };
-  // Where time goes on after a gap says more than a round number does.
-  for (const us of afterGaps) tell(us, Math.min(stepUs, 1000));
-  for (const us of majors) tell(us, stepUs);
+  // Label the ends of gaps first, because they are more informative than round numbers.
+  for (const us of afterGaps) drawLabel(us, Math.min(stepUs, 1000));
+  for (const us of majors) drawLabel(us, stepUs);
 }
 
-/** What part of an axis has a text, in px. */
-interface Taken {
+/** The horizontal extent of a label, in px. */
+interface LabelExtent {
   readonly from: number;
   readonly until: number;
 }
 
-/** A gap looks torn out: time goes on behind its second edge. */
+/** Draws a shortened idle gap as a grey band between dashed lines. */
 function drawGap(
   context: CanvasRenderingContext2D,
   x: number,
@@ -89,7 +89,7 @@ function drawGap(
   context.setLineDash([]);
 }
 
-/** The gaps that can be seen, with their edges in px. */
+/** Returns the visible gaps with the x coordinates of their edges. */
 function gapsIn(
   window: TimeWindow,
   width: number,
@@ -101,7 +101,7 @@ function gapsIn(
   });
 }
 
-/** Faint lines below an axis, through a whole picture, and the gaps that are cut short. */
+/** Draws the vertical grid lines and the idle gaps across the whole diagram. */
 export function drawGrid(
   context: CanvasRenderingContext2D,
   window: TimeWindow,
@@ -118,14 +118,14 @@ export function drawGrid(
   for (const { x, end } of gapsIn(window, width)) drawGap(context, x, end, height, palette);
 }
 
-/** What is at a place of a picture that is so wide. */
+/** A label at position `x` of an axis that is `width` px wide. */
 export interface Flag {
   readonly x: number;
   readonly width: number;
   readonly text: string;
 }
 
-/** A flag on the axis. */
+/** Draws a flag on the axis. */
 export function drawFlag(
   context: CanvasRenderingContext2D,
   flag: Flag,
@@ -144,12 +144,12 @@ export function drawFlag(
   context.fillText(flag.text, from + 6, AXIS_PX / 2 - 0.5);
 }
 
-/** What a flag takes of the axis; nothing if it is out of sight. */
+/** Returns the extent of a flag, which is empty if the flag is off screen. */
 function boxOf(
   context: CanvasRenderingContext2D,
   { x, width, text }: Flag,
   { sans }: Palette,
-): Taken {
+): LabelExtent {
   if (!(x >= -1 && x <= width + 1)) return { from: -Infinity, until: -Infinity };
   context.font = `600 11px ${sans}`;
   const box = context.measureText(text).width + 12;

@@ -2,17 +2,17 @@ import { lowerBound } from '../../report/lists.ts';
 import { clamp, lengthOf, panned, toUs, toX, type TimeWindow } from '../time/time-window.ts';
 import { Palette } from './palette.ts';
 
-/** What a strip shows, and who may change the window in it. */
-export interface Stripped {
+/** Provides the content of a {@link WindowStrip}, and receives changes of its window. */
+export interface StripSource {
   window(): TimeWindow;
   bounds(): TimeWindow;
   setWindow(window: TimeWindow): void;
   showAll(): void;
-  /** What lies below the window. */
+  /** Draws the content, on top of which the window is drawn. */
   draw(context: CanvasRenderingContext2D, size: StripSize, palette: Palette): void;
-  /** Where one is; undefined = nowhere. */
+  /** Returns the time of the cursor, or undefined if there is none. */
   cursor(): number | undefined;
-  /** Clicked, without a drag, inside the window or outside of it. */
+  /** Called for a click without a drag. `isInside` is true if it was within the window. */
   click(us: number, isInside: boolean): void;
 }
 
@@ -24,7 +24,7 @@ export interface StripSize {
 const EDGE_PX = 6;
 const COLUMN_PX = 2;
 
-/** What a drag in the strip does. */
+/** A drag that moves the window or one of its edges, or selects a new window. */
 interface Drag {
   readonly kind: 'move' | 'from' | 'until' | 'new';
   readonly startX: number;
@@ -34,16 +34,16 @@ interface Drag {
 
 const CURSORS = { move: 'grab', from: 'ew-resize', until: 'ew-resize', new: 'crosshair' } as const;
 
-/** All of something in a strip, and the window in it: drag it, its edges, or a new one. */
+/** An overview strip in which the user can move, resize or select the visible window. */
 export class WindowStrip {
   private readonly canvas: HTMLCanvasElement;
-  private readonly whole: Stripped;
+  private readonly whole: StripSource;
   private palette = new Palette();
   private frame = 0;
   private drag: Drag | undefined = undefined;
   private readonly observer: ResizeObserver;
 
-  constructor(canvas: HTMLCanvasElement, whole: Stripped) {
+  constructor(canvas: HTMLCanvasElement, whole: StripSource) {
     this.canvas = canvas;
     this.whole = whole;
     this.observer = new ResizeObserver(() => this.invalidate());
@@ -59,13 +59,13 @@ export class WindowStrip {
     cancelAnimationFrame(this.frame);
   }
 
-  /** The colours have changed. */
+  /** Redraws the strip after a change of theme. */
   recolour(): void {
     this.palette = new Palette();
     this.invalidate();
   }
 
-  /** Draw with the next frame. */
+  /** Schedules a redraw for the next animation frame. */
   invalidate(): void {
     if (this.frame === 0) this.frame = requestAnimationFrame(() => this.drawNow());
   }
@@ -147,7 +147,7 @@ export class WindowStrip {
   };
 }
 
-/** How many of some places, ascending, fall on each two pixels of a strip. */
+/** Counts the sorted times that fall into each column of a strip. */
 export function countsIn(sorted: Float64Array, bounds: TimeWindow, width: number): Uint32Array {
   const counts = new Uint32Array(Math.ceil(width / COLUMN_PX));
   let before = 0;
@@ -159,7 +159,7 @@ export function countsIn(sorted: Float64Array, bounds: TimeWindow, width: number
   return counts;
 }
 
-/** As bars; the square root lets single ones be seen beside thousands. */
+/** Draws counts as bars, on a square-root scale so that small counts stay visible. */
 export function drawCounts(
   context: CanvasRenderingContext2D,
   counts: Uint32Array,

@@ -62,7 +62,7 @@ export function NodeMark(props: NodeProps): VNode {
   };
   return (
     <g
-      class={`node ${styleClass(look)} status-${status}`}
+      class={`member ${styleClass(look)} status-${status}`}
       style={{ transform: `translate(${x}px, ${y}px)` }}
       data-node={id}
       {...(onPick === undefined

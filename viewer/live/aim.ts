@@ -1,51 +1,51 @@
 import { topOf, usAt, rowAt } from '../canvas/frame.ts';
 import type { RunModel } from '../model/run-model.ts';
-import type { Picture } from '../run/picture.ts';
+import type { DiagramFrame } from '../run/diagram-frame.ts';
 
-/** A place on the lane of a node where nothing stands. */
+/** An empty point on a node's lane. */
 export interface Spot {
   readonly kind: 'spot';
   readonly node: string;
   readonly us: number;
 }
 
-/** A message of a run, as a plan names it. */
+/** A message, identified in the same way as in a plan's overrides. */
 export interface AimedMessage {
   readonly link: string;
   readonly type: string;
   readonly n: number;
-  /** How long it took, in µs. */
+  /** The message's latency, in µs. */
   readonly tookUs: number;
 }
 
-/** What the reader may do something to: a node from a moment on, a message, a fault. */
+/** The subject of the timeline's menu: a node at a time, a message or a fault. */
 export interface Aim {
   readonly us: number;
   readonly node?: string | undefined;
   readonly message?: AimedMessage | undefined;
-  /** The id of a fault. */
+  /** The ID of a fault. */
   readonly fault?: string | undefined;
 }
 
-export function spotAt(picture: Picture, x: number, y: number): Spot | undefined {
-  const row = rowAt(picture, picture.rows, y);
-  if (row?.kind !== 'lane' || y < topOf(picture, row)) return undefined;
-  const us = plainUs(picture, x);
-  const { id: node } = picture.model.lanes[row.lane]!;
-  if (us < 0 || us > picture.model.data.endUs) return undefined;
+export function spotAt(diagram: DiagramFrame, x: number, y: number): Spot | undefined {
+  const row = rowAt(diagram, diagram.rows, y);
+  if (row?.kind !== 'lane' || y < topOf(diagram, row)) return undefined;
+  const us = plainUs(diagram, x);
+  const { id: node } = diagram.model.lanes[row.lane]!;
+  if (us < 0 || us > diagram.model.data.endUs) return undefined;
   return { kind: 'spot', node, us };
 }
 
-/** The moment at a place, no finer than a pixel, so that plans hold plain numbers. */
-export function plainUs(picture: Picture, x: number): number {
-  const us = usAt(picture, x);
-  const pixelUs = usAt(picture, x + 1) - us;
+/** Returns the time at an x coordinate, rounded to the precision of a pixel to keep plans tidy. */
+export function plainUs(diagram: DiagramFrame, x: number): number {
+  const us = usAt(diagram, x);
+  const pixelUs = usAt(diagram, x + 1) - us;
   let step = 1;
   while (step * 10 <= pixelUs) step *= 10;
   return Math.round(us / step) * step;
 }
 
-/** What a record is about: its node right after it, and the message that it sends or brings. */
+/** Aims at a record's node just after the record, and at the message that it sends or delivers. */
 export function aimAt({ data, flights }: RunModel, record: number): Aim {
   const us = (data.timeUs[record] as number) + 1;
   const node = data.string(data.node[record] as number);

@@ -1,18 +1,19 @@
 import type { Host } from '../../sim/index.ts';
 
-/** Called when a task of its own begins. */
+/** A callback that runs at the start of a new macrotask. */
 type Task = () => void;
 
 /**
- * A host in a browser, for a worker that runs one world after the other. A message to oneself is
- * the only task there that comes at once; its channel is made before guards forbid that.
+ * Creates the simulator's host for a web worker. A message to itself is the only way for a worker
+ * to start a macrotask without delay. The channel is created here, before the simulator's guards
+ * forbid that.
  */
 export function browserHost(): Host {
   const { port1, port2 } = new MessageChannel();
   let next: Task = () => {};
   port1.addEventListener('message', () => next());
   port1.start();
-  // Bound, since nodes' code runs between.
+  // Bind the method now, because node code may run before it is called.
   const post = port2.postMessage.bind(port2, 0);
   const inNewTask = (task: Task): void => {
     next = task;
@@ -20,10 +21,10 @@ export function browserHost(): Host {
   };
   let stray: (event: PromiseRejectionEvent) => void = () => {};
   return {
-    // A task begins when no microtask is left.
+    // A macrotask starts only when the microtask queue is empty.
     drain: inNewTask,
-    // The browser reports a rejection in a task that it queues after the microtasks: two of ours
-    // later it has done so.
+    // The browser reports an unhandled rejection in a task that it queues after the microtasks.
+    // That task has run by the time the second of our tasks starts.
     yield: (task) => inNewTask(() => inNewTask(task)),
     runStarts(onStrayRejection) {
       stray = (event) => {

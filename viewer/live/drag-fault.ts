@@ -3,7 +3,7 @@ import { xOf } from '../canvas/frame.ts';
 import type { Grip } from '../canvas/surface.ts';
 import type { Session } from '../play/session.ts';
 import { hitAt } from '../run/hit.ts';
-import type { Picture } from '../run/picture.ts';
+import type { DiagramFrame } from '../run/diagram-frame.ts';
 import { plainUs } from './aim.ts';
 import { editable, withFault } from './edits.ts';
 
@@ -13,16 +13,21 @@ const END_PX = 5;
 type Part = 'start' | 'end' | 'all';
 
 /** Starts to drag the fault at a point, if there is one. The run is recomputed during the drag. */
-export function gripAt(session: Session, picture: Picture, x: number, y: number): Grip | undefined {
-  const hit = hitAt(picture, x, y);
+export function gripAt(
+  session: Session,
+  diagram: DiagramFrame,
+  x: number,
+  y: number,
+): Grip | undefined {
+  const hit = hitAt(diagram, x, y);
   if (hit?.kind !== 'fault') return undefined;
   const { id, fromUs, untilUs } = hit.fault;
   const fault = session.state.faults.find((action) => action.id === id);
   if (fault === undefined) return undefined;
-  const [from, until] = [xOf(picture, fromUs), xOf(picture, untilUs)];
+  const [from, until] = [xOf(diagram, fromUs), xOf(diagram, untilUs)];
   const isWide = until - from > 3 * END_PX;
   const part = isWide && x - from < END_PX ? 'start' : isWide && until - x < END_PX ? 'end' : 'all';
-  const startUs = plainUs(picture, x);
+  const startUs = plainUs(diagram, x);
   const target = editable(session.state.spec, session.state.faults, id);
   let { spec } = target;
   return {
@@ -30,7 +35,7 @@ export function gripAt(session: Session, picture: Picture, x: number, y: number)
     move(to) {
       spec = withFault(
         spec,
-        moved({ ...fault, id: target.id }, part, (plainUs(picture, to.x) - startUs) / 1000),
+        moved({ ...fault, id: target.id }, part, (plainUs(diagram, to.x) - startUs) / 1000),
       );
       void session.show(spec, session.activityWith(spec), true);
     },

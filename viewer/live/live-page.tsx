@@ -5,7 +5,7 @@ import { Guide } from '../play/guide.tsx';
 import type { Session } from '../play/session.ts';
 import { DIAGRAM } from '../run/diagram.ts';
 import type { Hit } from '../run/hit.ts';
-import type { Picture } from '../run/picture.ts';
+import type { DiagramFrame } from '../run/diagram-frame.ts';
 import type { Row } from '../run/rows.ts';
 import type { RunApp } from '../run/run-app.ts';
 import { RUN_PAGE } from '../run/run-page.tsx';
@@ -15,7 +15,7 @@ import { Menu } from './menu.tsx';
 import { TryPanel } from './try-panel.tsx';
 
 /** Returns the parts of the timeline for a run that can be changed. */
-export function livePage(session: Session): PageParts<RunApp, Row, Picture, Hit | Spot> {
+export function livePage(session: Session): PageParts<RunApp, Row, DiagramFrame, Hit | Spot> {
   const { tabs, linesOf, keys } = RUN_PAGE;
   const menuKey: Binding<RunApp> = {
     keys: ['x'],
@@ -37,7 +37,7 @@ export function livePage(session: Session): PageParts<RunApp, Row, Picture, Hit 
 }
 
 /** Extends the diagram, so that a click also opens a menu and faults can be dragged. */
-function drawingOf(session: Session): Drawing<RunApp, Picture, Hit | Spot> {
+function drawingOf(session: Session): Drawing<RunApp, DiagramFrame, Hit | Spot> {
   const openMenu = (aim: Aim | undefined): void => session.store.set({ aim, isMenuFocused: false });
   return {
     ...DIAGRAM,

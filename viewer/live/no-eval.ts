@@ -1,4 +1,5 @@
 import { config } from 'zod';
 
-// Zod would compile its checks, which the policy of the page forbids. Imported before any schema.
+// Zod compiles its validators with `eval`, which the page's policy forbids. Import this module
+// before any schema is created.
 config({ jitless: true });

@@ -1,17 +1,17 @@
 import type { RunData } from '../model/run-data.ts';
 
-/** Columns of numbers that are equal where two runs are; `strings` are numbers of strings. */
+/** The columns that hold string IDs. `numbers` lists all columns that are compared. */
 const strings = ['node', 'label', 'from', 'to'] as const;
 const numbers = ['event', 'timeUs', 'n', ...strings] as const;
 
 /**
- * Up to which moment two runs are the same, in µs: that of the first record in which they differ;
- * Infinity if they do not.
+ * Returns the time of the first record in which two runs differ, in µs, or Infinity if they are
+ * identical.
  */
 export function sameUntil(before: RunData, after: RunData): number {
   const length = Math.min(before.length, after.length);
   const earlier = (i: number): number => Math.min(before.timeUs[i]!, after.timeUs[i]!);
-  // Strings and contents are numbered as they come, so each needs to be compared but once.
+  // IDs are assigned in order of first use, so each string and payload is compared only once.
   let [string, payload] = [0, 0];
   for (let i = 0; i < length; i++) {
     const differs =

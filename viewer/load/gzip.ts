@@ -1,4 +1,4 @@
-/** @throws DOMException if it is none */
+/** @throws DOMException if the string is not valid base64 */
 export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const binary = atob(text);
   const bytes = new Uint8Array(binary.length);

@@ -1,16 +1,16 @@
 import { PageError, PageFile } from '../../report/page/page-file.ts';
 import { fromBase64, gunzipped } from './gzip.ts';
 
-/** The id of the element that holds the data of the page. */
+/** The ID of the element that holds the page's data. */
 export const DATA_ID = 'faultlab-data';
 
 /**
- * What a page holds: base64 of the gzip of a page file.
- * @throws PageError that says what is wrong with it
+ * Decodes a page's data, which is a gzipped page file in base64.
+ * @throws PageError if the data is missing or damaged
  */
 export async function readData(base64: string | undefined): Promise<PageFile> {
   if (base64 === undefined || base64.trim() === '') {
-    throw new PageError('This page holds no data: it is a template, or was cut off.');
+    throw new PageError('This page contains no data. It is a template, or was truncated.');
   }
   return new PageFile(await unzipped(bytesOf(base64)));
 }
@@ -19,17 +19,19 @@ function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   try {
     return fromBase64(base64);
   } catch {
-    throw new PageError('The data in this page is not base64: it is damaged or cut off.');
+    throw new PageError('The data in this page is not base64, so it is damaged or truncated.');
   }
 }
 
 async function unzipped(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   if (typeof DecompressionStream === 'undefined') {
-    throw new PageError('This browser cannot decompress data: it is older than 2023.');
+    throw new PageError('This browser cannot decompress data. Use a browser from 2023 or later.');
   }
   try {
     return await gunzipped(bytes);
   } catch {
-    throw new PageError('The data in this page cannot be decompressed: it is damaged or cut off.');
+    throw new PageError(
+      'The data in this page cannot be decompressed. It is damaged or truncated.',
+    );
   }
 }

@@ -1,31 +1,33 @@
 import type { RunData } from './run-data.ts';
 
-/** What an event could have known of, and what could know of it (Lamport's happened-before). */
+/** The causal past and future of an event, according to Lamport's happened-before relation. */
 export interface Cone {
-  /** By event: {@link PAST}, {@link FUTURE} or 0. */
+  /** For each event, {@link PAST}, {@link FUTURE} or 0. */
   readonly of: Uint8Array;
-  /** By lane: up to which time it lies in the past, in µs; -Infinity if none of it does. */
+  /** For each lane, the time of its last event in the past, in µs, or -Infinity if it has none. */
   readonly pastUntilUs: Float64Array;
-  /** By lane: from which time on it lies in the future; Infinity if none of it does. */
+  /**
+   * For each lane, the time of its first event in the future, in µs, or Infinity if it has none.
+   */
   readonly futureFromUs: Float64Array;
 }
 
 export const PAST = 1;
 export const FUTURE = 2;
 
-/** The events of a run: who causes whom, and on which lane each happens. */
+/** Indexes the events of a run by cause, by effect and by lane. */
 export class Causality {
-  /** By number: index of its first record, which is the event itself; -1 if there is none. */
+  /** For each event, the index of its first record, or -1 if the trace does not contain it. */
   readonly recordOf: Int32Array;
-  /** By event: its lane; -1 if it happens to the world. */
+  /** For each event, its lane, or -1 if it belongs to no node. */
   readonly laneOf: Int16Array;
   private readonly data: RunData;
   private readonly lanes: number;
-  /** Effects of event e: `effects[starts[e]]` to before `effects[starts[e + 1]]`, ascending. */
+  /** The effects of event `e` are the elements of `effects` from `starts[e]` to `starts[e + 1]`. */
   private readonly starts: Uint32Array;
   private readonly effects: Uint32Array;
 
-  /** @param laneOfNode by number of a string */
+  /** @param laneOfNode the lane of each node, indexed by the string ID of its name */
   constructor(data: RunData, laneOfNode: Int16Array, lanes: number) {
     this.data = data;
     this.lanes = lanes;
@@ -55,12 +57,12 @@ export class Causality {
     }
   }
 
-  /** Number of the last event. */
+  /** The number of the last event. */
   get last(): number {
     return this.recordOf.length - 1;
   }
 
-  /** The event that scheduled it; undefined for one that the set-up did, or that is not there. */
+  /** Returns the event that scheduled an event, or undefined if the trace has no earlier cause. */
   causeOf(event: number): number | undefined {
     const i = this.recordOf[event] ?? -1;
     if (i < 0) return undefined;
@@ -68,13 +70,13 @@ export class Causality {
     return cause < event ? cause : undefined;
   }
 
-  /** The events that it scheduled, as far as the trace has them. */
+  /** Returns the recorded events that an event scheduled. */
   effectsOf(event: number): readonly number[] {
     const { starts } = this;
     return Array.from(this.effects.subarray(starts[event] ?? 0, starts[event + 1] ?? 0));
   }
 
-  /** The chain of causes, the event itself first. */
+  /** Returns an event followed by its cause, the cause of that, and so on. */
   chainOf(event: number): number[] {
     const chain = [event];
     for (;;) {
@@ -84,7 +86,10 @@ export class Causality {
     }
   }
 
-  /** Past and future of an event. One pass each: what is before comes before. */
+  /**
+   * Computes the past and the future of an event. Causes precede effects, so one pass each
+   * suffices.
+   */
   coneOf(event: number): Cone {
     const of = new Uint8Array(this.last + 1);
     const pastUntilUs = new Float64Array(this.lanes).fill(-Infinity);
@@ -96,7 +101,7 @@ export class Causality {
   }
 
   private markPast(event: number, of: Uint8Array, untilUs: Float64Array): void {
-    // By lane: the latest event of which somebody could know.
+    // For each lane, the latest event that is known to be in the past.
     const latest = new Float64Array(this.lanes).fill(-1);
     of[event] = PAST;
     for (let e = event; e >= 0; e--) {

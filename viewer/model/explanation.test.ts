@@ -18,7 +18,7 @@ async function modelOf(scenario: string, seed: string, specimen: string): Promis
 const told = ({ explanation }: RunModel): string[] =>
   explanation.map(({ who, text }) => `${who} ${text}`);
 
-test('a vote of an earlier term makes a second leader', async () => {
+test('the explanation of two leaders includes the stale vote', async () => {
   expect(told(await modelOf('raft/late-votes', '1', 'R9'))).toEqual([
     "s3 votes for s0 in term 2: the candidate's log is equally up-to-date",
     's1 is leader, term 3',
@@ -26,7 +26,7 @@ test('a vote of an earlier term makes a second leader', async () => {
   ]);
 });
 
-test('what was written without an answer is told beside the read of it', async () => {
+test('the explanation of a read includes the unacknowledged write', async () => {
   const model = await modelOf('kv/chaos', '3', 'KV3');
   expect(told(model)).toContain(
     'server applies the put of k0 from c0, which creates version 12 (the message is lost)',

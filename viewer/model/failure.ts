@@ -10,6 +10,8 @@ export interface Cause {
   readonly timeUs: number;
   readonly record: number;
   readonly text: string;
+  /** True for a fault that affected a single message. */
+  readonly isMessage?: boolean;
 }
 
 /** The operations that conflict in a failed run, and the faults that preceded the failure. */
@@ -106,7 +108,7 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
       continue;
     const label = data.labelOf(sent) || data.string(data.label[sent]!);
     const text = `“${label}” from ${from} to ${to} ${verb}`;
-    causes.push({ kind: 'fault', timeUs: flights.fromUs[i]!, record: sent, text });
+    causes.push({ kind: 'fault', timeUs: flights.fromUs[i]!, record: sent, text, isMessage: true });
   }
   return causes.toSorted((a, b) => a.record - b.record);
 }

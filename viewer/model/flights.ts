@@ -2,7 +2,7 @@ import { groupBy, lowerBound } from '../../report/lists.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import type { RunData } from './run-data.ts';
 
-/** What became of a message. */
+/** The possible outcomes of a message. */
 export const fates = [
   'delivered',
   'lost',
@@ -10,24 +10,24 @@ export const fates = [
   'delayed',
   'held',
   'damaged',
-  'under way',
+  'in flight',
 ] as const;
 export type Fate = (typeof fates)[number];
 
-/** The messages of a run, by their sending: a column a field. */
+/** The messages of a run in the order in which they were sent, stored as one array per field. */
 export class Flights {
   readonly length: number;
-  /** Index of the record of its sending. */
+  /** The index of each message's `send` record. */
   readonly sent: Int32Array;
-  /** Index of the record of its end: arrival or loss; -1 if it was under way at the end. */
+  /** The index of the record of each message's arrival or loss, or -1 if it has neither. */
   readonly ended: Int32Array;
   readonly fromUs: Float64Array;
   readonly untilUs: Float64Array;
-  /** Place in {@link fates}. */
+  /** The index of each message's outcome in {@link fates}. */
   readonly fate: Uint8Array;
-  /** Flights by the record of their arrival. */
+  /** The index of each message, by the record of its arrival or loss. */
   private readonly byEnd = new Map<number, number>();
-  /** For each block of flights, the latest end so far: what lies before has landed. */
+  /** For each block of messages, the latest end time in that block and all earlier ones. */
   private readonly latest: Float64Array;
 
   constructor(data: RunData) {
@@ -55,22 +55,22 @@ export class Flights {
     return fates[this.fate[i] as number] as Fate;
   }
 
-  /** The flight that ended with a record; undefined if none did. */
+  /** Returns the message whose arrival or loss is this record, if there is one. */
   endedBy(record: number): number | undefined {
     return this.byEnd.get(record);
   }
 
-  /** The flights that a record of a sending began. */
+  /** Returns the messages of a `send` record. There are several if the message was duplicated. */
   begunBy(record: number): number[] {
     const found: number[] = [];
     for (let i = lowerBound(this.sent, record); this.sent[i] === record; i++) found.push(i);
     return found;
   }
 
-  /** The range of flights of which some may touch a stretch of time: [first, end). */
+  /** Returns a range of indexes that contains all messages in flight during an interval. */
   during(fromUs: number, untilUs: number): [first: number, end: number] {
     const end = lowerBound(this.fromUs, untilUs);
-    // Ends so far ascend, so all blocks before this one have landed.
+    // `latest` is sorted, so all messages in the blocks before this one have ended.
     const first = lowerBound(this.latest, fromUs) << BLOCK_BITS;
     return [Math.min(first, end), end];
   }
@@ -84,7 +84,7 @@ interface Row {
   readonly fate: Fate;
 }
 
-/** What was noted of a message by its sender. */
+/** The records that belong to one sent message. */
 interface Sending {
   readonly sent: number;
   lost: number;
@@ -121,10 +121,10 @@ function rowsOf({ sent, lost, remark, arrivals }: Sending): Row[] {
     return { sent, ended, fate: i > 0 ? 'duplicated' : (remark ?? 'delivered') };
   });
   if (lost >= 0) return [...landed, { sent, ended: lost, fate: 'lost' }];
-  return landed.length > 0 ? landed : [{ sent, ended: -1, fate: 'under way' }];
+  return landed.length > 0 ? landed : [{ sent, ended: -1, fate: 'in flight' }];
 }
 
-/** Of those that simply arrived, some took much longer than others of their type. */
+/** Marks delivered messages as delayed if they took much longer than others of their type. */
 function markSlow(data: RunData, flights: Flights): void {
   const arrived = fates.indexOf('delivered');
   const plain = Array.from(flights.fate.keys()).filter((i) => flights.fate[i] === arrived);

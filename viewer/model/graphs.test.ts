@@ -17,7 +17,7 @@ function graphs(records: readonly Given[], history: readonly ReturnType<typeof l
   return graphsOf(new Flights(data), new Operations(data));
 }
 
-/** The values of all lines of a graph, for each ten µs up to 40. */
+/** Returns the values of each line of a graph, in steps of 10 µs up to 40. */
 function valuesOf({ lines }: Graph): Record<string, (number | null)[]> {
   const steps = [0, 10, 20, 30];
   return Object.fromEntries(
@@ -25,7 +25,7 @@ function valuesOf({ lines }: Graph): Record<string, (number | null)[]> {
   );
 }
 
-test('messages are counted where they end, and those under way at a moment', () => {
+test('messages are counted when they end, and while they are in flight', () => {
   const [messages, underWay] = graphs(
     [
       ends('send', 0, 0),
@@ -41,7 +41,7 @@ test('messages are counted where they end, and those under way at a moment', () 
   expect(valuesOf(underWay!)).toEqual({ messages: [0, 2, 1, 1] });
 });
 
-test('operations are counted where they return; how long they took is told of those', () => {
+test('operations and their latencies are counted when they return', () => {
   const failed = { ...line(3, 14, 19), status: 'failed' } as const;
   const [operations, took] = graphs(
     [{ timeUs: 50 }],
@@ -54,7 +54,7 @@ test('operations are counted where they return; how long they took is told of th
   });
 });
 
-test('what a run has none of has no graph', () => {
+test('empty graphs are omitted', () => {
   expect(graphs([{ kind: 'wake' }], [line(0, 0, undefined)])).toEqual([]);
 });
 

@@ -7,35 +7,35 @@ import { lengthOf, momentAt, placeOf, type TimeWindow } from '../time/time-windo
 /** One line of a graph. */
 export interface GraphLine {
   readonly name: string;
-  /** Place in the hues of the palette. */
+  /** An index into the palette's hues. */
   readonly hue: number;
   readonly isDashed: boolean;
-  /** Its value for a stretch of time; null = it has none there. */
+  /** Returns the line's value for an interval, or null if it has none there. */
   readonly in: (fromUs: number, untilUs: number) => number | null;
 }
 
-/** What is counted or measured over time. */
+/** A plot of counts or measurements over time. */
 export interface Graph {
   readonly title: string;
-  /** What its numbers are: `ms`; '' = counted, so many each step. */
+  /** The unit of the values, such as `ms`. An empty string means a count per step. */
   readonly unit: string;
   readonly lines: readonly GraphLine[];
 }
 
-/** A window cut into steps of equal length, which stay where they are when it is moved. */
+/** A window divided into steps of equal width. The steps do not shift when the window pans. */
 export interface Steps {
-  /** Their length, but for those in which a gap is cut short. */
+  /** The duration of a step. A step that contains a shortened gap covers more time. */
   readonly stepUs: number;
-  /** Where each begins, on the axis and in time, ascending. */
+  /** The start of each step on the axis, in ascending order. */
   readonly places: readonly number[];
   readonly fromUs: readonly number[];
   readonly untilUs: readonly number[];
 }
 
-/** So many pixels a step at least. */
+/** The minimum width of a step, in px. */
 const STEP_PX = 6;
 
-/** Messages and operations over time; what a run has none of is left out. */
+/** Returns the graphs of a run's messages and operations, without those that would be empty. */
 export function graphsOf(flights: Flights, operations: Operations): Graph[] {
   return [...messageGraphs(flights), ...operationGraphs(operations)];
 }
@@ -53,7 +53,7 @@ export function stepsOf(window: TimeWindow, width: number): Steps {
 function messageGraphs(flights: Flights): Graph[] {
   if (flights.length === 0) return [];
   const lost = fates.indexOf('lost');
-  const pending = fates.indexOf('under way');
+  const pending = fates.indexOf('in flight');
   const ends = (isWanted: (fate: number) => boolean): Float64Array =>
     flights.untilUs.filter((_us, i) => isWanted(flights.fate[i] as number)).toSorted();
   const arrived = ends((fate) => fate !== lost && fate !== pending);
@@ -69,7 +69,7 @@ function messageGraphs(flights: Flights): Graph[] {
       ],
     },
     {
-      title: 'Under way',
+      title: 'In flight',
       unit: 'at a time',
       lines: [
         {
@@ -111,7 +111,7 @@ function operationGraphs({ all }: Operations): Graph[] {
   return [
     counts,
     {
-      title: 'They took',
+      title: 'Latency',
       unit: 'ms',
       lines: [
         { name: 'median', hue: 2, isDashed: false, in: quantile(0.5) },

@@ -4,14 +4,17 @@ import { fates, type Flights } from './flights.ts';
 import { QUIET, type RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
 
-/** A gap is longer than so many times what a usual message takes, and cut to so much of it. */
+/**
+ * A gap is idle if it exceeds this multiple of the typical latency. `KEPT` is the multiple that
+ * remains.
+ */
 const LONG = 2;
 const KEPT = 0.6;
-/** Where nothing is sent, a message would take this share of the run. */
+/** In a run without messages, the typical latency is assumed to be this share of the run. */
 const SHARE = 0.02;
 /**
- * The time of a run with its idle stretches cut short. It is idle while nothing is sent, arrives or
- * befalls a node, and nobody works.
+ * Returns a time axis on which idle gaps are shortened. A gap is idle if it contains only timer
+ * events and no node is working on a span.
  */
 export function idleTime(data: RunData, flights: Flights): ShortTime {
   const flightUs = usualUs(data, flights);
@@ -29,14 +32,14 @@ export function idleTime(data: RunData, flights: Flights): ShortTime {
   for (const [i, untilUs] of times.entries()) {
     const fromUs = times[i - 1] ?? 0;
     if (untilUs - fromUs <= flightUs * LONG) continue;
-    // Even numbers of edges before it: nobody is at work.
+    // After an even number of interval edges, no span is in progress.
     const isIdle = lowerBound(busy, fromUs + 1) % 2 === 0;
     if (isIdle) gaps.push({ fromUs, untilUs });
   }
   return new ShortTime(gaps, flightUs * KEPT);
 }
 
-/** What nine of ten messages take at most. */
+/** Returns the 90th percentile of the latencies, in µs. */
 function usualUs(data: RunData, flights: Flights): number {
   const lost = fates.indexOf('lost');
   const took = flights.untilUs

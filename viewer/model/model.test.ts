@@ -7,14 +7,14 @@ import { Flights } from './flights.ts';
 import { nodeHistories } from './states.ts';
 import { nodeLanes } from './nodes.ts';
 import { Operations, tracksOf } from './operations.ts';
-import { Told } from './revealed.ts';
+import { RevealedState } from './revealed.ts';
 import { runModel } from './run-model.ts';
 import { unionOf } from './spans.ts';
-import { searched } from './search.ts';
+import { searchRecords } from './search.ts';
 
 type Given = Partial<TraceRecord>;
 
-/** A message from one node to another: its sending in one event, its arrival in the next. */
+/** Returns the records of a message that is sent in one event and arrives in the next. */
 const sent = (event: number, from: string, to: string, n: number): Given => {
   return { event, kind: 'send', node: from, label: 'ping', from, to, n };
 };
@@ -23,7 +23,7 @@ const arrives = (event: number, cause: number, from: string, to: string, n: numb
 };
 
 describe('the data of a page', () => {
-  test('are what was recorded, record by record', () => {
+  test('contains every record', () => {
     const records: Given[] = [
       { kind: 'wake', node: 'a', incarnation: 2 },
       { kind: 'log', text: 'hello', node: 'b' },
@@ -34,13 +34,13 @@ describe('the data of a page', () => {
     for (const [i, record] of records.entries()) expect(data.record(i)).toMatchObject(record);
   });
 
-  test('find an event by its number, and a moment', () => {
+  test('finds an event by number or time', () => {
     const data = dataOf([{ event: 2 }, { event: 2, kind: 'log' }, { event: 7 }]);
     expect([1, 2, 3, 7, 8].map((event) => data.firstOf(event))).toEqual([0, 0, 2, 2, 3]);
     expect([0, 20, 21, 70, 71].map((us) => data.firstAt(us))).toEqual([0, 0, 2, 2, 3]);
   });
 
-  test('cut payloads that are very long, and say so', () => {
+  test('truncates very long payloads with a note', () => {
     const data = dataOf([{ payload: { text: 'x'.repeat(50_000) } }]);
     expect(data.payloadAt(0)).toMatch(/x \.\.\. \(50011 characters in total\)$/);
   });
@@ -52,7 +52,7 @@ describe('messages', () => {
     return Array.from({ length: flights.length }, (_, i) => flights.fateOf(i));
   };
 
-  test('arrive, are lost, are held, come twice, or are under way at the end', () => {
+  test('arrive, are lost, are held, are duplicated, or are still in flight at the end', () => {
     expect(fatesOf([sent(1, 'a', 'b', 0), arrives(2, 1, 'a', 'b', 0)])).toEqual(['delivered']);
     expect(fatesOf([sent(1, 'a', 'b', 0), { ...sent(1, 'a', 'b', 0), kind: 'lost' }])).toEqual([
       'lost',
@@ -64,10 +64,10 @@ describe('messages', () => {
       'delivered',
       'duplicated',
     ]);
-    expect(fatesOf([sent(1, 'a', 'b', 0)])).toEqual(['under way']);
+    expect(fatesOf([sent(1, 'a', 'b', 0)])).toEqual(['in flight']);
   });
 
-  test('are delayed that take much longer than others of their type', () => {
+  test('count as delayed if they take much longer than others of their type', () => {
     const usual = [0, 1, 2, 3, 4].flatMap((n) => [
       sent(2 * n + 1, 'a', 'b', n),
       arrives(2 * n + 2, 2 * n + 1, 'a', 'b', n),
@@ -79,7 +79,7 @@ describe('messages', () => {
     ]);
   });
 
-  test('of a stretch of time are found, also the one that set out long before', () => {
+  test('are found by interval, including one that was sent long before', () => {
     const long: Given[] = [{ ...sent(1, 'a', 'b', 0), timeUs: 0 }];
     const short = Array.from({ length: 600 }, (_, i): Given[] => [
       { ...sent(2 * i + 2, 'a', 'c', i), timeUs: 100 * i + 1 },
@@ -91,7 +91,7 @@ describe('messages', () => {
     expect([first, until]).toEqual([0, 601]);
     const plain = new Flights(dataOf(short));
     const [after] = plain.during(50_001, 50_010);
-    // What has landed long before is left out, but for the rest of a block.
+    // Messages that ended long before are skipped, except within the same block.
     expect(after).toBeGreaterThan(500 - 2 * 128);
     expect(after).toBeLessThanOrEqual(500);
   });
@@ -120,7 +120,7 @@ describe('causes and effects', () => {
     expect(causality.causeOf(1)).toBe(0);
   });
 
-  test('and what happened on the same node make the past and the future', () => {
+  test('define the past and the future, together with the order on each node', () => {
     const { of } = causality.coneOf(3);
     const all = (mark: number): number[] =>
       [...of.entries()].filter(([, is]) => (is & mark) !== 0).map(([event]) => event);
@@ -129,7 +129,7 @@ describe('causes and effects', () => {
     expect(all(FUTURE)).toEqual([3, 5, 7]);
   });
 
-  test('the frontier of a lane is in its time', () => {
+  test('give each lane the times at which its past ends and its future starts', () => {
     const { pastUntilUs, futureFromUs } = causality.coneOf(5);
     const at = (id: string): number => lanes.findIndex((lane) => lane.id === id);
     expect(pastUntilUs[at('a')]).toBe(10);
@@ -139,8 +139,8 @@ describe('causes and effects', () => {
   });
 });
 
-describe('what nodes show', () => {
-  test('adds up over a life, and goes with it', () => {
+describe('node state', () => {
+  test('accumulates during an incarnation, and is lost in a crash', () => {
     const data = dataOf([
       { kind: 'state', node: 's', payload: { role: 'follower', term: 1 } },
       { kind: 'state', node: 's', payload: { role: 'leader' } },
@@ -157,7 +157,7 @@ describe('what nodes show', () => {
     expect(history.after(4)?.fields).toEqual({ term: 1 });
     expect(history.statusAfter(2)?.status).toBe('down');
     expect(history.outages(data)).toEqual([{ fromUs: 30, untilUs: 40, status: 'down' }]);
-    const values = history.stretches(data, 'role', 'term').map(({ value }) => value);
+    const values = history.intervals(data, 'role', 'term').map(({ value }) => value);
     expect(values).toEqual(['follower', 'leader']);
   });
 
@@ -165,7 +165,7 @@ describe('what nodes show', () => {
     return { event, timeUs: 10 * event, view, node: 's', change };
   };
 
-  test('a log is what was told of it up to an event', () => {
+  test('a log reflects the changes that were revealed up to an event', () => {
     const revealed = [
       told('log', 1, {
         base: 0,
@@ -180,7 +180,7 @@ describe('what nodes show', () => {
     ];
     const views = [{ kind: 'log', name: 'log', title: '', marks: [], group: 'term' }] as const;
     const data = dataOf([{}, {}], { picture: { revealed, checked: [] } }, views);
-    const log = new Told(data).logs.get('log')!.get('s')!;
+    const log = new RevealedState(data).logs.get('log')!.get('s')!;
     expect(log.after(0)).toBeUndefined();
     expect(
       log
@@ -199,7 +199,7 @@ describe('what nodes show', () => {
     expect(after?.entries().map(({ index, text }) => `${index}${text}`)).toEqual(['2b', '3x']);
   });
 
-  test('rows of a table come, change and go', () => {
+  test('table rows are added, changed and deleted', () => {
     const revealed = [
       told('keys', 1, [{ row: 'k', cells: { version: 1 } }]),
       told('keys', 2, [
@@ -211,7 +211,7 @@ describe('what nodes show', () => {
     ];
     const views = [{ kind: 'table', name: 'keys', title: '', key: 'key', columns: [] }] as const;
     const data = dataOf([{}], { picture: { revealed, checked: [] } }, views);
-    const keys = new Told(data).tables.get('keys')!.get('s')!;
+    const keys = new RevealedState(data).tables.get('keys')!.get('s')!;
     const rows = [0, 1, 2, 3, 4].map((event) =>
       keys.after(event)?.map(({ row, cells }) => `${row}${cells['version']}`),
     );
@@ -230,7 +230,7 @@ describe('operations', () => {
     expect(tracksOf(spans)).toEqual([0, 1, 1, 0]);
   });
 
-  test('know their place in the order that a check has found, and the violation', () => {
+  test('know their position in the linearization, and the violation', () => {
     const part = {
       key: 'k',
       verdict: 'illegal',
@@ -257,13 +257,13 @@ describe('operations', () => {
     const history = [line(4, 10, 20), line(9, 15, undefined)];
     const data = dataOf([{}, {}, {}], { history, picture: { revealed: [], checked } });
     const operations = new Operations(data);
-    expect(operations.get(4)?.judged).toMatchObject({ place: 1, blame: 'involved', key: 'k' });
-    expect(operations.get(9)?.judged).toMatchObject({ blame: 'culprit' });
+    expect(operations.get(4)?.checked).toMatchObject({ place: 1, blame: 'involved', key: 'k' });
+    expect(operations.get(9)?.checked).toMatchObject({ blame: 'culprit' });
     expect(operations.get(9)?.untilUs).toBe(data.endUs);
     expect(operations.blames).toEqual([
       { check: 'lin', key: 'k', reason: 'it is so', culprit: 9, involved: [4, 9] },
     ]);
-    expect(operations.stepsOf(operations.get(4)!.judged!)).toEqual([{ operation: 4, state: 'a' }]);
+    expect(operations.stepsOf(operations.get(4)!.checked!)).toEqual([{ operation: 4, state: 'a' }]);
   });
 });
 
@@ -274,18 +274,18 @@ describe('a search', () => {
     { node: 'a', kind: 'lost', label: 'get', from: 'a', to: 'b', n: 0 },
   ]);
   test('finds names, contents, words and kinds, whatever the case', () => {
-    expect(searched(data, 'KÄSE')).toEqual([0]);
-    expect(searched(data, 'needle')).toEqual([1]);
-    expect(searched(data, 'lost')).toEqual([2]);
-    expect(searched(data, 'nothing of it')).toEqual([]);
-    expect(searched(data, '  ')).toEqual([]);
+    expect(searchRecords(data, 'KÄSE')).toEqual([0]);
+    expect(searchRecords(data, 'needle')).toEqual([1]);
+    expect(searchRecords(data, 'lost')).toEqual([2]);
+    expect(searchRecords(data, 'nothing of it')).toEqual([]);
+    expect(searchRecords(data, '  ')).toEqual([]);
   });
   test('finds an event by its number', () => {
-    expect(searched(data, '#2')).toEqual([1]);
+    expect(searchRecords(data, '#2')).toEqual([1]);
   });
 });
 
-test('nodes stand in the order of their numbers, clients below servers', () => {
+test('nodes are sorted by number, clients below servers', () => {
   expect(['s10', 's2', 'g1.s1', 'g1.s0'].toSorted(byName)).toEqual(['g1.s0', 'g1.s1', 's2', 's10']);
   const history = [line(0, 0, 1)];
   const show = (node: string): Given => ({ kind: 'state', node, payload: { up: 1 } });
@@ -293,7 +293,7 @@ test('nodes stand in the order of their numbers, clients below servers', () => {
   expect(nodeLanes(data).map(({ id }) => id)).toEqual(['s0', 's1', 'c0', 'tester']);
 });
 
-test('stretches that overlap are one', () => {
+test('overlapping intervals are merged', () => {
   const spans = [
     { fromUs: 5, untilUs: 9 },
     { fromUs: 0, untilUs: 2 },
@@ -303,7 +303,7 @@ test('stretches that overlap are one', () => {
   expect([...unionOf(spans)]).toEqual([0, 2, 5, 21]);
 });
 
-test('the story has faults, roles and the first who reaches a number', () => {
+test('the story has faults, roles and the first node to reach a number', () => {
   const views = [
     {
       kind: 'fields',
@@ -338,7 +338,7 @@ test('the story has faults, roles and the first who reaches a number', () => {
   expect(model.violation).toBeUndefined();
 });
 
-test('a fault that hits nobody is not told', () => {
+test('the story omits a fault that matched no node', () => {
   const fault = (event: number, kind: 'fault' | 'heal', text?: string): Given => {
     return { event, kind, label: 'f0', text };
   };
@@ -372,7 +372,7 @@ describe('idle time', () => {
     expect(shortTime.gaps).toEqual([{ fromUs: 500, untilUs: 100_000 }]);
   });
 
-  test('is not while somebody is at work, as a timeline tells', () => {
+  test('excludes the time in which a node works on a span', () => {
     const spans = [{ row: 'w', what: 'map', mark: 'm', fromMs: 0, toMs: 90 }];
     const records = [...beat(1, 0, 0), ...beat(4, 100_000, 1)];
     const of = (kind: 'timeline' | 'ownership'): number => {
@@ -382,7 +382,7 @@ describe('idle time', () => {
     expect([of('timeline'), of('ownership')]).toEqual([0, 1]);
   });
 
-  test('of a busy run is none', () => {
+  test('does not exist in a busy run', () => {
     const records = Array.from({ length: 20 }, (_, i) => beat(2 * i + 1, i * 600, i)).flat();
     expect(runModel(dataOf(records)).shortTime.gaps).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { byName } from '../../report/lists.ts';
 import type { RunData } from './run-data.ts';
 
-/** What a node is to its run, which says where its lane stands. */
+/** The kind of a node, which determines the order of the lanes. */
 export type Part = 'server' | 'other' | 'client' | 'tester';
 
 export interface NodeLane {
@@ -11,10 +11,10 @@ export interface NodeLane {
 
 const ORDER: readonly Part[] = ['server', 'other', 'client', 'tester'];
 
-/** The name of the node that a scenario itself runs on. */
+/** The name of the node on which a scenario's own code runs. */
 const TESTER = 'tester';
 
-/** The nodes of a run: those that show what they know first, then others, clients last. */
+/** Returns the nodes of a run: first those that show state, then other servers, then clients. */
 export function nodeLanes(data: RunData): NodeLane[] {
   const seen = new Set<number>();
   const showing = new Set<string>(data.revealed.map(({ node }) => node));

@@ -3,16 +3,20 @@ import { compact } from '../../harness/define/compact.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunData } from './run-data.ts';
 
-/** What a check made of an operation. */
-export interface Judged {
+/** The result of a check for one operation. */
+export interface CheckResult {
   readonly check: string;
-  /** The part of the history that it belongs to, and the key of that; '' if there are no parts. */
+  /**
+   * The index of the history's partition that contains the operation. `key` is its key, or `''`.
+   */
   readonly part: number;
   readonly key: string;
   readonly verdict: 'ok' | 'illegal' | 'unknown';
-  /** Place in the linearization, from 1; undefined = it is in none. */
+  /** The operation's position in the linearization, from 1. Undefined if it is not in it. */
   readonly place?: number;
-  /** Is it the one to look at first, or what the reason is about? */
+  /**
+   * `culprit` for the operation at which the violation shows, `involved` for others that it names.
+   */
   readonly blame?: 'culprit' | 'involved';
 }
 
@@ -21,36 +25,36 @@ export interface Operation {
   readonly id: number;
   readonly client: string;
   readonly fromUs: number;
-  /** The end of the run if it never returned. */
+  /** The time at which the operation returned, or the end of the run if it never did. */
   readonly untilUs: number;
   readonly status: HistoryLine['status'];
-  /** `put k1 = "x"`, and what came of it. */
+  /** The operation's input as text, such as `put key=k1`. `result` is its output. */
   readonly text: string;
   readonly result: string;
   readonly line: HistoryLine;
-  readonly judged?: Judged;
+  readonly checked?: CheckResult;
 }
 
-/** Why a history is not as its check demands, in words. */
+/** A violation that a check found in the history. */
 export interface Blame {
   readonly check: string;
   readonly key: string;
   readonly reason: string;
-  /** Id of the operation to look at first. */
+  /** The ID of the operation at which the violation becomes visible. */
   readonly culprit: number;
-  /** Ids of all that the reason is about. */
+  /** The IDs of all operations that the reason mentions. */
   readonly involved: readonly number[];
 }
 
-/** An operation in an order that explains the history, and the state after it. */
+/** One operation of a linearization, and the model's state after it. */
 export interface Step {
   readonly operation: number;
   readonly state: string;
 }
 
-/** The operations of a run. */
+/** The client operations of a run. */
 export class Operations {
-  /** By the time of their beginning. */
+  /** All operations, in the order in which they started. */
   readonly all: readonly Operation[];
   readonly clients: readonly string[];
   readonly blames: readonly Blame[];
@@ -59,9 +63,9 @@ export class Operations {
 
   constructor(data: RunData) {
     this.data = data;
-    const judged = judgements(data);
+    const checked = checkResults(data);
     this.all = data.history.map((line): Operation => {
-      const found = judged.get(line.id);
+      const found = checked.get(line.id);
       return {
         id: line.id,
         client: line.client,
@@ -71,7 +75,7 @@ export class Operations {
         text: compact(line.input, 120),
         result: line.output === undefined ? '' : compact(line.output, 120),
         line,
-        ...(found === undefined ? {} : { judged: found }),
+        ...(found === undefined ? {} : { checked: found }),
       };
     });
     this.byId = new Map(this.all.map((operation) => [operation.id, operation]));
@@ -83,7 +87,7 @@ export class Operations {
     return this.byId.get(id);
   }
 
-  /** The operation that a client began or ended in an event. */
+  /** Returns the operation that a client started or finished in an event. */
   ofEvent(event: number, client: string): Operation | undefined {
     const at = this.data.timeUs[this.data.firstOf(event)] ?? -1;
     return this.all.find((operation) => {
@@ -92,10 +96,10 @@ export class Operations {
     });
   }
 
-  /** The order in which a check has put the operations of a part; as far as it came. */
-  stepsOf(judged: Judged): Step[] {
-    const checked = this.data.checked.find(({ check }) => check === judged.check);
-    const part = checked?.info.parts[judged.part];
+  /** Returns the longest linearization that a check found for a partition. */
+  stepsOf(result: CheckResult): Step[] {
+    const checked = this.data.checked.find(({ check }) => check === result.check);
+    const part = checked?.info.parts[result.part];
     const order = part?.partialLinearizations[0];
     if (checked === undefined || part === undefined || order === undefined) return [];
     return order.operations.map((index, i) => ({
@@ -105,8 +109,8 @@ export class Operations {
   }
 }
 
-function judgements(data: RunData): Map<number, Judged> {
-  const found = new Map<number, Judged>();
+function checkResults(data: RunData): Map<number, CheckResult> {
+  const found = new Map<number, CheckResult>();
   for (const { check, info, ids } of data.checked) {
     for (const [
       part,
@@ -145,7 +149,7 @@ function blamesOf(data: RunData): Blame[] {
   );
 }
 
-/** For each thing that takes time, a track on which it overlaps no other; as few as can be. */
+/** Assigns each interval to a track, using as few tracks as possible without overlaps. */
 export function tracksOf(
   spans: readonly { readonly fromUs: number; readonly untilUs: number }[],
 ): number[] {
@@ -153,7 +157,7 @@ export function tracksOf(
   return spans.map(({ fromUs, untilUs }) => {
     const free = ends.findIndex((end) => end <= fromUs);
     const track = free < 0 ? ends.length : free;
-    // What takes no time still needs a place.
+    // An interval of zero length still occupies its track.
     ends[track] = Math.max(untilUs, fromUs + 1);
     return track;
   });

@@ -2,70 +2,70 @@ import type { LogView } from '../../harness/define/view.ts';
 import type { LogMoment } from './revealed.ts';
 import type { RunData } from './run-data.ts';
 
-/** Stretches of time, one after the other, in each of which something was the same. */
-interface Stretches {
+/** Consecutive intervals, in each of which a value is constant. */
+interface Intervals {
   readonly fromUs: Float64Array;
   readonly untilUs: Float64Array;
-  /** The record with which each began. */
+  /** The record at which each interval starts. */
   readonly records: Uint32Array;
 }
 
-/** Words over time. */
-export interface WordsOverTime extends Stretches {
+/** A string value over time. */
+export interface WordsOverTime extends Intervals {
   readonly kind: 'words';
-  /** What to write: the first that has room, or the last as far as there is any. */
+  /** For each interval, alternative labels from long to short. The first that fits is drawn. */
   readonly texts: readonly (readonly string[])[];
-  /** Number of a colour; -1 = none: nothing that stands out. */
+  /** For each interval, an index into the palette's hues, or -1 for no colour. */
   readonly hues: Int8Array;
 }
 
 /** A number over time. */
-export interface NumberOverTime extends Stretches {
+export interface NumberOverTime extends Intervals {
   readonly kind: 'number';
   readonly values: Float64Array;
 }
 
-/** Which of some things somebody had, over time. */
-export interface MembersOverTime extends Stretches {
+/** A set over time, such as the shards of a group. */
+export interface MembersOverTime extends Intervals {
   readonly kind: 'members';
-  /** All that anybody ever had. */
+  /** All elements that the set ever contains. */
   readonly members: readonly string[];
   readonly sets: readonly ReadonlySet<string>[];
 }
 
-/** A log over time, with how far it was committed, applied, or whatever its marks say. */
-export interface LogOverTime extends Stretches {
+/** A log over time, with marks such as the commit index. */
+export interface LogOverTime extends Intervals {
   readonly kind: 'log';
   readonly view: LogView;
   readonly moments: readonly LogMoment[];
-  /** By mark of the view: its value in each stretch; NaN if it was not known. */
+  /** For each mark of the view, its value in each interval, or NaN if it is unknown. */
   readonly marks: readonly Float64Array[];
 }
 
-export type Drawn = WordsOverTime | NumberOverTime | MembersOverTime | LogOverTime;
+export type TimeSeries = WordsOverTime | NumberOverTime | MembersOverTime | LogOverTime;
 
-/** What is known in one respect, over time: a row below that of the node. */
+/** One item of a node's state over time, drawn as a row below the node's lane. */
 export interface Fact {
   readonly key: string;
   readonly title: string;
-  readonly drawn: Drawn;
+  readonly drawn: TimeSeries;
 }
 
-/** From a record on something has a value; undefined = none. */
+/** A value that holds from a record on. Undefined means that there is no value. */
 export interface Change<T> {
   readonly record: number;
   readonly value: T | undefined;
 }
 
 /**
- * The stretches between changes, of those that last at all and have a value.
- * @param isSame of two values that follow each other
+ * Returns the non-empty intervals between changes in which there is a value.
+ * @param isSame returns true if two consecutive values should be merged into one interval
  */
-export function stretchesOf<T>(
+export function intervalsOf<T>(
   data: RunData,
   changes: readonly Change<T>[],
   isSame: (a: T, b: T) => boolean = Object.is,
-): Stretches & { readonly values: readonly T[] } {
+): Intervals & { readonly values: readonly T[] } {
   const found: { fromUs: number; untilUs: number; record: number; value: T }[] = [];
   for (const [i, { record, value }] of changes.entries()) {
     if (value === undefined) continue;
@@ -87,22 +87,22 @@ export function stretchesOf<T>(
 }
 
 export function numberOverTime(data: RunData, changes: readonly Change<number>[]): NumberOverTime {
-  const { values, ...stretches } = stretchesOf(data, changes);
-  return { kind: 'number', ...stretches, values: Float64Array.from(values) };
+  const { values, ...intervals } = intervalsOf(data, changes);
+  return { kind: 'number', ...intervals, values: Float64Array.from(values) };
 }
 
-/** What words say, and the colour of it. */
+/** A string value with its colour. */
 export interface Word {
-  /** In full first, and then shorter and shorter. */
+  /** Alternative labels, from long to short. */
   readonly texts: readonly string[];
   readonly hue: number;
 }
 
 export function wordsOverTime(data: RunData, changes: readonly Change<Word>[]): WordsOverTime {
-  const { values, ...stretches } = stretchesOf(data, changes, (a, b) => a.texts[0] === b.texts[0]);
+  const { values, ...intervals } = intervalsOf(data, changes, (a, b) => a.texts[0] === b.texts[0]);
   return {
     kind: 'words',
-    ...stretches,
+    ...intervals,
     texts: values.map(({ texts }) => texts),
     hues: Int8Array.from(values, ({ hue }) => hue),
   };
@@ -114,21 +114,21 @@ export function membersOverTime(
   members: readonly string[],
 ): MembersOverTime {
   const isSame = (a: readonly string[], b: readonly string[]): boolean => a.join() === b.join();
-  const { values, ...stretches } = stretchesOf(data, changes, isSame);
-  return { kind: 'members', ...stretches, members, sets: values.map((value) => new Set(value)) };
+  const { values, ...intervals } = intervalsOf(data, changes, isSame);
+  return { kind: 'members', ...intervals, members, sets: values.map((value) => new Set(value)) };
 }
 
-/** What a log and its marks were, at each moment at which one of them changed. */
+/** Builds the series for a log from each change of its entries or marks. */
 export function logOverTime(
   data: RunData,
   view: LogView,
   changes: readonly Change<{ readonly moment: LogMoment; readonly marks: readonly number[] }>[],
 ): LogOverTime {
-  const { values, ...stretches } = stretchesOf(data, changes);
+  const { values, ...intervals } = intervalsOf(data, changes);
   return {
     kind: 'log',
     view,
-    ...stretches,
+    ...intervals,
     moments: values.map(({ moment }) => moment),
     marks: view.marks.map((_, i) => Float64Array.from(values, ({ marks }) => marks[i] ?? NaN)),
   };

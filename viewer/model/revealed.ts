@@ -6,66 +6,66 @@ export interface LogEntry {
   readonly index: number;
   readonly group: number;
   readonly text: string;
-  /** The event in which it came to stand there. */
+  /** The event in which the entry was stored at this index. */
   readonly event: number;
 }
 
-/** A log, as it was at some moment. */
+/** A log at one moment. */
 export interface LogState {
   readonly base: number;
-  /** The last index; the base if there are no entries. */
+  /** The last index, or `base` if the log has no entries. */
   readonly last: number;
-  /** So many of its last entries, by index; all of them if nothing is said. */
-  entries(most?: number): LogEntry[];
+  /** Returns the last entries in order of index. By default it returns all of them. */
+  entries(max?: number): LogEntry[];
 }
 
-/** Indexes from the first on up to those of the next run hold entries of a group. */
+/** A run of consecutive entries with the same group. It ends where the next run starts. */
 export interface GroupRun {
   readonly first: number;
   readonly group: number;
 }
 
-/** What one event made of a log. */
+/** The shape of a log after one event. */
 export interface LogMoment {
   readonly event: number;
   readonly base: number;
   readonly last: number;
-  /** By the first index, ascending. */
+  /** The runs of entries, in order of index. */
   readonly runs: readonly GroupRun[];
 }
 
-/** The log of one node, over the run: any moment of it is found without those before. */
+/** The history of one node's log. Any moment can be looked up without replaying earlier ones. */
 export class LogHistory {
   readonly moments: LogMoment[] = [];
   private readonly events: number[] = [];
-  /** By index: what stood there, from which event on. */
+  /** For each index, the entries that it has held, oldest first. */
   private readonly byIndex = new Map<number, LogEntry[]>();
 
-  tell(event: number, { base, from, entries }: LogChange): void {
+  apply(event: number, { base, from, entries }: LogChange): void {
     const before = this.moments[this.moments.length - 1];
     const last = Math.max(base, from + entries.length - 1);
     const runs = (before?.runs ?? []).filter(({ first }) => first < from);
     for (const [i, [group, text]] of entries.entries()) {
       const index = from + i;
       if (runs[runs.length - 1]?.group !== group) runs.push({ first: index, group });
-      const told = this.byIndex.get(index);
+      const earlier = this.byIndex.get(index);
       const entry = { index, group, text, event };
-      if (told === undefined) this.byIndex.set(index, [entry]);
-      else told.push(entry);
+      if (earlier === undefined) this.byIndex.set(index, [entry]);
+      else earlier.push(entry);
     }
-    // Of those that begin before what is left, the last one reaches into it.
+    // Drop the runs that were compacted, except the last, which may extend past the base.
     const first = Math.max(
       0,
       runs.findLastIndex((run) => run.first <= base + 1),
     );
     const left = runs.slice(first);
-    // Most changes add an entry to the last run: thousands of moments share theirs.
+    // Most changes only extend the last run, so thousands of moments can share one array.
     const isSame = before !== undefined && isAlike(left, before.runs);
     this.moments.push({ event, base, last, runs: isSame ? before.runs : left });
     this.events.push(event);
   }
 
-  /** @returns undefined if nobody had told of it */
+  /** Returns the log after an event, or undefined if it had not been revealed yet. */
   after(event: number): LogState | undefined {
     const moment = this.moments[lowerBound(this.events, event + 1) - 1];
     if (moment === undefined) return undefined;
@@ -73,9 +73,9 @@ export class LogHistory {
     return {
       base,
       last,
-      entries: (most = Infinity) => {
+      entries: (max = Infinity) => {
         const found: LogEntry[] = [];
-        for (let index = Math.max(base, last - most) + 1; index <= last; index++) {
+        for (let index = Math.max(base, last - max) + 1; index <= last; index++) {
           const entry = this.byIndex.get(index)?.findLast((each) => each.event <= event);
           if (entry !== undefined) found.push(entry);
         }
@@ -92,26 +92,26 @@ function isAlike(a: readonly GroupRun[], b: readonly GroupRun[]): boolean {
 
 type Cells = NonNullable<RowChange['cells']>;
 
-/** A row of a table, and the event that made it what it is. */
+/** A row of a table, and the event in which it last changed. */
 export interface TableRow {
   readonly row: string;
   readonly cells: Cells;
   readonly event: number;
 }
 
-/** One row over the run: from each event on its cells, or none if it is gone. */
+/** The history of one row: its cells from each event on, or undefined while it is deleted. */
 export interface RowHistory {
   readonly events: number[];
   readonly cells: (Cells | undefined)[];
 }
 
-/** A table of one node, over the run. */
+/** The history of one node's table. */
 export class TableHistory {
-  /** In the order in which they were told first. */
+  /** The rows, in the order in which they first appeared. */
   readonly rows: Map<string, RowHistory> = new Map<string, RowHistory>();
   private since = Infinity;
 
-  tell(event: number, changes: readonly RowChange[]): void {
+  apply(event: number, changes: readonly RowChange[]): void {
     this.since = Math.min(this.since, event);
     if (changes.length === 0) for (const row of this.rows.values()) note(row, event, undefined);
     for (const { row, cells } of changes) {
@@ -121,7 +121,7 @@ export class TableHistory {
     }
   }
 
-  /** @returns undefined if nobody had told of it */
+  /** Returns the rows after an event, or undefined if the table had not been revealed yet. */
   after(event: number): TableRow[] | undefined {
     if (event < this.since) return undefined;
     const found: TableRow[] = [];
@@ -143,13 +143,13 @@ function note({ events, cells }: RowHistory, event: number, now: Cells | undefin
   }
 }
 
-/** By view, then by node, in the order in which they were told first. */
+/** Histories by view name and then by node, in the order in which they first appeared. */
 type ByNode<T> = ReadonlyMap<string, ReadonlyMap<string, T>>;
 
-/** All logs and tables that a scenario told of: any moment of them is looked up. */
-export class Told {
+/** The logs and tables that a scenario revealed, indexed so that any moment can be looked up. */
+export class RevealedState {
   readonly tables: ByNode<TableHistory>;
-  /** Whoever is told something of. */
+  /** The nodes for which anything was revealed. */
   readonly nodes: ReadonlySet<string>;
   private readonly data: RunData;
   private made: ByNode<LogHistory> | undefined = undefined;
@@ -161,17 +161,17 @@ export class Told {
       data,
       'table',
       () => new TableHistory(),
-      (table, event, change) => table.tell(event, change as readonly RowChange[]),
+      (table, event, change) => table.apply(event, change as readonly RowChange[]),
     );
   }
 
-  /** Made when somebody looks: they are most of what is told. */
+  /** Built on first use, because logs make up most of the revealed data. */
   get logs(): ByNode<LogHistory> {
     this.made ??= collected(
       this.data,
       'log',
       () => new LogHistory(),
-      (log, event, change) => log.tell(event, change as LogChange),
+      (log, event, change) => log.apply(event, change as LogChange),
     );
     return this.made;
   }
@@ -181,7 +181,7 @@ function collected<T>(
   { about, revealed }: RunData,
   kind: View['kind'],
   make: () => T,
-  tell: (history: T, event: number, change: unknown) => void,
+  apply: (history: T, event: number, change: unknown) => void,
 ): ByNode<T> {
   const all = new Map<string, Map<string, T>>();
   for (const view of about.views) {
@@ -192,7 +192,7 @@ function collected<T>(
     if (ofView === undefined) continue;
     let history = ofView.get(node);
     if (history === undefined) ofView.set(node, (history = make()));
-    tell(history, event, change);
+    apply(history, event, change);
   }
   return all;
 }

@@ -7,27 +7,27 @@ import type { RunAbout, RunParts } from '../../report/page/run-parts.ts';
 
 type Kind = TraceRecord['kind'];
 
-/** Kinds of events that say least. */
+/** The kinds of event that are rarely of interest, such as timers. */
 export const QUIET: ReadonlySet<string> = new Set(['timer', 'wake', 'start', 'invoke']);
 
-/** A run as its page holds it: the trace in columns, what is large read when it is asked for. */
+/** A run as a page stores it. The trace is kept in columns, and payloads are parsed on demand. */
 export class RunData {
   readonly about: RunAbout;
   readonly history: RunParts['history'];
   readonly checked: RunParts['checked'];
   readonly revealed: RunParts['revealed'];
   readonly cluster: RunParts['cluster'];
-  /** Number of records. */
+  /** The number of records. */
   readonly length: number;
   readonly event: Uint32Array;
   readonly cause: Uint32Array;
   readonly timeUs: Float64Array;
-  /** Numbers of strings, from 1; 0 is none. */
+  /** This column and the next three hold string IDs, which start at 1. 0 means no value. */
   readonly node: Uint32Array;
   readonly label: Uint32Array;
   readonly from: Uint32Array;
   readonly to: Uint32Array;
-  /** Ordinal of a message, or -1. */
+  /** The sequence number of each record's message, or -1 if it has none. */
   readonly n: Int32Array;
   readonly faultlab: string;
   private readonly kind: Uint32Array;
@@ -37,14 +37,14 @@ export class RunData {
   private readonly payloads: Texts;
   private readonly strings: readonly string[];
   private readonly short: Uint32Array;
-  private readonly told: Uint32Array;
+  private readonly sentence: Uint32Array;
   private readonly words: Texts;
 
   /** @throws PageError if the page is damaged */
   constructor(file: PageFile) {
     const about = file.about as RunAbout;
     if (!Number.isInteger(about?.records) || !Array.isArray(about.strings)) {
-      throw new PageError('The head of the data in this page does not tell of a run.');
+      throw new PageError('This page is damaged: the header of its data describes no run.');
     }
     const { records } = about;
     this.about = about;
@@ -67,7 +67,7 @@ export class RunData {
     this.payload = column('payload', new Uint32Array(records));
     this.payloads = new Texts(file.section('payloads'));
     this.short = column('short', new Uint32Array(records));
-    this.told = column('told', new Uint32Array(records));
+    this.sentence = column('told', new Uint32Array(records));
     this.words = new Texts(file.section('words'));
     this.history = partOf(file, 'history');
     this.checked = partOf(file, 'checked');
@@ -75,7 +75,7 @@ export class RunData {
     this.cluster = partOf(file, 'cluster');
   }
 
-  /** When the run ended, in µs. */
+  /** The time at which the run ended, in µs. */
   get endUs(): number {
     const last = this.length === 0 ? 0 : (this.timeUs[this.length - 1] as number);
     return Math.max(last, this.about.result.simMs * 1000);
@@ -85,7 +85,7 @@ export class RunData {
     return this.strings[id - 1] ?? '';
   }
 
-  /** The number of a string; 0 if the trace does not name it. */
+  /** Returns the ID of a string, or 0 if the trace does not contain it. */
   idOf(text: string): number {
     return this.strings.indexOf(text) + 1;
   }
@@ -94,17 +94,17 @@ export class RunData {
     return this.string(this.kind[i] as number) as Kind;
   }
 
-  /** The number under which a kind of record is kept: for loops over all of them. */
+  /** Returns the string ID of a record's kind, which is faster to compare than the kind itself. */
   kindId(i: number): number {
     return this.kind[i] as number;
   }
 
-  /** The same for its text; 0 if it has none. */
+  /** Returns the string ID of a record's text, or 0 if it has none. */
   textId(i: number): number {
     return this.text[i] as number;
   }
 
-  /** Equal payloads have equal numbers; 0 is none. */
+  /** Returns the ID of a record's payload, or 0 if it has none. Equal payloads have equal IDs. */
   payloadId(i: number): number {
     return this.payload[i] as number;
   }
@@ -114,7 +114,7 @@ export class RunData {
     return id === 0 ? undefined : this.payloads.at(id - 1);
   }
 
-  /** The content of a record; a text that was cut off stays one. */
+  /** Returns the payload of a record. A payload that was truncated is returned as a string. */
   payloadAt(i: number): unknown {
     const text = this.payloadText(i);
     if (text === undefined) return undefined;
@@ -125,7 +125,7 @@ export class RunData {
     }
   }
 
-  /** What a message says, by the record of its sending: a few words. Default: its type. */
+  /** Returns the label of the message that a `send` record sends. The default is its type. */
   labelOf(i: number): string {
     const id = this.short[i] as number;
     if (id > 0) return this.words.at(id - 1);
@@ -134,9 +134,9 @@ export class RunData {
     return type.endsWith(REPLY) ? '' : type;
   }
 
-  /** What its sender does by it, and why; '' if the system does not say. */
+  /** Returns the system's sentence about a `send` record, or `''` if it has none. */
   sentenceOf(i: number): string {
-    const id = this.told[i] as number;
+    const id = this.sentence[i] as number;
     return id === 0 ? '' : this.words.at(id - 1);
   }
 
@@ -160,7 +160,7 @@ export class RunData {
     };
   }
 
-  /** All records in turn; payloads are read only where they are asked for by {@link payloadAt}. */
+  /** Yields all records without their payloads and message fields. */
   *bare(): Generator<TraceRecord, undefined> {
     for (let i = 0; i < this.length; i++) {
       const node = this.node[i] as number;
@@ -176,12 +176,12 @@ export class RunData {
     }
   }
 
-  /** Index of the first record of an event, or of the next one that has any. */
+  /** Returns the index of an event's first record, or of the next event that has a record. */
   firstOf(event: number): number {
     return lowerBound(this.event, event);
   }
 
-  /** Index of the first record at a moment, or after it. */
+  /** Returns the index of the first record at or after a time. */
   firstAt(us: number): number {
     return lowerBound(this.timeUs, us);
   }
@@ -192,6 +192,6 @@ function partOf<K extends keyof RunParts>(file: PageFile, name: K): RunParts[K] 
     return JSON.parse(new TextDecoder().decode(file.section(name))) as RunParts[K];
   } catch (error) {
     if (error instanceof PageError) throw error;
-    throw new PageError(`The section "${name}" of this page is not JSON: it is damaged.`);
+    throw new PageError(`This page is damaged: its section "${name}" is not JSON.`);
   }
 }

@@ -9,59 +9,59 @@ import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
 import { idleTime } from './idle.ts';
-import { Knowledge } from './knowledge.ts';
-import { nodeHistories, type NodeHistory, type Stretch } from './states.ts';
+import { NodeFacts } from './node-facts.ts';
+import { nodeHistories, type NodeHistory, type FieldInterval } from './states.ts';
 import { nodeLanes, type NodeLane } from './nodes.ts';
 import { Operations } from './operations.ts';
-import { Told } from './revealed.ts';
+import { RevealedState } from './revealed.ts';
 import type { RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
-import { storyOf, type StoryItem } from './story.ts';
+import { storyOf, withMessageFaults, type StoryItem } from './story.ts';
 
-/** All that is made of the data of a page, once, before it is shown. */
+/** The indexes that are computed once from a run's data, before it is shown. */
 export interface RunModel {
   readonly data: RunData;
   readonly lanes: readonly NodeLane[];
-  /** By number of a string: the lane of the node of that name, or -1. */
+  /** The lane of each node, indexed by the string ID of its name. Other strings have -1. */
   readonly laneOfNode: Int16Array;
   readonly causality: Causality;
   readonly flights: Flights;
-  /** Its time with idle stretches cut short. */
+  /** The time axis on which idle gaps are shortened. */
   readonly shortTime: ShortTime;
   readonly faults: readonly FaultSpan[];
-  /** By lane: when some fault was about it, in pairs of times, ascending. */
-  readonly troubled: readonly Float64Array[];
+  /** For each lane, the intervals in which a fault affects it, as sorted pairs of times. */
+  readonly faultIntervals: readonly Float64Array[];
   readonly histories: ReadonlyMap<string, NodeHistory>;
-  /** Logs and tables. */
-  readonly told: Told;
-  readonly knowledge: Knowledge;
+  /** The logs and tables that the scenario revealed. */
+  readonly revealed: RevealedState;
+  readonly nodeFacts: NodeFacts;
   readonly operations: Operations;
   readonly story: readonly StoryItem[];
   readonly graphs: readonly Graph[];
-  /** By lane: records that are marks on it, by time. */
+  /** For each lane, the records that are drawn on it, in order of time. */
   readonly marks: readonly Uint32Array[];
-  /** By lane: the times of those. */
+  /** For each lane, the times of its {@link marks}. */
   readonly markTimes: readonly Float64Array[];
-  /** By lane: those of its marks that are shown however dense they are. */
-  readonly befalls: readonly Uint32Array[];
+  /** For each lane, the marks that are drawn even where the lane is too dense for single events. */
+  readonly landmarks: readonly Uint32Array[];
   readonly fields: FieldsView | undefined;
-  /** By lane: what its strip shows; none if it has no strip. */
-  readonly strips: readonly (readonly Stretch[])[];
-  /** Types of messages without `.reply`, the most frequent first. */
+  /** For each lane, the intervals of its coloured strip. Empty if it has no strip. */
+  readonly strips: readonly (readonly FieldInterval[])[];
+  /** The message types without `.reply`, starting with the most frequent. */
   readonly types: readonly string[];
-  /** By number of a string: place in {@link types}, or -1. */
+  /** The index in {@link types} of each message label, by string ID. Other strings have -1. */
   readonly typeOf: Int16Array;
   /** The palette index of each of {@link types}. */
   readonly messageHues: readonly number[];
-  /** The record of the event that broke a promise; undefined if none was broken. */
+  /** The record of the violation, or undefined if the run has none. */
   readonly violation: number | undefined;
-  /** What led to it. */
+  /** The events that led to the violation. */
   readonly explanation: readonly Step[];
   /** The operations and faults that take part in the violation. */
   readonly failure: Failure | undefined;
 }
 
-/** What stands on a lane: events, and what befalls the node. */
+/** The kinds of record that are drawn on a lane. */
 const MARKED: ReadonlySet<string> = new Set(
   ['message', 'answer', 'timer', 'wake', 'start', 'invoke'].concat([
     'crash',
@@ -73,23 +73,28 @@ const MARKED: ReadonlySet<string> = new Set(
   ]),
 );
 
-/** What befalls a node is rarer than what it does. */
-const BEFALLS: ReadonlySet<string> = new Set(['crash', 'restart', 'probe']);
+/** The kinds of record that are rare and important enough to be drawn always. */
+const LANDMARKS: ReadonlySet<string> = new Set(['crash', 'restart', 'probe']);
 
 export function runModel(data: RunData): RunModel {
   const lanes = nodeLanes(data);
   const laneOfNode = new Int16Array(data.about.strings.length + 1).fill(-1);
   for (const [lane, { id }] of lanes.entries()) laneOfNode[data.idOf(id)] = lane;
   const histories = nodeHistories(data);
-  const told = new Told(data);
+  const revealed = new RevealedState(data);
   const operations = new Operations(data);
   const fields = data.about.views.find((view) => view.kind === 'fields');
   const strip = fields?.strip;
   const faults = faultSpans([...data.bare()]);
   const flights = new Flights(data);
-  const story = storyOf(data, histories, operations, flights);
+  const notable = storyOf(data, histories, operations, flights);
   const causality = new Causality(data, laneOfNode, lanes.length);
-  const violation = violationIn(data, story);
+  const violation = violationIn(data, notable);
+  const failure =
+    violation === undefined
+      ? undefined
+      : failureOf(violation, { data, flights, operations, faults });
+  const story = withMessageFaults(notable, failure);
   return {
     data,
     lanes,
@@ -98,10 +103,10 @@ export function runModel(data: RunData): RunModel {
     flights,
     shortTime: idleTime(data, flights),
     faults,
-    troubled: lanes.map(({ id }) => unionOf(faults.filter(({ nodes }) => nodes.has(id)))),
+    faultIntervals: lanes.map(({ id }) => unionOf(faults.filter((fault) => affects(fault, id)))),
     histories,
-    told,
-    knowledge: new Knowledge(data, histories, told),
+    revealed,
+    nodeFacts: new NodeFacts(data, histories, revealed),
     operations,
     story,
     graphs: graphsOf(flights, operations),
@@ -110,14 +115,11 @@ export function runModel(data: RunData): RunModel {
     strips: lanes.map(({ id }) => {
       const history = histories.get(id);
       if (strip === undefined || history === undefined) return [];
-      return history.stretches(data, strip.field, strip.beside?.name);
+      return history.intervals(data, strip.field, strip.beside?.name);
     }),
     ...typesOf(data),
     violation,
-    failure:
-      violation === undefined
-        ? undefined
-        : failureOf(violation, { data, flights, operations, faults }),
+    failure,
     explanation:
       violation === undefined
         ? []
@@ -125,22 +127,37 @@ export function runModel(data: RunData): RunModel {
   };
 }
 
+/**
+ * Returns true if a fault affects a node. Of the two sides of a cut, only the smaller one counts.
+ */
+function affects({ text, nodes }: FaultSpan, id: string): boolean {
+  const sides = /^(?:cut|partition) (.* [-|] .*)$/
+    .exec(text)?.[1]
+    ?.split(/ [-|] /)
+    .map((side) => side.split(' '));
+  if (sides === undefined || !nodes.has(id)) return nodes.has(id);
+  const sizes = sides.map((side) => side.length);
+  const isMajority = (side: readonly string[]): boolean =>
+    side.length === Math.max(...sizes) && side.length > Math.min(...sizes);
+  return !sides.some((side) => side.includes(id) && isMajority(side));
+}
+
 function marksOf(
   data: RunData,
   laneOfNode: Int16Array,
   lanes: number,
-): Pick<RunModel, 'marks' | 'markTimes' | 'befalls'> {
+): Pick<RunModel, 'marks' | 'markTimes' | 'landmarks'> {
   const marks: number[][] = Array.from({ length: lanes }, () => []);
-  const befalls: number[][] = Array.from({ length: lanes }, () => []);
+  const landmarks: number[][] = Array.from({ length: lanes }, () => []);
   for (let i = 0; i < data.length; i++) {
     const lane = laneOfNode[data.node[i] as number] as number;
     const kind = data.kindAt(i);
     if (lane < 0 || !MARKED.has(kind)) continue;
     marks[lane]!.push(i);
-    if (BEFALLS.has(kind)) befalls[lane]!.push(i);
+    if (LANDMARKS.has(kind)) landmarks[lane]!.push(i);
   }
   return {
-    befalls: befalls.map((records) => Uint32Array.from(records)),
+    landmarks: landmarks.map((records) => Uint32Array.from(records)),
     marks: marks.map((records) => Uint32Array.from(records)),
     markTimes: marks.map((records) => Float64Array.from(records, (i) => data.timeUs[i] as number)),
   };

@@ -1,14 +1,14 @@
 import { wordsOf } from '../../report/trace/words.ts';
 import type { RunData } from './run-data.ts';
 
-/** More than these are found, but not listed. */
-const MOST = 50_000;
+/** The maximum number of results. */
+const MAX_RESULTS = 50_000;
 
 /**
- * The records whose words, names or payload contain a text, whatever its case. A number finds the
- * event of that number.
+ * Returns the records whose description, names or payload contain a string, ignoring case. If the
+ * query is the number of an event, it returns that event instead.
  */
-export function searched(data: RunData, query: string): number[] {
+export function searchRecords(data: RunData, query: string): number[] {
   const wanted = query.trim().toLowerCase();
   if (wanted === '') return [];
   const number = /^#?(\d+)$/.exec(wanted);
@@ -27,7 +27,7 @@ export function searched(data: RunData, query: string): number[] {
   };
   const inPayload = new Map<number, boolean>();
   const found: number[] = [];
-  for (let i = 0; i < data.length && found.length < MOST; i++) {
+  for (let i = 0; i < data.length && found.length < MAX_RESULTS; i++) {
     const isNamed = inString(data.label[i] as number) || inString(data.node[i] as number);
     if (isNamed || hasPayload(data, i, wanted, inPayload)) found.push(i);
     else if (inString(data.kindId(i)) || inString(data.textId(i))) found.push(i);
@@ -36,14 +36,14 @@ export function searched(data: RunData, query: string): number[] {
   return found;
 }
 
-/** Kinds of which the words say more than their names. */
+/** The kinds of record whose description contains words that their fields do not. */
 const IN_WORDS: ReadonlySet<string> = new Set(['lost', 'held', 'duplicated', 'corrupted', 'late']);
 
 function words(data: RunData, i: number): string {
   return wordsOf(data.record(i)).toLowerCase();
 }
 
-/** Equal payloads are looked into once. */
+/** Returns true if a record's payload contains a string. Each distinct payload is searched once. */
 function hasPayload(
   data: RunData,
   i: number,

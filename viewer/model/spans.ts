@@ -1,4 +1,4 @@
-/** Stretches that overlap, as one: their shades would add up. */
+/** Merges overlapping intervals, and returns the result as sorted pairs of times. */
 export function unionOf(
   spans: readonly { readonly fromUs: number; readonly untilUs: number }[],
 ): Float64Array {

@@ -4,32 +4,32 @@ import type { RunData } from './run-data.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 export type Status = 'up' | 'down' | 'paused';
 
-/** What a node showed from a record on. */
-interface Shown {
+/** The fields of a node from one record on. */
+interface FieldSnapshot {
   readonly record: number;
   readonly fields: Fields;
-  /** Names of those that are new. */
+  /** The names of the fields that this record changed. */
   readonly changed: readonly string[];
 }
 
 interface StatusChange {
   readonly record: number;
   readonly status: Status;
-  readonly life: number;
+  readonly incarnation: number;
 }
 
-/** A stretch of time in which a node was the same in one respect. */
-export interface Stretch {
+/** An interval in which a field, and a second field that is shown next to it, are constant. */
+export interface FieldInterval {
   readonly fromUs: number;
   readonly untilUs: number;
   readonly value: string;
   readonly beside: string;
 }
 
-/** What one node showed of itself, over the run. */
+/** The history of one node's fields and status. */
 export class NodeHistory {
   readonly id: string;
-  readonly shown: Shown[] = [];
+  readonly shown: FieldSnapshot[] = [];
   readonly statuses: StatusChange[] = [];
   private at: number[] = [];
 
@@ -45,19 +45,19 @@ export class NodeHistory {
     this.shown.push({ record, fields: { ...before?.fields, ...fields }, changed: all });
   }
 
-  setStatus(record: number, status: Status, life: number): void {
-    this.statuses.push({ record, status, life });
-    // Memory goes.
+  setStatus(record: number, status: Status, incarnation: number): void {
+    this.statuses.push({ record, status, incarnation });
+    // A crash discards the node's fields.
     if (status === 'down') this.shown.push({ record, fields: {}, changed: [] });
   }
 
-  /** Did it ever show anything? */
+  /** True if the node ever showed a field. */
   get hasShown(): boolean {
     return this.shown.some(({ changed }) => changed.length > 0);
   }
 
-  /** What it shows after a record; nothing before it shows anything. */
-  after(record: number): Shown | undefined {
+  /** Returns the fields after a record, or undefined if the node had shown none yet. */
+  after(record: number): FieldSnapshot | undefined {
     if (this.at.length !== this.shown.length) this.at = this.shown.map((shown) => shown.record);
     const i = lowerBound(this.at, record + 1) - 1;
     return this.shown[i];
@@ -67,12 +67,12 @@ export class NodeHistory {
     return this.statuses.findLast((change) => change.record <= record);
   }
 
-  /** The stretches of one field, with another one beside it. */
-  stretches(data: RunData, field: string, beside: string | undefined): Stretch[] {
-    const stretches: Stretch[] = [];
-    let open: Omit<Stretch, 'untilUs'> | undefined;
+  /** Returns the intervals in which a field and an optional second field are constant. */
+  intervals(data: RunData, field: string, beside: string | undefined): FieldInterval[] {
+    const intervals: FieldInterval[] = [];
+    let open: Omit<FieldInterval, 'untilUs'> | undefined;
     const close = (untilUs: number): void => {
-      if (open !== undefined && untilUs > open.fromUs) stretches.push({ ...open, untilUs });
+      if (open !== undefined && untilUs > open.fromUs) intervals.push({ ...open, untilUs });
     };
     for (const { record, fields } of this.shown) {
       const raw = fields[field];
@@ -84,10 +84,10 @@ export class NodeHistory {
       open = value === '' ? undefined : { fromUs, value, beside: also };
     }
     close(data.endUs);
-    return stretches;
+    return intervals;
   }
 
-  /** When it was not up. */
+  /** Returns the intervals in which the node was down or paused. */
   outages(data: RunData): { fromUs: number; untilUs: number; status: Status }[] {
     const { statuses } = this;
     return statuses.flatMap(({ record, status }, i) => {
@@ -99,7 +99,7 @@ export class NodeHistory {
   }
 }
 
-/** What all nodes showed: of the trace, and of what the scenario told beside it. */
+/** Returns the history of each node, from the trace and from the fields that were revealed. */
 export function nodeHistories(data: RunData): Map<string, NodeHistory> {
   const histories = new Map<string, NodeHistory>();
   const of = (id: string): NodeHistory => {
@@ -107,19 +107,19 @@ export function nodeHistories(data: RunData): Map<string, NodeHistory> {
     if (history === undefined) histories.set(id, (history = new NodeHistory(id)));
     return history;
   };
-  const told = data.revealed.filter(({ view }) => view === 'fields');
+  const revealed = data.revealed.filter(({ view }) => view === 'fields');
   let next = 0;
   for (let i = 0; i < data.length; i++) {
-    // What is told of an event holds after it: the last of its records.
+    // Fields that were revealed during an event take effect at its last record.
     const event = data.event[i] as number;
-    for (; next < told.length && (told[next]?.event ?? 0) < event; next++) {
-      const { node, change } = told[next]!;
+    for (; next < revealed.length && (revealed[next]?.event ?? 0) < event; next++) {
+      const { node, change } = revealed[next]!;
       of(node).show(Math.max(0, i - 1), change as Fields);
     }
     const id = data.node[i] as number;
     if (id !== 0) follow(data, i, () => of(data.string(id)));
   }
-  for (const { node, change } of told.slice(next)) {
+  for (const { node, change } of revealed.slice(next)) {
     of(node).show(Math.max(0, data.length - 1), change as Fields);
   }
   return new Map([...histories].toSorted(([a], [b]) => byName(a, b)));
@@ -127,7 +127,7 @@ export function nodeHistories(data: RunData): Map<string, NodeHistory> {
 
 function follow(data: RunData, i: number, history: () => NodeHistory): void {
   const kind = data.kindAt(i);
-  const life = (): number => data.record(i).incarnation ?? 0;
+  const incarnation = (): number => data.record(i).incarnation ?? 0;
   switch (kind) {
     case 'state': {
       const fields = data.payloadAt(i);
@@ -135,14 +135,14 @@ function follow(data: RunData, i: number, history: () => NodeHistory): void {
       break;
     }
     case 'crash':
-      history().setStatus(i, 'down', life());
+      history().setStatus(i, 'down', incarnation());
       break;
     case 'pause':
-      history().setStatus(i, 'paused', life());
+      history().setStatus(i, 'paused', incarnation());
       break;
     case 'restart':
     case 'resume':
-      history().setStatus(i, 'up', life());
+      history().setStatus(i, 'up', incarnation());
       break;
     default:
   }

@@ -1,12 +1,13 @@
 import type { View } from '../../harness/define/view.ts';
 import { hasNoTarget } from '../../report/trace/fault-spans.ts';
 import { wordsOf } from '../../report/trace/words.ts';
+import type { Failure } from './failure.ts';
 import type { Flights } from './flights.ts';
 import type { NodeHistory } from './states.ts';
 import type { Operations } from './operations.ts';
 import type { RunData } from './run-data.ts';
 
-/** What a line of a story is about. */
+/** The kinds of line in the story, which is the summary of a run. */
 export const storyKinds = [
   'violation',
   'fault',
@@ -19,17 +20,17 @@ export const storyKinds = [
 ] as const;
 export type StoryKind = (typeof storyKinds)[number];
 
-/** A notable event. */
+/** One line of the story. */
 export interface StoryItem {
   readonly kind: StoryKind;
   readonly timeUs: number;
-  /** Index of its record. */
+  /** The index of the record that the line describes. */
   readonly record: number;
   readonly who: string;
   readonly text: string;
 }
 
-/** The notable events of a run, in their order. */
+/** Returns the notable events of a run, in order. */
 export function storyOf(
   data: RunData,
   nodes: ReadonlyMap<string, NodeHistory>,
@@ -44,25 +45,44 @@ export function storyOf(
   return items.toSorted((a, b) => a.timeUs - b.timeUs || a.record - b.record);
 }
 
+/** Adds the lost, duplicated and delayed messages that a failure lists to a story. */
+export function withMessageFaults(
+  story: readonly StoryItem[],
+  failure: Failure | undefined,
+): readonly StoryItem[] {
+  const added = (failure?.causes ?? [])
+    .filter(({ isMessage }) => isMessage === true)
+    .map(({ timeUs, record, text }): StoryItem => ({
+      kind: 'fault',
+      timeUs,
+      record,
+      who: '',
+      text,
+    }));
+  return added.length === 0
+    ? story
+    : [...story, ...added].toSorted((a, b) => a.timeUs - b.timeUs || a.record - b.record);
+}
+
 function recorded(data: RunData, flights: Flights): StoryItem[] {
   const items: StoryItem[] = [];
-  /** Faults that hit nobody. */
-  const vain = new Set<string>();
+  /** The faults whose target matched no node. */
+  const unmatched = new Set<string>();
   for (let i = 0; i < data.length; i++) {
-    const told = data.sentenceOf(i);
-    if (told !== '') {
+    const sentence = data.sentenceOf(i);
+    if (sentence !== '') {
       const who = data.string(data.from[i] as number);
       const timeUs = data.timeUs[i] as number;
       const isLost = flights.begunBy(i).every((flight) => flights.fateOf(flight) === 'lost');
-      const text = isLost ? `${told} (the message is lost)` : told;
+      const text = isLost ? `${sentence} (the message is lost)` : sentence;
       items.push({ kind: 'message', timeUs, record: i, who, text });
     }
     const kind = storyKindOf(data.kindAt(i));
     if (kind === undefined) continue;
     const record = data.record(i);
-    if (record.kind === 'fault' && hasNoTarget(record.text)) vain.add(record.label);
-    if (kind === 'fault' && vain.has(record.label)) {
-      if (record.kind === 'heal') vain.delete(record.label);
+    if (record.kind === 'fault' && hasNoTarget(record.text)) unmatched.add(record.label);
+    if (kind === 'fault' && unmatched.has(record.label)) {
+      if (record.kind === 'heal') unmatched.delete(record.label);
       continue;
     }
     const who = record.node ?? '';
@@ -100,7 +120,7 @@ function stateChanges(data: RunData, nodes: ReadonlyMap<string, NodeHistory>): S
     for (const [who, { shown }] of nodes) {
       for (const [i, { record, fields, changed }] of shown.entries()) {
         if (!changed.includes(field)) continue;
-        // What a node begins with it has not reached.
+        // Skip a node's initial value, because it is not progress.
         if (i === 0 && becomes === undefined) continue;
         const value = fields[field];
         if (becomes !== undefined ? value !== becomes : typeof value !== 'number') continue;
@@ -112,18 +132,18 @@ function stateChanges(data: RunData, nodes: ReadonlyMap<string, NodeHistory>): S
         found.push({ kind, timeUs: data.timeUs[record] as number, record, who, text });
       }
     }
-    items.push(...(becomes === undefined ? firsts(found, nodes, field) : found));
+    items.push(...(becomes === undefined ? firstToReach(found, nodes, field) : found));
   }
   return items;
 }
 
-/** Of those who reach a number, the first. */
-function firsts(
+/** Keeps only the first node of each group that reaches each value of a field. */
+function firstToReach(
   found: readonly StoryItem[],
   nodes: ReadonlyMap<string, NodeHistory>,
   field: string,
 ): StoryItem[] {
-  // Nodes of one group share a prefix up to the last dot: `g1.s0`.
+  // The nodes of a group share the prefix before the last dot, as in `g1.s0`.
   const highest = new Map<string, number>();
   return found
     .toSorted((a, b) => a.record - b.record)
@@ -145,7 +165,7 @@ function violations(data: RunData, operations: Operations): StoryItem[] {
     const timeUs = data.timeUs[record] ?? data.endUs;
     items.push({ kind: 'violation', timeUs, record, who: '', text: `${check}: ${reason}` });
   }
-  // The same history may be judged by several checks; each is told at what it blames.
+  // Several checks may examine one history. Each violation is placed at its own operation.
   if (event === undefined) {
     for (const { culprit, reason: why, check: name } of operations.blames) {
       const operation = operations.get(culprit);

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-/** Names, and what each is. */
+/** A list of names and values. */
 export function Facts({ rows }: { readonly rows: readonly (readonly [string, string])[] }): VNode {
   return (
     <dl class="fields">

@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 
-/** More members than these are not opened at first. */
+/** An object with more members than this starts collapsed. */
 const OPEN_MEMBERS = 12;
 const LONG_TEXT = 400;
 
-/** A value as a tree that opens and closes. Texts are text. */
+/** Renders a value as a collapsible tree. */
 export function JsonView({
   value,
   depth = 0,
@@ -22,7 +22,7 @@ export function JsonView({
     );
   }
   if (typeof value !== 'object' || value === null) {
-    return <span class="json-value">{value === undefined ? 'nothing' : String(value)}</span>;
+    return <span class="json-value">{value === undefined ? 'undefined' : String(value)}</span>;
   }
   const members = Object.entries(value);
   if (members.length === 0) return <span class="dim">{Array.isArray(value) ? '[]' : '{}'}</span>;

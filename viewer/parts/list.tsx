@@ -1,19 +1,19 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-/** Rows above and below those that are seen, drawn so that scrolling shows no gaps. */
+/** The number of rows that are rendered above and below the visible ones, to avoid gaps. */
 const SPARE = 8;
 
 interface ListProps {
   readonly label: string;
   readonly count: number;
   readonly rowPx: number;
-  /** The row to keep in sight; -1 = none. */
+  /** The index of the row that is scrolled into view, or -1 for none. */
   readonly current: number;
   readonly row: (i: number) => ComponentChildren;
 }
 
-/** A long list of rows of one height, of which only those in sight are there. */
+/** A virtualized list of rows of equal height. Only the visible rows are rendered. */
 export function List({ label, count, rowPx, current, row }: ListProps): VNode {
   const box = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);

@@ -1,13 +1,14 @@
 import type { VNode } from 'preact';
 
-/** What stands in place of a picture that cannot be drawn. */
+/** The error page, which is shown if the page's content cannot be. */
 export function Message({ title, text }: { readonly title: string; readonly text: string }): VNode {
   return (
     <main class="message">
       <h1>{title}</h1>
       <p role="alert">{text}</p>
       <p class="dim">
-        A page is made by <code>npx faultlab view</code>. Nothing of it comes from the network.
+        To create the page again, run <code>npx faultlab view</code> or{' '}
+        <code>npx faultlab play</code>.
       </p>
     </main>
   );

@@ -1,26 +1,26 @@
 import type { VNode } from 'preact';
 
-/** More than these are counted, but not listed. */
+/** The maximum number of operations in a list. Further ones are only counted. */
 const LISTED = 12;
 
-/** An operation of a client, in words. */
+/** The description of a client operation. */
 export interface OperationWords {
   readonly client: string;
   readonly text: string;
-  /** Where it stands in its file. */
+  /** The operation's line in the history file. */
   readonly line?: number;
 }
 
 interface OperationListProps {
-  /** By their numbers. */
+  /** The IDs of the operations. */
   readonly operations: readonly number[];
-  /** The one to look at first; -1 = none. */
+  /** The ID of the operation to mark as the violation, or -1 for none. */
   readonly culprit: number;
   readonly wordsOf: (operation: number) => OperationWords;
   readonly select: (operation: number) => void;
 }
 
-/** Operations that something is about, to go to. */
+/** A list of operations, each with a button that selects it. */
 export function OperationList(props: OperationListProps): VNode {
   const { operations, culprit, wordsOf, select } = props;
   return (
@@ -42,20 +42,20 @@ export function OperationList(props: OperationListProps): VNode {
   );
 }
 
-/** Height of a {@link StepRow}, in px. */
+/** The height of a {@link StepRow}, in px. */
 export const STEP_PX = 40;
 
 interface StepRowProps {
   readonly step: number;
-  /** Undefined: before any operation. */
+  /** Undefined for the initial state, before any operation. */
   readonly operation: OperationWords | undefined;
-  /** After it. */
+  /** The model's state after the operation. */
   readonly state: string;
   readonly isCurrent: boolean;
   readonly choose: () => void;
 }
 
-/** A step of a linearization: the operation, and the state after it. */
+/** One step of a linearization: an operation and the state after it. */
 export function StepRow({ step, operation, state, isCurrent, choose }: StepRowProps): VNode {
   return (
     <button

@@ -5,11 +5,11 @@ interface TabsProps {
   readonly names: readonly string[];
   readonly current: string;
   readonly choose: (name: string) => void;
-  /** What the current tab shows. */
+  /** The content of the current tab. */
   readonly children: ComponentChildren;
 }
 
-/** What is beside a picture: one of several tabs. */
+/** The side panel, with one tab per name. */
 export function Tabs(props: TabsProps): VNode {
   const { label, names, current, choose, children } = props;
   const i = names.indexOf(current);

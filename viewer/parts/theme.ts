@@ -1,9 +1,9 @@
-/** Light or dark, as the system says, or as the reader has chosen for this page. */
+/** The colour theme. It follows the system's setting unless the user has chosen one. */
 export type Theme = 'light' | 'dark';
 
 const listeners = new Set<() => void>();
 const system = matchMedia('(prefers-color-scheme: dark)');
-system.addEventListener('change', () => tell());
+system.addEventListener('change', () => notifyListeners());
 
 export function themeNow(): Theme {
   const chosen = document.documentElement.dataset['theme'];
@@ -13,15 +13,15 @@ export function themeNow(): Theme {
 
 export function toggleTheme(): void {
   document.documentElement.dataset['theme'] = themeNow() === 'dark' ? 'light' : 'dark';
-  tell();
+  notifyListeners();
 }
 
-/** Told when colours change. @returns ends it */
+/** Calls a listener when the theme changes. Returns a function that removes the listener. */
 export function onTheme(listener: () => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
-function tell(): void {
+function notifyListeners(): void {
   for (const listener of listeners) listener();
 }

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-/** A verdict, with a mark beside its colour. */
+/** A verdict as a badge, with a symbol in addition to its colour. */
 export function Verdict({ verdict }: { readonly verdict: string }): VNode {
   const isGood = verdict === 'pass';
   const isOdd = verdict === 'unknown' || verdict === 'vacuous';

@@ -54,7 +54,7 @@ export function ChallengeCard({ session, activity: { lesson, outcome } }: CardPr
           </p>
         )}
       </div>
-      <p class="actions steps">
+      <p class="actions step-buttons">
         {revealed <= hints.length && !isSolved && (
           <button type="button" onClick={() => setRevealed(revealed + 1)}>
             {revealed < hints.length ? 'Hint' : 'Show the solution'}

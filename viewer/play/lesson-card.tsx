@@ -96,7 +96,7 @@ function Navigation({ session, activity: { lesson, step, phase, prediction } }: 
     return button('Free play', () => openSystem(session, session.state.system!.name), true);
   };
   return (
-    <p class="actions steps">
+    <p class="actions step-buttons">
       {phase === 'done' && next()}
       {phase === 'playing' && button('Skip to the outcome', () => finishStep(session))}
       {phase === 'done' && !isChanged && button('Watch again', () => playStep(session, prediction))}

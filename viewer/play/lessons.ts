@@ -40,7 +40,7 @@ export async function openStep(session: Session, lesson: Lesson, step: number): 
   const { ask, nodes, windowMs } = lesson.steps[step]!;
   const { player } = session;
   const [fromUs, untilUs] = windowOf(session, activity);
-  if (nodes !== undefined) player.app.store.set({ known: new Set(nodes) });
+  if (nodes !== undefined) player.app.store.set({ expanded: new Set(nodes) });
   if (windowMs !== undefined) player.app.setWindow({ fromUs, untilUs });
   player.seekTime(fromUs);
   if (ask === undefined) playStep(session, undefined);

@@ -1,31 +1,31 @@
 import type { Drawing } from '../app/timeline.ts';
 import { isInSight, topOf } from '../canvas/frame.ts';
 import { drawFact } from './draw-facts.ts';
-import { drawChain, drawFlights } from './draw-flights.ts';
+import { drawCausalChain, drawFlights } from './draw-flights.ts';
 import { drawLabels } from './draw-labels.ts';
 import { drawFaultShades, drawLane, drawLine, drawMarks, drawVeil } from './draw-lanes.ts';
 import { drawFaultRow, drawOperationRow, drawSpanRow } from './draw-spans.ts';
 import { hitAt, type Hit } from './hit.ts';
-import { pictureOf, type Picture } from './picture.ts';
+import { diagramFrameOf, type DiagramFrame } from './diagram-frame.ts';
 import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
 
-/** The space-time diagram: rows over time, with the messages between lanes. */
-export const DIAGRAM: Drawing<RunApp, Picture, Hit> = {
-  frameOf: pictureOf,
+/** The space-time diagram: one lane per node, with the messages between the lanes. */
+export const DIAGRAM: Drawing<RunApp, DiagramFrame, Hit> = {
+  frameOf: diagramFrameOf,
   draw,
   hitAt,
   click,
 };
 
-function draw(now: Picture): void {
+function draw(now: DiagramFrame): void {
   const visible = now.rows.filter((row) => isInSight(now, row));
   drawFaultShades(now);
   for (const row of visible) if (row.kind === 'lane') drawLine(now, row);
   drawFlights(now);
   for (const row of visible) drawRow(now, row);
   drawVeil(now);
-  drawChain(now);
+  drawCausalChain(now);
   drawLabels(now);
   for (const row of visible) if (row.kind === 'section') drawSection(now, row);
 }
@@ -46,11 +46,11 @@ function click(app: RunApp, hit: Hit): void {
     case 'fact':
       return app.select(hit.fact.drawn.records[hit.at] as number, 'Event');
     case 'span':
-      return app.moveCursor(hit.spent.fromUs);
+      return app.moveCursor(hit.timed.fromUs);
   }
 }
 
-function drawRow(now: Picture, row: Row): void {
+function drawRow(now: DiagramFrame, row: Row): void {
   switch (row.kind) {
     case 'lane':
       drawLane(now, row);
@@ -67,7 +67,7 @@ function drawRow(now: Picture, row: Row): void {
   }
 }
 
-function drawSection(now: Picture, row: Row): void {
+function drawSection(now: DiagramFrame, row: Row): void {
   const { context, palette, width } = now;
   const top = topOf(now, row);
   context.fillStyle = palette.page;

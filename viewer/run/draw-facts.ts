@@ -3,19 +3,19 @@ import type { MembersOverTime, NumberOverTime, WordsOverTime } from '../model/ov
 import { spanKinds } from './draw-spans.ts';
 import { drawLog } from './draw-log.ts';
 import { fitted, topOf } from '../canvas/frame.ts';
-import { eachInSight, type Band, type Picture } from './picture.ts';
+import { forEachVisible, type Band, type DiagramFrame } from './diagram-frame.ts';
 import type { Row } from './rows.ts';
 
 type FactRow = Extract<Row, { kind: 'fact' }>;
 
-/** A stretch that is narrower says nothing. */
+/** An interval that is narrower than this has no label, in px. */
 const TEXT_PX = 14;
 
-/** What is known in one respect, over time. */
-export function drawFact(picture: Picture, row: FactRow): void {
-  const { context, palette, width } = picture;
-  const band = { top: topOf(picture, row) + 3, height: row.height - 6 };
-  // Messages pass below: they are about the lanes.
+/** Draws one item of a node's state over time. */
+export function drawFact(diagram: DiagramFrame, row: FactRow): void {
+  const { context, palette, width } = diagram;
+  const band = { top: topOf(diagram, row) + 3, height: row.height - 6 };
+  // Cover the message lines that cross this row, because they belong to the lanes.
   context.globalAlpha = 0.88;
   context.fillStyle = row.isInner ? palette.page : palette.card;
   context.fillRect(0, band.top - 3, width, row.height);
@@ -28,19 +28,19 @@ export function drawFact(picture: Picture, row: FactRow): void {
   context.textAlign = 'left';
   switch (drawn.kind) {
     case 'words':
-      return drawWords(picture, drawn, band);
+      return drawWords(diagram, drawn, band);
     case 'number':
-      return drawNumber(picture, drawn, band);
+      return drawNumber(diagram, drawn, band);
     case 'members':
-      return drawMembers(picture, drawn, band, row.title);
+      return drawMembers(diagram, drawn, band, row.title);
     case 'log':
-      return drawLog(picture, drawn, band);
+      return drawLog(diagram, drawn, band);
   }
 }
 
-function drawWords(picture: Picture, words: WordsOverTime, { top, height }: Band): void {
-  const { context, palette } = picture;
-  eachInSight(picture, words, (i, x, end) => {
+function drawWords(diagram: DiagramFrame, words: WordsOverTime, { top, height }: Band): void {
+  const { context, palette } = diagram;
+  forEachVisible(diagram, words, (i, x, end) => {
     const hue = words.hues[i] as number;
     const width = Math.max(1.5, end - x - 0.75);
     const colour = hue < 0 ? palette.raised : (palette.hues[hue] as string);
@@ -55,21 +55,21 @@ function drawWords(picture: Picture, words: WordsOverTime, { top, height }: Band
     const room = end - left - 3;
     const texts = words.texts[i]!;
     const text = texts.find((each) => context.measureText(each).width <= room) ?? texts.at(-1);
-    fitted(picture, text ?? '', left, top + height / 2 + 0.5, room);
+    fitted(diagram, text ?? '', left, top + height / 2 + 0.5, room);
   });
 }
 
-/** A line of steps, between the least and the most in sight; with numbers where they fit. */
-function drawNumber(picture: Picture, number: NumberOverTime, { top, height }: Band): void {
-  const { context, palette } = picture;
-  const [least, most] = rangeIn(picture, number);
+/** Draws a step chart that is scaled to the visible values, with labels where they fit. */
+function drawNumber(diagram: DiagramFrame, number: NumberOverTime, { top, height }: Band): void {
+  const { context, palette } = diagram;
+  const [least, most] = rangeIn(diagram, number);
   const yOf = (value: number): number => {
     const share = most === least ? 0.35 : (value - least) / (most - least);
     return top + height - 2 - share * (height - 5);
   };
   let [lastEnd, lastY] = [-Infinity, 0];
   context.fillStyle = palette.hues[0] as string;
-  eachInSight(picture, number, (i, x, end) => {
+  forEachVisible(diagram, number, (i, x, end) => {
     const y = yOf(number.values[i] as number);
     const width = Math.max(1, end - x);
     context.globalAlpha = 0.16;
@@ -81,7 +81,7 @@ function drawNumber(picture: Picture, number: NumberOverTime, { top, height }: B
     [lastEnd, lastY] = [end, y];
   });
   context.fillStyle = palette.text;
-  eachInSight(picture, number, (i, x, end) => {
+  forEachVisible(diagram, number, (i, x, end) => {
     const left = Math.max(x, 0) + 4;
     const text = String(number.values[i]);
     if (end - left < TEXT_PX || context.measureText(text).width > end - left - 2) return;
@@ -90,9 +90,9 @@ function drawNumber(picture: Picture, number: NumberOverTime, { top, height }: B
   });
 }
 
-/** The least and the most value of those in the window. */
+/** Returns the minimum and maximum of the values in the window. */
 function rangeIn(
-  { window }: Picture,
+  { window }: DiagramFrame,
   { fromUs, untilUs, values }: NumberOverTime,
 ): [number, number] {
   let [least, most] = [Infinity, -Infinity];
@@ -104,18 +104,18 @@ function rangeIn(
   return [least, most];
 }
 
-/** A line for each that can be had, broken where it was not had. */
+/** Draws a set over time, with one horizontal line per element while the set contains it. */
 function drawMembers(
-  picture: Picture,
+  diagram: DiagramFrame,
   members: MembersOverTime,
   { top, height }: Band,
   owner: string,
 ): void {
-  const { context, palette, model } = picture;
+  const { context, palette, model } = diagram;
   const places = new Map(members.members.map((member, i) => [member, i]));
   const linePx = height / Math.max(1, places.size);
   const hue = spanKinds(model).get(owner) ?? 0;
-  eachInSight(picture, members, (i, x, end) => {
+  forEachVisible(diagram, members, (i, x, end) => {
     context.fillStyle = palette.hues[hue % palette.hues.length] as string;
     context.globalAlpha = 0.75;
     for (const member of members.sets[i]!) {
@@ -125,13 +125,13 @@ function drawMembers(
     context.globalAlpha = 1;
     const had = members.members.filter((member) => members.sets[i]!.has(member));
     if (had.length === 0) return;
-    label(picture, `${had.length}: ${had.map(shortName).join(' ')}`, x, end, top + height / 2);
+    label(diagram, `${had.length}: ${had.map(shortName).join(' ')}`, x, end, top + height / 2);
   });
 }
 
-/** A text on a ground of its own, where it has room. */
-function label(picture: Picture, text: string, x: number, end: number, y: number): void {
-  const { context, palette } = picture;
+/** Draws a label on an opaque background if there is room for it. */
+function label(diagram: DiagramFrame, text: string, x: number, end: number, y: number): void {
+  const { context, palette } = diagram;
   const left = Math.max(x, 0) + 4;
   const room = end - left - 8;
   if (room < 40) return;
@@ -140,10 +140,10 @@ function label(picture: Picture, text: string, x: number, end: number, y: number
   context.fillRect(left, y - 7, Math.min(room, context.measureText(text).width) + 6, 14);
   context.globalAlpha = 1;
   context.fillStyle = palette.text;
-  fitted(picture, text, left + 3, y + 0.5, room + 1);
+  fitted(diagram, text, left + 3, y + 0.5, room + 1);
 }
 
-/** `shard 11` is `11` among its like. */
+/** Returns the number at the end of a name, such as `11` for `shard 11`. */
 function shortName(member: string): string {
   return /\d+$/.exec(member)?.[0] ?? member;
 }

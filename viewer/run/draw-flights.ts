@@ -9,20 +9,22 @@ import {
   DELIVERED,
   LOST,
   hueOfType,
-  type Picture,
-} from './picture.ts';
+  type DiagramFrame,
+} from './diagram-frame.ts';
 
-/** More messages than these are thinned out, evenly, so that a frame takes no longer. */
-const MOST = 2500;
-/** What went wrong is rarer, and thinned out by itself; its broken lines take longer to draw. */
-const MOST_ODD = 600;
-/** With more of them arrows have no heads. */
-const MOST_HEADS = 500;
-/** How far a message that is lost at once gets on the picture, in px and as a share of its way. */
+/** If more messages than this are visible, only a sample is drawn, to keep the frame rate up. */
+const MAX_MESSAGES = 2500;
+/** Messages with an unusual fate are sampled separately, because dashed lines are slow to draw. */
+const MAX_UNUSUAL = 600;
+/** If more messages than this are visible, their arrowheads are omitted. */
+const MAX_HEADS = 500;
+/**
+ * The minimum width of a lost message's line, in px. `STUB` is the share of its way that it covers.
+ */
 const STUB_PX = 10;
 const STUB = 0.42;
 
-/** One message as it is drawn. */
+/** The line of one message. */
 export interface Arrow {
   readonly x: number;
   readonly y: number;
@@ -31,9 +33,9 @@ export interface Arrow {
   readonly fate: number;
 }
 
-/** Where a message is drawn; undefined if one of its ends is hidden. */
-export function arrowOf(picture: Picture, i: number): Arrow | undefined {
-  const { model, laneY } = picture;
+/** Returns the line of a message, or undefined if its sender or receiver is hidden. */
+export function arrowOf(diagram: DiagramFrame, i: number): Arrow | undefined {
+  const { model, laneY } = diagram;
   const { data, flights, laneOfNode } = model;
   const sent = flights.sent[i] as number;
   const from = laneOfNode[data.from[sent] as number] as number;
@@ -41,16 +43,16 @@ export function arrowOf(picture: Picture, i: number): Arrow | undefined {
   const y = laneY[from] ?? NaN;
   const endY = laneY[to] ?? NaN;
   if (Number.isNaN(y) || Number.isNaN(endY) || from === to) return undefined;
-  const x = xOf(picture, flights.fromUs[i] as number);
-  const end = xOf(picture, flights.untilUs[i] as number);
+  const x = xOf(diagram, flights.fromUs[i] as number);
+  const end = xOf(diagram, flights.untilUs[i] as number);
   const fate = flights.fate[i] as number;
   if (fate !== LOST) return { x, y, toX: end, toY: endY, fate };
   const toX = Math.max(end, x + STUB_PX);
   return { x, y, toX, toY: y + (endY - y) * (end - x > STUB_PX ? 0.85 : STUB), fate };
 }
 
-/** Is a message of a type and with a fate that are shown? */
-export function isShown({ model, state }: Picture, i: number): boolean {
+/** Returns true unless the filter hides a message's type or fate. */
+export function isShown({ model, state }: DiagramFrame, i: number): boolean {
   const { data, flights, typeOf, types } = model;
   const { hiddenFates, hiddenTypes } = state;
   if (hiddenFates.size > 0 && hiddenFates.has(flights.fateOf(i))) return false;
@@ -59,51 +61,51 @@ export function isShown({ model, state }: Picture, i: number): boolean {
   return !hiddenTypes.has(types[type] ?? '');
 }
 
-/** The messages in the window. */
-export function drawFlights(picture: Picture): void {
-  const { model, window } = picture;
+/** Draws the messages in the window. */
+export function drawFlights(diagram: DiagramFrame): void {
+  const { model, window } = diagram;
   const { flights } = model;
   const [first, end] = flights.during(window.fromUs, window.untilUs);
-  let odd = 0;
-  for (let i = first; i < end; i++) if (flights.fate[i] !== DELIVERED) odd++;
-  const every = leastStep(end - first, MOST);
-  const everyOdd = leastStep(odd, MOST_ODD);
-  const hasHeads = end - first < MOST_HEADS;
+  let unusual = 0;
+  for (let i = first; i < end; i++) if (flights.fate[i] !== DELIVERED) unusual++;
+  const every = samplingStep(end - first, MAX_MESSAGES);
+  const everyUnusual = samplingStep(unusual, MAX_UNUSUAL);
+  const hasHeads = end - first < MAX_HEADS;
   const groups = new Map<string, number[]>();
   for (let i = first; i < end; i++) {
     const fate = flights.fate[i] as number;
     const isPlain = fate === DELIVERED;
     if ((flights.untilUs[i] as number) < window.fromUs) continue;
-    if (i % (isPlain ? every : everyOdd) !== 0) continue;
-    if (!isShown(picture, i)) continue;
-    const key = styleKey(picture, i);
+    if (i % (isPlain ? every : everyUnusual) !== 0) continue;
+    if (!isShown(diagram, i)) continue;
+    const key = styleKey(diagram, i);
     const same = groups.get(key);
     if (same === undefined) groups.set(key, [i]);
     else same.push(i);
   }
-  for (const [key, members] of groups) drawGroup(picture, key, members, end - first, hasHeads);
+  for (const [key, members] of groups) drawGroup(diagram, key, members, end - first, hasHeads);
 }
 
 /**
- * One message of so many is drawn: a power of two, and chosen by number, so that panning
- * does not make them flicker.
+ * Returns the sampling interval for messages. It is a power of two, and messages are selected by
+ * their index, so that panning does not make them flicker.
  */
-function leastStep(count: number, most: number): number {
+function samplingStep(count: number, max: number): number {
   let step = 1;
-  while (count / step > most) step *= 2;
+  while (count / step > max) step *= 2;
   return step;
 }
 
-/** Messages that look alike are one path. */
-function styleKey(picture: Picture, i: number): string {
-  const { data, flights, typeOf } = picture.model;
+/** Returns a key that is equal for messages with the same style, which are drawn as one path. */
+function styleKey(diagram: DiagramFrame, i: number): string {
+  const { data, flights, typeOf } = diagram.model;
   const label = data.label[flights.sent[i] as number] as number;
   const reply = isReply(data.string(label)) ? 1 : 0;
-  return `${typeOf[label]} ${flights.fate[i]} ${reply} ${isApart(picture, i) ? 1 : 0}`;
+  return `${typeOf[label]} ${flights.fate[i]} ${reply} ${isConcurrent(diagram, i) ? 1 : 0}`;
 }
 
-/** Is a message neither past nor future of the selected event, if those are to stand out? */
-export function isApart({ model, cone }: Picture, i: number): boolean {
+/** Returns true if a message is dimmed because it is concurrent with the selected event. */
+export function isConcurrent({ model, cone }: DiagramFrame, i: number): boolean {
   if (cone === undefined) return false;
   const { data, flights } = model;
   const isIn = (record: number): boolean => cone.of[data.event[record] as number] !== 0;
@@ -112,17 +114,17 @@ export function isApart({ model, cone }: Picture, i: number): boolean {
 }
 
 function drawGroup(
-  picture: Picture,
+  diagram: DiagramFrame,
   key: string,
   members: readonly number[],
   crowd: number,
   hasHeads: boolean,
 ): void {
-  const { context, palette } = picture;
+  const { context, palette } = diagram;
   const [type = -1, fate = 0, reply = 0, apart = 0] = key.split(' ').map(Number);
   const isBad = fate === LOST || fate === DAMAGED;
-  const colour = isBad ? palette.bad : hueOfType(picture, type);
-  const arrows = members.map((i) => arrowOf(picture, i)).filter((arrow) => arrow !== undefined);
+  const colour = isBad ? palette.bad : hueOfType(diagram, type);
+  const arrows = members.map((i) => arrowOf(diagram, i)).filter((arrow) => arrow !== undefined);
   context.strokeStyle = colour;
   context.lineWidth = fate === DELIVERED || fate === DELAYED ? 1 : 1.4;
   const plain = crowd > 700 ? 0.3 : crowd > 250 ? 0.5 : reply === 1 ? 0.6 : 0.9;
@@ -149,7 +151,7 @@ function heads(context: CanvasRenderingContext2D, arrows: readonly Arrow[], colo
     const length = Math.hypot(toX - x, toY - y);
     if (length < 14) continue;
     const [dx, dy] = [(toX - x) / length, (toY - y) / length];
-    // Before the dot of the arrival.
+    // End the arrowhead before the dot that marks the arrival.
     const [tipX, tipY] = [toX - dx * 3, toY - dy * 3];
     context.moveTo(tipX, tipY);
     context.lineTo(tipX - dx * 7 - dy * 3, tipY - dy * 7 + dx * 3);
@@ -159,12 +161,12 @@ function heads(context: CanvasRenderingContext2D, arrows: readonly Arrow[], colo
   context.fill();
 }
 
-/** So many of the causes stand out. */
+/** The number of the nearest causes that are drawn in bold. */
 const NEAREST = 16;
 
-/** The messages that led to the selected event, one after the other, and that it led to. */
-export function drawChain(picture: Picture): void {
-  const { model, state, context, palette } = picture;
+/** Highlights the chain of causes of the selected event, and its direct effects. */
+export function drawCausalChain(diagram: DiagramFrame): void {
+  const { model, state, context, palette } = diagram;
   const { data, causality, flights } = model;
   if (state.selected < 0) return;
   const event = data.event[state.selected] as number;
@@ -175,44 +177,44 @@ export function drawChain(picture: Picture): void {
     context.beginPath();
     for (const e of events) {
       const i = flights.endedBy(causality.recordOf[e] ?? -1);
-      const arrow = i === undefined ? undefined : arrowOf(picture, i);
+      const arrow = i === undefined ? undefined : arrowOf(diagram, i);
       if (arrow !== undefined) {
         context.moveTo(arrow.x, arrow.y);
         context.lineTo(arrow.toX, arrow.toY);
-      } else stay(picture, e);
+      } else addLaneSegment(diagram, e);
     }
     context.stroke();
   };
   draw(causality.effectsOf(event), palette.hues[2] as string, 2);
-  // The whole of a long one would hide what it went through.
+  // Draw the rest of a long chain faintly, so that it does not hide the diagram.
   context.globalAlpha = 0.55;
   draw(chain.slice(NEAREST), palette.select, 1);
   context.globalAlpha = 1;
   draw(chain.slice(0, NEAREST), palette.select, 2.5);
-  ring(picture, state.selected);
+  ring(diagram, state.selected);
 }
 
-/** From its cause an event has come along its own lane. */
-function stay(picture: Picture, event: number): void {
-  const { model, context, laneY } = picture;
+/** Adds the line from an event's cause to the event, if both are on the same lane. */
+function addLaneSegment(diagram: DiagramFrame, event: number): void {
+  const { model, context, laneY } = diagram;
   const { causality, data } = model;
   const cause = causality.causeOf(event);
   const lane = causality.laneOf[event] ?? -1;
   if (cause === undefined || lane < 0 || causality.laneOf[cause] !== lane) return;
   const y = laneY[lane] as number;
   const at = (e: number): number =>
-    xOf(picture, data.timeUs[causality.recordOf[e] as number] as number);
+    xOf(diagram, data.timeUs[causality.recordOf[e] as number] as number);
   context.moveTo(at(cause), y);
   context.lineTo(at(event), y);
 }
 
-function ring(picture: Picture, record: number): void {
-  const { model, context, palette, laneY } = picture;
+function ring(diagram: DiagramFrame, record: number): void {
+  const { model, context, palette, laneY } = diagram;
   const { data, laneOfNode } = model;
   const lane = laneOfNode[data.node[record] as number] as number;
   const y = laneY[lane] ?? NaN;
   if (Number.isNaN(y)) return;
-  const x = xOf(picture, data.timeUs[record] as number);
+  const x = xOf(diagram, data.timeUs[record] as number);
   context.strokeStyle = palette.select;
   context.fillStyle = palette.card;
   context.lineWidth = 2.5;

@@ -1,15 +1,15 @@
 import { topOf } from '../canvas/frame.ts';
-import { arrowOf, isApart, isShown, type Arrow } from './draw-flights.ts';
-import { LOST, type Picture } from './picture.ts';
+import { arrowOf, isConcurrent, isShown, type Arrow } from './draw-flights.ts';
+import { LOST, type DiagramFrame } from './diagram-frame.ts';
 
-/** With more messages in sight none has words: nobody could tell whose they are. */
-const MOST = 120;
+/** If more messages than this are visible, none is labelled, because labels would be ambiguous. */
+const MAX_MESSAGES = 120;
 const TEXT_PX = 11;
-/** Room around a text. */
+/** The padding around a label, in px. */
 const GAP_PX = 3;
-/** What is free of a lane must be as high as this for a text. */
-const LEAST_PX = TEXT_PX + 1;
-/** Half of what a lane needs for its events. */
+/** The minimum height of a free zone that can hold a label, in px. */
+const MIN_ZONE_PX = TEXT_PX + 1;
+/** Half the height that the marks on a lane's line need, in px. */
 const LINE_PX = 5;
 
 interface Box {
@@ -18,34 +18,36 @@ interface Box {
   readonly y: number;
 }
 
-/** What messages say, on their arrows, where there is room for it. */
-export function drawLabels(picture: Picture): void {
-  const { context, model, palette, window, width } = picture;
+/** Draws the labels of messages on their lines, where there is room. */
+export function drawLabels(diagram: DiagramFrame): void {
+  const { context, model, palette, window, width } = diagram;
   const { flights, data } = model;
   const [first, end] = flights.during(window.fromUs, window.untilUs);
   const seen: number[] = [];
-  for (let i = first; i < end && seen.length <= MOST; i++) {
+  for (let i = first; i < end && seen.length <= MAX_MESSAGES; i++) {
     if ((flights.untilUs[i] as number) >= window.fromUs) seen.push(i);
   }
-  if (seen.length > MOST) return;
-  const zones = freeZones(picture);
+  if (seen.length > MAX_MESSAGES) return;
+  const zones = freeZones(diagram);
   const taken: Box[] = [];
   context.font = `${TEXT_PX}px ${palette.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
   for (const i of seen) {
     const text = data.labelOf(flights.sent[i] as number);
-    const arrow = text === '' || !isShown(picture, i) ? undefined : arrowOf(picture, i);
-    if (arrow === undefined || isApart(picture, i)) continue;
+    const arrow = text === '' || !isShown(diagram, i) ? undefined : arrowOf(diagram, i);
+    if (arrow === undefined || isConcurrent(diagram, i)) continue;
     const half = context.measureText(text).width / 2 + GAP_PX;
     const box = placesOf(arrow, zones)
+      // A lost message may end before it reaches a zone.
+      .concat(arrow.fate === LOST ? [{ x: arrow.toX + half + 6, y: arrow.toY }] : [])
       .map(({ x, y }): Box => ({ left: x - half, right: x + half, y }))
       .find((each) => each.left > 0 && each.right < width && isFree(each, taken));
     if (box === undefined) continue;
     taken.push(box);
     context.globalAlpha = 0.9;
     context.fillStyle = palette.card;
-    context.fillRect(box.left, box.y - LEAST_PX / 2, box.right - box.left, LEAST_PX);
+    context.fillRect(box.left, box.y - MIN_ZONE_PX / 2, box.right - box.left, MIN_ZONE_PX);
     context.globalAlpha = 1;
     context.fillStyle = arrow.fate === LOST ? palette.bad : palette.text;
     context.fillText(text, (box.left + box.right) / 2, box.y + 0.5);
@@ -53,11 +55,13 @@ export function drawLabels(picture: Picture): void {
   context.textAlign = 'left';
 }
 
-/** The middles of what is free between the lines of lanes, their strips and other rows. */
-function freeZones(picture: Picture): number[] {
-  const { rows, laneY } = picture;
+/**
+ * Returns the y coordinate of the centre of each free zone between lines, strips and other rows.
+ */
+function freeZones(diagram: DiagramFrame): number[] {
+  const { rows, laneY } = diagram;
   const used = rows.flatMap((row): [from: number, until: number][] => {
-    const top = topOf(picture, row);
+    const top = topOf(diagram, row);
     if (row.kind !== 'lane') return [[top, top + row.height]];
     const line = laneY[row.lane] as number;
     const strip: [number, number][] = row.stripHeight > 0 ? [[top, top + row.stripHeight + 2]] : [];
@@ -65,22 +69,25 @@ function freeZones(picture: Picture): number[] {
   });
   return used.flatMap(([next], i) => {
     const from = used[i - 1]?.[1] ?? next;
-    return next - from < LEAST_PX ? [] : [(from + next) / 2];
+    return next - from < MIN_ZONE_PX ? [] : [(from + next) / 2];
   });
 }
 
-/** Where the line of a message crosses a zone, the place nearest to its middle first. */
+/**
+ * Returns the points at which a message crosses the free zones next to its receiver and sender. In
+ * any other zone, its label would seem to belong to another node.
+ */
 function placesOf({ x, y, toX, toY }: Arrow, zones: readonly number[]): { x: number; y: number }[] {
   const [high, low] = [Math.min(y, toY), Math.max(y, toY)];
-  const middle = (y + toY) / 2;
   return zones
     .filter((at) => at > high && at < low)
-    .toSorted((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
+    .toSorted((a, b) => Math.abs(a - toY) - Math.abs(b - toY))
+    .filter((_at, i, all) => i === 0 || i === all.length - 1)
     .map((at) => ({ x: x + ((at - y) / (toY - y)) * (toX - x), y: at }));
 }
 
 function isFree({ left, right, y }: Box, taken: readonly Box[]): boolean {
   return taken.every(
-    (other) => right < other.left || left > other.right || Math.abs(y - other.y) > LEAST_PX,
+    (other) => right < other.left || left > other.right || Math.abs(y - other.y) > MIN_ZONE_PX,
   );
 }

@@ -1,15 +1,15 @@
 import { QUIET } from '../model/run-data.ts';
 import { lowerBound } from '../../report/lists.ts';
 import type { Tone } from '../../harness/define/view.ts';
-import type { Stretch } from '../model/states.ts';
+import type { FieldInterval } from '../model/states.ts';
 import { fitted, topOf, usAt, xOf } from '../canvas/frame.ts';
-import type { Picture } from './picture.ts';
+import type { DiagramFrame } from './diagram-frame.ts';
 import { STRIP_PX, type Row } from './rows.ts';
 
 type LaneRow = Extract<Row, { kind: 'lane' }>;
 
-/** The line of a node. */
-export function drawLine({ context, palette, width, laneY }: Picture, row: LaneRow): void {
+/** Draws the horizontal line of a node's lane. */
+export function drawLine({ context, palette, width, laneY }: DiagramFrame, row: LaneRow): void {
   const y = Math.round(laneY[row.lane] as number) + 0.5;
   context.strokeStyle = palette.line;
   context.lineWidth = 1;
@@ -19,38 +19,38 @@ export function drawLine({ context, palette, width, laneY }: Picture, row: LaneR
   context.stroke();
 }
 
-/** What a node is over time, and when it is away; above the messages, so that it can be read. */
-export function drawLane(picture: Picture, row: LaneRow): void {
-  const strip = picture.model.strips[row.lane]!;
-  if (row.stripHeight > 0) drawStrip(picture, strip, topOf(picture, row) + 4);
-  drawOutages(picture, row);
+/** Draws a node's strip and its outages. Call it after the messages, so that they stay readable. */
+export function drawLane(diagram: DiagramFrame, row: LaneRow): void {
+  const strip = diagram.model.strips[row.lane]!;
+  if (row.stripHeight > 0) drawStrip(diagram, strip, topOf(diagram, row) + 4);
+  drawOutages(diagram, row);
 }
 
-function drawStrip(picture: Picture, strip: readonly Stretch[], y: number): void {
-  const { context, palette, window, model } = picture;
+function drawStrip(diagram: DiagramFrame, strip: readonly FieldInterval[], y: number): void {
+  const { context, palette, window, model } = diagram;
   const { tones, beside } = model.fields?.strip ?? {};
   const short = beside?.title ?? beside?.name ?? '';
   context.textBaseline = 'middle';
   let first = strip.findIndex(({ untilUs }) => untilUs >= window.fromUs);
   if (first < 0) first = strip.length;
   let last = -Infinity;
-  for (const stretch of strip.slice(first)) {
-    if (stretch.fromUs > window.untilUs) break;
-    const x = Math.max(0, xOf(picture, stretch.fromUs));
-    const end = Math.min(picture.width, xOf(picture, stretch.untilUs));
+  for (const interval of strip.slice(first)) {
+    if (interval.fromUs > window.untilUs) break;
+    const x = Math.max(0, xOf(diagram, interval.fromUs));
+    const end = Math.min(diagram.width, xOf(diagram, interval.untilUs));
     if (end - x < 1 && x < last) continue;
     last = end;
-    const { fill, text, weight } = coloursOf(picture, stretch.value, tones);
+    const { fill, text, weight } = coloursOf(diagram, interval.value, tones);
     context.fillStyle = fill;
     context.fillRect(x, y, Math.max(1, end - x - 0.75), STRIP_PX - 2);
     if (end - x < 16) continue;
     context.fillStyle = text;
     context.font = `${weight} 10.5px ${palette.sans}`;
     const words =
-      stretch.beside === '' ? stretch.value : `${stretch.value}, ${short} ${stretch.beside}`;
+      interval.beside === '' ? interval.value : `${interval.value}, ${short} ${interval.beside}`;
     const isWide = words.length * 6.2 < end - x - 8;
-    const shown = isWide ? words : stretch.beside === '' ? stretch.value : stretch.beside;
-    fitted(picture, shown, x + 4, y + (STRIP_PX - 2) / 2 + 0.5, end - x - 6);
+    const shown = isWide ? words : interval.beside === '' ? interval.value : interval.beside;
+    fitted(diagram, shown, x + 4, y + (STRIP_PX - 2) / 2 + 0.5, end - x - 6);
   }
 }
 
@@ -61,7 +61,7 @@ interface Colours {
 }
 
 function coloursOf(
-  { palette }: Picture,
+  { palette }: DiagramFrame,
   value: string,
   tones: Readonly<Record<string, Tone>> | undefined,
 ): Colours {
@@ -81,16 +81,16 @@ function coloursOf(
   }
 }
 
-function drawOutages(picture: Picture, row: LaneRow): void {
-  const { context, palette, model, window } = picture;
+function drawOutages(diagram: DiagramFrame, row: LaneRow): void {
+  const { context, palette, model, window } = diagram;
   const { id } = model.lanes[row.lane]!;
   const outages = model.histories.get(id)?.outages(model.data) ?? [];
-  const top = topOf(picture, row) + 3;
+  const top = topOf(diagram, row) + 3;
   const height = row.height - 5;
   for (const { fromUs, untilUs, status } of outages) {
     if (untilUs < window.fromUs || fromUs > window.untilUs) continue;
-    const x = Math.max(-2, xOf(picture, fromUs));
-    const width = Math.max(2, Math.min(picture.width + 2, xOf(picture, untilUs)) - x);
+    const x = Math.max(-2, xOf(diagram, fromUs));
+    const width = Math.max(2, Math.min(diagram.width + 2, xOf(diagram, untilUs)) - x);
     context.fillStyle = palette.raised;
     context.fillRect(x, top, width, height);
     hatch(context, x, top, width, height, status === 'down' ? palette.bad : palette.odd);
@@ -107,7 +107,7 @@ function drawOutages(picture: Picture, row: LaneRow): void {
   }
 }
 
-/** Slanted lines: what is away can be told from what is there without its colour. */
+/** Fills a box with diagonal lines, so that an outage can be recognized without colour. */
 function hatch(
   context: CanvasRenderingContext2D,
   x: number,
@@ -138,67 +138,67 @@ function hatch(
   context.globalAlpha = 1;
 }
 
-/** So many marks a pixel, and no more, are drawn one by one. */
-const MARKS_A_PIXEL = 0.35;
+/** The maximum number of marks per pixel at which events are drawn individually. */
+const MARKS_PER_PIXEL = 0.35;
 
-/** The events of a lane: one by one, or where they are dense how many there are. */
-export function drawMarks(picture: Picture, row: LaneRow): void {
-  const { model, window, width } = picture;
+/** Draws the events of a lane individually, or as a density plot if there are too many. */
+export function drawMarks(diagram: DiagramFrame, row: LaneRow): void {
+  const { model, window, width } = diagram;
   const times = model.markTimes[row.lane]!;
   const first = lowerBound(times, window.fromUs);
   const end = lowerBound(times, window.untilUs);
-  if (end - first <= width * MARKS_A_PIXEL) {
-    return drawEach(picture, row, model.marks[row.lane]!.subarray(first, end));
+  if (end - first <= width * MARKS_PER_PIXEL) {
+    return drawEach(diagram, row, model.marks[row.lane]!.subarray(first, end));
   }
-  drawDensity(picture, row, times);
-  drawEach(picture, row, model.befalls[row.lane]!);
+  drawDensity(diagram, row, times);
+  drawEach(diagram, row, model.landmarks[row.lane]!);
 }
 
-function drawDensity(picture: Picture, row: LaneRow, times: Float64Array): void {
-  const { context, palette, window, width, laneY } = picture;
+function drawDensity(diagram: DiagramFrame, row: LaneRow, times: Float64Array): void {
+  const { context, palette, window, width, laneY } = diagram;
   const y = laneY[row.lane] as number;
   const columnPx = 2;
   context.fillStyle = palette.dim;
   context.globalAlpha = 0.75;
   let before = lowerBound(times, window.fromUs);
   for (let x = 0; x < width; x += columnPx) {
-    const next = lowerBound(times, usAt(picture, x + columnPx));
+    const next = lowerBound(times, usAt(diagram, x + columnPx));
     const count = next - before;
     before = next;
-    if (count === 0 || window.short?.isIdle(usAt(picture, x)) === true) continue;
-    // Twice as many are one pixel more: a lone event is seen beside a thousand.
+    if (count === 0 || window.short?.isIdle(usAt(diagram, x)) === true) continue;
+    // The scale is logarithmic, so that a single event is visible next to a thousand.
     const half = Math.min(row.height / 2 - 7, 1 + Math.log2(count) * 0.9);
     context.fillRect(x, y - half, columnPx - 0.5, 2 * half);
   }
   context.globalAlpha = 1;
 }
 
-function drawEach(picture: Picture, row: LaneRow, records: Uint32Array): void {
-  const { model, state, cone, window } = picture;
+function drawEach(diagram: DiagramFrame, row: LaneRow, records: Uint32Array): void {
+  const { model, state, cone, window } = diagram;
   const { data } = model;
   for (const record of records) {
     const kind = data.kindAt(record);
     const isQuiet = QUIET.has(kind);
-    // Timers that go off in idle time would stand on each other.
+    // Timers in a shortened idle gap would be drawn on top of each other.
     const isHidden = !state.hasTimers || window.short?.isIdle(data.timeUs[record] as number);
     if (isQuiet && isHidden === true) continue;
-    const isApart = cone !== undefined && cone.of[data.event[record] as number] === 0;
-    drawMark(picture, row.lane, record, kind, isQuiet, isApart);
+    const isConcurrent = cone !== undefined && cone.of[data.event[record] as number] === 0;
+    drawMark(diagram, row.lane, record, kind, isQuiet, isConcurrent);
   }
 }
 
 function drawMark(
-  picture: Picture,
+  diagram: DiagramFrame,
   lane: number,
   record: number,
   kind: string,
   isQuiet: boolean,
-  isApart: boolean,
+  isConcurrent: boolean,
 ): void {
-  const { context, palette, model, laneY } = picture;
-  const x = xOf(picture, model.data.timeUs[record] as number);
+  const { context, palette, model, laneY } = diagram;
+  const x = xOf(diagram, model.data.timeUs[record] as number);
   const y = laneY[lane] as number;
-  context.globalAlpha = isApart ? 0.25 : 1;
+  context.globalAlpha = isConcurrent ? 0.25 : 1;
   if (isQuiet) {
     context.fillStyle = palette.grey;
     context.fillRect(Math.round(x), y - 3.5, 1, 7);
@@ -254,33 +254,33 @@ function diamond(context: CanvasRenderingContext2D, x: number, y: number, colour
   context.fill();
 }
 
-/** When some fault was about a node. */
-export function drawFaultShades(picture: Picture): void {
-  const { context, palette, model, window, laneTop, laneHeight } = picture;
+/** Shades each lane during the faults that affect it. */
+export function drawFaultShades(diagram: DiagramFrame): void {
+  const { context, palette, model, window, laneTop, laneHeight } = diagram;
   context.fillStyle = palette.shade;
-  for (const [lane, times] of model.troubled.entries()) {
+  for (const [lane, times] of model.faultIntervals.entries()) {
     const top = laneTop[lane] as number;
-    if (Number.isNaN(top) || top > picture.height) continue;
+    if (Number.isNaN(top) || top > diagram.height) continue;
     for (let i = 0; i < times.length; i += 2) {
       const [fromUs, untilUs] = [times[i] as number, times[i + 1] as number];
       if (untilUs < window.fromUs || fromUs > window.untilUs) continue;
-      const x = Math.max(-1, xOf(picture, fromUs));
-      const end = Math.min(picture.width + 1, xOf(picture, Math.min(untilUs, model.data.endUs)));
+      const x = Math.max(-1, xOf(diagram, fromUs));
+      const end = Math.min(diagram.width + 1, xOf(diagram, Math.min(untilUs, model.data.endUs)));
       context.fillRect(x, top, Math.max(1, end - x), laneHeight[lane] as number);
     }
   }
 }
 
-/** What is neither past nor future of the selected event lies behind a veil. */
-export function drawVeil(picture: Picture): void {
-  const { context, palette, cone, model, laneTop, laneHeight, width } = picture;
+/** Dims the part of each lane that is concurrent with the selected event. */
+export function drawVeil(diagram: DiagramFrame): void {
+  const { context, palette, cone, model, laneTop, laneHeight, width } = diagram;
   if (cone === undefined) return;
   context.fillStyle = palette.veil;
   for (const [lane] of model.lanes.entries()) {
     const top = laneTop[lane] as number;
     if (Number.isNaN(top)) continue;
-    const from = Math.max(-1, xOf(picture, cone.pastUntilUs[lane] as number));
-    const until = Math.min(width + 1, xOf(picture, cone.futureFromUs[lane] as number));
+    const from = Math.max(-1, xOf(diagram, cone.pastUntilUs[lane] as number));
+    const until = Math.min(width + 1, xOf(diagram, cone.futureFromUs[lane] as number));
     if (until > from) context.fillRect(from, top, until - from, laneHeight[lane] as number);
   }
 }

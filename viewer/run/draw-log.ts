@@ -2,52 +2,52 @@ import { lowerBound } from '../../report/lists.ts';
 import { hueOf } from '../model/colors.ts';
 import type { LogView } from '../../harness/define/view.ts';
 import type { LogOverTime } from '../model/over-time.ts';
-import { eachInSight, type Band, type Picture } from './picture.ts';
+import { forEachVisible, type Band, type DiagramFrame } from './diagram-frame.ts';
 
-/** Moments that are closer are drawn as one, in px: a log changes with every message. */
+/** Changes that are closer together than this are drawn as one, in px. */
 const MOMENT_PX = 2;
-/** An entry that is higher has an edge, in px. */
+/** Entries are separated by lines if each is at least this high, in px. */
 const ENTRY_PX = 5;
-/** What is not committed yet is paler. */
+/** The opacity of uncommitted entries. */
 const OPEN = 0.25;
-/** Of what lies below the first entry so much is seen, as a share of the rest. */
+/** The room that is left below the first entry, as a share of the visible range. */
 const BELOW = 0.08;
 const COMMITTED = 0.62;
 
-/** Indexes, from the first to the last that can be seen. */
+/** The range of visible log indexes. */
 interface Range {
   readonly first: number;
   readonly last: number;
 }
 
 /**
- * A log over time: indexes from the bottom to the top, coloured by group, pale where they are not
- * committed, grey where a snapshot stands for them. A line for each mark.
+ * Draws a log over time, with indexes increasing upwards. Entries are coloured by group, pale if
+ * uncommitted, and grey if a snapshot has replaced them. Each mark is a line.
  */
-export function drawLog(picture: Picture, log: LogOverTime, band: Band): void {
-  const range = rangeIn(picture, log);
+export function drawLog(diagram: DiagramFrame, log: LogOverTime, band: Band): void {
+  const range = rangeIn(diagram, log);
   const { top, height } = band;
   const yOf = (index: number): number =>
     top + height - ((index - range.first) / Math.max(1, range.last - range.first)) * height;
-  drawEntries(picture, log, yOf, range.first);
-  for (const i of log.marks.keys()) drawMark(picture, log, i, yOf);
-  drawRange(picture, range, band);
+  drawEntries(diagram, log, yOf, range.first);
+  for (const i of log.marks.keys()) drawMark(diagram, log, i, yOf);
+  drawRange(diagram, range, band);
 }
 
-/** For one frame. */
-const ranges = new WeakMap<Picture, Map<LogView, Range>>();
+/** Caches the range of each log view for one frame. */
+const ranges = new WeakMap<DiagramFrame, Map<LogView, Range>>();
 
-/** Of all logs of the view, so that servers can be compared. */
-function rangeIn(picture: Picture, { view }: LogOverTime): Range {
-  let known = ranges.get(picture);
-  if (known === undefined) ranges.set(picture, (known = new Map()));
+/** Returns the range that all logs of a view share, so that servers can be compared. */
+function rangeIn(diagram: DiagramFrame, { view }: LogOverTime): Range {
+  let known = ranges.get(diagram);
+  if (known === undefined) ranges.set(diagram, (known = new Map()));
   let range = known.get(view);
-  if (range === undefined) known.set(view, (range = rangeOf(picture, view)));
+  if (range === undefined) known.set(view, (range = rangeOf(diagram, view)));
   return range;
 }
 
-function rangeOf(picture: Picture, view: LogView): Range {
-  const { window, rows } = picture;
+function rangeOf(diagram: DiagramFrame, view: LogView): Range {
+  const { window, rows } = diagram;
   let [first, last] = [Infinity, 0];
   for (const row of rows) {
     if (row.kind !== 'fact' || row.fact.drawn.kind !== 'log') continue;
@@ -65,22 +65,22 @@ function rangeOf(picture: Picture, view: LogView): Range {
 
 type YOf = (index: number) => number;
 
-function drawEntries(picture: Picture, log: LogOverTime, yOf: YOf, lowest: number): void {
-  const { context, palette } = picture;
+function drawEntries(diagram: DiagramFrame, log: LogOverTime, yOf: YOf, lowest: number): void {
+  const { context, palette } = diagram;
   const isCoarse = yOf(0) - yOf(1) >= ENTRY_PX;
   const [committed] = log.marks;
   let lastEnd = -Infinity;
-  eachInSight(
-    picture,
+  forEachVisible(
+    diagram,
     log,
     (i, from, end) => {
-      // What was skipped between two that are drawn leaves no gap.
+      // Close the gap that skipped changes would leave.
       const x = from - lastEnd < MOMENT_PX + 1 ? lastEnd : from;
       lastEnd = end;
       const { base, last, runs } = log.moments[i]!;
       const width = Math.max(1, end - x);
       const until = committed?.[i] ?? NaN;
-      // What a snapshot stands for.
+      // Draw the entries that a snapshot has replaced.
       context.fillStyle = palette.line;
       context.globalAlpha = 0.6;
       context.fillRect(x, yOf(base), width, Math.max(0, yOf(lowest) - yOf(base)));
@@ -105,17 +105,17 @@ function drawEntries(picture: Picture, log: LogOverTime, yOf: YOf, lowest: numbe
   );
 }
 
-/** The first mark is a firm line, others are broken. */
-function drawMark(picture: Picture, log: LogOverTime, mark: number, yOf: YOf): void {
-  const { context, palette } = picture;
+/** Draws a mark such as the commit index. The first mark is solid, and the others are dashed. */
+function drawMark(diagram: DiagramFrame, log: LogOverTime, mark: number, yOf: YOf): void {
+  const { context, palette } = diagram;
   const values = log.marks[mark]!;
   context.strokeStyle = mark === 0 ? palette.text : palette.select;
   context.lineWidth = 1.5;
   context.setLineDash(mark === 0 ? [] : [3, 3]);
   context.beginPath();
   let lastEnd = -Infinity;
-  eachInSight(
-    picture,
+  forEachVisible(
+    diagram,
     log,
     (i, x, end) => {
       const value = values[i] as number;
@@ -132,7 +132,7 @@ function drawMark(picture: Picture, log: LogOverTime, mark: number, yOf: YOf): v
   context.setLineDash([]);
 }
 
-function drawRange({ context, palette }: Picture, { first, last }: Range, band: Band): void {
+function drawRange({ context, palette }: DiagramFrame, { first, last }: Range, band: Band): void {
   context.font = `10px ${palette.sans}`;
   context.fillStyle = palette.dim;
   const { top, height } = band;

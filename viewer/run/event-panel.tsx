@@ -5,22 +5,22 @@ import { JsonView } from '../parts/json-view.tsx';
 import { wordsOf } from '../../report/trace/words.ts';
 import { lengthText, momentText } from '../time/ticks.ts';
 import type { RunApp } from './run-app.ts';
-import { FATE_WORDS } from './words.ts';
+import { FATE_WORDS } from './tooltips.ts';
 
-/** Of a longer chain of causes those are left out that say least. */
-const FEW = 6;
-/** Effects and causes that are listed. */
-const MOST = 40;
+/** If a chain of causes is longer than this, its timer events are omitted. */
+const SHORT_CHAIN = 6;
+/** The maximum number of events in each list. */
+const MAX_EVENTS = 40;
 
-/** The selected event: what it is, holds, came of, and led to. */
+/** The tab that shows the selected event with its payload, causes and effects. */
 export function EventPanel({ app }: { readonly app: RunApp }): VNode {
   const { selected } = useStore(app.store, 'selected', 'operation');
   const { data, causality } = app.model;
   if (selected < 0) {
     return (
       <p class="empty">
-        Nothing is selected. Click a message, an event on a lane or an operation; or press{' '}
-        <kbd>→</kbd> to go from event to event.
+        Nothing is selected. Click a message, an event or an operation, or press <kbd>→</kbd> to
+        step through the events.
       </p>
     );
   }
@@ -29,8 +29,8 @@ export function EventPanel({ app }: { readonly app: RunApp }): VNode {
   const record = data.record(first);
   const notes = notesOf(app, first, event);
   const chain = causality.chainOf(event).slice(1);
-  const telling = chain.filter((e) => !QUIET.has(data.kindAt(causality.recordOf[e] ?? 0)));
-  const causes = chain.length <= FEW ? chain : telling;
+  const notable = chain.filter((e) => !QUIET.has(data.kindAt(causality.recordOf[e] ?? 0)));
+  const causes = chain.length <= SHORT_CHAIN ? chain : notable;
   const effects = causality.effectsOf(event);
   return (
     <div class="column scroll details" tabIndex={0}>
@@ -42,25 +42,23 @@ export function EventPanel({ app }: { readonly app: RunApp }): VNode {
         event {event} at {momentText(record.timeUs)}
         {record.incarnation !== undefined &&
           record.incarnation > 1 &&
-          `, life ${record.incarnation}`}
+          `, incarnation ${record.incarnation}`}
       </p>
       <Message app={app} record={first} />
       {record.payload !== undefined && <JsonView value={record.payload} />}
       <Operation app={app} />
-      <EventList app={app} title="In this event" records={notes} empty="Nothing was noted." />
+      <EventList app={app} title="In this event" records={notes} empty="Nothing was recorded." />
       <EventList
         app={app}
-        title={
-          causes === chain ? 'Causes, the nearest first' : 'Causes but timers, the nearest first'
-        }
+        title={causes === chain ? 'Causes, nearest first' : 'Causes without timers, nearest first'}
         records={causes.map((e) => causality.recordOf[e] ?? -1)}
-        empty="The set-up of the run has caused it."
+        empty="The scenario's setup scheduled this event."
       />
       <EventList
         app={app}
         title="Effects"
         records={effects.map((e) => causality.recordOf[e] ?? -1)}
-        empty="It has caused no other event."
+        empty="This event caused no other event."
       />
     </div>
   );
@@ -115,7 +113,7 @@ interface EventListProps {
 
 function EventList({ app, title, records, empty }: EventListProps): VNode {
   const { data } = app.model;
-  const listed = records.filter((i) => i >= 0).slice(0, MOST);
+  const listed = records.filter((i) => i >= 0).slice(0, MAX_EVENTS);
   return (
     <section>
       <h3>
@@ -132,7 +130,7 @@ function EventList({ app, title, records, empty }: EventListProps): VNode {
           </button>
         );
       })}
-      {records.length > MOST && <p class="dim">and {records.length - MOST} more</p>}
+      {records.length > MAX_EVENTS && <p class="dim">and {records.length - MAX_EVENTS} more</p>}
     </section>
   );
 }

@@ -2,9 +2,9 @@ import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
 import { spanKinds } from './draw-spans.ts';
 import type { RunApp } from './run-app.ts';
-import { FATE_WORDS, fatesOf } from './words.ts';
+import { FATE_WORDS, fatesOf } from './tooltips.ts';
 
-/** What is shown and what is not; at the same time the key to the colours. */
+/** The popover that hides and shows messages and nodes. It is also the legend for the colours. */
 export function Filter({ app }: { readonly app: RunApp }): VNode {
   const { hiddenFates, hiddenTypes } = useStore(
     app.store,
@@ -16,7 +16,7 @@ export function Filter({ app }: { readonly app: RunApp }): VNode {
   const { types, data } = app.model;
   const kinds = [...spanKinds(app.model)];
   return (
-    <div class="popover" role="dialog" aria-label="What is shown">
+    <div class="popover" role="dialog" aria-label="Filter">
       <fieldset>
         <legend>Messages</legend>
         {types.map((type, i) => (
@@ -31,7 +31,7 @@ export function Filter({ app }: { readonly app: RunApp }): VNode {
         {types.length === 0 && <p class="dim">none were sent</p>}
       </fieldset>
       <fieldset>
-        <legend>What became of them</legend>
+        <legend>Outcomes</legend>
         {fatesOf(app.model).map((fate) => (
           <Choice
             key={fate}

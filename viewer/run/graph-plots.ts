@@ -5,13 +5,13 @@ import { onTheme } from '../parts/theme.ts';
 import { clamp, toX, type TimeWindow } from '../time/time-window.ts';
 import type { RunApp } from './run-app.ts';
 
-/** Height of one graph, in px, and what of it stays free above the most. */
+/** The height of one graph, in px. `FREE_PX` of it stays free above the maximum. */
 export const GRAPH_PX = 56;
 const FREE_PX = 5;
 
 type Value = number | null;
 
-/** The numbers of a window: by graph, line and step. */
+/** The plotted values for a window, by graph, line and step. */
 interface Numbers {
   readonly of: TimeWindow;
   readonly width: number;
@@ -19,15 +19,15 @@ interface Numbers {
   readonly values: readonly (readonly (readonly Value[])[])[];
 }
 
-/** A graph in its place: its values lie between two numbers. */
+/** The vertical scale of a graph. */
 interface Scale {
   readonly least: number;
   readonly most: number;
-  /** Where a value lies, in px from the top of all graphs. */
+  /** Returns the y coordinate of a value, measured from the top of the first graph. */
   readonly y: (value: number) => number;
 }
 
-/** The graphs of a run, one below the other, over the time of the diagram. */
+/** Draws the graphs of a run below each other, on the diagram's time axis. */
 export class GraphPlots implements Painter {
   private readonly app: RunApp;
   private readonly surface: Surface;
@@ -92,7 +92,7 @@ export class GraphPlots implements Painter {
     context.fillRect(toX(cursorUs, window, width) - 0.75, 0, 1.5, height);
   }
 
-  /** They are counted once for each window, however often it is drawn. */
+  /** Returns the values for a window, and caches them until the window changes. */
   private numbersOf(of: TimeWindow, width: number): Numbers {
     if (this.numbers?.of === of && this.numbers.width === width) return this.numbers;
     const steps = stepsOf(of, width);
@@ -103,7 +103,7 @@ export class GraphPlots implements Painter {
   }
 }
 
-/** Counts from 0; lengths of time, of which some are a thousand times as long, by tens. */
+/** Returns a linear scale from 0 for counts, and a logarithmic scale for durations. */
 function scaleOf({ unit }: Graph, values: readonly Value[], top: number): Scale {
   const known = values.filter((value) => value !== null);
   const bottom = top + GRAPH_PX;
@@ -119,7 +119,7 @@ function scaleOf({ unit }: Graph, values: readonly Value[], top: number): Scale 
   return { least, most, y: (value) => bottom - FREE_PX - share(value) * (room - FREE_PX) };
 }
 
-/** A count holds for a whole step. */
+/** Draws counts as a step chart. */
 function drawSteps(
   context: CanvasRenderingContext2D,
   line: readonly Value[],
@@ -144,7 +144,7 @@ function drawSteps(
   context.globalAlpha = 1;
 }
 
-/** What is measured is a dot a step. */
+/** Draws measurements as one dot per step. */
 function drawDots(
   context: CanvasRenderingContext2D,
   line: readonly Value[],
@@ -161,7 +161,7 @@ function drawDots(
   }
 }
 
-/** The most that is seen, and of lengths of time also the least. */
+/** Formats the maximum of a graph, and for durations also the minimum. */
 function rangeText({ unit }: Graph, { least, most }: Scale): string {
   const short = (value: number): string =>
     value >= 100 ? value.toFixed(0) : String(Number(value.toPrecision(2)));

@@ -11,12 +11,12 @@ interface Props {
   readonly app: RunApp;
 }
 
-/** Messages and operations in numbers, over the same time as the diagram above. */
+/** The graphs of messages and operations below the diagram. */
 export function Graphs({ app }: Props): VNode | null {
   const { hasGraphs } = useStore(app.store, 'hasGraphs');
   if (!hasGraphs) return null;
   if (app.model.graphs.length === 0) {
-    return <p class="graphs-none dim">Nothing was sent in this run, and nothing asked for.</p>;
+    return <p class="graphs-none dim">This run has no messages and no operations.</p>;
   }
   return <Plots app={app} />;
 }
@@ -34,14 +34,14 @@ function Plots({ app }: Props): VNode {
         class="graphs"
         ref={box}
         role="img"
-        aria-label="Messages and operations over time, in numbers"
+        aria-label="Graphs of messages and operations over time"
         style={{ height: `${app.model.graphs.length * GRAPH_PX}px` }}
       />
     </>
   );
 }
 
-/** What each graph shows, and its numbers below the pointer, or else at the cursor. */
+/** The legends of the graphs, with their values at the pointer or else at the cursor. */
 function Names({ app }: Props): VNode {
   const state = useStore(app.store, 'window', 'pointerUs', 'cursorUs');
   const { window, pointerUs, cursorUs } = state;

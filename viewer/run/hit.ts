@@ -5,80 +5,80 @@ import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { Operation } from '../model/operations.ts';
 import { arrowOf, isShown } from './draw-flights.ts';
-import type { Picture } from './picture.ts';
-import { TRACK_PX, type Row, type Spent, type Tracks } from './rows.ts';
+import type { DiagramFrame } from './diagram-frame.ts';
+import { TRACK_PX, type Row, type TimedSpan, type Tracks } from './rows.ts';
 
-/** What is at a place. */
+/** An item of the diagram that is under the pointer. */
 export type Hit =
   | { readonly kind: 'record'; readonly record: number }
   | { readonly kind: 'flight'; readonly flight: number }
   | { readonly kind: 'operation'; readonly operation: Operation }
   | { readonly kind: 'fault'; readonly fault: FaultSpan }
   | { readonly kind: 'fact'; readonly fact: Fact; readonly at: number }
-  | { readonly kind: 'span'; readonly spent: Spent };
+  | { readonly kind: 'span'; readonly timed: TimedSpan };
 
-/** How near a pointer must be, in px. */
+/** The maximum distance from the pointer to an item, in px. */
 const NEAR_PX = 7;
-/** In a picture as dense as this nobody means one message. */
-const MOST_FLIGHTS = 20_000;
+/** If more messages than this are near the pointer, none of them is hit. */
+const MAX_FLIGHTS = 20_000;
 
-export function hitAt(picture: Picture, x: number, y: number): Hit | undefined {
-  const row = rowAt(picture, picture.rows, y);
+export function hitAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {
+  const row = rowAt(diagram, diagram.rows, y);
   if (row?.kind === 'operations') {
-    const operation = barAt(picture, row, row.tracks, x, y - 2);
+    const operation = barAt(diagram, row, row.tracks, x, y - 2);
     return operation && { kind: 'operation', operation };
   }
   if (row?.kind === 'faults') {
-    const fault = barAt(picture, row, row.tracks, x, y - 3);
+    const fault = barAt(diagram, row, row.tracks, x, y - 3);
     return fault && { kind: 'fault', fault };
   }
   if (row?.kind === 'spans') {
-    const spent = barAt(picture, row, row.tracks, x, y - 1);
-    return spent && { kind: 'span', spent };
+    const timed = barAt(diagram, row, row.tracks, x, y - 1);
+    return timed && { kind: 'span', timed };
   }
-  if (row?.kind === 'fact') return factAt(picture, row.fact, x);
-  return markAt(picture, x, y) ?? flightAt(picture, x, y);
+  if (row?.kind === 'fact') return factAt(diagram, row.fact, x);
+  return markAt(diagram, x, y) ?? flightAt(diagram, x, y);
 }
 
 function barAt<T>(
-  picture: Picture,
+  diagram: DiagramFrame,
   row: Row,
   tracks: Tracks<T>,
   x: number,
   y: number,
 ): T | undefined {
-  const track = Math.floor((y - topOf(picture, row)) / TRACK_PX);
+  const track = Math.floor((y - topOf(diagram, row)) / TRACK_PX);
   const items = tracks.items[track];
   if (items === undefined) return undefined;
-  const us = usAt(picture, x - 2);
+  const us = usAt(diagram, x - 2);
   const i = lowerBound(tracks.untilUs[track]!, us);
   const from = tracks.fromUs[track]![i];
-  return from !== undefined && from <= usAt(picture, x + 2) ? items[i] : undefined;
+  return from !== undefined && from <= usAt(diagram, x + 2) ? items[i] : undefined;
 }
 
-function factAt(picture: Picture, fact: Fact, x: number): Hit | undefined {
+function factAt(diagram: DiagramFrame, fact: Fact, x: number): Hit | undefined {
   const { fromUs, untilUs } = fact.drawn;
-  const at = lowerBound(untilUs, usAt(picture, x));
+  const at = lowerBound(untilUs, usAt(diagram, x));
   const from = fromUs[at];
-  return from !== undefined && from <= usAt(picture, x + 2)
+  return from !== undefined && from <= usAt(diagram, x + 2)
     ? { kind: 'fact', fact, at }
     : undefined;
 }
 
-function markAt(picture: Picture, x: number, y: number): Hit | undefined {
-  const { model, laneY, state } = picture;
+function markAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {
+  const { model, laneY, state } = diagram;
   let nearest: { record: number; distance: number } | undefined;
   for (const [lane, at] of laneY.entries()) {
     if (Number.isNaN(at) || Math.abs(at - y) > NEAR_PX) continue;
     const times = model.markTimes[lane]!;
     const records = model.marks[lane]!;
-    const end = lowerBound(times, usAt(picture, x + NEAR_PX));
-    for (let i = lowerBound(times, usAt(picture, x - NEAR_PX)); i < end; i++) {
+    const end = lowerBound(times, usAt(diagram, x + NEAR_PX));
+    for (let i = lowerBound(times, usAt(diagram, x - NEAR_PX)); i < end; i++) {
       const record = records[i] as number;
       const isQuiet = QUIET.has(model.data.kindAt(record));
       if (isQuiet && !state.hasTimers) continue;
-      const dx = xOf(picture, times[i] as number) - x;
-      // A message at the same place is meant rather than a timer.
+      const dx = xOf(diagram, times[i] as number) - x;
+      // Prefer a message to a timer at the same point.
       const distance = Math.hypot(dx, at - y) + (isQuiet ? 2 : 0);
       if (nearest === undefined || distance < nearest.distance) nearest = { record, distance };
     }
@@ -86,16 +86,16 @@ function markAt(picture: Picture, x: number, y: number): Hit | undefined {
   return nearest && { kind: 'record', record: nearest.record };
 }
 
-function flightAt(picture: Picture, x: number, y: number): Hit | undefined {
-  const { flights } = picture.model;
-  const slackPx = picture.width / 50;
-  const [first, end] = flights.during(usAt(picture, x - slackPx), usAt(picture, x + slackPx));
-  if (end - first > MOST_FLIGHTS) return undefined;
+function flightAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {
+  const { flights } = diagram.model;
+  const slackPx = diagram.width / 50;
+  const [first, end] = flights.during(usAt(diagram, x - slackPx), usAt(diagram, x + slackPx));
+  if (end - first > MAX_FLIGHTS) return undefined;
   let best: number | undefined;
   let least = NEAR_PX - 2;
   for (let i = first; i < end; i++) {
-    if (!isShown(picture, i)) continue;
-    const arrow = arrowOf(picture, i);
+    if (!isShown(diagram, i)) continue;
+    const arrow = arrowOf(diagram, i);
     if (arrow === undefined) continue;
     const distance = toSegment(x, y, arrow.x, arrow.y, arrow.toX, arrow.toY);
     if (distance < least) [best, least] = [i, distance];
@@ -103,7 +103,7 @@ function flightAt(picture: Picture, x: number, y: number): Hit | undefined {
   return best === undefined ? undefined : { kind: 'flight', flight: best };
 }
 
-/** From a place to the nearest point of a line between two others. */
+/** Returns the distance from a point to a line segment. */
 export function toSegment(
   x: number,
   y: number,

@@ -1,7 +1,7 @@
 import type { Binding } from '../app/keys.ts';
 import type { RunApp } from './run-app.ts';
 
-/** What the keys do to a run, beside what they do on all pages. */
+/** The key bindings of the run page, in addition to the common ones. */
 export const RUN_KEYS: readonly Binding<RunApp>[] = [
   {
     keys: ['→', '←'],
@@ -10,26 +10,26 @@ export const RUN_KEYS: readonly Binding<RunApp>[] = [
   },
   {
     keys: ['n', 'p'],
-    does: 'next line of the story, previous',
+    does: 'next, previous line of the story',
     run: (app, key) => app.stepStory(key === 'n' ? 1 : -1),
   },
-  { keys: ['u'], does: 'to the cause of the selected event', run: toCause },
-  { keys: ['e'], does: 'to its first effect', run: toEffect },
-  { keys: ['c'], does: 'past and future of the selected event', run: toggleCone },
+  { keys: ['u'], does: 'go to the cause of the selected event', run: toCause },
+  { keys: ['e'], does: 'go to its first effect', run: toEffect },
+  { keys: ['c'], does: 'highlight the past and future of the selected event', run: toggleCone },
   {
     keys: ['f'],
-    does: 'what is shown',
+    does: 'filter messages and nodes',
     run: (app) => app.store.set({ open: app.state.open === 'filter' ? 'none' : 'filter' }),
   },
   {
     keys: ['i'],
-    does: 'cut idle time short, or show all of it',
+    does: 'shorten idle time, or draw it to scale',
     run: (app) => app.toggleShort(),
   },
-  { keys: ['l'], does: 'what nodes know, over time', run: (app) => app.toggleKnown() },
+  { keys: ['l'], does: 'show node state over time', run: (app) => app.toggleExpanded() },
   {
     keys: ['g'],
-    does: 'graphs of messages and operations',
+    does: 'show graphs of messages and operations',
     run: (app) => app.store.set({ hasGraphs: !app.state.hasGraphs }),
   },
 ];

@@ -10,20 +10,20 @@ import type { RunApp } from './run-app.ts';
 
 const ROW_PX = 26;
 
-/** The operation that is selected, and all of them: in time, or in the order that was found. */
+/** The tab with the selected operation, and all operations by time or in linearization order. */
 export function OperationsPanel({ app }: { readonly app: RunApp }): VNode {
   const { operations, data } = app.model;
   const { operation: id, cursorUs } = useStore(app.store, 'operation', 'cursorUs');
   const selected = operations.get(id);
-  const [isByOrder, setByOrder] = useState(selected?.judged !== undefined);
+  const [isByOrder, setByOrder] = useState(selected?.checked !== undefined);
   const part =
-    selected?.judged ?? operations.all.find(({ judged }) => judged !== undefined)?.judged;
+    selected?.checked ?? operations.all.find(({ checked }) => checked !== undefined)?.checked;
   const steps = useMemo(
     () => (part === undefined ? [] : operations.stepsOf(part)),
     [operations, part?.check, part?.part],
   );
   if (operations.all.length === 0) {
-    return <p class="empty">No client has begun an operation in this run.</p>;
+    return <p class="empty">No client started an operation in this run.</p>;
   }
   const rows = isByOrder && part !== undefined ? steps : undefined;
   const current =
@@ -56,7 +56,7 @@ export function OperationsPanel({ app }: { readonly app: RunApp }): VNode {
             {part.key !== '' && ` of key ${part.key}`} <span class="dim">{steps.length}</span>
           </button>
         )}
-        {data.checked.length === 0 && <span class="dim">no check has put them in order</span>}
+        {data.checked.length === 0 && <span class="dim">no check computed an order</span>}
       </div>
       <List
         label="Operations"
@@ -122,9 +122,9 @@ function Details({
   readonly app: RunApp;
   readonly operation: Operation;
 }): VNode {
-  const { client, text, result, status, fromUs, untilUs, judged, line } = operation;
+  const { client, text, result, status, fromUs, untilUs, checked, line } = operation;
   const { event } = line;
-  const told = judged === undefined ? undefined : judgementText(judged);
+  const checkText = checked === undefined ? undefined : checkResultText(checked);
   return (
     <div class="card details-card">
       <h2>
@@ -139,7 +139,7 @@ function Details({
           {lengthText(untilUs - fromUs)}
         </span>
       </p>
-      {told !== undefined && <p>{told}</p>}
+      {checkText !== undefined && <p>{checkText}</p>}
       {event !== undefined && (
         <p class="actions">
           <button type="button" onClick={() => app.select(app.model.data.firstOf(event), 'Event')}>
@@ -155,14 +155,19 @@ function Details({
   );
 }
 
-function judgementText({ check, place, blame, verdict }: NonNullable<Operation['judged']>): string {
-  if (blame === 'culprit') return `✗ ${check}: it fits nowhere in an order of them all.`;
-  if (blame === 'involved') return `${check}: the violation is about it, too.`;
+function checkResultText({
+  check,
+  place,
+  blame,
+  verdict,
+}: NonNullable<Operation['checked']>): string {
+  if (blame === 'culprit') return `✗ ${check}: this operation cannot be linearized.`;
+  if (blame === 'involved') return `${check}: this operation takes part in the violation.`;
   if (place !== undefined && verdict === 'ok')
-    return `✓ ${check}: number ${place} in the order found.`;
-  if (place !== undefined) return `${check}: number ${place}, as far as an order was found.`;
-  if (verdict === 'ok') return `✓ ${check}: the order found does without it.`;
-  return `${check}: it is not in the longest order that was found.`;
+    return `✓ ${check}: position ${place} in the linearization.`;
+  if (place !== undefined) return `${check}: position ${place} in the partial linearization.`;
+  if (verdict === 'ok') return `✓ ${check}: the linearization omits this operation.`;
+  return `${check}: not in the longest partial linearization.`;
 }
 
 interface ByTimeProps {
@@ -172,17 +177,18 @@ interface ByTimeProps {
 }
 
 function ByTime({ app, operation, isCurrent }: ByTimeProps): VNode {
-  const { client, fromUs, text, result, status, judged } = operation;
-  const blame = judged?.blame;
+  const { client, fromUs, text, result, status, checked } = operation;
+  const isConflicting =
+    checked?.blame !== undefined || app.model.failure?.operations.has(operation.id) === true;
   return (
     <button
       type="button"
-      class={`story-row${blame === undefined ? '' : ' mark-violation'}`}
+      class={`story-row${isConflicting ? ' mark-violation' : ''}`}
       aria-current={isCurrent ? 'true' : undefined}
       onClick={() => app.selectOperation(operation)}
     >
       <span class="story-time">{momentText(fromUs, 1000)}</span>
-      <span class="story-mark">{blame === 'culprit' ? '✗' : blame === 'involved' ? '!' : ''}</span>
+      <span class="story-mark">{isConflicting ? '✗' : ''}</span>
       <span class="story-text">
         <b>{client}</b> {text}{' '}
         {result === '' ? <i class="dim">{status}</i> : <span class="dim">→ {result}</span>}

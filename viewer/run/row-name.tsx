@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
-import { ownershipOf } from './know-rows.ts';
+import { ownershipOf } from './fact-rows.ts';
 import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
 
@@ -9,7 +9,7 @@ interface RowNameProps {
   readonly row: Row;
 }
 
-/** The name of a row, with what can be opened there. */
+/** The name of a row, with the buttons that expand it. */
 export function RowName({ app, row }: RowNameProps): VNode {
   switch (row.kind) {
     case 'section':
@@ -53,7 +53,7 @@ function SectionName({ app, row }: SectionProps): VNode {
   );
 }
 
-/** What else a section can show. */
+/** The button in a section's heading that changes what the section shows. */
 function SectionChoice({
   app,
   section,
@@ -61,8 +61,8 @@ function SectionChoice({
   readonly app: RunApp;
   readonly section: string;
 }): VNode | null {
-  const { known, isByOwner } = app.state;
-  const { knowledge, lanes } = app.model;
+  const { expanded, isByOwner } = app.state;
+  const { nodeFacts, lanes } = app.model;
   if (section === 'spans' && ownershipOf(app.model) !== undefined) {
     return (
       <button
@@ -75,28 +75,28 @@ function SectionChoice({
       </button>
     );
   }
-  if (section !== 'nodes' || !lanes.some(({ id }) => knowledge.hasMore(id))) return null;
+  if (section !== 'nodes' || !lanes.some(({ id }) => nodeFacts.hasState(id))) return null;
   return (
     <button
       type="button"
       class="row-choice"
-      title="What nodes know, over time (l)"
-      aria-pressed={known.size > 0}
-      onClick={() => app.toggleKnown()}
+      title="Show node state over time (l)"
+      aria-pressed={expanded.size > 0}
+      onClick={() => app.toggleExpanded()}
     >
       states
     </button>
   );
 }
 
-/** Opens what the node knows, if it shows more than its strip does. */
+/** The name of a lane. If the node has state, the name is a button that expands it. */
 function LaneName({ app, id }: { readonly app: RunApp; readonly id: string }): VNode {
-  const { histories, knowledge } = app.model;
+  const { histories, nodeFacts } = app.model;
   const { at } = useStore(app.store, 'at');
   const status = histories.get(id)?.statusAfter(at);
-  const isAway = status !== undefined && status.status !== 'up';
-  const away = isAway && <span class="bad"> {status.status === 'down' ? '✕' : '‖'}</span>;
-  if (!knowledge.hasMore(id)) {
+  const isOut = status !== undefined && status.status !== 'up';
+  const away = isOut && <span class="bad"> {status.status === 'down' ? '✕' : '‖'}</span>;
+  if (!nodeFacts.hasState(id)) {
     return (
       <span class="node-name" title={id}>
         {id}
@@ -104,17 +104,17 @@ function LaneName({ app, id }: { readonly app: RunApp; readonly id: string }): V
       </span>
     );
   }
-  const isKnown = app.state.known.has(id);
+  const isExpanded = app.state.expanded.has(id);
   return (
     <button
       type="button"
       class="fold node-name"
-      title={`What ${id} knows, over time`}
-      aria-expanded={isKnown}
-      onClick={() => app.toggle('known', id)}
+      title={`Show the state of ${id} over time`}
+      aria-expanded={isExpanded}
+      onClick={() => app.toggle('expanded', id)}
     >
       <span class="arrow" aria-hidden="true">
-        {isKnown ? '▾' : '▸'}
+        {isExpanded ? '▾' : '▸'}
       </span>{' '}
       {id}
       {away}

@@ -5,23 +5,23 @@ import type { Span } from '../../harness/define/span.ts';
 import type { Fact } from '../model/over-time.ts';
 import { tracksOf, type Operation } from '../model/operations.ts';
 import type { RunModel } from '../model/run-model.ts';
-import { factsOf, heightOfFact, ownershipOf, rowFacts } from './know-rows.ts';
+import { factsOf, heightOfFact, ownershipOf, rowFacts } from './fact-rows.ts';
 
-/** Things that take time, on tracks where none overlaps another: each track by its times. */
+/** Intervals that are distributed over tracks so that they do not overlap. Each track is sorted. */
 export interface Tracks<T> {
   readonly items: readonly (readonly T[])[];
   readonly fromUs: readonly Float64Array[];
   readonly untilUs: readonly Float64Array[];
 }
 
-/** A stretch of time that somebody spent on something, in µs. */
-export interface Spent {
+/** A span with its times in µs. */
+export interface TimedSpan {
   readonly span: Span;
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
-/** One row of the diagram, from the top to the bottom. */
+/** One row of the diagram. */
 export type Row =
   | (PlacedRow & { readonly kind: 'section'; readonly isFolded: boolean; readonly note: string })
   | (PlacedRow & { readonly kind: 'fact'; readonly fact: Fact; readonly isInner: boolean })
@@ -30,7 +30,7 @@ export type Row =
   | (PlacedRow & { readonly kind: 'operations'; readonly tracks: Tracks<Operation> })
   | (PlacedRow & {
       readonly kind: 'spans';
-      readonly tracks: Tracks<Spent>;
+      readonly tracks: Tracks<TimedSpan>;
       readonly isNumbers: boolean;
     });
 
@@ -41,24 +41,24 @@ type Content = {
 export const SECTION_PX = 24;
 export const STRIP_PX = 14;
 export const TRACK_PX = 17;
-/** Tracks of one client; more of them would be a picture of their own. */
-const MOST_TRACKS = 6;
+/** The maximum number of tracks in a row. Further intervals overlap on the last track. */
+const MAX_TRACKS = 6;
 const LANE_PX = 52;
 const PLAIN_LANE_PX = 26;
 
-/** The parts of rows that do not change while somebody looks. */
+/** The parts of the rows that depend only on the run, and not on the user's choices. */
 export interface RowParts {
   readonly faults: Tracks<FaultSpan>;
   readonly operations: ReadonlyMap<string, Tracks<Operation>>;
-  readonly spans: ReadonlyMap<string, Tracks<Spent>>;
+  readonly spans: ReadonlyMap<string, Tracks<TimedSpan>>;
 }
 
 export function rowParts({ faults, operations, data }: RunModel): RowParts {
   const byClient = groupBy(operations.all, ({ client }) => client);
-  const spent = data.about.spans.map((span): Spent => {
+  const timed = data.about.spans.map((span): TimedSpan => {
     return { span, fromUs: span.fromMs * 1000, untilUs: span.toMs * 1000 };
   });
-  const byRow = groupBy(spent, ({ span }) => span.row);
+  const byRow = groupBy(timed, ({ span }) => span.row);
   return {
     faults: onTracks(faults, data.endUs, 16),
     operations: new Map(
@@ -71,7 +71,7 @@ export function rowParts({ faults, operations, data }: RunModel): RowParts {
 function onTracks<T extends { readonly fromUs: number; readonly untilUs: number }>(
   items: readonly T[],
   endUs: number,
-  most: number = MOST_TRACKS,
+  most: number = MAX_TRACKS,
 ): Tracks<T> {
   const sorted = items.toSorted((a, b) => a.fromUs - b.fromUs);
   const tracks: T[][] = [];
@@ -87,24 +87,24 @@ function onTracks<T extends { readonly fromUs: number; readonly untilUs: number 
   };
 }
 
-/** What is hidden, and which sections are folded. */
+/** The user's choices that determine which rows are shown. */
 export interface RowChoices {
   readonly folded: ReadonlySet<string>;
   readonly hiddenNodes: ReadonlySet<string>;
-  /** Nodes of which all that they know is shown over time. */
-  readonly known: ReadonlySet<string>;
-  /** Rows of tables that are shown over time. */
+  /** The nodes whose state rows are expanded. */
+  readonly expanded: ReadonlySet<string>;
+  /** The table rows that are shown over time. */
   readonly pinned: ReadonlySet<string>;
-  /** Is who owns what told by owner, rather than by what is owned? */
+  /** True if ownership has one row per owner instead of one row per item. */
   readonly isByOwner: boolean;
 }
 
-/** Lanes get what is left of the room, up to so many times their own height. */
+/** A lane grows into free space by at most this multiple of its own height. */
 const LANE_GROWTH = 2.5;
 
 /**
- * The rows as they stand, from the top.
- * @param room if they need less height than this, lanes get what is left
+ * Returns the rows of the diagram from top to bottom.
+ * @param room the available height in px; the lanes share whatever the rows do not need
  */
 export function rowsOf(model: RunModel, parts: RowParts, choices: RowChoices, room: number): Row[] {
   const contents = [
@@ -161,22 +161,22 @@ function spanRows(model: RunModel, { spans }: RowParts, { isByOwner }: RowChoice
       const isNumbers = row === numbers;
       return { kind: 'spans', key: `span ${row}`, title: row, height, tracks, isNumbers };
     }),
-    ...(isPivoted ? factRows('owner', model.knowledge.owners(ownership), false) : []),
+    ...(isPivoted ? factRows('owner', model.nodeFacts.owners(ownership), false) : []),
   ];
 }
 
-/** Tables that are nobody's in particular. */
-function commonRows({ knowledge }: RunModel, { pinned }: RowChoices): Content[] {
-  return knowledge.tables.flatMap((view) => {
-    const count = knowledge.rowsOf(view, '').length;
+/** Returns the rows of the tables that belong to no node. */
+function commonRows({ nodeFacts }: RunModel, { pinned }: RowChoices): Content[] {
+  return nodeFacts.tables.flatMap((view) => {
+    const count = nodeFacts.rowsOf(view, '').length;
     if (count === 0) return [];
-    const facts = rowFacts(knowledge, view, '', pinned);
+    const facts = rowFacts(nodeFacts, view, '', pinned);
     const key = `table ${view.name}`;
     return [section(key, view.title, String(count)), ...factRows(key, facts, false)];
   });
 }
 
-/** @param isInner do they belong to the lane above them? */
+/** @param isInner true if the rows belong to the lane above them */
 function factRows(key: string, facts: readonly Fact[], isInner: boolean): Content[] {
   return facts.map((fact) => {
     const { title } = fact;
@@ -185,10 +185,10 @@ function factRows(key: string, facts: readonly Fact[], isInner: boolean): Conten
   });
 }
 
-function laneRows(model: RunModel, { hiddenNodes, known, pinned }: RowChoices): Content[] {
+function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices): Content[] {
   const { lanes, strips, marks } = model;
   const shown = [...lanes.entries()].filter(([lane, { id, part }]) => {
-    // A tester that only waits says nothing.
+    // The tester's lane, and lanes without events, are hidden by default.
     const isIdle = part === 'tester' || marks[lane]!.length === 0;
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });
@@ -197,7 +197,7 @@ function laneRows(model: RunModel, { hiddenNodes, known, pinned }: RowChoices): 
     ...shown.flatMap(([lane, { id }]): Content[] => {
       const stripHeight = strips[lane]!.length > 0 ? STRIP_PX : 0;
       const height = stripHeight > 0 ? LANE_PX : PLAIN_LANE_PX;
-      const facts = known.has(id) ? factsOf(model, id, pinned) : [];
+      const facts = expanded.has(id) ? factsOf(model, id, pinned) : [];
       return [
         { kind: 'lane', key: `lane ${id}`, title: id, lane, stripHeight, height },
         ...factRows(`fact ${id}`, facts, true),

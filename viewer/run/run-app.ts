@@ -5,47 +5,47 @@ import { Store } from '../app/store.ts';
 import { FUTURE, PAST, type Cone } from '../model/causality.ts';
 import type { Operation } from '../model/operations.ts';
 import type { RunModel } from '../model/run-model.ts';
-import { searched } from '../model/search.ts';
-import { toldOf, type Told } from '../model/told.ts';
+import { searchRecords } from '../model/search.ts';
+import { foldStory, type StoryLine } from '../model/folded-story.ts';
 import type { Axis } from '../time/axis.ts';
 import { momentText } from '../time/ticks.ts';
 import { lengthOf, SHORTEST_US, within, type TimeWindow } from '../time/time-window.ts';
-import { firstLook, lastOfEvent, READ_AT_ONCE, SPEEDS } from './first-look.ts';
-import { firstKnown, firstPins } from './know-rows.ts';
+import { initialView, lastOfEvent, READABLE_MESSAGES, SPEEDS } from './initial-view.ts';
+import { initiallyExpanded, initialPins } from './fact-rows.ts';
 import { rowsOf, type Row, type RowChoices } from './rows.ts';
 import type { RunState, Tab } from './run-state.ts';
-import { shownOf, type Shown } from './shown.ts';
+import { summarizeRun, type RunSummary } from './run-summary.ts';
 
-/** With more messages in a picture one looks at the whole. */
-const MOST_IN_SIGHT = 300;
+/** If the window contains more messages than this, visiting a record zooms in on it. */
+const MAX_IN_SIGHT = 300;
 
-/** What the rows of the diagram depend on. */
+/** The state fields that the rows of the diagram depend on. */
 const ROWS_FOLLOW: readonly (keyof RowChoices | 'viewHeight' | 'model')[] = [
   'model',
   'folded',
   'hiddenNodes',
-  'known',
+  'expanded',
   'pinned',
   'isByOwner',
   'viewHeight',
 ];
 
-/** Sets of what is hidden, folded or chosen. */
+/** The state fields that are sets, whose members the user can toggle. */
 type Choice =
   | 'folded'
   | 'hiddenTypes'
   | 'hiddenFates'
   | 'hiddenKinds'
   | 'hiddenNodes'
-  | 'known'
+  | 'expanded'
   | 'pinned'
   | 'unfolded';
 
-/** What is done to the page of a run. */
+/** The state and actions of a run's timeline. */
 export class RunApp extends App<Row> {
   readonly store: Store<RunState>;
   protected readonly speeds: readonly number[] = SPEEDS;
-  private shown: Shown;
+  private summary: RunSummary;
   private rowsFor: RunState | undefined = undefined;
   private rowsNow: readonly Row[] = [];
   private coneFor = -1;
@@ -53,10 +53,10 @@ export class RunApp extends App<Row> {
 
   constructor(model: RunModel) {
     super();
-    this.shown = shownOf(model);
+    this.summary = summarizeRun(model);
     this.store = new Store<RunState>({
       ...FIRST_STATE,
-      ...firstLook(model, this.shown),
+      ...initialView(model, this.summary),
       hasCone: false,
       hasGraphs: false,
       tab: 'Story',
@@ -66,23 +66,23 @@ export class RunApp extends App<Row> {
       unfolded: new Set(),
       hiddenNodes: new Set(['idle']),
       hasTimers: true,
-      known: firstKnown(model),
-      pinned: firstPins(model),
+      expanded: initiallyExpanded(model),
+      pinned: initialPins(model),
       isByOwner: false,
       folded: new Set(),
     });
   }
 
   /**
-   * Show another run in the same picture.
-   * @param sameUntilUs up to here it is the run that was shown: what somebody looks at stays
+   * Shows another run.
+   * @param sameUntilUs the time up to which it equals the current run. If set, the window stays
    */
   replace(model: RunModel, sameUntilUs?: number): void {
-    this.shown = shownOf(model);
+    this.summary = summarizeRun(model);
     this.coneFor = -1;
     if (sameUntilUs === undefined) {
       this.store.set({
-        ...firstLook(model, this.shown),
+        ...initialView(model, this.summary),
         model,
         hasCone: false,
         unfolded: new Set(),
@@ -110,20 +110,20 @@ export class RunApp extends App<Row> {
   }
 
   get axis(): Axis {
-    const { even, short } = this.shown.axes;
+    const { even, short } = this.summary.axes;
     return this.state.isShort ? short : even;
   }
 
   get head(): Head {
-    return this.shown.head;
+    return this.summary.head;
   }
 
   get shades(): readonly TimeWindow[] {
-    return this.shown.shades;
+    return this.summary.shades;
   }
 
   get violations(): readonly number[] {
-    return this.shown.violations;
+    return this.summary.violations;
   }
 
   override get state(): RunState {
@@ -138,23 +138,23 @@ export class RunApp extends App<Row> {
     return this.cursorUs >= this.model.data.endUs;
   }
 
-  /** The rows as they stand now. */
+  /** The current rows of the diagram. They are cached until one of their inputs changes. */
   get rows(): readonly Row[] {
     const { state, rowsFor: before } = this;
     if (before === undefined || ROWS_FOLLOW.some((key) => before[key] !== state[key])) {
       this.rowsFor = state;
-      this.rowsNow = rowsOf(this.model, this.shown.parts, state, state.viewHeight);
+      this.rowsNow = rowsOf(this.model, this.summary.parts, state, state.viewHeight);
     }
     return this.rowsNow;
   }
 
-  /** The story, as far as it is told. */
-  get story(): readonly Told[] {
+  /** The story after filtering and folding. */
+  get story(): readonly StoryLine[] {
     const { hiddenKinds, unfolded } = this.state;
-    return toldOf(this.model.story, hiddenKinds, unfolded);
+    return foldStory(this.model.story, hiddenKinds, unfolded);
   }
 
-  /** Past and future of the selected event, if they are to stand out. */
+  /** The causal past and future of the selected event, if the user has asked for them. */
   get cone(): Cone | undefined {
     const { selected, hasCone } = this.state;
     if (!hasCone || selected < 0) return undefined;
@@ -166,7 +166,7 @@ export class RunApp extends App<Row> {
     return this.coneNow;
   }
 
-  /** How many events could have led to the selected one, and be led to by it. */
+  /** Returns the numbers of events in the causal past and future of the selected event. */
   coneCounts(): { past: number; future: number } | undefined {
     const { cone } = this;
     if (cone === undefined) return undefined;
@@ -191,7 +191,7 @@ export class RunApp extends App<Row> {
     return speed >= 1_000_000 ? `${speed / 1_000_000} s/s` : `${speed / 1000} ms/s`;
   }
 
-  /** Select a record, with the operation that it begins or ends. */
+  /** Selects a record, and the operation that starts or finishes in its event. */
   select(record: number, tab?: Tab): void {
     const { data, operations } = this.model;
     if (record < 0 || record >= data.length) return;
@@ -202,7 +202,7 @@ export class RunApp extends App<Row> {
     this.store.set({ selected: record, operation, ...(tab === undefined ? {} : { tab }) });
   }
 
-  /** Select an operation, and the event in which it ended, if it did. */
+  /** Selects an operation, and the event in which it finished, if it did. */
   selectOperation(operation: Operation, tab?: Tab): void {
     const { data } = this.model;
     const { event } = operation.line;
@@ -220,7 +220,7 @@ export class RunApp extends App<Row> {
     this.store.set({ selected: -1, operation: -1, hasCone: false });
   }
 
-  /** Put the cursor at a moment: what is shown is what was then. */
+  /** Moves the cursor to a time, so that the panels show the state at that time. */
   moveCursor(us: number): void {
     const { data } = this.model;
     const cursorUs = Math.min(Math.max(us, 0), data.endUs);
@@ -241,7 +241,7 @@ export class RunApp extends App<Row> {
     if (us === undefined) this.reveal(cursorUs);
   }
 
-  /** The next event that says something, or the one before; of those that are shown. */
+  /** Selects the next or previous event on a visible node, skipping timers. */
   step(by: 1 | -1): void {
     const { data } = this.model;
     const { at, selected, hiddenNodes } = this.state;
@@ -254,7 +254,7 @@ export class RunApp extends App<Row> {
     }
   }
 
-  /** The next line of the story, or the one before; of those that are shown. */
+  /** Selects the next or previous visible line of the story. */
   stepStory(by: 1 | -1): void {
     const { at, selected } = this.state;
     const { story } = this;
@@ -266,17 +266,17 @@ export class RunApp extends App<Row> {
     if (next !== undefined) this.visit(next.record);
   }
 
-  /** Select a record, and come so near to it that messages can be read. */
+  /** Selects a record, and zooms in far enough for the messages around it to be readable. */
   visit(record: number): void {
     const { flights, data } = this.model;
     const { window } = this.state;
     const [first, end] = flights.during(window.fromUs, window.untilUs);
-    if (end - first > MOST_IN_SIGHT) {
+    if (end - first > MAX_IN_SIGHT) {
       const sent = lowerBound(flights.sent, record);
       const at = (i: number): number =>
         flights.fromUs[Math.min(Math.max(i, 0), flights.length - 1)] ?? 0;
       const us = data.timeUs[record] ?? 0;
-      const near = { fromUs: at(sent - READ_AT_ONCE), untilUs: at(sent + READ_AT_ONCE) };
+      const near = { fromUs: at(sent - READABLE_MESSAGES), untilUs: at(sent + READABLE_MESSAGES) };
       this.setWindow({
         fromUs: Math.min(near.fromUs, us) - SHORTEST_US,
         untilUs: Math.max(near.untilUs, us) + SHORTEST_US,
@@ -285,7 +285,7 @@ export class RunApp extends App<Row> {
     this.select(record);
   }
 
-  /** To what went wrong, if anything did. */
+  /** Selects the violation, if the run has one. */
   toViolation(): void {
     const { violation } = this.model;
     if (violation !== undefined) this.select(violation, 'Story');
@@ -303,7 +303,7 @@ export class RunApp extends App<Row> {
   }
 
   protected find(query: string): readonly number[] {
-    return searched(this.model.data, query);
+    return searchRecords(this.model.data, query);
   }
 
   protected showFound(record: number): void {
@@ -322,16 +322,16 @@ export class RunApp extends App<Row> {
     this.scrollBy(0);
   }
 
-  /** Show all that all nodes know over time; or of none, if it is shown. */
-  toggleKnown(): void {
-    const { knowledge, lanes } = this.model;
-    const more = lanes.map(({ id }) => id).filter((id) => knowledge.hasMore(id));
-    const isAll = more.every((id) => this.state.known.has(id));
-    this.store.set({ known: new Set(isAll ? [] : more) });
+  /** Expands the state rows of all nodes, or collapses them if all are expanded. */
+  toggleExpanded(): void {
+    const { nodeFacts, lanes } = this.model;
+    const more = lanes.map(({ id }) => id).filter((id) => nodeFacts.hasState(id));
+    const isAll = more.every((id) => this.state.expanded.has(id));
+    this.store.set({ expanded: new Set(isAll ? [] : more) });
     this.scrollBy(0);
   }
 
-  /** Show idle time as long as it was, or cut it short. */
+  /** Switches between shortening idle gaps and drawing them to scale. */
   toggleShort(): void {
     const isAll = lengthOf(this.state.window) > lengthOf(this.axis.bounds) * 0.999;
     this.store.set({ isShort: !this.state.isShort });

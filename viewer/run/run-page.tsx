@@ -9,7 +9,7 @@ import { Graphs } from './graphs-panel.tsx';
 import type { Hit } from './hit.ts';
 import { RUN_KEYS } from './keys.ts';
 import { OperationsPanel } from './operations-panel.tsx';
-import type { Picture } from './picture.ts';
+import type { DiagramFrame } from './diagram-frame.ts';
 import { RowName } from './row-name.tsx';
 import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
@@ -17,7 +17,7 @@ import type { Tab } from './run-state.ts';
 import { RunPanel } from './run-panel.tsx';
 import { StatePanel } from './state-panel.tsx';
 import { StoryPanel } from './story-panel.tsx';
-import { tooltipOf } from './words.ts';
+import { tooltipOf } from './tooltips.ts';
 
 const TABS: Readonly<Record<Tab, (props: { readonly app: RunApp }) => VNode | null>> = {
   Story: StoryPanel,
@@ -27,43 +27,43 @@ const TABS: Readonly<Record<Tab, (props: { readonly app: RunApp }) => VNode | nu
   Run: RunPanel,
 };
 
-/** The page of a run: lanes of nodes, messages between them, and what nodes know. */
-export const RUN_PAGE: PageParts<RunApp, Row, Picture, Hit> = {
+/** The parts of a run's timeline page. */
+export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
   labels: {
     stage: 'Diagram',
     corner: 'whole run',
-    strip: 'The whole run, and the part that is shown',
-    picture: 'Space-time diagram: a lane a node, messages as lines between them',
+    strip: 'Overview of the whole run, with the visible window',
+    picture: 'Space-time diagram: one lane per node, with messages between them',
   },
   search: {
     placeholder: 'Search events  /',
-    label: 'Search events: a word of what they say or hold, or a number',
+    label: 'Search events by text, payload or number',
   },
   keys: RUN_KEYS,
   views: [
     {
       text: 'Graphs',
-      title: 'Messages and operations in numbers',
+      title: 'Graphs of messages and operations',
       key: 'g',
       isOn: ({ state }) => state.hasGraphs,
     },
     {
-      text: 'Show',
-      title: 'Choose what is shown',
+      text: 'Filter',
+      title: 'Hide messages or nodes',
       key: 'f',
       isOn: ({ state }) => state.open === 'filter',
     },
   ],
   steps: [
-    { text: '|◂', title: 'Story back', key: 'p' },
-    { text: '◂', title: 'Event back', key: '←' },
-    { text: '▸', title: 'Event on', key: '→' },
-    { text: '▸|', title: 'Story on', key: 'n' },
+    { text: '|◂', title: 'Previous line of the story', key: 'p' },
+    { text: '◂', title: 'Previous event', key: '←' },
+    { text: '▸', title: 'Next event', key: '→' },
+    { text: '▸|', title: 'Next line of the story', key: 'n' },
   ],
   tools: [
     {
-      text: 'Cut idle time',
-      title: 'Cut idle time short, or show all of it',
+      text: 'Shorten idle time',
+      title: 'Shorten idle time, or draw it to scale',
       key: 'i',
       isOn: ({ state }) => state.isShort,
     },
@@ -100,7 +100,7 @@ function Where({ app }: { readonly app: RunApp }): VNode {
       </span>
       {counts !== undefined && (
         <span class="dim">
-          {counts.past} events before it, {counts.future} after it; the rest could not tell
+          {counts.past} events before it, {counts.future} after it; the rest could not apply
         </span>
       )}
     </>
@@ -111,24 +111,23 @@ function Reading(): VNode {
   return (
     <>
       <p class="dim">
-        In the diagram the wheel zooms where the pointer is, with Shift it pans, with Alt it
-        scrolls; dragging pans. A double click zooms in. In the strip above, drag the window or its
-        edges.
+        In the diagram, the wheel zooms at the pointer. It pans with Shift and scrolls with Alt.
+        Dragging pans, and a double click zooms in. In the overview, drag the window or its edges.
       </p>
       <p class="dim">
-        Grey stretches between broken lines are idle time: nothing is sent there, and they are cut
-        short. <b>Cut idle time</b> turns that off and on.
+        Grey bands between dashed lines are idle time. The button <b>Shorten idle time</b> switches
+        them to scale and back.
       </p>
       <p class="dim">
-        A line between lanes is a message. Broken lines that end in ✕ were lost; other broken lines
-        were late, held or doubled: <b>Show</b> has them all. Shaded stretches are faults, hatched
-        ones nodes that are down or paused.
+        A line between two lanes is a message. A dashed line that ends in ✕ was lost, and other
+        dashed lines were delayed, held or duplicated. <b>Filter</b> has the legend. A lane is
+        shaded during a fault, and hatched while its node is down or paused.
       </p>
       <p class="dim">
-        <b>States</b>, or the name of a node, opens what it knows over time. A log grows upwards: a
-        colour a term, paler what is not committed, grey what a snapshot stands for; the firm line
-        is the first of its marks (committed), the broken one the next (applied). Rows of tables are
-        chosen by a click on their keys under <b>State</b>.
+        Click <b>states</b> or a node's name to see its state over time. A log grows upwards, with
+        one colour per term. Uncommitted entries are pale, and entries in a snapshot are grey. The
+        solid line is the commit index, and the dashed line is the last applied index. To add a
+        table row, click its key in the <b>State</b> tab.
       </p>
     </>
   );

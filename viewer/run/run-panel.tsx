@@ -4,7 +4,7 @@ import type { RunApp } from './run-app.ts';
 import { Facts } from '../parts/facts.tsx';
 import { Verdict } from '../parts/verdict.tsx';
 
-/** What was run, what came of it, and how to run it again. */
+/** The tab with the run's settings, its result and the command that repeats it. */
 export function RunPanel({ app }: { readonly app: RunApp }): VNode {
   const { data } = app.model;
   const { result, world, params, remarks } = data.about;
@@ -32,15 +32,15 @@ export function RunPanel({ app }: { readonly app: RunApp }): VNode {
       />
       {repro !== '' && (
         <>
-          <h3>Run it again</h3>
+          <h3>Command to repeat it</h3>
           <pre>{repro.split('  # ')[0]}</pre>
         </>
       )}
-      <h3>What happened</h3>
+      <h3>Counters</h3>
       <Facts rows={Object.entries(result.activity).map(([name, count]) => [name, String(count)])} />
-      <h3>The world</h3>
+      <h3>Profiles</h3>
       <Facts rows={Object.entries(world)} />
-      {Object.keys(params).length > 0 && <h3>Params</h3>}
+      {Object.keys(params).length > 0 && <h3>Parameters</h3>}
       <Facts rows={Object.entries(params).map(([name, value]) => [name, compact(value, 80)])} />
     </div>
   );

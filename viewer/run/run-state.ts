@@ -2,29 +2,29 @@ import type { AppState } from '../app/app.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { RowChoices } from './rows.ts';
 
-/** What is beside the diagram. */
+/** The tabs of the side panel. */
 export type Tab = 'Story' | 'Event' | 'State' | 'Operations' | 'Run';
 
-/** What somebody looks at in a run, and how. */
+/** The state of a run's timeline. */
 export interface RunState extends AppState, RowChoices {
   /** The run that is shown. */
   readonly model: RunModel;
-  /** The record after which the state of everything is shown. */
+  /** The panels show the state after this record. */
   readonly at: number;
-  /** The moment of the cursor, in µs. */
+  /** The time of the cursor, in µs. */
   readonly cursorUs: number;
-  /** The id of the operation that is selected; -1 = none. */
+  /** The ID of the selected operation, or -1 if none is selected. */
   readonly operation: number;
-  /** Past and future of the selected event stand out. */
+  /** True if the causal past and future of the selected event are highlighted. */
   readonly hasCone: boolean;
   readonly hasGraphs: boolean;
   readonly hiddenTypes: ReadonlySet<string>;
   readonly hiddenFates: ReadonlySet<string>;
-  /** Kinds of lines that the story passes over. */
+  /** The kinds of story line that are hidden. */
   readonly hiddenKinds: ReadonlySet<string>;
-  /** Stretches of the story of which all is told. */
+  /** The folded parts of the story that the user has unfolded. */
   readonly unfolded: ReadonlySet<string>;
   readonly hasTimers: boolean;
-  /** Is idle time cut short? */
+  /** True if idle gaps are shortened. */
   readonly isShort: boolean;
 }

@@ -6,18 +6,18 @@ import { useStore } from '../app/hooks.ts';
 import type { NodeHistory } from '../model/states.ts';
 import type { LogState, TableRow } from '../model/revealed.ts';
 import { momentText } from '../time/ticks.ts';
-import { pinOf } from './know-rows.ts';
+import { pinOf } from './fact-rows.ts';
 import type { RunApp } from './run-app.ts';
 
-/** Rows of a table that are shown, those that changed last first. */
-const MOST_ROWS = 60;
-/** Entries of a log that are shown: the last ones. */
-const MOST_ENTRIES = 24;
+/** The maximum number of table rows. A longer table shows the rows that changed last. */
+const MAX_ROWS = 60;
+/** The maximum number of log entries. A longer log shows its last entries. */
+const MAX_ENTRIES = 24;
 
-/** What every node knows at the cursor; what the event there has changed stands out. */
+/** The tab with every node's state at the cursor. Changes in the current event are marked. */
 export function StatePanel({ app }: { readonly app: RunApp }): VNode {
   const { at, cursorUs } = useStore(app.store, 'at', 'cursorUs', 'pinned');
-  const { data, histories, lanes, told } = app.model;
+  const { data, histories, lanes, revealed } = app.model;
   const event = data.event[at] ?? 0;
   const { views } = data.about;
   const logs = views.filter((view) => view.kind === 'log');
@@ -26,7 +26,7 @@ export function StatePanel({ app }: { readonly app: RunApp }): VNode {
     .map(({ id }) => histories.get(id))
     .filter((history): history is NodeHistory => history?.hasShown === true);
   const known = tables.flatMap((view) =>
-    [...(told.tables.get(view.name) ?? [])].map(([node, table]) => {
+    [...(revealed.tables.get(view.name) ?? [])].map(([node, table]) => {
       return { view, node, rows: table.after(event) };
     }),
   );
@@ -35,12 +35,11 @@ export function StatePanel({ app }: { readonly app: RunApp }): VNode {
   return (
     <div class="column scroll details" tabIndex={0}>
       <p class="dim">
-        After event {event}, at {momentText(Math.round(cursorUs))}. What that event changed is
-        marked.
+        After event {event}, at {momentText(Math.round(cursorUs))}. Its changes are marked.
       </p>
       {isEmpty && owners.length === 0 && (
         <p class="empty">
-          Nodes of this run show nothing of what they know. <code>env.show</code> makes it visible.
+          The nodes of this run expose no state. A node can expose some with <code>env.show</code>.
         </p>
       )}
       {owners.length > 0 && <Owners title={titleOfSpans(app)} owners={owners} />}
@@ -115,7 +114,7 @@ interface NodeCardProps {
 }
 
 function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
-  const { data, fields: view, told } = app.model;
+  const { data, fields: view, revealed } = app.model;
   const { id } = history;
   const shown = history.after(at);
   const status = history.statusAfter(at);
@@ -133,8 +132,10 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
         {status !== undefined && status.status !== 'up' && (
           <span class="bad"> {status.status}</span>
         )}
-        {status !== undefined && status.life > 1 && <span class="dim"> life {status.life}</span>}
-        {there.length === 0 && <span class="dim"> shows nothing</span>}
+        {status !== undefined && status.incarnation > 1 && (
+          <span class="dim"> incarnation {status.incarnation}</span>
+        )}
+        {there.length === 0 && <span class="dim"> has no visible state</span>}
       </h2>
       <dl class="fields">
         {there.map((name) => {
@@ -151,7 +152,7 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
         })}
       </dl>
       {logs.map((log) => {
-        const state = told.logs.get(log.name)?.get(id)?.after(event);
+        const state = revealed.logs.get(log.name)?.get(id)?.after(event);
         return (
           state && <Log key={log.name} view={log} state={state} fields={fields} event={event} />
         );
@@ -180,10 +181,10 @@ interface LogProps {
   readonly event: number;
 }
 
-/** Entries as boxes, by the number that groups them; how far they are committed and applied. */
+/** Draws log entries as boxes, coloured by group and styled by whether they are committed. */
 function Log({ view, state, fields, event }: LogProps): VNode {
   const { base } = state;
-  const last = state.entries(MOST_ENTRIES);
+  const last = state.entries(MAX_ENTRIES);
   const before = (last[0]?.index ?? base + 1) - 1;
   const [committed, applied] = view.marks.map(({ name }) => Number(fields[name] ?? 0));
   return (
@@ -226,7 +227,7 @@ interface TableProps {
 
 function Table({ app, view, node, rows, event }: TableProps): VNode {
   const latest = rows.toSorted((a, b) => b.event - a.event);
-  const listed = rows.length <= MOST_ROWS ? rows : latest.slice(0, MOST_ROWS);
+  const listed = rows.length <= MAX_ROWS ? rows : latest.slice(0, MAX_ROWS);
   return (
     <section class="card">
       <h2>
@@ -255,7 +256,7 @@ function Table({ app, view, node, rows, event }: TableProps): VNode {
                     type="button"
                     class="link pin"
                     aria-pressed={app.state.pinned.has(pinOf(view, row))}
-                    title="Show it over time, or do not"
+                    title="Show or hide this row in the diagram"
                     onClick={() => app.toggle('pinned', pinOf(view, row))}
                   >
                     {row}

@@ -1,13 +1,14 @@
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useStore } from '../app/hooks.ts';
+import type { Step } from '../model/explanation.ts';
 import { List } from '../parts/list.tsx';
 import { storyKinds, type StoryKind } from '../model/story.ts';
-import type { Told } from '../model/told.ts';
+import type { StoryLine } from '../model/folded-story.ts';
 import { momentText } from '../time/ticks.ts';
 import type { RunApp } from './run-app.ts';
 
-/** A mark for each kind, so that colour is not needed to tell them apart. */
+/** A symbol for each kind of line, so that the kinds can be distinguished without colour. */
 const MARKS: Readonly<Record<StoryKind, string>> = {
   violation: '✗',
   fault: '⚡',
@@ -32,7 +33,7 @@ const TITLES: Readonly<Record<StoryKind, string>> = {
 
 const ROW_PX = 26;
 
-/** The notable events, to jump between. */
+/** The tab that lists the notable events of a run. */
 export function StoryPanel({ app }: { readonly app: RunApp }): VNode {
   const { story, data } = app.model;
   const counts = useMemo(() => {
@@ -69,7 +70,7 @@ export function StoryPanel({ app }: { readonly app: RunApp }): VNode {
       {shown.length === 0 ? (
         <p class="empty">
           {data.length === 0
-            ? 'This run has no trace: there is nothing to tell.'
+            ? 'This run has no trace.'
             : 'Nothing notable happened, or all of it is hidden.'}
         </p>
       ) : (
@@ -87,7 +88,7 @@ export function StoryPanel({ app }: { readonly app: RunApp }): VNode {
 
 interface RowProps {
   readonly app: RunApp;
-  readonly item: Told;
+  readonly item: StoryLine;
   readonly isCurrent: boolean;
 }
 
@@ -125,23 +126,32 @@ function StoryRow({ app, item, isCurrent }: RowProps): VNode {
   );
 }
 
-/** What went wrong, in words. */
+/** The violation, with the operations, faults and events that led to it. */
 function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
-  const { data, operations, violation, explanation } = app.model;
+  const { data, operations, violation, explanation, failure } = app.model;
   const { check, reason, event, verdict } = data.about.result;
   if (reason === undefined) return null;
   const [blame] = operations.blames;
   const culprit = blame === undefined ? undefined : operations.get(blame.culprit);
+  const causes = (failure?.causes ?? []).map((cause) => ({
+    ...cause,
+    who: cause.kind === 'fault' ? '⚡' : '✗',
+  }));
+  const isListed = ({ timeUs, who }: Step): boolean =>
+    causes.some((cause) => cause.timeUs === timeUs && cause.text.startsWith(`${who}:`));
+  const steps = [...causes, ...explanation.filter((step) => !isListed(step))].toSorted(
+    (a, b) => a.record - b.record,
+  );
   return (
     <div class="card violation" id="violation">
       <h2>
         {verdict}: {check}
       </h2>
       <p>{reason}</p>
-      {explanation.length > 0 && (
-        <ol class="led-to" aria-label="What led to it">
-          {explanation.map(({ record, timeUs, who, text }) => (
-            <li key={record}>
+      {steps.length > 0 && (
+        <ol class="led-to" aria-label="Causes of the violation">
+          {steps.map(({ record, timeUs, who, text }, i) => (
+            <li key={i}>
               <button type="button" class="event-row" onClick={() => app.visit(record)}>
                 <span class="story-time">{momentText(timeUs, 1000)}</span>
                 <span>
@@ -155,12 +165,12 @@ function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
       <p class="actions">
         {violation !== undefined && (
           <button type="button" onClick={() => app.select(violation)}>
-            {event === undefined ? 'Show it' : `Event ${event}`}
+            {event === undefined ? 'Go to the violation' : `Event ${event}`}
           </button>
         )}
         {culprit !== undefined && (
           <button type="button" onClick={() => app.selectOperation(culprit, 'Operations')}>
-            The operation
+            Show the operation
           </button>
         )}
       </p>

@@ -4,19 +4,19 @@ import { CHROMIUM_ARGS, chromiumPath } from './node-chromium.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Where the browser of all tests listens; '' if there is none. */
+    /** The endpoint of the browser that all tests share, or `''` if there is no browser. */
     browser: string;
   }
 }
 
 let server: BrowserServer | undefined;
 
-/** Once for all tests of pages one browser is started. */
+/** Starts one browser for all browser tests. */
 export async function setup(project: TestProject): Promise<void> {
   const executablePath = chromiumPath();
   if (executablePath === undefined) {
-    const hint = 'set FAULTLAB_CHROMIUM to the path of one';
-    process.stderr.write(`No Chromium was found, so that no page is tested: ${hint}.\n`);
+    const hint = 'set FAULTLAB_CHROMIUM to its path';
+    process.stderr.write(`Chromium was not found, so the browser tests are skipped; ${hint}.\n`);
     project.provide('browser', '');
     return;
   }

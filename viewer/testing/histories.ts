@@ -12,14 +12,14 @@ import { historyPage } from '../../report/page/history-page.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { HistoryData } from '../history/history-data.ts';
 
-/** What a history of a test is judged with. */
+/** Options for checking a test's history. */
 export interface Judging extends CheckOptions {
   readonly annotations?: readonly Annotation[];
-  /** Longer texts are cut. Default: none is. */
+  /** The length at which descriptions are truncated. Default: no limit. */
   readonly textMax?: number;
 }
 
-/** A history that was checked, as the bytes of its page, and what they were made of. */
+/** Checks a history, and returns the encoded data of its page. */
 export function pictured<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -50,7 +50,7 @@ export function pictured<S, I, O>(
   return { info, bytes };
 }
 
-/** The same, read as the page reads it. */
+/** Checks a history, and returns its data as the page reads it. */
 export function readBack<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],

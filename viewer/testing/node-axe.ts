@@ -8,19 +8,19 @@ interface Found {
   }[];
 }
 
-/** What to look at in each scheme: in the dark nothing but the colours is another. */
+/** The axe rules for each colour scheme. The dark scheme differs only in its colours. */
 export const RULES = { light: undefined, dark: ['color-contrast'] } as const;
 
 interface Scope {
-  /** The ids of the rules that count. Default: all. */
+  /** The IDs of the rules to check. Default: all rules. */
   readonly rules?: readonly string[] | undefined;
-  /** What to look at, as a selector. Default: the page. */
+  /** A selector for the part of the page to check. Default: the whole page. */
   readonly part?: string;
 }
 
-/** What axe has to say against a page as it is just now. */
+/** Returns the accessibility violations that axe finds in a page. */
 export async function problemsIn(page: Page, { rules, part }: Scope = {}): Promise<string[]> {
-  // Not as a script of the page: its policy runs none but its own.
+  // Evaluate axe directly, because the page's policy would block a script element.
   if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
   const where = part === undefined ? 'document' : JSON.stringify(part);
   const options = JSON.stringify(rules === undefined ? {} : { runOnly: rules });

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 
-const USUAL = [
+const USUAL_PATHS = [
   '/usr/bin/chromium',
   '/usr/bin/chromium-browser',
   '/usr/bin/google-chrome',
@@ -10,12 +10,12 @@ const USUAL = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ];
 
-/** Where a Chromium is: what FAULTLAB_CHROMIUM says, or a usual place; undefined = nowhere. */
+/** Returns the path in FAULTLAB_CHROMIUM, or a usual location of Chromium, or else undefined. */
 export function chromiumPath(): string | undefined {
-  const said = process.env['FAULTLAB_CHROMIUM'];
-  if (said !== undefined && said !== '') return said;
-  return USUAL.find((file) => existsSync(file));
+  const configured = process.env['FAULTLAB_CHROMIUM'];
+  if (configured !== undefined && configured !== '') return configured;
+  return USUAL_PATHS.find((file) => existsSync(file));
 }
 
-/** What a Chromium is started with: the machines of tests often allow it no sandbox. */
+/** Chromium's arguments. Test machines often do not support its sandbox. */
 export const CHROMIUM_ARGS: readonly string[] = ['--no-sandbox', '--force-color-profile=srgb'];

@@ -16,7 +16,7 @@ const info = {
   sizes: [],
 } as const;
 
-/** A report of a run of which only some things are told. */
+/** Builds the report of a run from partial records. */
 export function reportOf(
   records: readonly Partial<TraceRecord>[],
   more: Partial<JobReport> = {},
@@ -32,7 +32,7 @@ export function reportOf(
   return { ...none, result, trace: trace.toColumns(), ...more };
 }
 
-/** What a page holds of it. */
+/** Builds the page data of a run from partial records. */
 export function dataOf(
   records: readonly Partial<TraceRecord>[],
   more: Partial<JobReport> = {},
@@ -41,7 +41,7 @@ export function dataOf(
   return new RunData(new PageFile(runPage(reportOf(records, more), views)));
 }
 
-/** A line of a history, from one time to another. */
+/** Builds a history line for an operation that spans an interval. */
 export function line(id: number, fromUs: number, untilUs: number | undefined): HistoryLine {
   return {
     id,

@@ -8,7 +8,7 @@ import type { JobReport } from '../../harness/run/job.ts';
 
 const registry = new Registry(packs);
 
-/** The page of a run of a scenario of ours, in this thread. */
+/** Runs a built-in scenario in this thread, and returns its page. */
 export async function pageOf(scenario: string, seed: string, specimen?: string): Promise<string> {
   return htmlOf(await runOf(scenario, seed, specimen));
 }
@@ -24,7 +24,7 @@ export function htmlOf(report: JobReport, extras?: PageExtras): string {
   return htmlPage(`${scenario} seed ${seed}`, data, extras);
 }
 
-/** The same, as `view` writes it: it can run again. */
+/** Returns the page of a built-in scenario with the simulator embedded, as `view` writes it. */
 export async function livePageOf(scenario: string, seed: string): Promise<string> {
   const report = await runOf(scenario, seed);
   return htmlOf(report, { again: specOfPlan(registry, report.plan!) });

@@ -1,14 +1,14 @@
 import type { TimeWindow } from './time-window.ts';
 
-/** What a picture is drawn over: virtual time, or anything else that is told in numbers. */
+/** The horizontal axis of a diagram. It measures virtual time or another ordered quantity. */
 export interface Axis {
-  /** Where something happened, ascending. */
+  /** The positions of all events, in ascending order. */
   readonly events: Float64Array;
   readonly bounds: TimeWindow;
-  /** Places that are nearer to each other have the same label. */
+  /** The resolution of the axis. Positions that are closer together have the same label. */
   readonly least: number;
-  /** A place in words; `step` tells how exact. */
+  /** Formats a position with the precision of `step`. */
   label(us: number, step: number): string;
-  /** A distance in words. */
+  /** Formats the distance between two positions. */
   distance(us: number): string;
 }

@@ -1,7 +1,7 @@
-/** A page that was hidden goes on where it was: no frame takes longer than this, in seconds. */
+/** The maximum duration of a frame in seconds, so that a hidden page resumes where it was. */
 const LONGEST = 0.1;
 
-/** Calls before each frame, with the seconds since the last one, for as long as it answers true. */
+/** Calls `go` before each frame with the seconds since the previous one, until it returns false. */
 export function everyFrame(go: (seconds: number) => boolean): void {
   let before: number | undefined;
   const frame = (now: number): void => {

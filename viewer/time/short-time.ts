@@ -1,21 +1,21 @@
 import { lowerBound } from '../../report/lists.ts';
 
-/** A stretch of time in which nothing happens. */
+/** An interval in which nothing happens. */
 export interface Gap {
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
 /**
- * Time with gaps cut short: each takes as much of an axis as `keptUs` do elsewhere. Outside of gaps
- * a µs is a µs.
+ * A time axis on which each gap is shortened to the width of `keptUs`. Outside the gaps, the axis
+ * is to scale.
  */
 export class ShortTime {
-  /** Ascending. */
+  /** The gaps, in order of time. */
   readonly gaps: readonly Gap[];
   readonly keptUs: number;
   private readonly fromUs: Float64Array;
-  /** By gap: its place on the axis. */
+  /** The position on the axis at which each gap starts. */
   private readonly places: Float64Array;
 
   constructor(gaps: readonly Gap[], keptUs: number) {
@@ -30,7 +30,7 @@ export class ShortTime {
     }
   }
 
-  /** Where a moment lies on the axis. */
+  /** Returns the position of a time on the axis. */
   placeOf(us: number): number {
     const i = lowerBound(this.fromUs, us) - 1;
     const gap = this.gaps[i];
@@ -41,7 +41,7 @@ export class ShortTime {
     return place + ((us - fromUs) * this.keptUs) / (untilUs - fromUs);
   }
 
-  /** The moment at a place of the axis. */
+  /** Returns the time at a position on the axis. */
   momentAt(place: number): number {
     const i = lowerBound(this.places, place) - 1;
     const gap = this.gaps[i];
@@ -52,13 +52,13 @@ export class ShortTime {
     return fromUs + (into * (untilUs - fromUs)) / this.keptUs;
   }
 
-  /** Does a moment lie within a gap? */
+  /** Returns true if a time lies within a gap. */
   isIdle(us: number): boolean {
     const gap = this.gaps[lowerBound(this.fromUs, us) - 1];
     return gap !== undefined && us < gap.untilUs;
   }
 
-  /** The gaps of which some lies in a stretch of time. */
+  /** Returns the gaps that overlap an interval. */
   during({ fromUs, untilUs }: Gap): readonly Gap[] {
     const first = Math.max(0, lowerBound(this.fromUs, fromUs) - 1);
     return this.gaps

@@ -1,17 +1,17 @@
 import { lengthOf, type TimeWindow } from './time-window.ts';
 
-/** The marks of a time axis. */
+/** The ticks of a time axis. */
 export interface Ticks {
-  /** From one labelled mark to the next, in µs: 1, 2 or 5 times a power of ten. */
+  /** The distance between labelled ticks, in µs. It is 1, 2 or 5 times a power of ten. */
   readonly stepUs: number;
   readonly majors: readonly number[];
-  /** Unlabelled ones between them. */
+  /** The unlabelled ticks. */
   readonly minors: readonly number[];
-  /** Where time goes on after a gap that is cut short. */
+  /** The times at which shortened gaps end. */
   readonly afterGaps: readonly number[];
 }
 
-/** Marks for a window, so that labels have so many pixels at least. */
+/** Returns ticks for a window, with at least `labelPx` pixels per label. */
 export function ticksOf(window: TimeWindow, width: number, labelPx: number): Ticks {
   const stepUs = niceStep((lengthOf(window) * labelPx) / Math.max(1, width));
   const minorUs = Math.max(1, stepUs / 5);
@@ -33,20 +33,17 @@ export function ticksOf(window: TimeWindow, width: number, labelPx: number): Tic
 
 const AT_END = { fromUs: Infinity, untilUs: Infinity };
 
-/** The least of 1, 2, 5, 10, 20, ... that is no less. */
+/** Returns the smallest of 1, 2, 5, 10, 20 and so on that is at least `least`. */
 export function niceStep(least: number): number {
   for (let power = 1; ; power *= 10) {
     for (const digit of [1, 2, 5]) if (digit * power >= least) return digit * power;
   }
 }
 
-/** No-break, and narrow: between groups of digits. */
+/** A narrow no-break space, which separates groups of digits. */
 const THIN = '\u202F';
 
-/**
- * A moment in seconds, with as many decimals as a step between moments needs: `1.25 s`,
- * `1.250 013 s`.
- */
+/** Formats a time in seconds with the precision of `stepUs`, such as `1.25 s` or `1.250 013 s`. */
 export function momentText(us: number, stepUs: number = 1): string {
   let decimals = 6;
   for (let unit = 10; decimals > 0 && stepUs % unit === 0; unit *= 10) decimals--;
@@ -56,7 +53,7 @@ export function momentText(us: number, stepUs: number = 1): string {
   return `${whole}.${(fraction.match(/.{1,3}/g) ?? []).join(THIN)} s`;
 }
 
-/** How long something took: `13 µs`, `1.25 ms`, `812 ms`, `2.04 s`. */
+/** Formats a duration in a suitable unit, such as `13 µs`, `1.25 ms` or `2.04 s`. */
 export function lengthText(us: number): string {
   if (us < 1000) return `${Math.round(us)} µs`;
   if (us < 1_000_000) return `${short(us / 1000)} ms`;

@@ -1,20 +1,20 @@
 import type { ShortTime } from './short-time.ts';
 
-/** A stretch of virtual time that is looked at, in µs. */
+/** The visible interval of virtual time, in µs. */
 export interface TimeWindow {
   readonly fromUs: number;
   readonly untilUs: number;
-  /** Its axis, if gaps are cut short there. Default: each µs is as wide as the next. */
+  /** The axis, if it shortens idle gaps. By default the axis is to scale. */
   readonly short?: ShortTime;
 }
 
-/** The shortest stretch that a window shows: a microsecond is then wider than a finger. */
+/** The length of the shortest window, in µs. */
 export const SHORTEST_US = 10;
 
-/** Room left of the first event and right of the last, as a share of the whole. */
+/** The margin before the first event and after the last, as a share of the run's length. */
 const MARGIN = 0.02;
 
-/** The whole of a run, with a margin. */
+/** Returns a window that shows a whole run with a margin. */
 export function wholeOf(endUs: number, short?: ShortTime): TimeWindow {
   const length = short?.placeOf(endUs) ?? endUs;
   const margin = Math.max(SHORTEST_US / 2, length * MARGIN);
@@ -22,13 +22,13 @@ export function wholeOf(endUs: number, short?: ShortTime): TimeWindow {
   return short === undefined ? whole : { ...whole, short };
 }
 
-/** A window of a length on the axis, around a moment. */
+/** Returns a window that is centred on a time and has the given length on the axis. */
 export function around(momentUs: number, length: number, bounds: TimeWindow): TimeWindow {
   const place = placeOf(momentUs, bounds);
   return placed(place - length / 2, place + length / 2, bounds);
 }
 
-/** Larger by a factor above 1, or smaller; the moment stays where it is on the screen. */
+/** Scales a window's length by a factor, keeping `momentUs` at the same position on screen. */
 export function zoomed(
   window: TimeWindow,
   factor: number,
@@ -42,17 +42,17 @@ export function zoomed(
   return placed(from, from + length, bounds);
 }
 
-/** Later by a distance on the axis, as far as there is something. */
+/** Moves a window by a distance on the axis, without leaving the bounds. */
 export function panned(window: TimeWindow, by: number, bounds: TimeWindow): TimeWindow {
   return placed(placeOf(window.fromUs, bounds) + by, placeOf(window.untilUs, bounds) + by, bounds);
 }
 
-/** As long as it is, and moved inside the bounds; no shorter than can be looked at. */
+/** Moves a window inside the bounds, and enforces the minimum and maximum length. */
 export function within({ fromUs, untilUs }: TimeWindow, bounds: TimeWindow): TimeWindow {
   return placed(placeOf(fromUs, bounds), placeOf(untilUs, bounds), bounds);
 }
 
-/** The window between two places of the axis, moved inside the bounds. */
+/** Returns the window between two positions on the axis, moved inside the bounds. */
 function placed(from: number, until: number, bounds: TimeWindow): TimeWindow {
   const longest = lengthOf(bounds);
   const length = clamp(until - from, Math.min(SHORTEST_US, longest), longest);
@@ -66,28 +66,28 @@ export function clamp(value: number, low: number, high: number): number {
   return Math.min(Math.max(value, low), high);
 }
 
-/** Where a moment lies on the axis of a window. */
+/** Returns the position of a time on a window's axis. */
 export function placeOf(us: number, { short }: TimeWindow): number {
   return short === undefined ? us : short.placeOf(us);
 }
 
-/** The moment at a place of it. */
+/** Returns the time at a position on a window's axis. */
 export function momentAt(place: number, { short }: TimeWindow): number {
   return short === undefined ? place : short.momentAt(place);
 }
 
-/** How much of the axis a window shows: as many µs as it has outside of gaps. */
+/** Returns the length of a window on its axis, on which idle gaps may be shortened. */
 export function lengthOf(window: TimeWindow): number {
   return placeOf(window.untilUs, window) - placeOf(window.fromUs, window);
 }
 
-/** Where a moment lies in a picture that is so many pixels wide. */
+/** Returns the x coordinate of a time in a diagram that is `width` pixels wide. */
 export function toX(us: number, window: TimeWindow, width: number): number {
   const from = placeOf(window.fromUs, window);
   return ((placeOf(us, window) - from) / (placeOf(window.untilUs, window) - from)) * width;
 }
 
-/** The moment at a place in it. */
+/** Returns the time at an x coordinate in a diagram that is `width` pixels wide. */
 export function toUs(x: number, window: TimeWindow, width: number): number {
   const from = placeOf(window.fromUs, window);
   const place = from + (x / width) * (placeOf(window.untilUs, window) - from);

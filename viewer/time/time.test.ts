@@ -23,13 +23,13 @@ test('zooming keeps the moment where it is on the screen', () => {
   }
 });
 
-test('zooming ends at the whole run, and at a microsecond wider than a finger', () => {
+test('zooming is limited to the whole run and to the shortest window', () => {
   expect(zoomed(bounds, 100, 5000, bounds)).toEqual(bounds);
   const nearest = zoomed({ fromUs: 0, untilUs: 100 }, 1e-9, 50, bounds);
   expect(nearest.untilUs - nearest.fromUs).toBeCloseTo(SHORTEST_US, 6);
 });
 
-test('panning ends where the run ends, and changes no length', () => {
+test('panning stops at the end of the run and keeps the length', () => {
   const window = { fromUs: 0, untilUs: 1000 };
   for (const by of [-1e9, 1e9]) {
     const { fromUs, untilUs } = panned(window, by, bounds);
@@ -39,18 +39,18 @@ test('panning ends where the run ends, and changes no length', () => {
   }
 });
 
-test('a window around a moment lies within the run, one of no length is as short as can be', () => {
+test('a window around a moment lies within the run, and has the minimum length', () => {
   expect(around(0, 100, bounds)).toEqual({ fromUs: -50, untilUs: 50 });
   const { fromUs, untilUs } = within({ fromUs: 70, untilUs: 70 }, bounds);
   expect(untilUs - fromUs).toBeCloseTo(SHORTEST_US, 6);
 });
 
-test('places and moments are each other', () => {
+test('positions and times convert to each other', () => {
   const window = { fromUs: 13, untilUs: 1713 };
   for (const us of [13, 100, 1713]) expect(toUs(toX(us, window, 800), window, 800)).toBeCloseTo(us);
 });
 
-test('marks are 1, 2 or 5 times a power of ten apart, with room for their labels', () => {
+test('ticks are 1, 2 or 5 times a power of ten apart, with room for their labels', () => {
   for (const length of [10, 73, 1234, 999_999, 60_000_000]) {
     const { stepUs, majors } = ticksOf({ fromUs: 0, untilUs: length }, 800, 100);
     expect(String(stepUs)).toMatch(/^[125]0*$/);
@@ -59,22 +59,22 @@ test('marks are 1, 2 or 5 times a power of ten apart, with room for their labels
   }
 });
 
-test('no mark lies before the run begins', () => {
+test('no tick lies before the start of the run', () => {
   expect(ticksOf({ fromUs: -500, untilUs: 500 }, 800, 100).majors[0]).toBe(0);
 });
 
-test('moments have as many decimals as the marks need', () => {
+test('times have as many decimals as the ticks need', () => {
   expect(momentText(1_250_000, 50_000)).toBe('1.25 s');
   expect(momentText(2_000_000, 1_000_000)).toBe('2 s');
   expect(momentText(1_250_013)).toBe('1.250\u202F013 s');
 });
 
-test('lengths are in the unit that people would use', () => {
+test('durations use a suitable unit', () => {
   const texts = [13, 1250, 12_500, 812_000, 2_040_000].map(lengthText);
   expect(texts).toEqual(['13 µs', '1.25 ms', '12.5 ms', '812 ms', '2.04 s']);
 });
 
-describe('with gaps cut short', () => {
+describe('with shortened gaps', () => {
   // 100 µs of events, a gap, 100 µs, a gap, 100 µs.
   const short = new ShortTime(
     [
@@ -85,12 +85,12 @@ describe('with gaps cut short', () => {
   );
   const whole = wholeOf(9_000_300, short);
 
-  test('a gap takes as much as is kept of it, all else is to scale', () => {
+  test('a gap has a fixed width, and the rest is to scale', () => {
     const places = [0, 100, 500_100, 1_000_100, 1_000_200, 9_000_200, 9_000_300];
     expect(places.map((us) => short.placeOf(us))).toEqual([0, 100, 125, 150, 250, 300, 400]);
   });
 
-  test('places and moments are each other', () => {
+  test('positions and times convert to each other', () => {
     for (const us of [-5, 0, 100, 400_000, 1_000_100, 1_000_150, 5_000_000, 9_000_300, 9_100_000]) {
       expect(short.momentAt(short.placeOf(us))).toBeCloseTo(us, 3);
       expect(toUs(toX(us, whole, 800), whole, 800)).toBeCloseTo(us, 3);
@@ -108,7 +108,7 @@ describe('with gaps cut short', () => {
     );
   });
 
-  test('no mark lies in a gap, and time is told where it goes on', () => {
+  test('no tick lies in a gap, and the end of each gap is labelled', () => {
     const { majors, minors, afterGaps } = ticksOf(whole, 800, 100);
     expect(afterGaps).toEqual([1_000_100, 9_000_200]);
     const inGaps = [...majors, ...minors].filter((us) =>

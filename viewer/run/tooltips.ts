@@ -6,7 +6,7 @@ import type { RunModel } from '../model/run-model.ts';
 import { lengthText, momentText } from '../time/ticks.ts';
 import type { Hit } from './hit.ts';
 
-/** What became of a message, in words. */
+/** The description of each fate of a message. */
 export const FATE_WORDS: Readonly<Record<Fate, string>> = {
   delivered: 'delivered',
   lost: 'lost',
@@ -14,14 +14,14 @@ export const FATE_WORDS: Readonly<Record<Fate, string>> = {
   delayed: 'delayed',
   held: 'held by a clog',
   damaged: 'damaged',
-  'under way': 'under way at the end',
+  'in flight': 'still in flight at the end',
 };
 
 const PAYLOAD_ROOM = 120;
-/** Of a log, the last so many stretches of one group are told. */
-const RUNS_TOLD = 4;
+/** The number of a log's last runs of entries that its tooltip lists. */
+const MAX_RUNS = 4;
 
-/** Lines for what a pointer is over, the first in bold. */
+/** Returns the lines of the tooltip for an item. The first line is its heading. */
 export function tooltipOf(model: RunModel, hit: Hit): string[] {
   switch (hit.kind) {
     case 'record':
@@ -29,11 +29,11 @@ export function tooltipOf(model: RunModel, hit: Hit): string[] {
     case 'flight':
       return flightLines(model, hit.flight);
     case 'operation': {
-      const { client, text, result, status, fromUs, untilUs, judged } = hit.operation;
+      const { client, text, result, status, fromUs, untilUs, checked } = hit.operation;
       const took = status === 'pending' ? 'never returned' : `took ${lengthText(untilUs - fromUs)}`;
       const place =
-        judged?.place === undefined ? [] : [`number ${judged.place} in the order found`];
-      const blame = judged?.blame === undefined ? [] : ['the violation is about it'];
+        checked?.place === undefined ? [] : [`position ${checked.place} in the linearization`];
+      const blame = checked?.blame === undefined ? [] : ['takes part in the violation'];
       return [
         `${client}: ${text}`,
         result === '' ? status : `→ ${result}`,
@@ -50,7 +50,7 @@ export function tooltipOf(model: RunModel, hit: Hit): string[] {
     case 'fact':
       return factLines(hit.fact, hit.at);
     case 'span': {
-      const { span, fromUs, untilUs } = hit.spent;
+      const { span, fromUs, untilUs } = hit.timed;
       const label = span.label === undefined ? '' : ` ${span.label}`;
       return [`${span.row}: ${span.what}${label}`, `for ${lengthText(untilUs - fromUs)}`];
     }
@@ -73,10 +73,10 @@ function factLines({ title, drawn }: Fact, at: number): string[] {
       const { base, last, runs } = drawn.moments[at]!;
       const { group, marks } = drawn.view;
       const indexes = last > base ? `${base + 1} to ${last}` : 'no entries';
-      const before = base > 0 ? [`a snapshot has all up to ${base}`] : [];
+      const before = base > 0 ? [`a snapshot covers entries up to ${base}`] : [];
       const marked = marks.map(({ title: name }, i) => `${name} ${drawn.marks[i]?.[at]}`);
       const groups = runs
-        .slice(-RUNS_TOLD)
+        .slice(-MAX_RUNS)
         .map((run) => `${group} ${run.group} from ${Math.max(base + 1, run.first)}`);
       const known = marked.filter((text) => !text.endsWith('NaN'));
       return [`${title}: ${indexes}`, ...before, known.join(', '), groups.join(', '), when];
@@ -105,7 +105,7 @@ function flightLines(model: RunModel, i: number): string[] {
   const fate = flights.fateOf(i);
   const took = (flights.untilUs[i] as number) - (flights.fromUs[i] as number);
   const payload = ended < 0 ? undefined : data.payloadAt(ended);
-  const arrived = fate === 'lost' || fate === 'under way' ? '' : ` after ${lengthText(took)}`;
+  const arrived = fate === 'lost' || fate === 'in flight' ? '' : ` after ${lengthText(took)}`;
   return [
     `${sent.from} → ${sent.to}  ${sent.label} #${sent.n}`,
     ...(payload === undefined ? [] : [compact(payload, PAYLOAD_ROOM)]),
@@ -114,7 +114,7 @@ function flightLines(model: RunModel, i: number): string[] {
   ];
 }
 
-/** The fates that a run has, in the order of {@link fates}. */
+/** Returns the fates that occur in a run, in the order of {@link fates}. */
 export function fatesOf({ flights }: RunModel): Fate[] {
   const seen = new Set(flights.fate);
   return fates.filter((_fate, i) => seen.has(i));

@@ -4,7 +4,7 @@ import { describePages } from './testing/node-pages.ts';
 import { line, reportOf } from './testing/recorded.ts';
 import { htmlOf, pageOf } from './testing/views.ts';
 
-describePages('what nodes know, over time', (pages) => {
+describePages('node state over time', (pages) => {
   const opened = async (html: string): Promise<Page> => {
     const page = await pages.open(html, { width: 1600, height: 1000 });
     await page.locator('.viewer').waitFor();
@@ -14,7 +14,7 @@ describePages('what nodes know, over time', (pages) => {
     (await page.locator('.gutter-row.fact').allInnerTexts()).map((name) => name.trim());
   const where = (page: Page): Promise<string> => page.locator('.where').innerText();
 
-  /** A place in the row of a name, that far to the right in the picture. */
+  /** Returns a point in the named row, at a share of the diagram's width. */
   async function placeIn(page: Page, name: string, share: number): Promise<[number, number]> {
     const row = page.locator('.gutter-row.fact').filter({ hasText: name }).first();
     const [box, canvas] = [
@@ -29,7 +29,7 @@ describePages('what nodes know, over time', (pages) => {
     return await page.locator('.tooltip').innerText();
   }
 
-  test('of a server of Raft: term, vote, and the log with its marks', async () => {
+  test('a Raft server shows its term, vote, and the log with its marks', async () => {
     const page = await opened(await pageOf('raft/chaos-5', '1'));
     expect(await names(page)).toEqual([]);
     await page.getByRole('button', { name: 's1', exact: true }).click();
@@ -40,7 +40,7 @@ describePages('what nodes know, over time', (pages) => {
     const log = await told(page, 'Log');
     expect(log).toMatch(/^Log: 340 to 35\d\s+a snapshot has all up to 339\s/);
     expect(log).toMatch(/committed 35\d, applied 35\d\s+term 5 from 340\s/);
-    // A click leads to the event that made it so.
+    // A click selects the event that set the value.
     await page.mouse.click(...(await placeIn(page, 'voted for', 0.95)));
     expect(await page.getByRole('tabpanel').innerText()).toMatch(/^s1 .*RequestVote/);
     await page.keyboard.press('l');
@@ -49,9 +49,9 @@ describePages('what nodes know, over time', (pages) => {
     expect(await names(page)).toEqual([]);
   });
 
-  test('of a key-value store: the versions of chosen keys', async () => {
+  test('a key/value store shows the versions of pinned keys', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
-    // All of it, with its idle time.
+    // Show the whole run with idle time to scale.
     for (const key of ['i', '0']) await page.keyboard.press(key);
     expect(await names(page)).toEqual(['k0', 'k1', 'k2']);
     expect(await told(page, 'k1', 0.9)).toMatch(/^k1: version 17, value c\d+\.\d+\s+from /);
@@ -65,9 +65,9 @@ describePages('what nodes know, over time', (pages) => {
     expect(await names(page)).toEqual(['k0', 'k1', 'k2']);
   });
 
-  test('of a job: each task, with who was at it', async () => {
+  test('a job shows each task with its worker', async () => {
     const page = await opened(await pageOf('mapreduce/chaos-shared', '1'));
-    // All of it, with its idle time.
+    // Show the whole run with idle time to scale.
     for (const key of ['i', '0']) await page.keyboard.press(key);
     // The coordinator is the only node that shows anything.
     expect((await names(page)).slice(0, 3)).toEqual([
@@ -79,7 +79,7 @@ describePages('what nodes know, over time', (pages) => {
     expect(await told(page, 'map text-3.txt 0')).toMatch(/: done, worker w3, attempts 1/);
   });
 
-  test('of shards: who serves them, by shard or by group', async () => {
+  test('shards are shown by shard or by group', async () => {
     const page = await opened(await pageOf('shardkv/join-basic', '1'));
     await page.keyboard.press('0');
     const shards = (): Promise<string> => page.locator('.gutter').innerText();
@@ -92,7 +92,7 @@ describePages('what nodes know, over time', (pages) => {
     expect(await told(page, 'serves')).toMatch(/^serves: 6 of 12\s+0, 1, 2, 3, 4, 5\s/);
   });
 
-  test('of nodes that no view knows: whatever they show', async () => {
+  test('fields are shown even if no view lists them', async () => {
     const show = (payload: object): object => ({ kind: 'state', node: 'mine', payload });
     const records = [show({ mood: 'calm', depth: 3 }), show({ mood: '<b>' }), show({ depth: 4 })];
     const page = await opened(htmlOf(reportOf([...records, { kind: 'wake', node: 'mine' }])));
@@ -101,12 +101,12 @@ describePages('what nodes know, over time', (pages) => {
     expect(await told(page, 'depth', 0.6)).toMatch(/^depth: 3\s/);
   });
 
-  test('graphs count over the time of the diagram, and follow its pointer', async () => {
+  test('graphs share the time axis and the pointer with the diagram', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
     await page.keyboard.press('g');
-    const graphs = page.getByRole('img', { name: 'Messages and operations over time' });
+    const graphs = page.getByRole('img', { name: 'Graphs of messages' });
     const numbers = page.locator('.graph-names');
-    expect(await numbers.innerText()).toMatch(/^Messages[^]*Under way[^]*Operations[^]*They took/);
+    expect(await numbers.innerText()).toMatch(/^Messages[^]*In flight[^]*Operations[^]*Latency/);
     const before = await numbers.innerText();
     const box = (await page.locator('canvas.diagram').boundingBox())!;
     await page.mouse.move(box.x + box.width * 0.4, box.y + 10);
@@ -118,9 +118,9 @@ describePages('what nodes know, over time', (pages) => {
     expect(await graphs.count()).toBe(0);
   });
 
-  test('graphs of a run in which nothing was sent say so', async () => {
+  test('the graphs say so if a run has no messages', async () => {
     const page = await opened(htmlOf(reportOf([{}], { history: [line(0, 0, undefined)] })));
     await page.keyboard.press('g');
-    expect(await page.locator('.stage').innerText()).toContain('Nothing was sent in this run');
+    expect(await page.locator('.stage').innerText()).toContain('This run has no messages');
   });
 });

@@ -5,9 +5,9 @@ import { lengthText, momentText } from '../time/ticks.ts';
 import { wholeOf, type TimeWindow } from '../time/time-window.ts';
 import { rowParts, type RowParts } from './rows.ts';
 
-/** What a page needs of a run, made of it once. */
-export interface Shown {
-  /** With idle time as long as it was, and cut short. */
+/** The values that the timeline page computes once per run. */
+export interface RunSummary {
+  /** The time axis to scale, and the one on which idle gaps are shortened. */
   readonly axes: { readonly even: Axis; readonly short: Axis };
   readonly head: Head;
   readonly shades: readonly TimeWindow[];
@@ -15,7 +15,7 @@ export interface Shown {
   readonly parts: RowParts;
 }
 
-export function shownOf(model: RunModel): Shown {
+export function summarizeRun(model: RunModel): RunSummary {
   const { data, faults, story, shortTime } = model;
   const { endUs, timeUs } = data;
   const { scenario, seed, verdict, check, reason } = data.about.result;

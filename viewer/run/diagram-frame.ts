@@ -7,20 +7,20 @@ import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
 import type { RunState } from './run-state.ts';
 
-/** All that drawing needs to know, for one frame. */
-export interface Picture extends Frame {
+/** The context for drawing one frame of a run's diagram. */
+export interface DiagramFrame extends Frame {
   readonly model: RunModel;
   readonly state: RunState;
   readonly rows: readonly Row[];
   readonly cone: Cone | undefined;
-  /** By lane: where its events stand, from the top; NaN if the lane is not shown. */
+  /** For each lane, the y coordinate of its line, or NaN if the lane is hidden. */
   readonly laneY: Float64Array;
-  /** By lane: top and height of its row. */
+  /** For each lane, the y coordinate of the top of its row. */
   readonly laneTop: Float64Array;
   readonly laneHeight: Float64Array;
 }
 
-export function pictureOf({ cone, model, rows, state }: RunApp, frame: Frame): Picture {
+export function diagramFrameOf({ cone, model, rows, state }: RunApp, frame: Frame): DiagramFrame {
   const lanes = model.lanes.length;
   const laneY = new Float64Array(lanes).fill(NaN);
   const laneTop = new Float64Array(lanes).fill(NaN);
@@ -35,31 +35,31 @@ export function pictureOf({ cone, model, rows, state }: RunApp, frame: Frame): P
   return { ...frame, model, state, rows, cone, laneY, laneTop, laneHeight };
 }
 
-/** Stretches of time, of which none ends before one that begins before it. */
+/** Intervals whose start times and end times are both sorted. */
 interface Ascending {
   readonly fromUs: Float64Array;
   readonly untilUs: Float64Array;
 }
 
 /**
- * Calls for each stretch that is in the window, with where it begins and ends. Of several that fall
- * on one pixel, or on so many, one is drawn: what cannot be seen costs nothing.
+ * Calls `draw` for each interval in the window, with the x coordinates of its ends. Intervals that
+ * end within `leastPx` of the previous one are skipped, which bounds the cost of a frame.
  */
-export function eachInSight(
-  picture: Picture,
+export function forEachVisible(
+  diagram: DiagramFrame,
   { fromUs, untilUs }: Ascending,
   draw: (i: number, x: number, end: number) => void,
   leastPx: number = 0.5,
 ): void {
-  const { window, width } = picture;
+  const { window, width } = diagram;
   let last = -Infinity;
   for (let i = lowerBound(untilUs, window.fromUs); i < fromUs.length; i++) {
     if ((fromUs[i] as number) > window.untilUs) break;
-    const x = Math.max(-4, xOf(picture, fromUs[i] as number));
-    const end = Math.min(width + 4, xOf(picture, untilUs[i] as number));
+    const x = Math.max(-4, xOf(diagram, fromUs[i] as number));
+    const end = Math.min(width + 4, xOf(diagram, untilUs[i] as number));
     if (end < last + leastPx) {
-      // All that end on this pixel are skipped at once.
-      const nextUs = usAt(picture, last + leastPx);
+      // Skip all intervals that end on this pixel.
+      const nextUs = usAt(diagram, last + leastPx);
       i = Math.max(i, lowerBound(untilUs, nextUs) - 1);
       continue;
     }
@@ -69,7 +69,7 @@ export function eachInSight(
 }
 
 /** Returns the colour of a message type, given its index in the model's `types`. */
-export function hueOfType({ palette, model }: Picture, type: number): string {
+export function hueOfType({ palette, model }: DiagramFrame, type: number): string {
   return palette.hues[model.messageHues[type] ?? -1] ?? palette.grey;
 }
 
@@ -79,7 +79,7 @@ export const DELAYED: number = fates.indexOf('delayed');
 export const DAMAGED: number = fates.indexOf('damaged');
 export const DELIVERED: number = fates.indexOf('delivered');
 
-/** How the line of a fate is broken: the second way to tell them apart. */
+/** The dash pattern of each fate, so that fates can be distinguished without colour. */
 export const DASHES: readonly (readonly number[])[] = [
   [],
   [4, 3],
@@ -90,7 +90,7 @@ export const DASHES: readonly (readonly number[])[] = [
   [1, 3],
 ];
 
-/** Where something is drawn: below the upper edge of its row, and above the lower one. */
+/** The vertical extent of a row's content, in px. */
 export interface Band {
   readonly top: number;
   readonly height: number;

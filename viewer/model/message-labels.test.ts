@@ -20,7 +20,7 @@ test.each([
   ['2pc/blocked', /^refused$/],
   ['spanner/chaos', /^prepared at [\d.]+ ms$/],
   ['zookeeper/chaos', /^reply, zxid \d+$/],
-])('words fit all that %s sends', async (scenario, expected) => {
+])('every message of %s can be labelled', async (scenario, expected) => {
   const target = await Target.open(registry, { scenario, overrides: {} }, {});
   const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
   const page = runPage(report, registry.viewsOf(scenario));

@@ -1,22 +1,22 @@
 import { expect, test } from 'vitest';
 import type { StoryItem, StoryKind } from './story.ts';
-import { toldOf } from './told.ts';
+import { foldStory } from './folded-story.ts';
 
-/** A story of so many lines of each kind, one stretch after the other. */
-function storyOf(...stretches: readonly [kind: StoryKind, count: number][]): StoryItem[] {
-  return stretches
+/** Builds a story from consecutive sequences, each with a kind and a number of lines. */
+function storyOf(...intervals: readonly [kind: StoryKind, count: number][]): StoryItem[] {
+  return intervals
     .flatMap(([kind, count]) => Array.from({ length: count }, () => kind))
     .map((kind, record) => ({ kind, record, timeUs: record, who: 's0', text: kind }));
 }
 
-/** Each line as its record; what is left out as its number of lines. */
+/** Describes each line by its record, and each folded part by its number of lines. */
 function shown(story: readonly StoryItem[], hidden: string[], unfolded: string[]): unknown[] {
-  return toldOf(story, new Set(hidden), new Set(unfolded)).map((told) =>
-    told.kind === 'rest' ? `${told.count} more` : told.record,
+  return foldStory(story, new Set(hidden), new Set(unfolded)).map((lines) =>
+    lines.kind === 'rest' ? `${lines.count} more` : lines.record,
   );
 }
 
-test('of many messages the first are told, and what stands between them', () => {
+test('long sequences of messages are folded, and the lines between them stay', () => {
   const story = storyOf(['message', 14], ['fault', 1], ['message', 3], ['node', 2], ['log', 70]);
   const first = Array.from({ length: 12 }, (_, i) => i);
   const rest = [14, 15, 16, 17, 18, 19, 20, 21, '68 more'];
@@ -25,7 +25,7 @@ test('of many messages the first are told, and what stands between them', () => 
   expect(shown(story, ['log'], [])).toEqual(story.slice(0, 20).map(({ record }) => record));
 });
 
-test('a story that begins with a fault goes on with messages', () => {
+test('the first messages stay visible if the story starts with a fault', () => {
   const story = storyOf(['fault', 2], ['message', 70]);
   expect(shown(story, [], [])).toEqual([...Array(14).keys(), '58 more']);
 });

@@ -1,7 +1,7 @@
 import { byName } from '../../report/lists.ts';
 import { compact } from '../../harness/define/compact.ts';
 import type { LogView, OwnershipView, TableView } from '../../harness/define/view.ts';
-import type { LogHistory, Told } from './revealed.ts';
+import type { LogHistory, RevealedState } from './revealed.ts';
 import type { RunData } from './run-data.ts';
 import type { Fields, NodeHistory } from './states.ts';
 import {
@@ -10,71 +10,71 @@ import {
   wordsOverTime,
   numberOverTime,
   type Change,
-  type Drawn,
+  type TimeSeries,
   type Fact,
   type Word,
 } from './over-time.ts';
 
-/** How the values of a field are drawn, whoever shows it. */
+/** How a field is drawn. It is the same for all nodes that show the field. */
 interface Profile {
   readonly kind: 'numbers' | 'members' | 'words';
-  /** All texts that it ever has, in their order: that gives them their colours. */
+  /** All values of the field as sorted strings. A value's position determines its colour. */
   readonly texts: readonly string[];
 }
 
-/** A list of numbers in words, as `0 3 11`. */
+/** Matches a list of numbers, such as `0 3 11`. */
 const NUMBERS = /^\d+( \d+)*$/;
-/** What a field says that has nothing to say: it gets no colour. */
+/** Values that mean "nothing", which are drawn without a colour. */
 const NOTHING: ReadonlySet<string> = new Set(['', 'none', 'null', 'undefined', 'false', '-']);
 const WORDS_MAX = 60;
 
-/** What nodes know over time, as rows to draw; each is made when somebody wants to see it. */
-export class Knowledge {
+/** Builds the timeline rows that show node state over time. Each row is built on first use. */
+export class NodeFacts {
   readonly tables: readonly TableView[];
   private readonly logs: readonly LogView[];
   private readonly made = new Map<string, readonly Fact[]>();
   private profiles: ReadonlyMap<string, Profile> | undefined = undefined;
   private readonly data: RunData;
   private readonly histories: ReadonlyMap<string, NodeHistory>;
-  private readonly told: Told;
+  private readonly revealed: RevealedState;
 
-  constructor(data: RunData, histories: ReadonlyMap<string, NodeHistory>, told: Told) {
+  constructor(data: RunData, histories: ReadonlyMap<string, NodeHistory>, revealed: RevealedState) {
     this.data = data;
     this.histories = histories;
-    this.told = told;
+    this.revealed = revealed;
     const { views } = data.about;
     this.logs = views.filter((view) => view.kind === 'log');
     this.tables = views.filter((view) => view.kind === 'table');
   }
 
-  /** Is there more of a node than its strip? */
-  hasMore(node: string): boolean {
-    const { told, histories } = this;
-    return told.nodes.has(node) || histories.get(node)?.hasShown === true;
+  /** Returns true if a node has any state to show. */
+  hasState(node: string): boolean {
+    const { revealed, histories } = this;
+    return revealed.nodes.has(node) || histories.get(node)?.hasShown === true;
   }
 
-  /** Its fields and its logs. */
+  /** Returns the rows for a node's fields and logs. */
   factsOf(node: string): readonly Fact[] {
     return this.once(`node ${node}`, () => [...this.fieldFacts(node), ...this.logFacts(node)]);
   }
 
-  /** The rows of a table of a node, those that change most first. */
+  /** Returns the keys of a node's table, starting with those that change most often. */
   rowsOf({ name }: TableView, node: string): string[] {
-    const rows = this.told.tables.get(name)?.get(node)?.rows ?? new Map();
+    const rows = this.revealed.tables.get(name)?.get(node)?.rows ?? new Map();
     return [...rows]
       .toSorted(([, a], [, b]) => b.events.length - a.events.length)
       .map(([row]) => row);
   }
 
-  /** The same in the order of their names. */
+  /** Returns the keys of a node's table, sorted by name. */
   namesOf(view: TableView, node: string): string[] {
     return this.rowsOf(view, node).toSorted(byName);
   }
 
-  /** One row of a table; none if the node has no such row. */
+  /** Returns the timeline row for one key of a table, or no row if the node lacks that key. */
   rowFact(view: TableView, node: string, row: string): readonly Fact[] {
     return this.once(`row ${view.name} ${node} ${row}`, () => {
-      const history = this.told.tables.get(view.name)?.get(node)?.rows.get(row);
+      const history = this.revealed.tables.get(view.name)?.get(node)?.rows.get(row);
       if (history === undefined) return [];
       const [first] = view.columns;
       const kinds = textsIn(
@@ -93,7 +93,7 @@ export class Knowledge {
           there.map(({ name }) => String(cells[name])).join(' '),
           String(value),
         ];
-        // Of numbers neighbours are told apart, of words each has its colour.
+        // Consecutive numbers alternate between two colours, and each string has its own.
         const hue = typeof value === 'number' ? (value % 2) * 4 : hueIn(kinds, value);
         return { record: this.recordOf(event), value: { texts, hue } };
       });
@@ -101,7 +101,7 @@ export class Knowledge {
     });
   }
 
-  /** By owner: what it had over time. */
+  /** Returns one row per owner, which shows what that owner held over time. */
   owners({ numbers }: OwnershipView): readonly Fact[] {
     return this.once('owners', () => {
       const spans = this.data.about.spans.filter(({ row }) => row !== numbers);
@@ -133,7 +133,7 @@ export class Knowledge {
   }
 
   private allRows({ name }: TableView): { cells: readonly (Fields | undefined)[] }[] {
-    const nodes = this.told.tables.get(name)?.values() ?? [];
+    const nodes = this.revealed.tables.get(name)?.values() ?? [];
     return [...nodes].flatMap(({ rows }) => [...rows.values()]);
   }
 
@@ -151,7 +151,7 @@ export class Knowledge {
     });
   }
 
-  /** In the strip, or as a mark of a log that was told. */
+  /** Returns true if a field is already drawn in the node's strip or as a mark on its log. */
   private isDrawnElsewhere(node: string, name: string): boolean {
     const fields = this.data.about.views.find((view) => view.kind === 'fields');
     if (fields?.strip?.field === name) return true;
@@ -160,11 +160,11 @@ export class Knowledge {
     );
   }
 
-  /** Does a field say no more than where a log that is drawn begins or ends? */
+  /** Returns true if a field always equals the first or last index of a log that is drawn. */
   private isEndOfLog(node: string, name: string): boolean {
     const all = this.histories.get(node)?.shown ?? [];
     const eventOf = (i: number): number => this.data.event[all[i]?.record ?? -1] ?? -1;
-    // After the whole of an event: in the middle of it one may be ahead of the other.
+    // Compare only at the ends of events, because the two may be updated at different points.
     const shown = all.filter(
       ({ fields }, i) => fields[name] !== undefined && eventOf(i) !== eventOf(i + 1),
     );
@@ -180,7 +180,7 @@ export class Knowledge {
     });
   }
 
-  private drawnField(node: string, name: string): Drawn {
+  private drawnField(node: string, name: string): TimeSeries {
     const profile = this.profileOf(name);
     const shown = this.histories.get(node)?.shown ?? [];
     const changes = <T>(read: (value: unknown) => T): Change<T>[] =>
@@ -215,7 +215,7 @@ export class Knowledge {
   }
 
   private logOf({ name }: LogView, node: string): LogHistory | undefined {
-    return this.told.logs.get(name)?.get(node);
+    return this.revealed.logs.get(name)?.get(node);
   }
 
   private logFacts(node: string): Fact[] {
@@ -225,7 +225,7 @@ export class Knowledge {
       const history = this.histories.get(node);
       const records = new Set(log.moments.map(({ event }) => this.recordOf(event)));
       for (const { record, changed } of history?.shown ?? []) {
-        // A crash shows nothing any more.
+        // A crash clears all fields, and is recorded with no changed ones.
         const isAbout =
           changed.length === 0 || view.marks.some(({ name }) => changed.includes(name));
         if (isAbout) records.add(record);
@@ -281,7 +281,7 @@ function listed(text: string): string[] {
   return text === '' ? [] : text.split(' ');
 }
 
-/** Equal words have equal colours, on every node. */
+/** Returns the hue of a value, which is the same on all nodes, or -1 if it has none. */
 function hueIn(texts: readonly string[], text: string): number {
   return NOTHING.has(text) ? -1 : texts.filter((each) => !NOTHING.has(each)).indexOf(text) % 8;
 }

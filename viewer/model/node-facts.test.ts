@@ -3,7 +3,7 @@ import type { Span } from '../../harness/define/span.ts';
 import type { View } from '../../harness/define/view.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { dataOf } from '../testing/recorded.ts';
-import type { Knowledge } from './knowledge.ts';
+import type { NodeFacts } from './node-facts.ts';
 import type { Drawn, Fact } from './over-time.ts';
 import { runModel } from './run-model.ts';
 
@@ -26,11 +26,11 @@ function knowledgeOf(
     revealed?: readonly ReturnType<typeof told>[];
     spans?: readonly Span[];
   } = {},
-): Knowledge {
-  return runModel(dataOf(records, { picture: { revealed, checked: [] }, spans }, views)).knowledge;
+): NodeFacts {
+  return runModel(dataOf(records, { picture: { revealed, checked: [] }, spans }, views)).nodeFacts;
 }
 
-/** A line a stretch. */
+/** Formats one line per interval. */
 function linesOf({ drawn }: Fact): string[] {
   return Array.from(drawn.fromUs, (from, i) => `${from}-${drawn.untilUs[i]} ${valueOf(drawn, i)}`);
 }
@@ -51,8 +51,8 @@ function valueOf(drawn: Drawn, i: number): string {
   }
 }
 
-test('fields that no view names are drawn by what they hold', () => {
-  const knowledge = knowledgeOf([
+test('a field that no view lists is drawn according to its values', () => {
+  const nodeFacts = knowledgeOf([
     show('a', { count: 1, vote: 'none', serves: '0 1', isUp: true, odd: { deep: [1] } }),
     show('a', { count: 4, vote: 'b' }),
     show('b', { vote: 'a', serves: '' }),
@@ -60,7 +60,7 @@ test('fields that no view names are drawn by what they hold', () => {
     { kind: 'crash', node: 'a' },
     { kind: 'wake', node: 'b' },
   ]);
-  const facts = knowledge
+  const facts = nodeFacts
     .factsOf('a')
     .map((fact) => [fact.title, fact.drawn.kind, ...linesOf(fact)]);
   expect(facts).toEqual([
@@ -71,10 +71,10 @@ test('fields that no view names are drawn by what they hold', () => {
     ['odd', 'words', expect.stringMatching(/^10-50 .*deep.* #0$/)],
   ]);
   // A word has the same colour on every node.
-  expect(knowledge.factsOf('b').map(linesOf)[0]).toEqual(['30-60 a #0']);
+  expect(nodeFacts.factsOf('b').map(linesOf)[0]).toEqual(['30-60 a #0']);
 });
 
-test('a log is drawn with its marks, and what they say stands in no row of its own', () => {
+test('a log is drawn with its marks, which get no rows of their own', () => {
   const views: readonly View[] = [
     {
       kind: 'fields',
@@ -116,7 +116,7 @@ test('a log is drawn with its marks, and what they say stands in no row of its o
   expect(linesOf(facts[1]!)).toEqual(['10-20 0..2 1@1 0', '20-30 0..2 1@1 1', '30-40 1..3 2@2 1']);
 });
 
-test('rows of tables come and go; whose numbers change are told apart', () => {
+test('table rows appear and disappear, and consecutive numbers differ in colour', () => {
   const view: View = {
     kind: 'table',
     name: 'keys',
@@ -128,16 +128,16 @@ test('rows of tables come and go; whose numbers change are told apart', () => {
     told('keys', event, 's', [{ row, cells: { version, value: `v${version}` } }]);
   const revealed = [put(1, 'j', 1), put(2, 'k', 1), put(3, 'k', 2), told('keys', 4, 's', [])];
   const records = Array.from({ length: 6 }, () => ({ kind: 'wake', node: 's' }) as const);
-  const knowledge = knowledgeOf(records, { views: [view], revealed });
-  expect(knowledge.hasMore('s')).toBe(true);
-  expect(knowledge.rowsOf(view, 's')).toEqual(['k', 'j']);
-  expect(knowledge.rowFact(view, 's', 'k').map(linesOf)).toEqual([
+  const nodeFacts = knowledgeOf(records, { views: [view], revealed });
+  expect(nodeFacts.hasState('s')).toBe(true);
+  expect(nodeFacts.rowsOf(view, 's')).toEqual(['k', 'j']);
+  expect(nodeFacts.rowFact(view, 's', 'k').map(linesOf)).toEqual([
     ['20-30 version 1, value v1 #4', '30-40 version 2, value v2 #0'],
   ]);
-  expect(knowledge.rowFact(view, 's', 'none')).toEqual([]);
+  expect(nodeFacts.rowFact(view, 's', 'none')).toEqual([]);
 });
 
-test('owners have what rows of spans say that they have', () => {
+test('ownership by owner agrees with the spans', () => {
   const span = (row: string, what: string, fromMs: number, toMs: number) => {
     return { row, what, mark: '1', fromMs, toMs };
   };
@@ -148,8 +148,8 @@ test('owners have what rows of spans say that they have', () => {
     span('shard 1', 'g2', 1, 3),
   ];
   const records = [0, 1000, 2000, 3000].map((timeUs): Given => ({ kind: 'wake', timeUs }));
-  const knowledge = knowledgeOf(records, { spans });
-  const owners = knowledge.owners({ kind: 'ownership', title: '', numbers: 'config' });
+  const nodeFacts = knowledgeOf(records, { spans });
+  const owners = nodeFacts.owners({ kind: 'ownership', title: '', numbers: 'config' });
   expect(owners.map((fact) => [fact.title, ...linesOf(fact)])).toEqual([
     ['g1', '0-1000 [shard 0,shard 1]', '1000-3000 [shard 0]'],
     ['g2', '1000-3000 [shard 1]'],

@@ -1,0 +1,108 @@
+/** Solves every challenge of every pack with the playground's own controls. */
+/* oxlint-disable no-await-in-loop -- a user makes one move after the other */
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { Registry } from '../harness/define/registry.ts';
+import { attemptSpec, type Challenge } from '../harness/live/challenge.ts';
+import { executeSpec } from '../harness/live/execute-spec.ts';
+import {
+  DEFAULT_DELAY_MS,
+  isMessageMove,
+  type MessageMove,
+  type Move,
+  type PartitionMove,
+  type RequestMove,
+} from '../harness/live/moves.ts';
+import { nodeHost } from '../harness/run/node-host.ts';
+import { clusterViewOf } from '../report/cluster/default-view.ts';
+import { packs } from '../scenarios/catalogue.ts';
+import { Trace } from '../sim/index.ts';
+import { describePages } from './testing/node-pages.ts';
+import { clickButton, sharedFragment, usePlayground } from './testing/node-playground.ts';
+
+const registry = new Registry(packs);
+const platform = { host: nodeHost(), clockMs: () => 0 };
+
+const challenges = packs.flatMap(({ lessons = [] }) =>
+  lessons.flatMap(({ name, challenge }) => (challenge === undefined ? [] : [{ name, challenge }])),
+);
+
+/** Returns the time at which a message is sent after the given moves, in ms. */
+async function sendTime(
+  challenge: Challenge,
+  moves: readonly Move[],
+  move: MessageMove,
+): Promise<number> {
+  const { report } = await executeSpec(
+    registry,
+    attemptSpec(challenge, moves),
+    'picture',
+    platform,
+  );
+  const sent = Trace.from(report.trace).records.find(
+    ({ kind, from, to, label, n }) =>
+      kind === 'send' &&
+      from === move.from &&
+      to === move.to &&
+      label === move.type &&
+      n === move.n,
+  );
+  return sent!.timeUs / 1000;
+}
+
+/** Opens the menu of a node or message with the keyboard, because others may cover it. */
+async function openMenu(page: Page, selector: string): Promise<void> {
+  expect(await page.locator(selector).count(), `${selector} is on screen`).toBeGreaterThan(0);
+  await page.locator(selector).first().press('Enter');
+}
+
+async function partition(page: Page, { sides: [a, b] }: PartitionMove): Promise<void> {
+  await clickButton(page, 'Partition');
+  for (const row of await page.locator('[data-side-of]').all()) {
+    const id = (await row.getAttribute('data-side-of'))!;
+    await row.getByLabel(a.includes(id) ? 'Side A' : b.includes(id) ? 'Side B' : 'Both').check();
+  }
+  await clickButton(page, 'Split');
+}
+
+async function request(page: Page, { run }: Challenge, { intent }: RequestMove): Promise<void> {
+  const { requests = [] } = clusterViewOf(registry.viewsOf(run.scenario), run.scenario);
+  await clickButton(page, 'Send request');
+  if (requests.length <= 1) return;
+  const offered = requests.find((one) => JSON.stringify(one.intent) === JSON.stringify(intent));
+  expect(offered, 'the view offers the request').toBeDefined();
+  await clickButton(page, offered!.label);
+}
+
+async function makeMove(page: Page, challenge: Challenge, move: Move): Promise<void> {
+  if (move.do === 'partition') return await partition(page, move);
+  if (move.do === 'request') return await request(page, challenge, move);
+  if (isMessageMove(move)) {
+    await openMenu(page, `[data-message="${move.from} ${move.to} ${move.type} ${move.n}"]`);
+    await page.getByLabel('Delay in ms').fill(String(move.delayMs ?? DEFAULT_DELAY_MS));
+  } else if (move.do !== 'heal') {
+    await openMenu(page, `[data-node="${move.node}"]`);
+  }
+  await clickButton(page, move.do[0]!.toUpperCase() + move.do.slice(1));
+}
+
+describePages('the challenge', (pages) => {
+  const open = usePlayground(pages);
+
+  test.each(challenges)('$name can be solved in the page', async ({ name, challenge }) => {
+    const { solution } = challenge;
+    let fragment = `challenge=${name}`;
+    let page: Page | undefined;
+    for (const [i, move] of solution.entries()) {
+      const atMs = isMessageMove(move)
+        ? await sendTime(challenge, solution.slice(0, i), move)
+        : move.atMs;
+      // The URL places the cursor more exactly than the slider can.
+      page = await open(`t=${atMs}&${fragment.replace(/&t=[^&]*/, '')}`);
+      await makeMove(page, challenge, move);
+      await page.locator('.moves li').nth(i).waitFor();
+      fragment = await sharedFragment(page);
+    }
+    expect(await page!.locator('[data-outcome]').getAttribute('data-outcome')).toBe('solved');
+  });
+});

@@ -1,0 +1,144 @@
+import { describe, expect, test } from 'vitest';
+import type { FaultAction } from '../../sim/index.ts';
+import { describeFault } from '../../sim/faults/kinds.ts';
+import { clusterView } from '../../harness/define/cluster-view.ts';
+import { Registry } from '../../harness/define/registry.ts';
+import { executeSpec } from '../../harness/live/execute-spec.ts';
+import { nodeHost } from '../../harness/run/node-host.ts';
+import { PageFile } from '../../report/page/page-file.ts';
+import { runPage } from '../../report/page/run-page.ts';
+import { packs } from '../../scenarios/catalogue.ts';
+import { cutsOf, sidesOf } from '../model/cuts.ts';
+import { RunData } from '../model/run-data.ts';
+import { runModel } from '../model/run-model.ts';
+import { dataOf } from '../testing/recorded.ts';
+import { arrange } from './layout.ts';
+import { placeGraph, placeTree } from './panels/graph-layout.ts';
+import { Scene } from './scene.ts';
+
+const registry = new Registry(packs);
+
+async function sceneOf(scenario: string): Promise<Scene> {
+  const platform = { host: nodeHost(), clockMs: () => 0 };
+  const { report } = await executeSpec(registry, { scenario, seed: '1' }, 'picture', platform);
+  const page = runPage(report, registry.viewsOf(scenario));
+  return new Scene(runModel(new RunData(new PageFile(page))));
+}
+
+describe('pacing', () => {
+  test('an election of one millisecond plays for longer than the idle time before it', async () => {
+    const { pacing } = await sceneOf('raft/quiet');
+    const [start, end] = [pacing.positionAt(468_999), pacing.positionAt(470_000)];
+    expect(start).toBeLessThan(2);
+    expect(end - start).toBeGreaterThan(2);
+  });
+
+  test('every delivered message that is not routine is on screen for a second', async () => {
+    const { pacing, messages } = await sceneOf('raft/chaos-3');
+    const spans = messages
+      .filter(({ isBackground }) => !isBackground)
+      .map((message) => pacing.spanOf(message));
+    expect(spans.length).toBeGreaterThan(20);
+    expect(Math.min(...spans.map(([from, until]) => until - from))).toBeGreaterThan(1);
+  });
+
+  test('a time converts to a position and back', async () => {
+    const { pacing } = await sceneOf('raft/quiet');
+    for (const us of [0, 1234, 469_000, 469_300, 2_000_001]) {
+      expect(pacing.timeAt(pacing.positionAt(us))).toBeCloseTo(us, 2);
+    }
+  });
+});
+
+test.each<[object, string]>([
+  [{ kind: 'partition', groups: [['a'], ['b', 'c']] }, 'b c | a'],
+  [{ kind: 'partition', groups: [['a'], ['b']] }, 'a b c'],
+  [{ kind: 'cut', between: ['b'] }, 'a c | b'],
+  [{ kind: 'cut', between: [['a', 'b'], 'c'] }, 'a b | c'],
+  [{ kind: 'cut', from: 'a' }, 'a b c'],
+  [{ kind: 'cut', between: ['b'], types: ['get'] }, 'a b c'],
+])('the sides of %j are %s', (fields, expected) => {
+  const text = describeFault({ id: 'f', atMs: 0, ...fields } as FaultAction);
+  const cuts = cutsOf([{ id: 'f', text, fromUs: 0, untilUs: 1, nodes: new Set() }]);
+  expect(
+    sidesOf(['a', 'b', 'c'], cuts)
+      .map((side) => side.join(' '))
+      .join(' | '),
+  ).toBe(expected);
+});
+
+test.each(['ring', 'chain', 'groups', 'regions'] as const)(
+  'the %s layout keeps nodes inside and apart',
+  (layout) => {
+    for (const count of [1, 2, 3, 5, 9, 16]) {
+      for (const size of [
+        { width: 590, height: 620 },
+        { width: 350, height: 380 },
+      ]) {
+        const servers = Array.from({ length: count }, (_, i) => ({
+          id: `s${i}`,
+          group: `g${i % 3}`,
+          place: i,
+        }));
+        const { width, height, places } = arrange(
+          layout,
+          [...servers, { id: 'master' }],
+          ['c0', 'c1'],
+          size,
+        );
+        const all = [...places.values()];
+        const margins = all.flatMap(({ x, y, radius }) =>
+          [x, y, width - x, height - y].map((d) => d - radius),
+        );
+        const gaps = all.flatMap((a, i) =>
+          all.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y) - a.radius - b.radius),
+        );
+        expect(all).toHaveLength(count + 3);
+        expect(
+          Math.min(...margins, ...gaps),
+          `${count} servers at ${size.width} px`,
+        ).toBeGreaterThan(0);
+      }
+    }
+  },
+);
+
+test('a graph with a cycle is placed in columns', () => {
+  const vertices = ['a', 'b', 'c'].map((id) => ({ id }));
+  const edges = ['ab', 'bc', 'ca', 'ax'].map(([from = '', to = '']) => ({ from, to }));
+  const placed = placeGraph({ vertices, edges });
+  expect(placed.vertices.map(({ column }) => column).toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
+  expect(placed.edges).toHaveLength(3);
+});
+
+test('a deep tree keeps its last levels, and a fork gets its own row', () => {
+  const items = ['a', 'ba', 'cb', 'dc', 'ec'].map(([id = '', parent]) => ({ id, parent }));
+  const placed = placeTree({ items }, 2).vertices.map(
+    ({ id, column, row }) => `${id}${column}${row}`,
+  );
+  expect(placed).toEqual(['c00', 'd10', 'e11']);
+});
+
+describe("a pack's cluster view", () => {
+  const records = [{ kind: 'state', node: 's0', payload: { role: 'head', epoch: 2 } }] as const;
+
+  test('defaults to the role and a table of the fields', () => {
+    const { nodes, panels } = dataOf(records).cluster;
+    expect(JSON.parse(nodes[0]!.looks.values.at(-1)!)).toEqual({ role: 'head' });
+    expect(JSON.parse(panels[0]!.contents.values.at(-1)!)).toMatchObject({
+      columns: ['node', 'role', 'epoch'],
+      rows: [{ id: 's0', cells: ['head', '2'] }],
+    });
+  });
+
+  test('is reported if one of its functions throws', () => {
+    const view = clusterView({
+      node() {
+        throw new Error('no such field');
+      },
+    });
+    expect(dataOf(records, {}, [view]).about.remarks).toEqual([
+      'In the cluster view, node() failed at 0 ms: Error: no such field.',
+    ]);
+  });
+});

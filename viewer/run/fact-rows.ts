@@ -1,0 +1,75 @@
+import type { OwnershipView, TableView } from '../../harness/define/view.ts';
+import type { Fact } from '../model/over-time.ts';
+import type { RunModel } from '../model/run-model.ts';
+
+/** The number of rows of a node's table that are initially shown over time. */
+const FIRST_ROWS = 6;
+/** The number of such rows for a table that belongs to no node. */
+const FIRST_COMMON_ROWS = 48;
+
+const LINE_PX = 24;
+const LOG_PX = 70;
+const CELL_PX = 5;
+const CELLS_MAX_PX = 70;
+
+/** Returns the key under which a table row is pinned, so that it is shown over time. */
+export function pinOf({ name }: Pick<TableView, 'name'>, row: string): string {
+  return `${name} ${row}`;
+}
+
+/** Returns the table rows that are initially pinned, which are those that change most often. */
+export function initialPins({ nodeFacts, revealed }: RunModel): ReadonlySet<string> {
+  return new Set(
+    nodeFacts.tables.flatMap((view) =>
+      [...(revealed.tables.get(view.name)?.keys() ?? [])].flatMap((node) =>
+        nodeFacts
+          .rowsOf(view, node)
+          .slice(0, node === '' ? FIRST_COMMON_ROWS : FIRST_ROWS)
+          .map((row) => pinOf(view, row)),
+      ),
+    ),
+  );
+}
+
+/** Returns the state rows of a node: its fields, its logs and its pinned table rows. */
+export function factsOf({ nodeFacts }: RunModel, node: string, pins: ReadonlySet<string>): Fact[] {
+  const rows = nodeFacts.tables.flatMap((view) => rowFacts(nodeFacts, view, node, pins));
+  return [...nodeFacts.factsOf(node), ...rows];
+}
+
+/** Returns the state rows for the pinned rows of a node's table. */
+export function rowFacts(
+  nodeFacts: RunModel['nodeFacts'],
+  view: TableView,
+  node: string,
+  pins: ReadonlySet<string>,
+): Fact[] {
+  return nodeFacts
+    .namesOf(view, node)
+    .filter((row) => pins.has(pinOf(view, row)))
+    .flatMap((row) => nodeFacts.rowFact(view, node, row));
+}
+
+/** Returns the nodes that are initially expanded. If only one node has state, that one is. */
+export function initiallyExpanded({ nodeFacts, lanes }: RunModel): ReadonlySet<string> {
+  const open = lanes.filter(({ id }) => nodeFacts.hasState(id)).map(({ id }) => id);
+  return new Set(open.length === 1 ? open : []);
+}
+
+/** Returns the run's ownership view, or undefined if it has none or no spans to show in it. */
+export function ownershipOf({ data }: RunModel): OwnershipView | undefined {
+  const view = data.about.views.find(({ kind }) => kind === 'ownership');
+  return view?.kind === 'ownership' && data.about.spans.length > 0 ? view : undefined;
+}
+
+export function heightOfFact({ drawn }: Fact): number {
+  switch (drawn.kind) {
+    case 'log':
+      return LOG_PX;
+    case 'members':
+      return Math.max(LINE_PX, Math.min(CELLS_MAX_PX, drawn.members.length * CELL_PX + 6));
+    case 'number':
+    case 'words':
+      return LINE_PX;
+  }
+}
