@@ -41,7 +41,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
 
   test('the first run shown is the one in the URL', async () => {
     const page = await opened('Run');
-    const address = page.url();
+    const [address] = page.url().split('#');
     await page.goto('about:blank');
     await page.goto(`${address}#experiment=raft/quiet`);
     expect(await page.locator('header').innerText()).toContain('raft/quiet');
@@ -116,7 +116,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
     const markup = '<img src=x onerror=alert(1)>';
     const crash = { id: markup, kind: 'crash', node: 's0', atMs: 100_000, untilMs: 100_001 };
     const page = await opened('Try');
-    const address = page.url();
+    const [address] = page.url().split('#');
     for (const [notice, sent] of [
       [`no scenario "${markup}"`, { ...spec, scenario: markup }],
       ['seed: ', { ...spec, seed: 5 }],

@@ -38,7 +38,7 @@ describePages('node state over time', (pages) => {
     expect(await told(page, 'term')).toMatch(/^term: 5\s+from /);
     expect(await told(page, 'voted for')).toMatch(/^voted for: s4\s/);
     const log = await told(page, 'Log');
-    expect(log).toMatch(/^Log: 340 to 35\d\s+a snapshot has all up to 339\s/);
+    expect(log).toMatch(/^Log: 340 to 35\d\s+a snapshot covers entries up to 339\s/);
     expect(log).toMatch(/committed 35\d, applied 35\d\s+term 5 from 340\s/);
     // A click selects the event that set the value.
     await page.mouse.click(...(await placeIn(page, 'voted for', 0.95)));
@@ -85,7 +85,7 @@ describePages('node state over time', (pages) => {
     const shards = (): Promise<string> => page.locator('.gutter').innerText();
     expect(await shards()).toContain('shard 11');
     await page.getByRole('button', { name: 'by owner' }).click();
-    expect(await names(page)).toEqual(['group 1', 'group 2', 'on its way']);
+    expect(await names(page)).toEqual(['group 1', 'group 2', 'in transit']);
     expect(await shards()).not.toContain('shard 11');
     expect(await told(page, 'group 2')).toMatch(/^group 2: 6 of 12\s+shard 6, shard 7, /);
     await page.getByRole('button', { name: 'g1.s0', exact: true }).click();

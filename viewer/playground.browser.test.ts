@@ -28,7 +28,7 @@ function logsOf(page: Page): Promise<string | null> {
 describePages('the playground', (pages) => {
   const open = usePlayground(pages);
 
-  test('crashing the leader plays on until a new one is elected, and Ctrl-Z undoes it', async () => {
+  test('crashing the leader plays on to a new election, and Ctrl-Z undoes it', async () => {
     const page = await open('system=raft&t=600', { isAnimated: true });
     await page.getByRole('button', { name: 's4, leader, term 1' }).click();
     await clickButton(page, 'Crash');

@@ -39,7 +39,7 @@ describePages('the timeline', (pages) => {
       expect(await where(page)).toContain('event 495');
       await card.getByRole('button', { name: 'The operation' }).click();
       const details = page.locator('.details-card');
-      expect(await details.innerText()).toContain('it fits nowhere');
+      expect(await details.innerText()).toContain('cannot be linearized');
       await details.getByRole('button', { name: 'Event 495' }).click();
       expect(await page.getByRole('tabpanel').innerText()).toContain('get.reply');
       expect(await page.getByRole('tabpanel').innerText()).toContain('Operation of c3');
@@ -180,7 +180,7 @@ describePages('the timeline', (pages) => {
     expect(await page.getByRole('tabpanel').innerText()).toContain('no trace');
     for (const [name, words] of [
       ['Event', 'Nothing is selected'],
-      ['State', 'show nothing'],
+      ['State', 'expose no state'],
       ['Operations', 'No client'],
     ] as const) {
       await tab(page, name);

@@ -16,7 +16,7 @@ function run(scenario: string, ...moves: Move[]): Promise<SpecOutcome> {
   return executeSpec(registry, spec, 'picture', platform);
 }
 
-test('a fault lasts until the move that ends it, in whatever order the moves were made', async () => {
+test('a fault lasts until the move that ends it, in any order of moves', async () => {
   const { drawn, remarks } = await run(
     'raft/quiet',
     { do: 'restart', node: 's0', atMs: 300 },

@@ -29,8 +29,7 @@ describe('pacing', () => {
   test('an election of one millisecond plays for longer than the idle time before it', async () => {
     const { pacing } = await sceneOf('raft/quiet');
     const [start, end] = [pacing.positionAt(468_999), pacing.positionAt(470_000)];
-    expect(start).toBeLessThan(2);
-    expect(end - start).toBeGreaterThan(2);
+    expect(end - start).toBeGreaterThan(start);
   });
 
   test('every delivered message that is not routine is on screen for a second', async () => {

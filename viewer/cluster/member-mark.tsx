@@ -64,15 +64,18 @@ export function NodeMark(props: NodeProps): VNode {
     <g
       class={`member ${styleClass(look)} status-${status}`}
       style={{ transform: `translate(${x}px, ${y}px)` }}
-      data-node={id}
-      {...(onPick === undefined
-        ? { role: 'img', 'aria-label': label }
-        : buttonProps(label, onPick))}
     >
       {ring !== undefined && (
         <rect class={ring.isBad ? 'ring is-bad' : 'ring'} {...outline(isClient ? 5 : 10)} />
       )}
-      <rect class="body" {...outline(0)} />
+      <rect
+        class="body"
+        {...outline(0)}
+        data-node={id}
+        {...(onPick === undefined
+          ? { role: 'img', 'aria-label': label }
+          : buttonProps(label, onPick))}
+      />
       {look.timer !== undefined && status !== 'down' && (
         <TimerArc timer={look.timer} nowMs={nowMs} outline={outline(5.5)} />
       )}

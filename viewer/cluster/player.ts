@@ -139,7 +139,7 @@ export class Player {
   /** Moves the cursor of the current view to the run's failure, or to its end. */
   showFailure(): void {
     const { violation } = this.app.model;
-    if (this.state.view === 'timeline') this.app.toViolation();
+    if (this.state.view === 'timeline') this.app.select(violation ?? -1);
     else this.seek(this.scene.pacing.positionOf(violation ?? Infinity));
   }
 

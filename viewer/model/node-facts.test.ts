@@ -4,7 +4,7 @@ import type { View } from '../../harness/define/view.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { dataOf } from '../testing/recorded.ts';
 import type { NodeFacts } from './node-facts.ts';
-import type { Drawn, Fact } from './over-time.ts';
+import type { TimeSeries, Fact } from './over-time.ts';
 import { runModel } from './run-model.ts';
 
 type Given = Partial<TraceRecord>;
@@ -35,7 +35,7 @@ function linesOf({ drawn }: Fact): string[] {
   return Array.from(drawn.fromUs, (from, i) => `${from}-${drawn.untilUs[i]} ${valueOf(drawn, i)}`);
 }
 
-function valueOf(drawn: Drawn, i: number): string {
+function valueOf(drawn: TimeSeries, i: number): string {
   switch (drawn.kind) {
     case 'words':
       return `${drawn.texts[i]?.[0]} #${drawn.hues[i]}`;

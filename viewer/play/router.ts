@@ -23,7 +23,7 @@ export class Router {
   /** The number of addresses that are being opened. The URL is not written meanwhile. */
   private opening = 0;
   /** The current address without its cursor and view. A change of it adds a history entry. */
-  private place = '';
+  private place = formatAddress({});
   private timer = 0;
 
   constructor(session: Session) {
@@ -54,10 +54,12 @@ export class Router {
     try {
       const isOpen = await this.openPlace(address, problems);
       problems.push(...session.state.notices);
-      if (!isOpen && (hash === '' || !session.hasRun)) await this.openDefault();
+      // A URL with only a cursor or a view refers to the page's default run.
+      const isDefault = Object.keys(address).every((key) => key === 't' || key === 'view');
+      if (!isOpen && (isDefault || !session.hasRun)) await this.openDefault();
       for (const problem of problems) session.notify(problem);
       if (!session.hasRun) return;
-      if (isOpen) this.restoreCursor(address);
+      if (isOpen || isDefault) this.restoreCursor(address);
       this.place = formatAddress(await this.placeAddress());
     } finally {
       this.opening--;
@@ -88,8 +90,9 @@ export class Router {
   private async placeAddress(): Promise<Address> {
     const { state, player } = this.session;
     const { activity, spec, system } = state;
-    let address: Address = { system: system?.name };
-    let implied = system?.playground;
+    const { recorded } = this.session.config;
+    let address: Address = recorded === undefined ? { system: system?.name } : {};
+    let implied = recorded?.wish ?? system?.playground;
     if (activity.kind === 'lesson') {
       address = { lesson: activity.lesson.name, step: String(activity.step + 1) };
       implied = stepSpec(activity.lesson, activity.step);
