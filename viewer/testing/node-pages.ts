@@ -5,30 +5,33 @@ import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, inject } from 'vitest';
 
-/** How a page is looked at. */
+/** The viewport and colour scheme in which a page is opened. */
 export interface Look {
   readonly width?: number;
   readonly height?: number;
   readonly scheme?: 'light' | 'dark';
+  /** If true, animations run. By default the page is asked for reduced motion. */
+  readonly isAnimated?: boolean;
 }
 
-/** For one step of a test, in ms: a busy machine must not fail any. */
-const PATIENCE_MS = 120_000;
+/** The timeout of one browser action, in ms. It is long so that a busy machine fails no test. */
+const TIMEOUT_MS = 120_000;
 
 /**
- * Opens pages from files, as a reader would, one after the other in the same tab: a new one would
- * cost a process of the browser each time.
+ * Opens pages from files. All pages share one tab, because each new tab starts a browser process.
  */
 export interface Pages {
-  /** @param html the page, or the path of one */
+  /** @param html the content of the page, or the path of its file with an optional URL fragment */
   open(html: string, look?: Look): Promise<Page>;
 }
 
-/** Tests of pages: skipped, and said to be, where there is no browser. */
+/**
+ * Defines a suite of browser tests. If there is no browser, it is skipped and its title says so.
+ */
 export function describePages(name: string, body: (pages: Pages) => void): void {
   const endpoint = inject('browser');
   const title = endpoint === '' ? `${name} (no Chromium)` : name;
-  // oxlint-disable-next-line vitest/valid-title -- it is given
+  // oxlint-disable-next-line vitest/valid-title -- the caller provides the title
   describe.skipIf(endpoint === '')(title, () => {
     let browser: Browser;
     let page: Page;
@@ -37,7 +40,7 @@ export function describePages(name: string, body: (pages: Pages) => void): void 
     beforeAll(async () => {
       browser = await chromium.connect(endpoint);
       page = await browser.newPage();
-      page.setDefaultTimeout(PATIENCE_MS);
+      page.setDefaultTimeout(TIMEOUT_MS);
       page.on('pageerror', (error) => {
         throw error;
       });
@@ -48,17 +51,23 @@ export function describePages(name: string, body: (pages: Pages) => void): void 
       rmSync(folder, { recursive: true, force: true });
     });
     body({
-      async open(html, { width = 1280, height = 800, scheme = 'light' } = {}) {
-        let file = html;
-        if (html.includes('<')) {
+      async open(html, { width = 1280, height = 800, scheme = 'light', isAnimated = false } = {}) {
+        const isContent = html.includes('<');
+        let [file = '', fragment] = isContent ? [] : html.split('#');
+        if (isContent) {
           file = join(folder, `${++count}.html`);
           writeFileSync(file, html);
         }
         await page.setViewportSize({ width, height });
-        await page.emulateMedia({ colorScheme: scheme });
-        // The pointer stays where the last test left it.
+        await page.emulateMedia({
+          colorScheme: scheme,
+          reducedMotion: isAnimated ? 'no-preference' : 'reduce',
+        });
+        // Reset the pointer, which the previous test may have left over an element.
         await page.mouse.move(0, 0);
-        await page.goto(pathToFileURL(file).href);
+        // Leave the previous page first, or a change of the fragment alone would not reload it.
+        await page.goto('about:blank');
+        await page.goto(pathToFileURL(file).href + (fragment === undefined ? '' : `#${fragment}`));
         return page;
       },
     });
