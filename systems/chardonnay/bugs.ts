@@ -1,77 +1,107 @@
 import type { Bug } from '../../harness/index.ts';
-import type { ChardonnayLayers } from './cluster.ts';
+import { type Attempt, ChardonnayClient } from './client.ts';
+import type { ChardonnayLayers } from './layers.ts';
+import type { RangeRecord } from './range.ts';
+import { RangeServer } from './server.ts';
 
-/** Known mistakes of Chardonnay, each one decision replaced. */
+/** The client of CD1. */
+export class EarlyEpochClient extends ChardonnayClient {
+  protected override lockAndReadEpoch(
+    attempt: Attempt,
+    keys: readonly string[],
+    done: (epoch: number) => void,
+  ): void {
+    this.readEpoch((epoch) => this.lock(attempt, keys, () => done(epoch)));
+  }
+}
+
+class OverconfidentServer extends RangeServer {
+  protected override append(record: RangeRecord, done: (isAccepted: boolean) => void): void {
+    super.append(record, () => done(true));
+  }
+}
+
 export const bugs: readonly Bug<ChardonnayLayers>[] = [
   {
     id: 'CD1',
-    title: 'The epoch is read before the last lock is there',
-    guarantee: 'what a snapshot has shown never changes',
+    title: 'A transaction reads its epoch before it holds its locks',
+    guarantee: 'the snapshot of a past epoch never changes',
     lesson:
-      'Who waits for a lock may wait for long. An epoch that was read before is over by then, ' +
-      'and others have read all of it already.',
+      'A transaction may wait a long time for a lock. By then its epoch has ended, and other ' +
+      'clients have read snapshots of that epoch without its writes.',
     scenarios: ['chardonnay/contention'],
     layers: { rules: { readsEpochFirst: () => true } },
   },
   {
     id: 'CD2',
-    title: 'Snapshots do not wait for locked keys',
-    guarantee: 'a snapshot has all of a transaction, or nothing',
+    title: 'A snapshot does not wait for write locks',
+    guarantee: "a snapshot contains all of a transaction's writes or none",
     lesson:
-      'Who has a lock may have read its epoch already, and write into it at any time. Only who ' +
-      'locks later has a later epoch.',
+      'A transaction that holds a lock may already have read its epoch, and can still write into ' +
+      'that epoch. Only a transaction that locks later is certain to have a later epoch.',
     scenarios: ['chardonnay/snapshot', 'chardonnay/contention'],
     layers: { rules: { waitsFor: () => false } },
   },
   {
     id: 'CD3',
-    title: 'A read that must be up to date does not wait for the next epoch',
-    guarantee: 'a read sees all that was finished when it began, and nothing later without it',
+    title: 'A linearizable read does not wait for the next epoch',
+    guarantee: 'a read sees a prefix of the serial order that includes all finished transactions',
     lesson:
-      'Transactions come into the present epoch as long as it lasts. A read in the middle of it ' +
-      'sees some of them here, and misses earlier ones there.',
+      'Transactions join the current epoch until it ends. A read during that epoch can see a ' +
+      'transaction at one range, and miss it or an earlier one at another.',
     scenarios: ['chardonnay/contention'],
     layers: { rules: { settledBy: (epoch) => epoch } },
   },
   {
     id: 'CD4',
-    title: 'Locks are taken in the order in which the transaction uses the keys',
-    guarantee: 'nobody waits in a circle',
+    title: 'Keys are locked in the order in which the transaction uses them',
+    guarantee: 'transactions do not deadlock',
     class: 'liveness',
     lesson:
-      'Two transfers in opposite directions each have what the other one wants. One order for ' +
-      'all makes that impossible, and nobody has to look for circles.',
+      'Two transfers in opposite directions each hold the lock that the other needs. A global ' +
+      'order prevents such cycles, so no deadlock detection is needed.',
     scenarios: ['chardonnay/contention'],
     layers: { rules: { order: (keys) => [...keys] } },
   },
   {
     id: 'CD5',
-    title: 'Prepare does not look for the locks',
+    title: 'A range prepares a transaction without checking its locks',
     guarantee: 'no update is lost',
     lesson:
-      'Locks are in the memory of a leader, which fails, or loses patience with a slow client. ' +
-      'Others have changed by then what the client has read.',
+      "Locks exist only in the leader's memory, and are lost in a failover or after a timeout. " +
+      'Other transactions may then have changed the values that the client read.',
     scenarios: ['chardonnay/stalled'],
     layers: { rules: { mayPrepare: () => true } },
   },
   {
     id: 'CD6',
-    title: 'A new leader begins before the lease of the last one is over',
-    guarantee: 'a read sees all that was finished when it began',
+    title: 'A new leader starts before the old lease has expired',
+    guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'The last leader may be up, and only cut off from the others. Until its last epoch is over ' +
-      'it answers whoever still reaches it, and nobody tells it what has changed.',
+      'The old leader may be running but cut off. It serves snapshots up to the last epoch of ' +
+      "its lease, and knows nothing of the new leader's writes.",
     scenarios: ['chardonnay/cut-off'],
     layers: { rules: { acceptsLease: () => true } },
   },
   {
     id: 'CD7',
-    title: 'Records of a leader count after it has lost the lease',
-    guarantee: 'a read sees all that was finished when it began',
+    title: 'The log accepts the records of a former lease holder',
+    guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'A leader that was away, and leads again, may not have heard yet that somebody else had ' +
-      'the lease meanwhile. Only the order of the log tells: what it writes comes after that.',
+      'A replica can become the Raft leader again before it learns that another replica has the ' +
+      'lease. Its records follow the new lease in the log, so only the log can reject them.',
     scenarios: ['chardonnay/old-holder'],
     layers: { rules: { acceptsRecord: () => true } },
+  },
+  {
+    id: 'CD8',
+    title: 'A former lease holder treats a record that the log has rejected as stored',
+    guarantee: 'a transaction takes effect at all of its ranges or at none',
+    lesson:
+      "Raft commits a former holder's record like any other, and the state machine then ignores " +
+      'it. A vote must depend on the result of applying the record, not on its replication.',
+    scenarios: ['chardonnay/old-vote'],
+    seam: 'contract',
+    layers: { makeRangeServer: (...args) => new OverconfidentServer(...args) },
   },
 ];

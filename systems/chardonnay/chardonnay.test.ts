@@ -1,27 +1,38 @@
 import { expect, test } from 'vitest';
 import { overSeeds, runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
+import { testSystem } from '../testing/system-tests.ts';
 import { hotKey, runTwice } from './figure.ts';
+import type { ChardonnayLayers } from './layers.ts';
+import { chardonnayLayers } from './reference.ts';
 import { chardonnay } from './system.ts';
-import { chaos, scenarios } from './scenario.ts';
 
-testScenarios(scenarios, () => ({ seeds: 2 }));
+const chaos = chardonnay.scenarios.find(({ name }) => name === 'chardonnay/chaos')!;
 
-// CD4 takes long: see rare.deep.test.ts.
-testMistakes(chardonnay, 10, { rare: ['CD4'] });
+testSystem(chardonnay, {
+  seeds: 1,
+  slow: ['CD4', 'chardonnay/replace-servers', 'chardonnay/isolate-role'],
+});
 
-test('a queue for a key that is longer than locks last gets shorter', async () => {
-  // All clients want k3 at once, and have another key that they lose meanwhile.
+test('a queue for a key drains even if waiting in it takes longer than locks last', async () => {
+  // With this seed, all clients wait for k3 while their locks on other keys time out.
   expect(await overSeeds(chaos, { seeds: [1299] })).toMatchObject({ verdict: 'pass' });
 });
 
-test.each(runTwice.curves)(
-  'a hot key is locked for as long as the law says: $name',
-  async (curve) => {
-    const [diskMs, expected] = curve.points[2]!;
-    const params = { ...curve.set, diskMs, transactions: 20 };
-    const { result } = await runScenario(hotKey, 1, { params });
+test.each(runTwice.curves)('the throughput on a hot key matches, $name', async (curve) => {
+  const [diskMs, expected] = curve.points[2]!;
+  const params = { ...curve.set, diskMs, transactions: 20 };
+  const { result } = await runScenario(hotKey, 1, { params });
 
-    expect(result.activity[runTwice.measure]).toBeCloseTo(expected);
-  },
-);
+  expect(result.activity[runTwice.measure]).toBeCloseTo(expected);
+});
+
+test('the check of snapshots is skipped with a note if no versions are reported', async () => {
+  const layers: Partial<ChardonnayLayers> = {
+    makeRangeServer: (env, config, rules) =>
+      chardonnayLayers.makeRangeServer(env, { ...config, report: () => {} }, rules),
+  };
+
+  const { result } = await runScenario(chaos, 1, { layers });
+  expect(result.verdict).toBe('pass');
+  expect(result.unchecked).toEqual(['snapshots are whole (no "written" event)']);
+});

@@ -1,75 +1,74 @@
-/** Clients drive their transactions themselves. */
+/** A client, which coordinates the two-phase commit of its own transactions. */
 import type { Env } from '../../sim/index.ts';
-import { retryUntilReply } from '../parts/retry.ts';
+import type { LockMode } from '../parts/locks.ts';
+import { GroupCaller, retryUntilReply } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
-import type { Prepared } from './range.ts';
-import type { ChardonnayRules, Layout, LockReply } from './server.ts';
-import type { Decision } from './services.ts';
+import type { DatabaseClient, Decision, Layout } from './contract.ts';
+import type { LockReply, PreparedTransaction } from './messages.ts';
+import type { ChardonnayRules } from './rules.ts';
 
 type Done = (values: readonly number[]) => void;
 
-/** One try of a transaction. */
-interface Attempt {
+/** One attempt of a read-write transaction. */
+export interface Attempt {
   readonly tx: string;
   readonly steps: readonly Step[];
   readonly done: Done;
-  /** How many tries before it were aborted. */
+  /** The number of earlier attempts, all of which were aborted. */
   readonly aborts: number;
-  /** What the keys hold, as the locks come. */
+  /** The value that each key had when its lock was granted. */
   readonly found: Map<string, number>;
-  /** By range, the leader that has granted the locks. */
+  /** The lease holder that granted the locks, by range. */
   readonly holders: Map<string, string>;
+  /** True once a decision has been proposed. */
   isOver: boolean;
 }
 
-export class ChardonnayClient {
+/** The time between two reads of the epoch while a client waits for the next epoch. */
+const EPOCH_POLL_MS = 3;
+
+export class ChardonnayClient implements DatabaseClient {
   private readonly env: Env;
   private readonly layout: Layout;
   private readonly rules: ChardonnayRules;
-  private attempts = 0;
-  /** By range; the node that has answered last comes first. */
-  private readonly nodes = new Map<string, readonly string[]>();
+  private readonly caller: GroupCaller;
+  private nextAttempt = 0;
 
   constructor(env: Env, layout: Layout, rules: ChardonnayRules) {
     this.env = env;
     this.layout = layout;
     this.rules = rules;
+    this.caller = new GroupCaller(env, layout.repeatMs);
   }
 
   /**
-   * Carry out all steps, or none, as often as it takes.
-   * @param isPrefetched run it dry before (step 1)
-   * @throws RangeError if that is no transaction; then no server has heard of it
+   * Executes the steps atomically. A dry run on a snapshot first brings the keys into the ranges'
+   * caches, so that no lock is held during a disk read.
+   * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */
-  transact(steps: readonly Step[], done: Done, isPrefetched: boolean = true): void {
+  transact(steps: readonly Step[], done: Done): void {
     checkSteps(steps);
-    if (steps.every(({ add }) => add === undefined)) return this.readUpToDate(steps, done);
-    const begin = (): void => this.begin(steps, done);
-    if (isPrefetched) this.readSnapshot(keysOf(steps), begin);
-    else begin();
+    if (steps.every(({ add }) => add === undefined)) return this.readLinearizably(steps, done);
+    this.readSnapshot(keysOf(steps), () => this.execute(steps, done));
   }
 
-  // --- without locks (steps 8 and 9) ------------------------------------------------------------
+  // --- Reads without locks ----------------------------------------------------------------------
 
-  /** All that was finished before the present epoch. Ranges have it in their caches then. */
   readSnapshot(keys: readonly string[], done: (values: number[], epoch: number) => void): void {
     this.readEpoch((now) => this.readAt(now - 1, keys, (values) => done(values, now - 1)));
   }
 
-  /** All that is finished now: nothing more comes into this epoch once the next one has begun. */
-  private readUpToDate(steps: readonly Step[], done: Done): void {
+  /** Waits for the current epoch to end, and reads its snapshot, which has all finished writes. */
+  private readLinearizably(steps: readonly Step[], done: Done): void {
+    const keys = keysOf(steps);
+    const onValues = (values: number[]): void =>
+      done(steps.map(({ key }) => values[keys.indexOf(key)]!));
     this.readEpoch((epoch) => {
-      const wait = (now: number): void => {
-        if (now < this.rules.settledBy(epoch)) {
-          this.env.setTimer(3, () => this.readEpoch(wait));
-          return;
-        }
-        const keys = keysOf(steps);
-        this.readAt(epoch, keys, (values) => {
-          done(steps.map(({ key }) => values[keys.indexOf(key)]!));
-        });
+      const poll = (now: number): void => {
+        if (now >= this.rules.settledBy(epoch)) this.readAt(epoch, keys, onValues);
+        else this.env.setTimer(EPOCH_POLL_MS, () => this.readEpoch(poll));
       };
-      wait(epoch);
+      poll(epoch);
     });
   }
 
@@ -77,32 +76,47 @@ export class ChardonnayClient {
     const found = new Map<string, number>();
     for (const range of new Set(keys.map(this.layout.rangeOf))) {
       const own = keys.filter((key) => this.layout.rangeOf(key) === range);
-      this.ask(range, 'snapshot', { epoch, keys: own }, (values: readonly number[]) => {
+      const onReply = (values: readonly number[]): void => {
         for (const [i, key] of own.entries()) found.set(key, values[i]!);
         if (keys.every((key) => found.has(key))) done(keys.map((key) => found.get(key)!));
-      });
+      };
+      this.caller.ask(this.layout.ranges[range]!, 'snapshot', { epoch, keys: own }, onReply);
     }
   }
 
-  private readEpoch(done: (epoch: number) => void): void {
+  protected readEpoch(done: (epoch: number) => void): void {
     const { epochs, repeatMs } = this.layout;
     retryUntilReply(this.env, epochs, 'ask', { op: 'read' }, done, { repeatMs });
   }
 
-  // --- under locks (steps 2 to 5) ---------------------------------------------------------------
+  // --- Read-write transactions ------------------------------------------------------------------
 
-  private begin(steps: readonly Step[], done: Done, aborts: number = 0): void {
+  /** Executes a read-write transaction without a dry run. */
+  execute(steps: readonly Step[], done: Done, aborts: number = 0): void {
     const { id, incarnation } = this.env;
-    const tx = `${id}.${incarnation}.${this.attempts++}`;
+    const tx = `${id}.${incarnation}.${this.nextAttempt++}`;
     const [found, holders] = [new Map<string, number>(), new Map<string, string>()];
     const attempt: Attempt = { tx, steps, done, aborts, found, holders, isOver: false };
     const keys = this.rules.order(keysOf(steps));
-    if (!this.rules.readsEpochFirst()) this.lock(attempt, keys, () => this.atEpoch(attempt));
-    else this.readEpoch((epoch) => this.lock(attempt, keys, () => this.prepare(attempt, epoch)));
+    this.lockAndReadEpoch(attempt, keys, (epoch) => this.prepare(attempt, epoch));
   }
 
-  /** Step 2: one after the other, in the same order for all, so that nobody waits in a circle. */
-  private lock(attempt: Attempt, [key, ...others]: readonly string[], done: () => void): void {
+  /** Reads the epoch while all locks are held, so a later owner of a lock has no earlier epoch. */
+  protected lockAndReadEpoch(
+    attempt: Attempt,
+    keys: readonly string[],
+    done: (epoch: number) => void,
+  ): void {
+    this.lock(attempt, keys, () =>
+      this.readEpoch((epoch) => {
+        this.env.point('client:epoch-read');
+        done(epoch);
+      }),
+    );
+  }
+
+  /** Locks the keys one after the other. All clients use the same order, so none can deadlock. */
+  protected lock(attempt: Attempt, [key, ...others]: readonly string[], done: () => void): void {
     if (key === undefined) {
       this.env.point('client:locked');
       return done();
@@ -110,92 +124,66 @@ export class ChardonnayClient {
     const { tx, steps, found, holders } = attempt;
     const range = this.layout.rangeOf(key);
     const request = { tx, key, mode: modeOf(steps, key) };
-    const take = (reply: LockReply): void => {
+    const onReply = (reply: LockReply): void => {
       if (reply === 'LOST') return this.decide(attempt, 'ABORTED');
       holders.set(range, reply.holder);
       found.set(key, reply.value);
       this.lock(attempt, others, done);
     };
-    this.ask(range, 'lock', request, take, () => attempt.isOver);
+    this.caller.ask(this.layout.ranges[range]!, 'lock', request, onReply, () => attempt.isOver);
   }
 
-  /** Step 3: all locks are there, so that whoever gets one of them later has a later epoch. */
-  private atEpoch(attempt: Attempt): void {
-    this.readEpoch((epoch) => {
-      this.env.point('client:epoch-read');
-      this.prepare(attempt, epoch);
-    });
-  }
-
-  /** Step 4. */
   private prepare(attempt: Attempt, epoch: number): void {
-    const { env, layout } = this;
+    const { env, layout, caller } = this;
     const { tx, steps, holders } = attempt;
-    const after = new Map(attempt.found);
-    for (const { key, add = 0 } of steps) after.set(key, after.get(key)! + add);
+    const updated = new Map(attempt.found);
+    for (const { key, add = 0 } of steps) updated.set(key, updated.get(key)! + add);
     let missing = holders.size;
+    const onVote = (isPrepared: boolean): void => {
+      if (missing === holders.size) env.point('client:after-one-prepare');
+      if (!isPrepared) this.decide(attempt, 'ABORTED');
+      else if (--missing === 0) this.decide(attempt, 'COMMITTED');
+    };
     for (const [range, holder] of holders) {
       const keys = keysOf(steps).filter((key) => layout.rangeOf(key) === range);
       const locks = keys.map((key) => [key, modeOf(steps, key)] as const);
       const written = locks.filter(([, mode]) => mode === 'exclusive');
-      const writes = written.map(([key]) => [key, after.get(key)!] as const);
-      const prepared: Prepared = { tx, epoch, locks, writes };
-      const take = (isPrepared: boolean): void => {
-        if (attempt.isOver) return;
-        if (missing === holders.size) env.point('client:after-one-prepare');
-        if (!isPrepared) this.decide(attempt, 'ABORTED');
-        else if (--missing === 0) this.decide(attempt, 'COMMITTED');
-      };
-      this.ask(range, 'prepare', { holder, prepared }, take, () => attempt.isOver);
+      const writes = written.map(([key]) => [key, updated.get(key)!] as const);
+      const prepared: PreparedTransaction = { tx, epoch, locks, writes };
+      const request = { holder, prepared };
+      caller.ask(layout.ranges[range]!, 'prepare', request, onVote, () => attempt.isOver);
     }
   }
 
-  /** Step 5: the store has the last word. */
-  private decide(attempt: Attempt, wanted: Decision): void {
+  /**
+   * Proposes a decision, and follows the store's reply. A range may have proposed an abort first.
+   */
+  private decide(attempt: Attempt, proposal: Decision): void {
     const { env, layout } = this;
     const { tx, steps, holders, found, done, aborts } = attempt;
     if (attempt.isOver) return;
     attempt.isOver = true;
-    const take = (decision: Decision): void => {
+    const onDecision = (decision: Decision): void => {
       env.point('client:decided');
-      for (const range of holders.keys()) {
-        for (const node of layout.ranges[range]!) {
-          env.send(node, 'decision', { tx, decision });
-          if (decision === 'ABORTED') env.send(node, 'release', { tx });
-        }
+      for (const node of [...holders.keys()].flatMap((range) => layout.ranges[range]!)) {
+        env.send(node, 'decision', { tx, decision });
+        if (decision === 'ABORTED') env.send(node, 'release', { tx });
       }
       if (decision === 'COMMITTED') done(valuesOf(steps, found));
-      else env.setTimer(this.pauseMs(aborts), () => this.begin(steps, done, aborts + 1));
+      else env.setTimer(this.backoffMs(aborts), () => this.execute(steps, done, aborts + 1));
     };
     const { stores, repeatMs } = layout;
-    retryUntilReply(env, stores, 'ask', { tx, decision: wanted }, take, { repeatMs });
+    retryUntilReply(env, stores, 'ask', { tx, decision: proposal }, onDecision, { repeatMs });
   }
 
   /**
-   * Longer after each abort, to make room. Who waits so long for its last lock that it loses the
-   * first one takes the last one in vain, and those behind it wait as long: that would never end.
-   * Not doubled: where locks are lost by chance, too, a dozen losses in a row would cost a minute.
+   * Returns the pause before the next attempt. Without a growing pause, a long queue for one key
+   * can livelock: each transaction waits so long that its other locks time out, and then queues
+   * again. The growth is quadratic, because with doubling a dozen unlucky aborts would cost a
+   * minute.
    */
-  private pauseMs(aborts: number): number {
+  private backoffMs(aborts: number): number {
     return this.env.random.between(1, 10 * (aborts + 1) ** 2);
-  }
-
-  private ask<Answer>(
-    range: string,
-    method: string,
-    request: object,
-    done: (answer: Answer) => void,
-    isOver: () => boolean = () => false,
-  ): void {
-    const nodes = this.nodes.get(range) ?? this.layout.ranges[range]!;
-    const take = (answer: Answer, node: string): void => {
-      this.nodes.set(range, [node, ...nodes.filter((other) => other !== node)]);
-      done(answer);
-    };
-    retryUntilReply(this.env, nodes, method, request, take, {
-      repeatMs: this.layout.repeatMs,
-      isOver,
-    });
   }
 }
 
@@ -203,16 +191,16 @@ function keysOf(steps: readonly Step[]): string[] {
   return [...new Set(steps.map(({ key }) => key))];
 }
 
-function modeOf(steps: readonly Step[], key: string): 'exclusive' | 'shared' {
+function modeOf(steps: readonly Step[], key: string): LockMode {
   return steps.some((step) => step.key === key && step.add !== undefined) ? 'exclusive' : 'shared';
 }
 
-/** What each step has found, those before it included. */
+/** Returns the value that each step reads, which includes the writes of the steps before it. */
 function valuesOf(steps: readonly Step[], found: ReadonlyMap<string, number>): number[] {
-  const now = new Map(found);
+  const current = new Map(found);
   return steps.map(({ key, add = 0 }) => {
-    const value = now.get(key)!;
-    now.set(key, value + add);
+    const value = current.get(key)!;
+    current.set(key, value + add);
     return value;
   });
 }

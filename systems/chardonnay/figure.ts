@@ -7,43 +7,59 @@ import {
   type Scenario,
   settableMs,
 } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
 import { ChardonnayClient } from './client.ts';
-import { addServers, chardonnayLayers } from './cluster.ts';
+import { layoutOf, replicasOf, startReplica, startStore } from './cluster.ts';
+import { ChardonnayObserver } from './observer.ts';
+import { chardonnayLayers } from './reference.ts';
+import { serveEpochs } from './services.ts';
 
 const MESSAGE_MS = 1;
 const CLIENTS = 5;
-/** Before this many transactions the ranges still wait for their first leases. */
+/** The number of transactions that are not measured, because the ranges have no leases at first. */
 const WARM_UP = 20;
 
-/** Each transaction updates the same key, and reads one that nobody has read before. */
+/** Each transaction updates the same key, and reads a key that is not cached. */
 export const hotKey: Scenario = defineScenario({
   name: 'chardonnay/hot-key',
-  description: 'transactions a second that all update one key, and each read another from disk',
+  description: 'measures the throughput of transactions that share one key and each read from disk',
   once: true,
   layers: chardonnayLayers,
   params: z.object({
-    diskMs: settableMs(0, 10, 'time to read what is not in the cache'),
-    isRunDry: z.boolean().default(true).describe('transactions are run dry before'),
-    transactions: z.int().min(10).default(200).describe('how many are counted'),
-    ranges: z.int().min(2).max(2).default(2).describe('one has the hot key'),
-    replicas: z.int().min(1).max(1).default(1).describe('nodes of each'),
+    diskMs: settableMs(0, 10, 'time to read a key that is not cached'),
+    isRunDry: z.boolean().default(true).describe('precede each transaction with a dry run'),
+    transactions: z.int().min(10).default(200).describe('number of transactions to measure'),
+    ranges: z.int().min(2).max(2).default(2).describe('number of ranges; one has the hot key'),
+    replicas: z.int().min(1).max(1).default(1).describe('number of replicas per range'),
     epochMs: settableMs(1, 10, 'length of an epoch'),
-    leaseEpochs: z.int().min(20).max(1000).default(50).describe('epochs that a lease lasts'),
-    giveUpMs: settableMs(1000, 1000, 'time after which ranges no longer wait for a client'),
+    leaseEpochs: z.int().min(20).max(1000).default(50).describe('length of a lease, in epochs'),
+    giveUpMs: settableMs(1000, 1000, 'time after which a range stops waiting for a client'),
   }),
   plan: () => ({
     profile: 'steady',
     network: { latencyUs: [1000 * MESSAGE_MS, 1000 * MESSAGE_MS] },
   }),
   setup(t) {
-    const { layout } = addServers(t);
-    let cold = 1;
+    const { params } = t;
+    const layout = layoutOf(params);
+    const observer = new ChardonnayObserver(layout);
+    const contextOf = (env: Env) => ({ layers: t.layers(env), observer, report: () => {} });
+    t.addNodes(layout.epochs, (env) => serveEpochs(env, layout.epochs, params.epochMs));
+    t.addNodes(layout.stores, (env) => startStore(env, { observer }));
+    t.addNodes(replicasOf(params), (env) => startReplica(env, contextOf(env)));
+    let coldKey = 1;
     return addClosedLoop(t, CLIENTS, (env) => {
-      const client = new ChardonnayClient(env, layout, t.layers(env).rules);
-      return (answered) => {
-        const steps = [{ key: 'k0', add: 1 }, { key: `k${cold}` }];
-        cold += 2;
-        client.transact(steps, answered, t.params.isRunDry);
+      const { makeChardonnayClient, rules } = t.layers(env);
+      const client = makeChardonnayClient(env, layout, rules);
+      if (!(client instanceof ChardonnayClient)) {
+        t.refuse('chardonnay/hot-key needs the reference client, which can omit its dry run');
+        return () => {};
+      }
+      return (done) => {
+        const steps = [{ key: 'k0', add: 1 }, { key: `k${coldKey}` }];
+        coldKey += 2;
+        if (params.isRunDry) client.transact(steps, done);
+        else client.execute(steps, done);
       };
     });
   },
@@ -53,30 +69,30 @@ export const hotKey: Scenario = defineScenario({
 });
 
 /**
- * While the hot key is locked, ten messages follow each other: the answer, and then two each for
- * the other lock, the epoch, the prepare and the decision; the last one tells the range.
+ * The time h for which the hot key is locked without a disk read. It is ten message delays: the
+ * grant, a round trip each for the other lock, the epoch, the prepare and the store, and the
+ * decision.
  */
 const LOCKED_MS = 10 * MESSAGE_MS;
 
-const curve = (name: string, isRunDry: boolean, lockedMs: (diskMs: number) => number) =>
-  ({
-    name,
-    set: { isRunDry },
-    tolerance: 0.01,
-    points: [0, 5, 10, 20].map((diskMs) => [diskMs, 1000 / lockedMs(diskMs)] as const),
-  }) satisfies FigureCurve;
+function curve(name: string, isRunDry: boolean, lockedMs: (diskMs: number) => number): FigureCurve {
+  const points = [0, 5, 10, 20].map((diskMs) => [diskMs, 1000 / lockedMs(diskMs)] as const);
+  return { name, set: { isRunDry }, tolerance: 0.01, points };
+}
 
 export const runTwice: Figure = {
   name: 'run-twice',
-  title: 'Transactions on one hot key, by the time of a disk read',
-  source: 'follows from Eldeeb and others, OSDI 2023; no figure of the paper',
+  title: 'Throughput on one hot key, by the time D of a disk read',
+  source: 'derived from the protocol of Eldeeb and others, OSDI 2023; not a figure of the paper',
+  kind: 'formula',
+  brokenBy: 'CD1',
   scenario: hotKey.name,
   measure: 'transactions/s',
-  axes: { x: 'ms for a disk read', y: 'transactions/s' },
+  axes: { x: 'ms per disk read', y: 'transactions/s' },
   vary: 'diskMs',
   runs: 1,
   curves: [
-    curve('run once: 1/(h + D)', false, (diskMs) => LOCKED_MS + diskMs),
-    curve('run dry before: 1/h', true, () => LOCKED_MS),
+    curve('without a dry run: 1/(h + D)', false, (diskMs) => LOCKED_MS + diskMs),
+    curve('with a dry run: 1/h', true, () => LOCKED_MS),
   ],
 };

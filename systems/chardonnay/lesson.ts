@@ -1,41 +1,115 @@
-import type { Lesson } from '../../harness/index.ts';
+import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
-/** r0 hears 40 ms before r1 that a transfer is committed. */
+/** Two ranges of one replica each. r0 stores `k0`, and r1 stores `k1`. */
+const run: Lesson['run'] = {
+  scenario: 'chardonnay/quiet',
+  seed: '1',
+  params: { clients: 1, operations: 1, keys: 2, warmUpMs: 0, chaosMs: 1000 },
+};
+
+const sendTransfer: Move = {
+  do: 'request',
+  intent: { ...transfer('k0', 'k1'), thinkMs: 0 },
+  atMs: 200,
+};
+const delayDecision: Move = { do: 'delay', from: 'c1', to: 'r1-0', type: 'decision', n: 0 };
+const readBoth: Move = {
+  do: 'request',
+  intent: { op: 'audit', steps: [{ key: 'k0' }, { key: 'k1' }], thinkMs: 0 },
+  atMs: 225,
+};
+
+const challenge: Challenge = {
+  title: 'Lose an update',
+  text:
+    'These ranges prepare a transaction without checking that it still holds its locks. Make two ' +
+    'transfers commit although both have read the same balance.',
+  run: { ...run, params: { ...run.params, giveUpMs: 50 } },
+  bug: 'CD5',
+  goal: { check: 'strictly serializable' },
+  maxMoves: 4,
+  startMs: 200,
+  hints: [
+    'A range releases the locks of a transaction that has not prepared within 50 ms.',
+    'Send a transfer, and delay its prepare messages. Then send a second transfer.',
+  ],
+  diff: {
+    file: 'systems/chardonnay/rules.ts',
+    correct: 'mayPrepare: (hasLocks) => hasLocks,',
+    buggy: 'mayPrepare: () => true,',
+  },
+  solution: [
+    sendTransfer,
+    { do: 'delay', from: 'c1', to: 'r0-0', type: 'prepare', n: 0 },
+    { do: 'delay', from: 'c1', to: 'r1-0', type: 'prepare', n: 0 },
+    { ...sendTransfer, atMs: 270 },
+  ],
+  debrief:
+    'The first transfer lost its locks, and the second changed both balances. The first then ' +
+    'overwrote them with values that it had computed earlier. A correct range votes no.',
+};
+
 export const wholeEpochs: Lesson = {
   name: 'whole-epochs',
-  title: 'Who may still write into an epoch that is over?',
-  source: 'Chardonnay, OSDI 2023; MIT 6.5840, lecture 14',
+  title: 'Which transactions can still write into a past epoch?',
+  source: 'Chardonnay, OSDI 2023',
   text:
-    'A counter ticks every 10 ms, and each transaction takes its number when it has all its ' +
-    'locks. An observer reads five accounts at two ranges, without any lock, as of the end of ' +
-    'the last epoch. How can it know that nothing more will come into that epoch?',
-  run: { scenario: 'chardonnay/snapshot', seed: '1' },
+    'A counter starts a new epoch every 10 ms, and each transaction belongs to one epoch. ' +
+    'Readers take no locks, and read as of the end of an epoch. No synchronised clock is ' +
+    'needed.',
+  run,
   steps: [
     {
-      act: 'Watch a transfer from k0 to k1',
-      change: { edits: { gone: ['late'] } },
+      act: 'Send a transfer',
+      change: { moves: [sendTransfer] },
+      ask: {
+        question: 'When does the client read the epoch of its transaction?',
+        options: ['Before its first lock', 'While it holds all locks', 'After it has committed'],
+        answer: 'While it holds all locks',
+      },
+      windowMs: [199, 215],
       say:
-        'c0 locks both accounts, asks for the epoch, prepares at both ranges, and has its ' +
-        'decision stored. The observer sees the money at one account or at the other.',
-      windowMs: [108, 130],
-      shows: [{ node: 'r1-0', fields: { state: 'COMMITTED' }, byMs: 1000 }],
+        'c1 locks both accounts, reads the epoch, and prepares at both ranges with that ' +
+        'number. Any transaction that gets one of these locks later reads the same epoch or a ' +
+        'later one.',
+      highlight: [{ message: 'prepare' }, { panel: 'Latest transaction' }],
+      shows: [{ node: 'r1-0', fields: { state: 'COMMITTED' }, byMs: 215 }],
     },
     {
-      act: 'Let r1 hear of the decision later',
+      act: 'Delay the decision to r1, and read both accounts',
+      change: { moves: [sendTransfer, delayDecision, readBoth] },
+      ask: {
+        question:
+          "The transfer's epoch is over, but k1 is still locked. How does r1 serve the read?",
+        options: ['It returns the old balance', 'It waits for the decision'],
+        answer: 'It waits for the decision',
+      },
+      windowMs: [224, 245],
       say:
-        'The epoch is over, and k1 is still locked. So r1 lets the observer wait. It need not ' +
-        'wait for whoever locks k1 afterwards: that one reads a later number.',
-      windowMs: [108, 170],
-      shows: [{ node: 'r1-0', fields: { state: 'COMMITTED' }, byMs: 1000 }],
+        'The transfer belongs to the snapshot if it commits, so r1 must wait. r1 never waits ' +
+        'for a transaction that locks k1 after the read has arrived, because that one has a ' +
+        'later epoch.',
+      highlight: [
+        { node: 'r1-0', note: 'waits' },
+        { panel: 'Latest snapshot', ids: ['r1-0'] },
+      ],
+      shows: [{ node: 'r1-0', fields: { readers: 'waiting' }, byMs: 245 }],
     },
     {
-      act: 'Do not wait for locks',
-      change: { specimen: 'CD2' },
+      act: 'Let snapshots ignore locks',
+      change: { moves: [sendTransfer, delayDecision, readBoth], specimen: 'CD2' },
+      ask: {
+        question: 'r1 now replies at once. What is the total of the two balances that c2 reads?',
+        options: ['The correct total', 'One less', 'One more'],
+        answer: 'One less',
+      },
+      windowMs: [224, 245],
       say:
-        'r0 shows k0 after the transfer, and r1 shows k1 before it: money is missing. A number ' +
-        'alone says when an epoch ends, but not that its transactions have arrived.',
-      windowMs: [108, 170],
-      reason: 'in a snapshot',
+        'r0 returns k0 after the transfer, and r1 returns k1 before it. The end of an epoch ' +
+        'means that no transaction can join it, not that all of its writes have arrived.',
+      highlight: [{ message: 'snapshot.reply', to: 'c2' }, { panel: 'Latest snapshot' }],
+      reason: 'c2',
     },
   ],
+  challenge,
 };

@@ -1,100 +1,78 @@
-import type { StateMachine } from '../../raft/index.ts';
-import type { LockMode } from '../parts/locks.ts';
-import type { Decision } from './services.ts';
+import { JsonMachine } from '../parts/json-machine.ts';
+import type { LoggedLease } from '../parts/leader-lease.ts';
+import type { Decision, RangeServerConfig } from './contract.ts';
+import type { PreparedTransaction } from './messages.ts';
+import type { ChardonnayRules } from './rules.ts';
 
-/** The right to act for a range. Nobody else has it before the epoch service shows more. */
-export interface RangeLease {
-  readonly holder: string;
-  readonly until: number;
-}
-
-/** What a range has promised to a transaction. */
-export interface Prepared {
-  readonly tx: string;
-  readonly epoch: number;
-  readonly locks: readonly (readonly [key: string, mode: LockMode])[];
-  readonly writes: readonly (readonly [key: string, value: number])[];
-}
-
-/** A record of a range's log. */
+/** A record of a range's log. `holder` is the name under which its author holds the lease. */
 export type RangeRecord = { readonly holder: string } & (
   | { readonly op: 'lease'; readonly epoch: number; readonly until: number }
-  | { readonly op: 'prepare'; readonly prepared: Prepared }
+  | { readonly op: 'prepare'; readonly prepared: PreparedTransaction }
   | { readonly op: 'decision'; readonly tx: string; readonly decision: Decision }
 );
 
-/** A value that a key was given. Those of one epoch are in the order of their locks. */
 export interface Version {
   readonly epoch: number;
   readonly value: number;
 }
 
 interface RangeState {
-  readonly lease: RangeLease;
-  /** By key, the oldest first. */
+  /** `until` is the last epoch of the lease. */
+  readonly lease: LoggedLease;
+  /** The versions of each key, in the order in which their transactions held the lock. */
   readonly versions: Readonly<Record<string, readonly Version[]>>;
-  readonly prepared: readonly Prepared[];
+  readonly prepared: readonly PreparedTransaction[];
 }
 
-export interface RangeRules {
-  /** When may another one have the lease? Once the service shows a later epoch than its last. */
-  acceptsLease(before: RangeLease, holder: string, epoch: number): boolean;
-  /** Does a record of this leader count? It may have lost the lease since it wrote it. */
-  acceptsRecord(lease: RangeLease, holder: string): boolean;
-}
+/** The replicated state of a range. Every replica builds it from the log. */
+export class Range extends JsonMachine<RangeState> {
+  /** Called after every change of the state. */
+  onChange: () => void = () => {};
+  private readonly config: RangeServerConfig;
+  private readonly rules: ChardonnayRules;
 
-/** What all replicas of a range make of their log. */
-export class Range implements StateMachine {
-  state: RangeState = { lease: { holder: '', until: 0 }, versions: {}, prepared: [] };
-  /** Called after every change. */
-  changed: () => void = () => {};
-  private readonly firstValue: number;
-  private readonly rules: RangeRules;
-
-  constructor(firstValue: number, rules: RangeRules) {
-    this.firstValue = firstValue;
+  constructor(config: RangeServerConfig, rules: ChardonnayRules) {
+    super({ lease: { holder: '', until: 0 }, versions: {}, prepared: [] });
+    this.config = config;
     this.rules = rules;
   }
 
-  /** Answers whether the record has any effect. */
+  /** Returns false if the record is ignored, because its author does not get or have the lease. */
   doOp(record: RangeRecord): boolean {
     const { lease, prepared } = this.state;
     if (record.op === 'lease') {
       const { holder, epoch, until } = record;
       if (!this.rules.acceptsLease(lease, holder, epoch)) return false;
       this.state = { ...this.state, lease: { holder, until } };
-    } else if (!this.rules.acceptsRecord(lease, record.holder)) return false;
-    else if (record.op === 'prepare') {
+    } else if (!this.rules.acceptsRecord(lease, record.holder)) {
+      return false;
+    } else if (record.op === 'prepare') {
       this.state = { ...this.state, prepared: [...prepared, record.prepared] };
     } else {
       const found = prepared.find(({ tx }) => tx === record.tx);
       if (found !== undefined && record.decision === 'COMMITTED') this.write(found);
-      this.state = { ...this.state, prepared: prepared.filter((one) => one !== found) };
+      this.state = { ...this.state, prepared: prepared.filter((other) => other !== found) };
     }
-    this.changed();
+    this.onChange();
     return true;
   }
 
-  private write({ epoch, writes }: Prepared): void {
+  /** Returns the newest value of a key that was written in `epoch` or earlier. */
+  read(key: string, epoch: number = Infinity): number {
+    const found = this.state.versions[key]?.findLast((version) => version.epoch <= epoch);
+    return found?.value ?? this.config.initialValue;
+  }
+
+  protected override onRestore(): void {
+    this.onChange();
+  }
+
+  private write({ tx, epoch, writes }: PreparedTransaction): void {
     const versions = { ...this.state.versions };
     for (const [key, value] of writes) {
       versions[key] = [...(versions[key] ?? []), { epoch, value }];
+      this.config.report({ type: 'written', tx, key, epoch, value });
     }
     this.state = { ...this.state, versions };
-  }
-
-  /** The newest value of a key, of all epochs up to this one. */
-  read(key: string, epoch: number = Infinity): number {
-    const found = this.state.versions[key]?.findLast((version) => version.epoch <= epoch);
-    return found?.value ?? this.firstValue;
-  }
-
-  snapshot(): string {
-    return JSON.stringify(this.state);
-  }
-
-  restore(snapshot: string): void {
-    this.state = JSON.parse(snapshot) as RangeState;
-    this.changed();
   }
 }

@@ -1,302 +1,235 @@
 /**
- * A replica of a range. Its leader has the locks and the cache in memory; what it has promised is
- * in the log.
+ * A replica of a range. The replica that holds the lease is the range's leader. It keeps the locks
+ * and the cache in memory, and logs the transactions that it prepares.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
+import { LeaderLease, type LoggedLease } from '../parts/leader-lease.ts';
+import { LockTable } from '../parts/locks.ts';
 import { retryUntilReply } from '../parts/retry.ts';
-import { type LockMode, LockTable } from '../parts/locks.ts';
 import { serveMachine, type ServiceReplica } from '../parts/service.ts';
-import { type Prepared, Range, type RangeRules } from './range.ts';
-import type { Decision } from './services.ts';
+import type { DecideRequest, Decision, RangeReplica, RangeServerConfig } from './contract.ts';
+import type { LockReply, LockRequest, PrepareRequest, SnapshotRequest } from './messages.ts';
+import { Range, type RangeRecord } from './range.ts';
+import type { ChardonnayRules } from './rules.ts';
 
-export interface LockRequest {
-  readonly tx: string;
-  readonly key: string;
-  readonly mode: LockMode;
-}
-/** Who has granted it, since a new leader knows nothing of it, and what the key holds. */
-export type LockReply = { readonly holder: string; readonly value: number } | 'LOST';
-export interface PrepareRequest {
-  readonly holder: string;
-  readonly prepared: Prepared;
-}
-export interface SnapshotRequest {
-  readonly epoch: number;
-  readonly keys: readonly string[];
-}
-export interface DecisionMessage {
-  readonly tx: string;
-  readonly decision: Decision;
-}
-
-/** The decisions of Chardonnay. A known mistake is one of them replaced. */
-export interface ChardonnayRules extends RangeRules {
-  /** May a transaction prepare at a leader that has these locks of it, or has lost some? */
-  mayPrepare(hasLocks: boolean): boolean;
-  /** Must a snapshot wait for a transaction with a lock? Its epoch may not be known yet. */
-  waitsFor(epoch: number | undefined, snapshot: number): boolean;
-  /** In which order are locks taken? */
-  order(keys: readonly string[]): string[];
-  /** Is the epoch read before the locks are taken? */
-  readsEpochFirst(): boolean;
-  /** Which epoch must have begun before all of another one can be read? */
-  settledBy(epoch: number): number;
-}
-
-export const chardonnayRules: ChardonnayRules = {
-  acceptsLease: (before, holder, epoch) => holder === before.holder || epoch > before.until,
-  acceptsRecord: (lease, holder) => holder === lease.holder,
-  mayPrepare: (hasLocks) => hasLocks,
-  waitsFor: (epoch, snapshot) => epoch === undefined || epoch <= snapshot,
-  order: (keys) => keys.toSorted((a, b) => (a < b ? -1 : 1)),
-  readsEpochFirst: () => false,
-  settledBy: (epoch) => epoch + 1,
-};
-
-/** What all nodes know. */
-export interface Layout {
-  readonly epochs: readonly string[];
-  readonly stores: readonly string[];
-  /** By range, its nodes. */
-  readonly ranges: Readonly<Record<string, readonly string[]>>;
-  rangeOf(key: string): string;
-  /** How many epochs a lease lasts. */
-  readonly leaseEpochs: number;
-  /** What is not in the cache takes so long to read. */
-  readonly diskMs: number;
-  /** What is not answered by then is asked again. */
-  readonly repeatMs: number;
-  /** Locks are dropped, and decisions asked for, after so many ms. */
-  readonly giveUpMs: number;
-}
-
-export class RangeServer {
-  readonly range: Range;
+export class RangeServer implements RangeReplica {
   private readonly env: Env;
-  private readonly layout: Layout;
+  private readonly config: RangeServerConfig;
   private readonly rules: ChardonnayRules;
+  private readonly range: Range;
   private readonly service: ServiceReplica;
-  /** A restart is a new holder: it has lost its locks. */
-  private holder: string;
-  private terms = 0;
-  private isHolder = false;
+  private readonly lease: LeaderLease;
+  private isLeader = false;
   private locks = new LockTable();
-  /** By transaction with a lock: its epoch, once it is known. */
+  /** The transactions that have requested locks. The value is the epoch once they prepare. */
   private readonly epochs = new Map<string, number | undefined>();
-  /** Transactions whose late requests must not lock anything. */
-  private readonly over = new Set<string>();
-  private readonly cached = new Set<string>();
-  private waiting: (() => void)[] = [];
+  /** The transactions that have ended here. Their delayed requests must not lock anything. */
+  private readonly ended = new Set<string>();
+  private readonly cachedKeys = new Set<string>();
+  /** Re-evaluates the condition of each waiting snapshot. */
+  private waitingSnapshots: (() => void)[] = [];
 
-  constructor(
-    env: Env,
-    nodes: readonly string[],
-    firstValue: number,
-    layout: Layout,
-    rules: ChardonnayRules,
-  ) {
+  constructor(env: Env, config: RangeServerConfig, rules: ChardonnayRules) {
     this.env = env;
-    this.layout = layout;
+    this.config = config;
     this.rules = rules;
-    this.holder = `${env.id}#${env.incarnation}.0`;
-    this.range = new Range(firstValue, rules);
-    this.range.changed = () => this.follow();
-    this.service = serveMachine(env, nodes, this.range);
-    this.follow();
-    const ifLeading =
-      <Request>(answer: (request: Request) => LaterReply) =>
-      (request: Request): LaterReply | undefined =>
-        this.isHolder ? answer(request) : undefined;
+    const onChange = (): void => this.onChange();
+    this.lease = new LeaderLease(env, { logged: () => this.loggedLease(), onResign: onChange });
+    this.range = new Range(config, rules);
+    this.range.onChange = onChange;
+    this.service = serveMachine(env, config.replicas, this.range);
+    this.onChange();
+    // The other replicas reply with undefined, which makes the client try the next one.
     env.serve({
-      lock: ifLeading((request: LockRequest) => this.lock(request)),
-      prepare: ifLeading((request: PrepareRequest) => this.prepare(request)),
-      snapshot: ifLeading((request: SnapshotRequest) => this.snapshot(request)),
+      lock: (request: LockRequest) => (this.isLeader ? this.onLock(request) : undefined),
+      prepare: (request: PrepareRequest) => (this.isLeader ? this.onPrepare(request) : undefined),
+      snapshot: (request: SnapshotRequest) =>
+        this.isLeader ? this.onSnapshot(request) : undefined,
     });
     env.receive({
-      decision: ({ tx, decision }: DecisionMessage) => this.end(tx, decision),
-      release: ({ tx }: { readonly tx: string }) => this.drop(tx),
+      decision: ({ tx, decision }: DecideRequest) => this.onDecision(tx, decision),
+      release: ({ tx }: { readonly tx: string }) => this.releaseUnlessPrepared(tx),
     });
-    this.watch();
+    this.maintainLease();
   }
 
-  // --- leases (step 7) --------------------------------------------------------------------------
-
-  /** Whoever leads asks for the lease, and renews it before it is over. */
-  private watch(): void {
-    const { env, layout, rules, holder } = this;
-    const { repeatMs, leaseEpochs, epochs } = layout;
-    env.setTimer(repeatMs, () => this.watch());
-    if (!this.service.isLeader()) return;
-    const take = (epoch: number): void => {
-      const { lease } = this.range.state;
-      const isFresh = lease.holder === holder && epoch + leaseEpochs / 2 < lease.until;
-      if (isFresh || !rules.acceptsLease(lease, holder, epoch)) return;
-      const until = epoch + leaseEpochs;
-      this.service.submit({ op: 'lease', holder, epoch, until }, () => {});
-    };
-    let isOver = false;
-    env.setTimer(repeatMs, () => {
-      isOver = true;
-    });
-    retryUntilReply(env, epochs, 'ask', { op: 'read' }, take, { repeatMs, isOver: () => isOver });
+  loggedLease(): LoggedLease {
+    return this.range.state.lease;
   }
 
-  /** The log has grown. A new leader has the locks of what is prepared, and no others. */
-  private follow(): void {
-    const { env, range, holder } = this;
-    const { lease, prepared } = range.state;
-    const isHolder = lease.holder === holder;
-    if (isHolder && !this.isHolder) {
-      this.locks = new LockTable();
-      this.epochs.clear();
-      for (const { tx, epoch, locks } of prepared) {
-        this.epochs.set(tx, epoch);
-        for (const [key, mode] of locks) this.locks.claim(tx, key, mode, () => {});
-        this.askLater(tx);
-      }
-    }
-    this.isHolder = isHolder;
-    this.wake();
-    env.show({ role: isHolder ? 'leader' : 'replica' });
-  }
-
-  /** Without an answer only the log says what has become of a record, to whoever leads next. */
-  private resign(): void {
-    this.holder = `${this.env.id}#${this.env.incarnation}.${++this.terms}`;
-    this.follow();
-  }
-
-  /** Does it lead the replicas? Then it asks for the lease, unless it believes to have it. */
-  get isLeading(): boolean {
+  isRaftLeader(): boolean {
     return this.service.isLeader();
   }
 
-  get lockedKeys(): string[] {
-    return this.isHolder ? this.locks.keys : [];
+  lockedKeys(): string[] {
+    return this.isLeader ? this.locks.keys : [];
   }
 
-  // --- locks (step 2) ---------------------------------------------------------------------------
+  // --- The leader lease, which is measured in epochs --------------------------------------------
 
-  private lock({ tx, key, mode }: LockRequest): LaterReply {
-    const { env, layout, holder, range } = this;
-    const reply = new LaterReply();
-    if (this.over.has(tx)) reply.answer('LOST');
-    if (this.over.has(tx)) return reply;
+  /** Makes the Raft leader request the lease, and renew it once half of it has passed. */
+  private maintainLease(): void {
+    const { env, lease, rules, service } = this;
+    const { repeatMs, leaseEpochs, epochs } = this.config;
+    env.setTimer(repeatMs, () => this.maintainLease());
+    if (!service.isLeader()) return;
+    const onEpoch = (epoch: number): void => {
+      const [holder, until] = [lease.name, epoch + leaseEpochs];
+      if (!lease.needsRenewal(epoch + Math.floor(leaseEpochs / 2) + 1)) return;
+      if (!rules.acceptsLease(this.loggedLease(), holder, epoch)) return;
+      service.submit({ op: 'lease', holder, epoch, until }, () => {});
+    };
+    let isOver = false;
+    env.setTimer(repeatMs, () => void (isOver = true));
+    retryUntilReply(env, epochs, 'ask', { op: 'read' }, onEpoch, {
+      repeatMs,
+      isOver: () => isOver,
+    });
+  }
+
+  /** Called when the replicated state has changed, or when this replica has resigned. */
+  private onChange(): void {
+    const holdsLease = this.lease.isHeld();
+    if (holdsLease && !this.isLeader) this.takeOver();
+    this.isLeader = holdsLease;
+    this.wakeSnapshots();
+    this.env.show({ role: holdsLease ? 'leader' : 'replica' });
+  }
+
+  /** Starts with the locks of the prepared transactions. All other locks are lost. */
+  private takeOver(): void {
+    this.locks = new LockTable();
+    this.epochs.clear();
+    for (const { tx, epoch, locks } of this.range.state.prepared) {
+      this.epochs.set(tx, epoch);
+      for (const [key, mode] of locks) this.locks.claim(tx, key, mode, () => {});
+      this.resolveAfterTimeout(tx);
+    }
+  }
+
+  /** Appends a record. `done` receives false if the log ignored it, because the lease had moved. */
+  protected append(record: RangeRecord, done: (isAccepted: boolean) => void): void {
+    this.lease.submit(this.service, record, (result) => done(result === true));
+  }
+
+  // --- Locks and the cache ----------------------------------------------------------------------
+
+  private onLock({ tx, key, mode }: LockRequest): LaterReply<LockReply> | LockReply {
+    if (this.ended.has(tx)) return 'LOST';
+    const [reply, holder] = [new LaterReply<LockReply>(), this.lease.name];
     if (!this.epochs.has(tx)) this.epochs.set(tx, undefined);
     this.locks.claim(tx, key, mode, () => {
-      // Whoever still waits keeps nobody waiting: else a long queue would never get shorter.
-      env.setTimer(layout.giveUpMs, () => this.drop(tx));
-      this.load(key, () => reply.answer({ holder, value: range.read(key) }));
+      // The timeout starts with the grant. Otherwise a long queue would never get shorter.
+      this.env.setTimer(this.config.giveUpMs, () => this.releaseUnlessPrepared(tx));
+      this.load(key, () => reply.answer({ holder, value: this.range.read(key) }));
     });
     return reply;
   }
 
+  /** Calls `done` once the key is in the cache. */
   private load(key: string, done: () => void): void {
-    if (this.cached.has(key)) return done();
-    this.env.setTimer(this.layout.diskMs, () => {
-      this.cached.add(key);
+    if (this.cachedKeys.has(key)) return done();
+    this.env.setTimer(this.config.diskMs, () => {
+      this.cachedKeys.add(key);
       done();
     });
   }
 
-  /** Give up the locks of a transaction that has not prepared here. */
-  private drop(tx: string): void {
-    if (this.epochs.get(tx) !== undefined) return;
-    this.forget(tx);
+  private isPrepared(tx: string): boolean {
+    return this.epochs.get(tx) !== undefined;
   }
 
-  private forget(tx: string): void {
-    this.over.add(tx);
+  private releaseUnlessPrepared(tx: string): void {
+    if (!this.isPrepared(tx)) this.release(tx);
+  }
+
+  private release(tx: string): void {
+    this.ended.add(tx);
     this.epochs.delete(tx);
     this.locks.release(tx);
-    this.wake();
+    this.wakeSnapshots();
   }
 
-  // --- two-phase commit (steps 4 to 6) ----------------------------------------------------------
+  // --- Two-phase commit -------------------------------------------------------------------------
 
-  private prepare({ holder, prepared }: PrepareRequest): LaterReply {
-    const { env, rules, range, service } = this;
+  /** Votes on a transaction. The reply is true once its prepare record is in the log. */
+  private onPrepare({ holder, prepared }: PrepareRequest): LaterReply<boolean> | boolean {
+    const { env, lease } = this;
     const { tx, epoch, locks } = prepared;
-    const reply = new LaterReply();
-    const hasLocks =
-      holder === this.holder && locks.every(([key, mode]) => this.locks.holds(tx, key, mode));
-    if (range.state.prepared.some((one) => one.tx === tx)) reply.answer(true);
-    else if (this.epochs.get(tx) !== undefined) return reply;
-    else if (!rules.mayPrepare(hasLocks)) reply.answer(false);
-    else {
-      this.epochs.set(tx, epoch);
-      this.wake();
-      service.submit({ op: 'prepare', holder: this.holder, prepared }, (isLogged) => {
-        if (isLogged === undefined) return this.resign();
-        env.point('range:prepared');
-        if (isLogged === true) env.show({ transaction: tx, state: 'PREPARED' });
-        reply.answer(isLogged);
-        this.askLater(tx);
-      });
-    }
+    if (this.range.state.prepared.some((other) => other.tx === tx)) return true;
+    const reply = new LaterReply<boolean>();
+    // The record is in flight, and an earlier copy of this request will get the reply.
+    if (this.isPrepared(tx)) return reply;
+    const hasLocks = locks.every(([key, mode]) => this.locks.holds(tx, key, mode));
+    if (!this.rules.mayPrepare(hasLocks && holder === lease.name)) return false;
+    this.epochs.set(tx, epoch);
+    this.wakeSnapshots();
+    this.append({ op: 'prepare', holder: lease.name, prepared }, (isAccepted) => {
+      env.point('range:prepared');
+      if (isAccepted) env.show({ transaction: tx, state: 'PREPARED' });
+      reply.answer(isAccepted);
+      this.resolveAfterTimeout(tx);
+    });
     return reply;
   }
 
-  /** The client may be gone: then the store decides. */
-  private askLater(tx: string): void {
-    const { env, layout } = this;
-    const { giveUpMs, repeatMs, stores } = layout;
-    env.setTimer(giveUpMs, () => {
-      const isOver = (): boolean => !this.epochs.has(tx) || !this.isHolder;
-      const end = (decision: Decision): void => this.end(tx, decision);
-      retryUntilReply(env, stores, 'ask', { tx, decision: 'ABORTED' }, end, { repeatMs, isOver });
+  /** Proposes an abort to the store if no decision arrives, because the client may have crashed. */
+  private resolveAfterTimeout(tx: string): void {
+    const { giveUpMs, repeatMs, stores } = this.config;
+    this.env.setTimer(giveUpMs, () => {
+      const options = { repeatMs, isOver: () => !this.epochs.has(tx) || !this.isLeader };
+      const onReply = (decision: Decision): void => this.onDecision(tx, decision);
+      retryUntilReply(this.env, stores, 'ask', { tx, decision: 'ABORTED' }, onReply, options);
     });
   }
 
-  private end(tx: string, decision: Decision): void {
-    if (!this.isHolder || this.epochs.get(tx) === undefined) return;
-    const { service, holder, env } = this;
-    service.submit({ op: 'decision', holder, tx, decision }, (isLogged) => {
-      if (isLogged === undefined) return this.resign();
-      this.forget(tx);
-      env.show({ transaction: tx, state: decision });
+  private onDecision(tx: string, decision: Decision): void {
+    if (!this.isLeader || !this.isPrepared(tx)) return;
+    this.append({ op: 'decision', holder: this.lease.name, tx, decision }, () => {
+      this.release(tx);
+      this.env.show({ transaction: tx, state: decision });
     });
   }
 
-  // --- snapshots (step 8) -----------------------------------------------------------------------
+  // --- Snapshot reads ---------------------------------------------------------------------------
 
   /**
-   * Who locks a key from now on reads a later epoch. So it is enough to wait for those that have it
-   * already, until they are over, or have a later epoch, too.
+   * Reads keys as of the end of a past epoch. A transaction reads its epoch only when it holds all
+   * of its locks, so any transaction that locks these keys from now on gets a later epoch. It is
+   * therefore enough to wait for the transactions that hold write locks now.
    */
-  private snapshot({ epoch, keys }: SnapshotRequest): LaterReply {
+  private onSnapshot({ epoch, keys }: SnapshotRequest): LaterReply<number[]> {
     const { env, range, rules, epochs } = this;
-    const reply = new LaterReply();
-    const answer = (): void => {
+    const reply = new LaterReply<number[]>();
+    const loadAndReply = (): void => {
       let missing = keys.length;
-      for (const key of keys) {
-        this.load(key, () => {
-          if (--missing === 0) reply.answer(keys.map((one) => range.read(one, epoch)));
-        });
-      }
+      const onLoaded = (): void => {
+        if (--missing === 0) reply.answer(keys.map((key) => range.read(key, epoch)));
+      };
+      for (const key of keys) this.load(key, onLoaded);
     };
-    const isLeased = (): boolean => epoch <= range.state.lease.until;
-    this.once(isLeased, () => {
+    // After the last epoch of the lease, another leader may have granted locks.
+    const isCoveredByLease = (): boolean => epoch <= range.state.lease.until;
+    this.waitUntil(isCoveredByLease, () => {
       const writers = keys.flatMap((key) => this.locks.writers(key));
-      const mustWait = (tx: string): boolean =>
+      const isPending = (tx: string): boolean =>
         epochs.has(tx) && rules.waitsFor(epochs.get(tx), epoch);
-      const isFree = (): boolean => !writers.some(mustWait);
-      env.show({ readers: isFree() ? 'free' : 'waiting' });
-      this.once(isFree, answer);
+      const isSettled = (): boolean => !writers.some(isPending);
+      env.show({ readers: isSettled() ? 'free' : 'waiting' });
+      this.waitUntil(isSettled, loadAndReply);
     });
     return reply;
   }
 
-  /** Go on once that is so; never, if the lease is lost before. */
-  private once(isSo: () => boolean, goOn: () => void): void {
-    if (isSo()) goOn();
-    else this.waiting.push(() => this.once(isSo, goOn));
+  /** Calls `done` once `condition` holds. It is never called if the lease is lost first. */
+  private waitUntil(condition: () => boolean, done: () => void): void {
+    if (condition()) done();
+    else this.waitingSnapshots.push(() => this.waitUntil(condition, done));
   }
 
-  /** Something has changed that snapshots may wait for. */
-  private wake(): void {
-    const { waiting } = this;
-    this.waiting = [];
-    if (this.isHolder) for (const again of waiting) again();
+  private wakeSnapshots(): void {
+    const waiting = this.waitingSnapshots;
+    this.waitingSnapshots = [];
+    if (this.isLeader) for (const retry of waiting) retry();
   }
 }

@@ -1,33 +1,23 @@
-/** The two services that all of Chardonnay relies on. Each is a small state machine. */
-import type { StateMachine } from '../../raft/index.ts';
+/** The two services on which clients and ranges rely. Each is a small state machine. */
 import type { Env } from '../../sim/index.ts';
+import { JsonMachine } from '../parts/json-machine.ts';
 import { serveMachine } from '../parts/service.ts';
+import type { DecideRequest, Decision } from './contract.ts';
 
 export interface EpochRequest {
   readonly op: 'read' | 'next';
 }
 
-/** A counter. Transactions of one epoch have no order among epochs but that. */
-class EpochCounter implements StateMachine {
-  private epoch = 1;
-
+class EpochCounter extends JsonMachine<number> {
   doOp({ op }: EpochRequest): number {
-    if (op === 'next') this.epoch++;
-    return this.epoch;
-  }
-
-  snapshot(): string {
-    return String(this.epoch);
-  }
-
-  restore(snapshot: string): void {
-    this.epoch = Number(snapshot);
+    if (op === 'next') this.state++;
+    return this.state;
   }
 }
 
-/** The epoch service: a new epoch every so many ms, unless it is down. */
+/** Runs the epoch service, which starts a new epoch every `epochMs` while it is up. */
 export function serveEpochs(env: Env, nodes: readonly string[], epochMs: number): void {
-  const replica = serveMachine(env, nodes, new EpochCounter());
+  const replica = serveMachine(env, nodes, new EpochCounter(1));
   const tick = (): void => {
     if (replica.isLeader()) replica.submit({ op: 'next' }, (epoch) => env.show({ epoch }));
     env.setTimer(epochMs, tick);
@@ -35,28 +25,13 @@ export function serveEpochs(env: Env, nodes: readonly string[], epochMs: number)
   env.setTimer(epochMs, tick);
 }
 
-export type Decision = 'COMMITTED' | 'ABORTED';
-
-export interface DecideRequest {
-  readonly tx: string;
-  readonly decision: Decision;
-}
-
-/** The transaction store: the first decision about a transaction stands. */
-export class TransactionStore implements StateMachine {
-  decisions: Readonly<Record<string, Decision>> = {};
+/** The transaction store. The first decision about a transaction is final. */
+export class TransactionStore extends JsonMachine<Record<string, Decision>> {
+  constructor() {
+    super({});
+  }
 
   doOp({ tx, decision }: DecideRequest): Decision {
-    const known = this.decisions[tx];
-    if (known === undefined) this.decisions = { ...this.decisions, [tx]: decision };
-    return known ?? decision;
-  }
-
-  snapshot(): string {
-    return JSON.stringify(this.decisions);
-  }
-
-  restore(snapshot: string): void {
-    this.decisions = JSON.parse(snapshot) as Record<string, Decision>;
+    return (this.state[tx] ??= decision);
   }
 }

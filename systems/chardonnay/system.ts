@@ -1,45 +1,118 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import {
+  bankWorkload,
+  countOutcomes,
+  defineSystem,
+  drawCrashes,
+  type EventInvariant,
+  fleet,
+  type Pack,
+  roles,
+  settableMs,
+} from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import {
+  connect,
+  layoutOf,
+  REPEAT_MS,
+  replicasOf,
+  startReplica,
+  startSnapshotReader,
+  startStore,
+} from './cluster.ts';
+import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './contract.ts';
 import { hotKey, runTwice } from './figure.ts';
+import { hints } from './hints.ts';
 import { wholeEpochs } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { ChardonnayObserver, snapshotsAreWhole } from './observer.ts';
+import { chardonnayLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { serveEpochs } from './services.ts';
+import { views } from './view.ts';
 
-export const chardonnay: Pack = definePack({
+export const chardonnay: Pack = defineSystem({
   name: 'chardonnay',
   file: 'systems/chardonnay/system.ts',
   title: 'Chardonnay',
-  scenarios: [...scenarios, hotKey],
-  figures: [runTwice],
-  bugs,
-  lessons: [wholeEpochs],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Ranges and epochs',
-      fields: [
-        { name: 'epoch' },
-        { name: 'role' },
-        { name: 'transaction' },
-        { name: 'state' },
-        { name: 'readers' },
-      ],
-      strip: {
-        field: 'state',
-        tones: { PREPARED: 'warn', COMMITTED: 'good', ABORTED: 'quiet' },
-        beside: { name: 'transaction' },
-      },
-      story: [
-        {
-          field: 'readers',
-          becomes: 'waiting',
-          words: 'lets a reader wait until it has the decision',
-          beside: { name: 'transaction' },
-        },
-        { field: 'role', becomes: 'leader', words: 'has the lease of its range' },
-        { field: 'state', becomes: 'ABORTED', words: 'aborts', beside: { name: 'transaction' } },
-      ],
+  params: {
+    ranges: z.int().min(1).max(5).default(2).describe('number of ranges that share the accounts'),
+    replicas: z.int().min(1).max(7).default(3).describe('number of replicas per range'),
+    epochMs: settableMs(1, 10, 'length of an epoch'),
+    diskMs: settableMs(0, 2, 'time to read a key that is not cached'),
+    leaseEpochs: z.int().min(20).max(1000).default(50).describe('length of a lease, in epochs'),
+    giveUpMs: settableMs(50, 1000, 'time after which a range stops waiting for a client'),
+    readsSnapshots: z.boolean().default(false).describe('clients read the previous epoch'),
+    hasObserver: z.boolean().default(true).describe('add a node that keeps reading snapshots'),
+  },
+  defaults: { operations: 15, thinkMs: 60, warmUpMs: 500 },
+  sizes: ['ranges', 'replicas'],
+  layers: chardonnayLayers,
+  contract: {
+    makeRangeServer: ['loggedLease', 'isRaftLeader', 'lockedKeys'],
+    makeChardonnayClient: ['transact', 'readSnapshot'],
+  },
+  workload: bankWorkload(),
+  observer: ({ params }) => new ChardonnayObserver(layoutOf(params)),
+  invariants: [] as EventInvariant<ChardonnayEvent, ChardonnayObserver>[],
+  checks: [snapshotsAreWhole],
+  roles: {
+    epochs: {
+      nodes: (params) => layoutOf(params).epochs,
+      start: (env, { observer, params }) =>
+        serveEpochs(env, observer.layout.epochs, params.epochMs),
+      isSynchronous: true,
     },
-    words,
-  ],
+    store: { nodes: (params) => layoutOf(params).stores, start: startStore, isSynchronous: true },
+    range: {
+      nodes: replicasOf,
+      start: startReplica,
+      crashPoints: rangeCrashPoints,
+      isSynchronous: true,
+    },
+    observer: {
+      nodes: ({ hasObserver }) => (hasObserver ? ['observer'] : []),
+      start: startSnapshotReader,
+      isSynchronous: true,
+    },
+  },
+  client: (env, context) => connect(env, context, context.params.readsSnapshots),
+  timeouts: ({ leaseEpochs, epochMs, giveUpMs }) => ({
+    lease: leaseEpochs * epochMs,
+    giveUp: giveUpMs,
+    retransmit: REPEAT_MS,
+  }),
+  selectors: {
+    'leader of r0': (_, { observer }) => observer.leaderOf('r0'),
+    'leader of r1': (_, { observer }) => observer.leaderOf('r1'),
+  },
+  chaos(stream, params) {
+    const [servers, services] = [replicasOf(params), ['epochs', 'store']];
+    const coordinating = [...servers, ...fleet('c', params.clients)];
+    const points = [...rangeCrashPoints, ...clientCrashPoints];
+    const lastingMs = [20, 1500] as const;
+    const leader = { name: 'leader', node: roles('leader of r0', 'leader of r1'), lastingMs };
+    const service = { name: 'service', node: { oneOf: services }, lastingMs };
+    return {
+      profiles: ['lan', 'madsim'],
+      clocks: ['perfect', 'ntp'],
+      servers,
+      others: services,
+      faults: drawCrashes(stream, params, coordinating, points, 4),
+      aimed: [
+        { ...leader, kinds: ['crash', 'pause', 'off'], counts: [0, 2, 3, 4] },
+        { ...service, kinds: ['crash'], counts: [0, 1, 1, 2] },
+      ],
+    };
+  },
+  count(t, { observer }) {
+    countOutcomes(t, observer.state());
+    t.count('snapshots', observer.snapshots.length);
+  },
+  scenarios,
+  measurements: [hotKey],
+  bugs,
+  hints,
+  figures: [runTwice],
+  lessons: [wholeEpochs],
+  views,
 });

@@ -2,17 +2,17 @@ import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Layout } from './manager.ts';
-import { OUT } from './server.ts';
+import { REMOVED } from './server.ts';
 
-/** An application, with one transaction at a time. Its machine coordinates them. */
+/** An application. It runs one transaction at a time, which its machine coordinates. */
 export class Application {
   private readonly env: Env;
   private readonly layout: Layout;
-  /** In the order in which it turns to them. */
+  /** The machine on which it runs, followed by those to which it would move. */
   private machines: readonly string[];
   private number = 0;
 
-  /** @param machine the one that it runs on */
+  /** @param machine the index of the machine on which the application starts */
   constructor(env: Env, layout: Layout, machine: number) {
     this.env = env;
     this.layout = layout;
@@ -20,10 +20,11 @@ export class Application {
   }
 
   /**
-   * Carry out all steps, or none, as often as it takes.
-   * @param done given what the steps have found; undefined if its machine is lost, and only others
-   *   will ever know how it has ended
-   * @throws RangeError if that is no transaction; then no machine has heard of it
+   * Executes the steps atomically.
+   * @param done receives the value that each step read, or undefined if the machine was removed or
+   *   did not reply in time. The outcome is then unknown, and the application moves to another
+   * machine
+   * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */
   transact(steps: readonly Step[], done: (values?: readonly number[]) => void): void {
     checkSteps(steps);
@@ -39,9 +40,9 @@ export class Application {
       done(values);
     };
     const giveUp = env.setTimer(giveUpMs, () => end());
-    const take = (answer: readonly number[] | typeof OUT): void =>
-      end(answer === OUT ? undefined : answer);
+    const onReply = (reply: readonly number[] | typeof REMOVED): void =>
+      end(reply === REMOVED ? undefined : reply);
     const options = { repeatMs, isOver: () => isOver };
-    retryUntilReply(env, this.machines.slice(0, 1), 'transact', request, take, options);
+    retryUntilReply(env, this.machines.slice(0, 1), 'transact', request, onReply, options);
   }
 }

@@ -1,244 +1,255 @@
 /**
- * Transactions as their coordinator drives them (FaRM, §4). Of other machines it needs only the
- * memory, but for the processors of primaries, which lock.
+ * The coordinator of a transaction (§4). It uses only the memory of the other machines, except that
+ * the CPUs of primaries process its LOCK records.
  */
 import { LaterReply } from '../../sim/index.ts';
-import type { Step } from '../parts/transaction.ts';
-import { backups, everyone, type Machine, type Outcome, primary } from './machine.ts';
-import type { ObjectRead, Write, WriteRecord } from './region.ts';
+import {
+  allReplicas,
+  backups,
+  type FarmCoordinator,
+  type FarmMachine,
+  type LockReply,
+  type ObjectRead,
+  type Outcome,
+  primary,
+  type TransactionAtRegion,
+  type TransactRequest,
+  type Write,
+  type WriteRecord,
+} from './contract.ts';
+import type { FarmRules } from './rules.ts';
 
-/** What an application asks the machine that it runs on. */
-export interface TransactRequest {
-  readonly number: number;
-  readonly steps: readonly Step[];
-}
-
-export interface LockReply {
-  readonly tx: string;
-  readonly region: string;
-  readonly isLocked: boolean;
-}
-
-interface Application {
+/** An application's request. It is attempted again and again until it commits. */
+interface PendingRequest extends TransactRequest {
   readonly client: string;
-  readonly request: TransactRequest;
-  readonly reply: LaterReply;
+  readonly reply: LaterReply<readonly number[]>;
   attempts: number;
-  isTold: boolean;
+  hasReplied: boolean;
 }
 
-/** One try of a transaction. */
-class Attempt {
+/** One attempt to execute a request. */
+export class Attempt {
   readonly tx: string;
-  /** The configuration in which it began. */
-  readonly c: number;
-  readonly application: Application;
-  /** What each step has found. */
+  /** The configuration in which the attempt started. */
+  readonly epoch: number;
+  readonly request: PendingRequest;
+  /** The values that the steps have read so far. */
   readonly values: number[] = [];
-  readonly read = new Map<string, ObjectRead>();
-  /** New values stay here until the transaction commits. */
-  readonly written = new Map<string, number>();
-  /** By region that it writes; none before it begins to commit. */
+  readonly readSet: Map<string, ObjectRead> = new Map();
+  /** The new values, which are buffered until the commit. */
+  readonly writeSet: Map<string, number> = new Map();
+  /** One record per written region. Empty until the commit starts, and for a read-only attempt. */
   records: readonly WriteRecord[] = [];
-  readonly locked = new Set<string>();
+  readonly lockedRegions: Set<string> = new Set();
 
-  constructor(application: Application, c: number) {
-    const { client, request } = application;
-    this.tx = `${client}.${request.number}.${application.attempts++}`;
-    this.c = c;
-    this.application = application;
+  constructor(request: PendingRequest, epoch: number) {
+    this.tx = `${request.client}.${request.number}.${request.attempts++}`;
+    this.epoch = epoch;
+    this.request = request;
+  }
+
+  /** The contents of the attempt's COMMIT-PRIMARY, ABORT and TRUNCATE records. */
+  get atRegions(): TransactionAtRegion[] {
+    return this.records.map(({ tx, region }) => ({ tx, region }));
   }
 }
 
-export class Coordinator {
-  private readonly machine: Machine;
-  /** By client, its last transaction: one that is asked for again is the same. */
-  private readonly last = new Map<string, Application>();
-  /** What has neither been aborted nor truncated. */
-  private readonly open = new Map<string, Attempt>();
-  /** Applications whose turn comes when the configuration is committed. */
-  private readonly blocked: Application[] = [];
+export class Coordinator implements FarmCoordinator {
+  private readonly machine: FarmMachine;
+  private readonly rules: FarmRules;
+  /** The latest request of each client, so that a retransmission is not executed again. */
+  private readonly requests = new Map<string, PendingRequest>();
+  /** The attempts that have been neither aborted nor truncated, by ID. */
+  private readonly running = new Map<string, Attempt>();
+  /** The requests that wait for the configuration to be committed. */
+  private readonly blocked: PendingRequest[] = [];
 
-  constructor(machine: Machine) {
+  constructor(machine: FarmMachine, rules: FarmRules) {
     this.machine = machine;
+    this.rules = rules;
   }
 
-  get unfinished(): string[] {
-    return [...this.open.keys()];
+  unfinished(): string[] {
+    return [...this.running.keys()];
   }
 
-  transact(request: TransactRequest, client: string): LaterReply | undefined {
-    const last = this.last.get(client);
-    if (last !== undefined && last.request.number >= request.number) {
-      return last.request.number === request.number ? last.reply : undefined;
+  transact(
+    { number, steps }: TransactRequest,
+    client: string,
+  ): LaterReply<readonly number[]> | undefined {
+    const latest = this.requests.get(client);
+    if (latest !== undefined && latest.number >= number) {
+      return latest.number === number ? latest.reply : undefined;
     }
-    const reply = new LaterReply();
-    const application = { client, request, reply, attempts: 0, isTold: false };
-    this.last.set(client, application);
-    this.begin(application);
+    const reply = new LaterReply<readonly number[]>();
+    const request = { client, number, steps, reply, attempts: 0, hasReplied: false };
+    this.requests.set(client, request);
+    this.startAttempt(request);
     return reply;
   }
 
-  // --- execute ----------------------------------------------------------------------------------
+  // --- The execution phase ----------------------------------------------------------------------
 
-  private begin(application: Application): void {
-    const { rules, configuration } = this.machine;
-    if (!rules.mayBegin(configuration)) return void this.blocked.push(application);
-    const attempt = new Attempt(application, this.machine.c);
-    this.open.set(attempt.tx, attempt);
+  private startAttempt(request: PendingRequest): void {
+    const { configuration } = this.machine;
+    if (!this.rules.mayBegin(configuration)) return void this.blocked.push(request);
+    const attempt = new Attempt(request, configuration.epoch);
+    this.running.set(attempt.tx, attempt);
     this.execute(attempt);
   }
 
+  /** Executes the remaining steps, with one one-sided read per object. */
   private execute(attempt: Attempt): void {
-    const { application, values, read, written } = attempt;
-    const step = application.request.steps[values.length];
+    const { request, values, readSet, writeSet } = attempt;
+    const step = request.steps[values.length];
     if (step === undefined) return this.lock(attempt);
     const { key, add } = step;
-    const known = read.get(key);
-    if (known === undefined) {
-      return this.read(attempt, key, (object) => {
-        if (!object.isLocked) read.set(key, object);
-        // It is about to change: try again.
-        this.machine.env.setTimer(object.isLocked ? 1 : 0, () => this.execute(attempt));
+    const object = readSet.get(key);
+    if (object === undefined) {
+      return this.read(attempt, key, (found) => {
+        // A locked object is about to change, so it is read again after a pause.
+        if (!found.isLocked) readSet.set(key, found);
+        this.machine.env.setTimer(found.isLocked ? 1 : 0, () => this.execute(attempt));
       });
     }
-    const value = written.get(key) ?? known.value;
+    const value = writeSet.get(key) ?? object.value;
     values.push(value);
-    if (add !== undefined) written.set(key, value + add);
+    if (add !== undefined) writeSet.set(key, value + add);
     this.execute(attempt);
   }
 
   private read(attempt: Attempt, key: string, done: (object: ObjectRead) => void): void {
-    this.machine.read(key, done, () => !this.goesOn(attempt));
+    this.machine.read(key, done, () => !this.isCurrent(attempt));
   }
 
-  // --- commit -----------------------------------------------------------------------------------
-
-  /** What is heard of a transaction counts only in the configuration in which it began (§5.3). */
-  private goesOn({ tx, c }: Attempt): boolean {
-    return this.open.has(tx) && this.machine.rules.goesOn(c, this.machine.c);
+  /** Returns false once the attempt has ended, or a new configuration has interrupted it (§5.3). */
+  private isCurrent({ tx, epoch }: Attempt): boolean {
+    return this.running.has(tx) && this.rules.goesOn(epoch, this.machine.configuration.epoch);
   }
 
-  /** Step 1: lock what is written, at its primaries. */
+  // --- The commit phase (§4, Figure 4) ----------------------------------------------------------
+
+  /** Step 1: locks the written objects at their primaries. */
   private lock(attempt: Attempt): void {
     const { machine } = this;
-    const { tx, read, written } = attempt;
-    const { env, layout } = machine;
-    const writes = [...written].map(([key, value]): Write => {
-      return { key, version: read.get(key)!.version, value };
+    const { tx, readSet, writeSet } = attempt;
+    const writes = [...writeSet].map(([key, value]): Write => {
+      return { key, version: readSet.get(key)!.version, value };
     });
-    const regions = [...new Set(writes.map(({ key }) => layout.regionOf(key)))];
+    const regions = [...new Set(writes.map(({ key }) => machine.regionOf(key)))];
     attempt.records = regions.map((region) => {
-      const own = writes.filter(({ key }) => layout.regionOf(key) === region);
-      return { tx, coordinator: env.id, regions, region, writes: own };
+      const own = writes.filter(({ key }) => machine.regionOf(key) === region);
+      return { tx, coordinator: machine.env.id, regions, region, writes: own };
     });
-    if (regions.length === 0) this.validate(attempt);
+    if (regions.length === 0) this.onLocked(attempt);
     else machine.write('LOCK', attempt.records, primary);
   }
 
-  lockReply({ tx, region, isLocked }: LockReply): void {
-    const attempt = this.open.get(tx);
-    if (attempt === undefined || !this.goesOn(attempt)) return;
+  onLockReply({ tx, region, isLocked }: LockReply): void {
+    const attempt = this.running.get(tx);
+    if (attempt === undefined || !this.isCurrent(attempt)) return;
     if (!isLocked) return this.abort(attempt);
-    attempt.locked.add(region);
-    if (attempt.locked.size === attempt.records.length) this.validate(attempt);
+    attempt.lockedRegions.add(region);
+    if (attempt.lockedRegions.size === attempt.records.length) this.onLocked(attempt);
   }
 
-  /** Step 2: what was only read must be as it was. */
-  private validate(attempt: Attempt): void {
-    const { env, rules } = this.machine;
-    const { tx, read, written } = attempt;
-    env.show({ transaction: tx, state: 'VALIDATING' });
+  private onLocked(attempt: Attempt): void {
+    const { env } = this.machine;
+    env.show({ transaction: attempt.tx, state: 'VALIDATING' });
     env.point('coordinator:after-lock');
-    const onlyRead = [...read].filter(([key]) => !written.has(key));
+    this.validate(attempt, () => this.commitBackups(attempt));
+  }
+
+  /** Step 2: reads the objects that were only read again, and aborts if any has changed. */
+  protected validate(attempt: Attempt, done: () => void): void {
+    const onlyRead = [...attempt.readSet].filter(([key]) => !attempt.writeSet.has(key));
     let missing = onlyRead.length;
-    if (missing === 0) this.commitBackup(attempt);
+    if (missing === 0) done();
     for (const [key, before] of onlyRead) {
       this.read(attempt, key, (now) => {
-        if (!rules.isValid(before, now)) this.abort(attempt);
-        else if (--missing === 0) this.commitBackup(attempt);
+        if (!this.rules.isValid(before, now)) this.abort(attempt);
+        else if (--missing === 0) done();
       });
     }
   }
 
-  /** Step 3: with all backups the transaction survives any f failures. */
-  private commitBackup(attempt: Attempt): void {
-    const { machine } = this;
-    const { rules, env } = machine;
-    if (attempt.records.length === 0) return this.tell(attempt);
+  /** Step 3: once all backups have the writes, the transaction survives f failures per region. */
+  private commitBackups(attempt: Attempt): void {
+    const { machine, rules } = this;
+    if (attempt.records.length === 0) return this.reply(attempt);
     machine.write('COMMIT-BACKUP', attempt.records, backups, (count, all) => {
-      if (!this.goesOn(attempt)) return;
-      if (count === 1) env.point('coordinator:after-one-backup');
-      if (count === rules.backupsNeeded(all)) this.commitPrimary(attempt);
+      if (!this.isCurrent(attempt)) return;
+      if (count === 1) machine.env.point('coordinator:after-one-backup');
+      if (count === rules.backupsNeeded(all)) this.commitPrimaries(attempt);
     });
   }
 
-  /** Steps 4 and 5. */
-  private commitPrimary(attempt: Attempt): void {
-    const { machine } = this;
-    const { rules, env } = machine;
-    const contents = attempt.records.map(({ tx, region }) => ({ tx, region }));
+  /** Steps 4 and 5: commits at the primaries, replies to the application, and truncates. */
+  private commitPrimaries(attempt: Attempt): void {
+    const { machine, rules } = this;
+    const contents = attempt.atRegions;
     machine.write('COMMIT-PRIMARY', contents, primary, (count, all) => {
-      if (!this.goesOn(attempt)) return;
-      if (count === rules.primariesNeeded()) this.tell(attempt);
-      if (count === 1) env.point('coordinator:after-one-primary');
+      if (!this.isCurrent(attempt)) return;
+      if (count === rules.primariesNeeded()) this.reply(attempt);
+      if (count === 1) machine.env.point('coordinator:after-one-primary');
       if (count < all) return;
-      this.open.delete(attempt.tx);
-      machine.write('TRUNCATE', contents, everyone);
+      this.running.delete(attempt.tx);
+      machine.write('TRUNCATE', contents, allReplicas);
     });
   }
 
-  /** The application hears of it while the lease lasts (ours: also of what was only read). */
-  private tell(attempt: Attempt): void {
-    const { env, rules, lease } = this.machine;
-    const { application, tx, values, records } = attempt;
-    if (application.isTold || (records.length === 0 && !this.goesOn(attempt))) return;
-    if (!rules.mayAnswer(lease)) return void env.setTimer(1, () => this.tell(attempt));
-    application.isTold = true;
-    if (records.length === 0) this.open.delete(tx);
-    env.show({ transaction: tx, state: 'COMMITTED' });
-    application.reply.answer(values);
+  /** Replies while the lease is valid. Without it, even a read-only transaction may be stale. */
+  private reply(attempt: Attempt): void {
+    const { env, lease } = this.machine;
+    const { request, tx, values } = attempt;
+    const isReadOnly = attempt.records.length === 0;
+    if (request.hasReplied || (isReadOnly && !this.isCurrent(attempt))) return;
+    if (!this.rules.mayAnswer(lease)) return void env.setTimer(1, () => this.reply(attempt));
+    request.hasReplied = true;
+    if (isReadOnly) this.running.delete(tx);
+    this.reportOutcome(tx, 'COMMITTED');
+    request.reply.answer(values);
   }
 
   private abort(attempt: Attempt): void {
-    const { machine } = this;
-    const contents = attempt.records.map(({ tx, region }) => ({ tx, region }));
-    machine.write('ABORT', contents, primary);
+    this.machine.write('ABORT', attempt.atRegions, primary);
     this.retry(attempt);
   }
 
-  private retry({ tx, application }: Attempt): void {
+  private retry({ tx, request }: Attempt): void {
     const { env } = this.machine;
-    env.show({ transaction: tx, state: 'ABORTED' });
-    this.open.delete(tx);
-    env.setTimer(env.random.between(1, 2 + application.attempts), () => this.begin(application));
+    this.reportOutcome(tx, 'ABORTED');
+    this.running.delete(tx);
+    env.setTimer(env.random.between(1, 2 + request.attempts), () => this.startAttempt(request));
   }
 
-  // --- a new configuration ----------------------------------------------------------------------
+  private reportOutcome(tx: string, outcome: Outcome): void {
+    this.machine.env.show({ transaction: tx, state: outcome });
+    this.machine.report({ type: 'outcome', tx, outcome });
+  }
 
-  /** What has not begun to commit is dropped, and begins again (§5.3). */
-  restart(): void {
-    for (const attempt of [...this.open.values()]) {
+  // --- Reconfiguration (§5.2, §5.3) -------------------------------------------------------------
+
+  /** Restarts the attempts that have written no record. Recovery decides the others. */
+  onNewConfiguration(): void {
+    for (const attempt of [...this.running.values()]) {
       if (attempt.records.length === 0) this.retry(attempt);
     }
   }
 
-  /** All others have stopped, too (§5.2, step 7). */
-  resume(): void {
-    for (const application of this.blocked.splice(0)) this.begin(application);
+  onConfigurationCommitted(): void {
+    for (const request of this.blocked.splice(0)) this.startAttempt(request);
   }
 
-  /** One record each of the transactions whose end must be found out. */
   undecided(): WriteRecord[] {
-    return [...this.open.values()].flatMap(({ records }) => records.slice(0, 1));
+    return [...this.running.values()].flatMap(({ records }) => records.slice(0, 1));
   }
 
-  /** It was found out, and all replicas know it. */
-  decided(tx: string, outcome: Outcome): void {
-    const attempt = this.open.get(tx);
+  onRecovered(tx: string, outcome: Outcome): void {
+    const attempt = this.running.get(tx);
     if (attempt === undefined) return;
-    this.open.delete(tx);
-    if (outcome === 'COMMITTED') this.tell(attempt);
+    this.running.delete(tx);
+    if (outcome === 'COMMITTED') this.reply(attempt);
     else this.retry(attempt);
   }
 }

@@ -1,20 +1,18 @@
 import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
-import { testMistakes, testScenarios } from '../testing/pack-tests.ts';
+import { testSystem } from '../testing/system-tests.ts';
 import { commit } from './figure.ts';
 import { farm } from './system.ts';
 
 const { scenarios, specimens, figures = [] } = farm;
 
-testScenarios(scenarios, (scenario) => {
-  // What breaks an assumption need not show in every run.
-  return { seeds: scenario.expect === 'pass' ? 2 : 1 };
+testSystem(farm, {
+  seeds: 1,
+  slow: ['FA3', 'farm/one-by-one', 'farm/crash-points'],
+  firstSeeds: { FA1: 12, FA2: 18, FA4: 5, FA8: 11 },
 });
 
-// FA3 takes long: see rare.deep.test.ts.
-testMistakes(farm, 60, { rare: ['FA3'], from: { FA1: 12, FA2: 18, FA4: 5, FA8: 11 } });
-
-test('what locks a region before its recovery is not both committed and aborted', async () => {
+test('a transaction that starts before recovery (FA8) is both committed and aborted', async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
   const { layers } = specimens.find(({ id }) => id === 'FA8')!;
 
@@ -25,14 +23,14 @@ test('what locks a region before its recovery is not both committed and aborted'
   expect(right.result.verdict).toBe('pass');
 });
 
-test('who was removed and cannot know it does not go on by acknowledgements', async () => {
+test('a removed machine does not count acknowledgements once its lease has expired', async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
 
-  // Else one region ignores the end of a transaction that another one has written already.
+  // Otherwise one region ignores the end of a transaction that another has already applied.
   expect((await runScenario(chaos, 1893)).result.verdict).toBe('pass');
 });
 
-test('of silent machines, a region keeps the one that was heard last', async () => {
+test('if all replicas of a region are silent, the manager keeps the one it heard last', async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
   const lost = 'a region was lost';
 
@@ -41,7 +39,7 @@ test('of silent machines, a region keeps the one that was heard last', async () 
   expect(result.verdict).toBe('pass');
   expect(result.activity[lost]).toBeUndefined();
 
-  // If it is cut off before the crash, nobody can know that it is the one that lives.
+  // If it is cut off before the crash, the manager cannot know that it is the survivor.
   const faults = plan.faults.map((fault) =>
     fault.kind === 'crash' ? { ...fault, atMs: 1100 } : fault,
   );
@@ -49,15 +47,15 @@ test('of silent machines, a region keeps the one that was heard last', async () 
   expect(later.result).toMatchObject({ verdict: 'pass', activity: { [lost]: 1 } });
 });
 
-test('a processor takes records of all machines in the order in which they came', async () => {
+test('a CPU processes the records of all logs in their order of arrival', async () => {
   const failures = scenarios.find(({ name }) => name === 'farm/failures')!;
 
-  // Else a backup hears of an abort before it knows the transaction, and then writes its values.
+  // Otherwise a backup processes an abort before its transaction, and then applies the writes.
   expect((await runScenario(failures, 30)).result.verdict).toBe('pass');
 });
 
 test.each(['farm/half-known', 'farm/one-by-one'])(
-  'a machine of several regions fails once, and none of them is lost: %s',
+  '%s spares a replica of every region, even if machines store several regions',
   async (name) => {
     const scenario = scenarios.find((one) => one.name === name)!;
     const { result } = await runScenario(scenario, 1, { params: { regions: 6 } });
@@ -66,7 +64,7 @@ test.each(['farm/half-known', 'farm/one-by-one'])(
 );
 
 test.each(figures.flatMap((figure) => figure.curves.map((curve) => ({ figure, ...curve }))))(
-  'a commit costs what the paper says: $name',
+  'the cost of a commit matches the paper: $name',
   async ({ figure, set, points }) => {
     const [x, expected] = points[1]!;
     const params = { ...set, [figure.vary!]: x };

@@ -1,91 +1,93 @@
 import { z } from 'zod';
 import {
   accounts,
-  type ClusterInvariant,
   defineScenario,
   type Figure,
+  type FigureCurve,
   recordedTransact,
   type Scenario,
 } from '../../harness/index.ts';
-import { addFarm, type Cluster, connect, farmLayers } from './cluster.ts';
+import { connect, layoutOf, startMachine, startManager } from './cluster.ts';
+import { FarmObserver } from './observer.ts';
+import { farmLayers } from './reference.ts';
 
-/** What a commit writes into logs and queues; the rest can wait, or comes with something else. */
+/** The one-sided writes of a commit. The paper omits truncation, which it piggybacks. */
 const WRITES = ['LOCK', 'LOCK-REPLY', 'COMMIT-BACKUP', 'COMMIT-PRIMARY'];
 
-type Counted = Cluster & { readsBefore: number; readonly reads: () => number };
-
-/** Reads that come after all locks are there to validate. */
-const countReads: ClusterInvariant<Counted> = {
-  name: 'reads before the validation are counted',
-  watches: ['state'],
-  check(shown, { node }, farm) {
-    if (shown.get(node)!.get('state') === 'VALIDATING') farm.readsBefore = farm.reads();
-    return undefined;
-  },
-};
-
-/** One transaction; its coordinator has none of the regions. */
+/** Measures one transaction, whose coordinator is not a replica of any region. */
 export const commit: Scenario = defineScenario({
   name: 'farm/commit',
-  description: 'one-sided writes and reads of one commit',
+  description: 'counts the one-sided writes and reads of one commit',
   once: true,
   layers: farmLayers,
   params: z.object({
-    written: z.int().min(1).max(5).default(1).describe('Pw of the paper: regions that it writes'),
-    read: z.int().min(0).max(5).default(0).describe('Pr: regions that it only reads'),
-    backups: z.int().min(1).max(5).default(1).describe('f: failures that a region survives'),
-    counted: z.enum(['writes', 'reads']).default('writes').describe('what is counted'),
+    written: z.int().min(1).max(5).default(1).describe('regions written (Pw in the paper)'),
+    read: z.int().min(0).max(5).default(0).describe('regions only read (Pr in the paper)'),
+    backups: z.int().min(1).max(5).default(1).describe('backups per region (f in the paper)'),
+    counted: z.enum(['writes', 'reads']).default('writes').describe('the quantity to count'),
   }),
   plan: () => ({ profile: 'steady' }),
-  invariants: [countReads],
-  setup(t): Counted {
+  setup(t) {
     const { written, read, backups } = t.params;
     const regions = written + read;
     const machines = regions * (backups + 1) + 1;
-    const farm = addFarm(t, { machines, regions, backups, leaseMs: 1000 });
-    const reads = (): number => t.world.network.counters.byType.get('read') ?? 0;
-    return Object.assign(farm, { readsBefore: 0, reads });
+    const layout = layoutOf({ machines, regions, backups, leaseMs: 1000 });
+    const observer = new FarmObserver(t.world, layout);
+    t.addNodes(layout.managers, (env) => startManager(env, { observer }));
+    t.addNodes(layout.machines, (env) => {
+      startMachine(env, { layers: t.layers(env), observer, report: () => {} });
+    });
+    return layout;
   },
-  async run(t, farm) {
+  async run(t, layout) {
     const { written, read, counted } = t.params;
-    await t.sleep(500);
+    const sent = (type: string): number => t.world.network.counters.byType.get(type) ?? 0;
     const steps = accounts(written + read).map((key, i) =>
       i < written ? { key, add: 1 } : { key },
     );
+    // Wait until the first configuration is committed.
+    await t.sleep(500);
     t.addClient('c', async (env) => {
-      const transact = connect(farm, farm.layout.machines.length - 1)(env);
+      const transact = connect(env, layout, layout.machines.length - 1);
       await recordedTransact(t, env, transact)({ op: 'deposit', steps });
     });
+    // The commit starts with the first LOCK record. Validation starts a round trip later.
+    while (sent('LOCK') === 0) await t.sleep(0.1);
+    const executionReads = sent('read');
     await t.clientsDone();
-    const { byType } = t.world.network.counters;
-    const writes = WRITES.reduce((sum, type) => sum + (byType.get(type) ?? 0), 0);
-    t.count('messages', counted === 'writes' ? writes : farm.reads() - farm.readsBefore);
+    const writes = WRITES.reduce((sum, type) => sum + sent(type), 0);
+    t.count('messages', counted === 'writes' ? writes : sent('read') - executionReads);
   },
 });
 
-const writes = (f: number, most: number): Figure['curves'][number] => ({
-  name: `writes with f = ${f}: Pw(f + 3)`,
-  set: { backups: f },
-  tolerance: 0,
-  points: Array.from({ length: most }, (_, i) => [i + 1, (i + 1) * (f + 3)] as const),
-});
+function writesCurve(f: number, maxRegions: number): FigureCurve {
+  return {
+    name: `writes with f = ${f}: Pw(f + 3)`,
+    set: { backups: f },
+    tolerance: 0,
+    points: Array.from({ length: maxRegions }, (_, i) => [i + 1, (i + 1) * (f + 3)] as const),
+  };
+}
 
 export const messages: Figure = {
   name: 'messages',
-  title: 'One-sided writes of a commit, by the regions that it writes',
-  source: 'Dragojević and others, SOSP 2015, §4: formulas in the text',
+  title: 'One-sided writes of a commit, by the number of regions that it writes',
+  source: 'Dragojević and others, SOSP 2015, §4: the formulas in the text',
+  kind: 'formula',
+  brokenBy: 'FA10',
   scenario: commit.name,
   measure: 'messages',
   axes: { x: 'regions written', y: 'messages' },
   vary: 'written',
   runs: 1,
-  curves: [writes(1, 2), writes(2, 3)],
+  curves: [writesCurve(1, 2), writesCurve(2, 3)],
 };
 
 export const reads: Figure = {
   ...messages,
   name: 'reads',
-  title: 'One-sided reads of a commit, by the regions that it only reads',
+  title: 'One-sided reads of a commit, by the number of regions that it only reads',
+  brokenBy: 'FA9',
   axes: { x: 'regions only read', y: 'messages' },
   vary: 'read',
   curves: [

@@ -1,103 +1,97 @@
 import type { Env } from '../../sim/index.ts';
 import type { Lease } from '../parts/lease.ts';
-import { Stream } from '../parts/stream.ts';
+import { Stream, StreamReceiver } from '../parts/stream.ts';
 import type { Layout } from './manager.ts';
 
-/** What a machine writes into the log that it has at another one. */
+/** A record that one machine appends to its log at another. */
 export interface Entry {
   readonly sn: number;
   readonly type: string;
-  /** The configuration in which it was written. */
+  /** The configuration in which the record was written. */
   readonly c: number;
   readonly content: never;
 }
 
 /** The two logs between this machine and another one. */
-class Pair {
-  readonly written: Stream<Entry>;
-  /** Called when the oldest entries that are not acknowledged are. */
-  readonly waiting: (() => void)[] = [];
-  sent = 0;
-  acknowledged = 0;
-  received = 0;
-  /** What has overtaken others. */
-  readonly early = new Map<number, Entry>();
-
-  constructor(written: Stream<Entry>) {
-    this.written = written;
-    written.open(0);
-  }
+interface Link {
+  readonly outgoing: Stream<Entry>;
+  readonly incoming: StreamReceiver<Entry>;
+  /** The callbacks of the unacknowledged entries, oldest first. */
+  readonly callbacks: (() => void)[];
+  sent: number;
+  acknowledged: number;
 }
 
 /**
- * The logs of a machine (§3): one from each other machine, which writes into them by itself. The
- * network card stores and acknowledges whatever comes; the processor takes it later, in order.
+ * The logs of a machine (§3). Each sender appends to its own log with one-sided writes. The network
+ * card stores and acknowledges every record without involving the CPU, which processes it later.
  */
 export class Logs {
-  private readonly pairs = new Map<string, Pair>();
+  private readonly links = new Map<string, Link>();
   /**
-   * What the processor has not taken yet. Ours: across logs, too, it keeps to the order in which
-   * entries came. A backup must not hear how a transaction has ended before it knows of it.
+   * The records that the CPU has not processed, in their order of arrival across all logs. The
+   * paper does not state this order, but a backup must not process an outcome before its
+   * transaction.
    */
-  private readonly entries: [entry: Entry, from: string][] = [];
+  private readonly unprocessed: [entry: Entry, from: string][] = [];
 
   /**
-   * @param lease without it the others may have gone on, and ignore what their cards still store;
-   *   acknowledgements count when they come again under a valid one (§5.2, step 7)
-   * @param stored called when there is something for the processor
+   * @param lease acknowledgements count only while it is held. Otherwise the other machines may
+   * have removed this one, and their CPUs ignore what their network cards still acknowledge (§5.2)
+   * @param onStored called when there may be a record for the CPU
    */
   constructor(
     env: Env,
     { machines, repeatMs }: Layout,
     types: readonly string[],
     lease: Lease,
-    stored: () => void,
+    onStored: () => void,
   ) {
-    for (const to of machines) {
-      const transmit = (entry: Entry): void => env.send(to, entry.type, entry);
-      this.pairs.set(to, new Pair(new Stream(env, repeatMs, transmit)));
+    for (const peer of machines) {
+      const outgoing = new Stream<Entry>(env, repeatMs, (entry) =>
+        env.send(peer, entry.type, entry),
+      );
+      const incoming = new StreamReceiver<Entry>((entry) => this.unprocessed.push([entry, peer]));
+      outgoing.open(0);
+      this.links.set(peer, { outgoing, incoming, callbacks: [], sent: 0, acknowledged: 0 });
     }
     const store = (entry: Entry, from: string): void => {
-      const pair = this.pairs.get(from)!;
-      if (entry.sn > pair.received) pair.early.set(entry.sn, entry);
-      for (let next; (next = pair.early.get(pair.received + 1)) !== undefined; pair.received++) {
-        pair.early.delete(next.sn);
-        this.entries.push([next, from]);
-      }
-      env.send(from, 'ack', { sn: pair.received });
-      stored();
+      const { incoming } = this.links.get(from)!;
+      incoming.receive(entry);
+      env.send(from, 'ack', { sn: incoming.delivered });
+      onStored();
     };
     env.receive({
       ...Object.fromEntries(types.map((type) => [type, store])),
       ack: ({ sn }: { readonly sn: number }, from) => {
-        if (lease.isHeld) this.acknowledge(this.pairs.get(from)!, sn);
+        if (lease.isHeld) this.onAck(this.links.get(from)!, sn);
       },
     });
   }
 
-  /** @param done called when the entry is in the memory of that machine */
+  /** @param done called when the record is in the receiver's memory */
   write(to: string, c: number, type: string, content: object, done = (): void => {}): void {
-    const pair = this.pairs.get(to)!;
-    pair.waiting.push(done);
-    pair.written.send({ sn: ++pair.sent, type, c, content: content as never });
+    const link = this.links.get(to)!;
+    link.callbacks.push(done);
+    link.outgoing.send({ sn: ++link.sent, type, c, content: content as never });
   }
 
-  private acknowledge(pair: Pair, sn: number): void {
-    pair.written.acknowledge(sn);
-    while (pair.acknowledged < sn) {
-      pair.acknowledged++;
-      pair.waiting.shift()!();
-    }
-  }
-
-  /** The next entry that was not written after this configuration. */
+  /** Removes and returns the next record that was written in configuration `c` or earlier. */
   take(c: number): readonly [entry: Entry, from: string] | undefined {
-    const next = this.entries.findIndex(([entry]) => entry.c <= c);
-    return next === -1 ? undefined : this.entries.splice(next, 1)[0];
+    const next = this.unprocessed.findIndex(([entry]) => entry.c <= c);
+    return next === -1 ? undefined : this.unprocessed.splice(next, 1)[0];
   }
 
-  /** Write nothing more to a machine: it is gone, or this one is. */
+  /** Stops writing to a machine, because it or this machine has been removed. */
   close(machine: string): void {
-    this.pairs.get(machine)!.written.close();
+    this.links.get(machine)!.outgoing.close();
+  }
+
+  private onAck(link: Link, sn: number): void {
+    link.outgoing.acknowledge(sn);
+    while (link.acknowledged < sn) {
+      link.acknowledged++;
+      link.callbacks.shift()!();
+    }
   }
 }

@@ -1,47 +1,50 @@
 /**
- * The manager of configurations (FaRM, §3): which machines there are, and who has which region. The
- * paper keeps it in ZooKeeper; here it is a state machine of its own.
+ * The configuration manager (§3, §5.2). It grants leases, and removes machines whose leases have
+ * expired. The paper stores the configuration in ZooKeeper, whereas this is a single state machine.
  */
 import type { StateMachine } from '../../raft/index.ts';
 import { type Membership, type MembershipRequest, nodeOf, type View } from '../parts/membership.ts';
 
-/** What all machines know of each other. */
+/** The layout and the timeouts of the cluster, which all nodes know. */
 export interface Layout {
   readonly machines: readonly string[];
   readonly managers: readonly string[];
-  /** Names of the regions. */
+  /** The names of the regions. */
   readonly regions: readonly string[];
   regionOf(key: string): string;
-  /** f of the paper: how many failures a region survives. */
+  /** The number of backups per region (f in the paper). */
   readonly backups: number;
   readonly leaseMs: number;
-  /** What is not answered by then is asked again. */
+  /** The time after which a message without a reply is sent again. */
   readonly repeatMs: number;
-  /** An application turns to another machine if its own has not answered by then. */
+  /** The time after which an application without a reply moves to another machine. */
   readonly giveUpMs: number;
 }
 
 export interface Configuration extends View {
-  /** All members know it, and have stopped what they did in the one before (§5.2, step 7). */
+  /** True once all members have stopped serving the previous configuration (§5.2, step 7). */
   readonly isCommitted: boolean;
 }
 
-/** The machines that have a region at first. */
-export function placeOf({ machines, regions, backups }: Layout, region: string): string[] {
+/** Returns the replicas of a region in the first configuration. */
+export function initialReplicasOf(
+  { machines, regions, backups }: Layout,
+  region: string,
+): string[] {
   const first = regions.indexOf(region) * (backups + 1);
   return Array.from({ length: backups + 1 }, (_, i) => machines[(first + i) % machines.length]!);
 }
 
-/** Those that are left; the first one is the primary. */
+/** Returns the replicas of a region that are still members. The first is the primary. */
 export function replicasOf(layout: Layout, { members }: View, region: string): string[] {
   const left = members.map(nodeOf);
-  return placeOf(layout, region).filter((machine) => left.includes(machine));
+  return initialReplicasOf(layout, region).filter((machine) => left.includes(machine));
 }
 
 export class Manager implements StateMachine {
   private readonly layout: Layout;
   private readonly membership: Membership;
-  /** By member, the configuration that it knows. */
+  /** The configuration that each member has confirmed. */
   private confirmed: Readonly<Record<string, number>> = {};
 
   constructor(layout: Layout, membership: Membership) {
@@ -50,7 +53,7 @@ export class Manager implements StateMachine {
   }
 
   doOp(request: MembershipRequest): Configuration {
-    const view = this.membership.doOp(this.isRefused(request) ? { op: 'look' } : request);
+    const view = this.membership.doOp(this.isRejected(request) ? { op: 'look' } : request);
     if (request.op === 'renew') {
       this.confirmed = { ...this.confirmed, [request.member]: request.epoch };
     }
@@ -58,10 +61,8 @@ export class Manager implements StateMachine {
     return { ...view, isCommitted };
   }
 
-  /**
-   * Ours: who has lost its memory never comes back, and a region's last replica is never given up.
-   */
-  private isRefused(request: MembershipRequest): boolean {
+  /** Rejects all joins, and the removal of a region's last replica (neither is in the paper). */
+  private isRejected(request: MembershipRequest): boolean {
     if (request.op !== 'remove') return request.op === 'join';
     const { epoch, members } = this.membership.view;
     const left = { epoch, members: members.filter((member) => member !== request.member) };

@@ -1,78 +1,45 @@
-/** A region at one machine: a primary or a backup (FaRM, §3). */
+/** A replica of a region, which is its primary or one of its backups (§3). */
+import type { ObjectRead, WriteRecord } from './contract.ts';
+import { type FarmRules, PROGRESS, type Progress } from './rules.ts';
 
-export interface Write {
-  readonly key: string;
-  /** As the transaction has read it. */
-  readonly version: number;
-  readonly value: number;
-}
-
-/** What a transaction writes in a region. Primary and backups get the same record (§4). */
-export interface WriteRecord {
-  readonly tx: string;
-  readonly coordinator: string;
-  /** All regions that it writes. */
-  readonly regions: readonly string[];
-  readonly region: string;
-  readonly writes: readonly Write[];
-}
-
-/** What a replica has seen of a transaction, from what says least to what says most (§5.3). */
-const SEEN = ['lock', 'commit-backup', 'abort', 'commit-primary'] as const;
-export type Seen = (typeof SEEN)[number];
-
-export function strongest(seen: readonly Seen[]): Seen {
-  return SEEN.findLast((one) => seen.includes(one))!;
-}
-
-export interface Known {
+/** A transaction that a replica has not truncated, with the strongest record that it has seen. */
+interface KnownTransaction {
   readonly record: WriteRecord;
-  readonly seen: Seen;
+  readonly seen: Progress;
 }
 
-/** What replicas of a region tell each other after a failure. */
+/** The state that the replicas of a region exchange during recovery (§5.3, steps 3 to 5). */
 export interface RegionState {
   readonly region: string;
-  readonly known: readonly Known[];
+  readonly known: readonly KnownTransaction[];
   readonly truncated: readonly string[];
-}
-
-export interface ObjectRead {
-  readonly value: number;
-  readonly version: number;
-  readonly isLocked: boolean;
-}
-
-export interface RegionRules {
-  /** Transactions may be truncated in another order than they were committed in (§4). */
-  isNewer(version: number, stored: number): boolean;
 }
 
 export class Region {
   readonly name: string;
   readonly objects: Map<string, { readonly version: number; readonly value: number }> = new Map();
-  /** Only the primary serves, once it knows what others may have begun. */
+  /** True if this replica serves reads. Only a primary does, once it has recovered its locks. */
   isOpen = false;
-  /** Transactions that are not truncated. */
-  readonly known: Map<string, Known> = new Map();
+  /** The transactions that have not been truncated, by ID. */
+  readonly known: Map<string, KnownTransaction> = new Map();
   readonly truncated: Set<string> = new Set();
-  private readonly rules: RegionRules;
-  private readonly firstValue: number;
-  /** By key. After a failure several transactions may hold an object. */
+  private readonly rules: FarmRules;
+  private readonly initialValue: number;
+  /** The holders of each key's lock. During recovery, a key can have several. */
   private readonly locks = new Map<string, ReadonlySet<string>>();
 
-  constructor(name: string, firstValue: number, rules: RegionRules) {
+  constructor(name: string, initialValue: number, rules: FarmRules) {
     this.name = name;
-    this.firstValue = firstValue;
+    this.initialValue = initialValue;
     this.rules = rules;
   }
 
   read(key: string): ObjectRead {
-    const { version, value } = this.objects.get(key) ?? { version: 0, value: this.firstValue };
+    const { version, value } = this.objects.get(key) ?? { version: 0, value: this.initialValue };
     return { version, value, isLocked: this.locks.has(key) };
   }
 
-  /** Lock all objects that a transaction writes, or none (§4, step 1). */
+  /** Locks all objects of a record, or none (§4, step 1). Returns true if it has locked them. */
   lock(record: WriteRecord): boolean {
     this.learn({ record, seen: 'lock' });
     const isFree = record.writes.every(({ key, version }) => {
@@ -87,12 +54,12 @@ export class Region {
     return [...this.locks.keys()];
   }
 
-  /** Whoever else has them. */
+  /** Locks the objects of a record, even if other transactions have locked them too. */
   private hold({ tx, writes }: WriteRecord): void {
     for (const { key } of writes) this.locks.set(key, new Set([...this.holders(key), tx]));
   }
 
-  /** Lock whatever may have been begun. */
+  /** Locks the objects of all recovering transactions (§5.3, step 4). */
   holdAll(): void {
     for (const { record } of this.known.values()) this.hold(record);
   }
@@ -109,15 +76,16 @@ export class Region {
     return this.locks.get(key) ?? [];
   }
 
-  /** Keep a record, and the most that was ever seen of its transaction. */
-  learn({ record, seen }: Known): void {
+  /** Stores a record, and keeps the strongest progress that its transaction has had. */
+  learn({ record, seen }: KnownTransaction): void {
     const { tx } = record;
     if (this.truncated.has(tx)) return;
     const before = this.known.get(tx)?.seen ?? 'lock';
-    this.known.set(tx, { record, seen: strongest([before, seen]) });
+    const strongest = PROGRESS.findLast((progress) => progress === before || progress === seen)!;
+    this.known.set(tx, { record, seen: strongest });
   }
 
-  /** Write the values and unlock. */
+  /** Installs a transaction's values, and releases its locks. */
   commit(tx: string): void {
     const known = this.known.get(tx);
     if (known === undefined) return;
@@ -133,7 +101,7 @@ export class Region {
     this.release(known.record);
   }
 
-  /** Forget a transaction. Backups write its values at this moment only (§4, step 5). */
+  /** Forgets a transaction. A backup installs its values only now (§4, step 5). */
   truncate(tx: string): void {
     const known = this.known.get(tx);
     this.truncated.add(tx);
@@ -151,13 +119,12 @@ export class Region {
     }
   }
 
-  /** What all replicas must know before anything is decided (§5.3, steps 3 to 5). */
   get state(): RegionState {
     const { name: region, known, truncated } = this;
     return { region, known: [...known.values()], truncated: [...truncated] };
   }
 
-  /** What another replica has truncated was finished everywhere. */
+  /** Merges another replica's state. A transaction that it has truncated has ended everywhere. */
   adopt({ known, truncated }: RegionState): void {
     for (const tx of truncated) this.truncate(tx);
     for (const one of known) this.learn(one);

@@ -1,43 +1,32 @@
 /**
- * A machine of FaRM: it follows the configurations (§5.2), and its processor takes what others have
- * written into its logs.
+ * A machine of FaRM. It follows the changes of configuration (§5.2), and its CPU processes the
+ * records that other machines have written into its logs.
  */
 import type { Env } from '../../sim/index.ts';
 import { Lease } from '../parts/lease.ts';
 import { nameOf } from '../parts/membership.ts';
 import { ServiceClient } from '../parts/service.ts';
-import { Coordinator, type LockReply, type TransactRequest } from './coordinator.ts';
+import type {
+  FarmCoordinator,
+  LockReply,
+  MakeFarmCoordinator,
+  TransactionAtRegion,
+  TransactRequest,
+  WriteRecord,
+} from './contract.ts';
 import { Logs } from './logs.ts';
-import { type FarmRules, Machine } from './machine.ts';
-import type { Configuration, Layout } from './manager.ts';
+import { Machine, type MachineConfig } from './machine.ts';
+import type { Configuration } from './manager.ts';
 import { Recovery, type RecoveryVote, type VoteRequest } from './recovery.ts';
-import type { Region, RegionState, WriteRecord } from './region.ts';
+import type { Region, RegionState } from './region.ts';
 
-/** What a machine answers that is no member any more. */
-export const OUT = 'out';
+/** The reply of a machine that is no longer a member. */
+export const REMOVED = 'out';
 
-/** What a sweep may provoke. */
-export const LATE = 'the processor comes late';
+/** The name of the `buggify` point that delays the processing of the logs. */
+export const SLOW_CPU = 'the processor comes late';
 
-/** Run a machine. Ours: who has lost its memory is out for good. */
-export function runMachine(
-  env: Env,
-  layout: Layout,
-  firstValue: number,
-  rules: FarmRules,
-): Server | undefined {
-  if (env.incarnation === 1) return new Server(env, layout, firstValue, rules);
-  env.serve({ transact: () => OUT });
-  return undefined;
-}
-
-/** A transaction in a region. */
-interface About {
-  readonly tx: string;
-  readonly region: string;
-}
-
-/** What the processor does with an entry, by its type. */
+/** The function that processes each type of record. */
 type Handlers = Readonly<Record<string, (content: never, from: string) => void>>;
 
 export class Server {
@@ -46,152 +35,158 @@ export class Server {
   private readonly name: string;
   private readonly manager: ServiceClient;
   private readonly logs: Logs;
-  private readonly coordinator: Coordinator;
+  private readonly coordinator: FarmCoordinator;
   private recovery: Recovery;
-  /** Everything that was written in earlier configurations is done, or will never be. */
+  /** The configuration whose records are processed. Those of earlier ones are now ignored. */
   private drained = 0;
-  private isOut = false;
-  private isBusy = false;
+  private isRemoved = false;
+  private isPollScheduled = false;
 
-  constructor(env: Env, layout: Layout, firstValue: number, rules: FarmRules) {
+  constructor(env: Env, config: MachineConfig, makeCoordinator: MakeFarmCoordinator) {
+    const { layout } = config;
     this.env = env;
     this.name = nameOf(env.id, env.incarnation, 0);
     this.manager = new ServiceClient(env, layout.managers, layout.leaseMs);
-    const types = Object.keys({ ...this.forReplicas, ...this.forMembers });
+    const types = Object.keys({ ...this.regionHandlers, ...this.controlHandlers });
     const lease = new Lease(env, layout.leaseMs);
-    this.logs = new Logs(env, layout, types, lease, () => this.wake());
-    this.machine = new Machine(env, layout, firstValue, rules, lease, this.logs);
-    this.coordinator = new Coordinator(this.machine);
+    this.logs = new Logs(env, layout, types, lease, () => this.schedulePoll());
+    this.machine = new Machine(env, config, lease, this.logs);
+    this.coordinator = makeCoordinator(this.machine);
     this.recovery = new Recovery(this.machine, this.coordinator);
     env.serve({
       transact: (request: TransactRequest, client) =>
-        this.isOut ? OUT : this.coordinator.transact(request, client),
+        this.isRemoved ? REMOVED : this.coordinator.transact(request, client),
       read: ({ key }: { readonly key: string }) => {
         const region = this.machine.regions.get(layout.regionOf(key));
         return region?.isOpen === true ? region.read(key) : undefined;
       },
     });
-    this.watch();
+    this.maintainLease();
   }
 
-  /** Transactions whose end it has not seen yet. */
-  get unfinished(): string[] {
+  /** Returns the attempts that the coordinator is running, or that a region has not truncated. */
+  unfinished(): string[] {
     const { machine, coordinator } = this;
     const known = [...machine.regions.values()].flatMap((region) => [...region.known.keys()]);
-    return [...coordinator.unfinished, ...known];
+    return [...coordinator.unfinished(), ...known];
   }
 
-  // --- configurations (§5.2) --------------------------------------------------------------------
+  // --- Configurations (§5.2) --------------------------------------------------------------------
 
-  private watch(): void {
-    if (this.isOut) return;
+  private maintainLease(): void {
+    if (this.isRemoved) return;
     this.renew();
     const { configuration, layout } = this.machine;
-    this.env.setTimer(layout.leaseMs / (configuration.isCommitted ? 4 : 20), () => this.watch());
+    this.env.setTimer(layout.leaseMs / (configuration.isCommitted ? 4 : 20), () =>
+      this.maintainLease(),
+    );
   }
 
-  /** Renew the lease, and confirm the configuration by that. */
+  /** Renews the lease. The request also confirms the configuration that this machine knows. */
   private renew(): void {
     const { env, machine, name: member } = this;
     const sentAt = env.monotonic();
     const request = { op: 'renew', member, epoch: machine.c, isReady: true };
     this.manager.ask<Configuration>(request, (next) => {
-      if (this.isOut || next.epoch < machine.c) return;
+      if (this.isRemoved || next.epoch < machine.c) return;
       if (!next.members.includes(member)) return this.leave();
       machine.lease.granted(sentAt);
-      if (next.epoch > machine.c) this.newConfig(next);
-      else if (next.isCommitted && !machine.configuration.isCommitted) this.newConfigCommit(next);
+      if (next.epoch > machine.c) this.onNewConfig(next);
+      else if (next.isCommitted && !machine.configuration.isCommitted) this.onNewConfigCommit(next);
     });
   }
 
-  /** Steps 5 and 6: stop, and say so. */
-  private newConfig(next: Configuration): void {
+  /** Steps 5 and 6: stops serving, and confirms the new configuration. */
+  private onNewConfig(next: Configuration): void {
     const { machine, coordinator } = this;
     for (const region of machine.regions.values()) region.isOpen = false;
     machine.configuration = { ...next, isCommitted: false };
-    for (const other of machine.layout.machines)
+    for (const other of machine.layout.machines) {
       if (!machine.isMember(other)) this.logs.close(other);
+    }
     this.env.show({ configuration: next.epoch, is: 'recovering' });
-    coordinator.restart();
+    coordinator.onNewConfiguration();
     this.recovery = new Recovery(machine, coordinator);
     this.renew();
   }
 
-  /** Step 7: all others have stopped, too. Finish what they have written here (§5.3, step 2). */
-  private newConfigCommit(next: Configuration): void {
+  /** Step 7: all members have stopped, so the logs can be drained (§5.3, step 2). */
+  private onNewConfigCommit(next: Configuration): void {
     this.machine.configuration = next;
-    for (; this.drained < next.epoch; this.drained++) this.work();
+    for (; this.drained < next.epoch; this.drained++) this.processLogs();
     this.env.show({ is: 'member' });
-    this.recovery.begin();
-    this.work();
-    this.coordinator.resume();
+    this.recovery.start();
+    this.processLogs();
+    this.coordinator.onConfigurationCommitted();
   }
 
-  /** It was removed while others could not hear it, and has missed something. */
+  /** Stops permanently, because the others have continued without this machine. */
   private leave(): void {
-    this.isOut = true;
+    this.isRemoved = true;
     for (const other of this.machine.layout.machines) this.logs.close(other);
     for (const region of this.machine.regions.values()) region.isOpen = false;
     this.env.show({ is: 'out' });
   }
 
-  // --- the logs ---------------------------------------------------------------------------------
+  // --- The logs ---------------------------------------------------------------------------------
 
-  /** The processor looks into the logs now and then. */
-  private wake(): void {
-    if (this.isBusy) return;
-    this.isBusy = true;
+  /** Schedules the CPU's next poll of the logs. */
+  private schedulePoll(): void {
+    if (this.isPollScheduled) return;
+    this.isPollScheduled = true;
     const { env } = this;
-    const ms = env.buggify(LATE) ? env.random.between(10, 200) : 0;
+    const ms = env.buggify(SLOW_CPU) ? env.random.between(10, 200) : 0;
     env.setTimer(ms, () => {
-      this.isBusy = false;
-      this.work();
+      this.isPollScheduled = false;
+      this.processLogs();
     });
   }
 
-  /** Take what was written in this configuration; what is older comes too late (§5.3, step 2). */
-  private work(): void {
-    if (this.isOut) return;
+  /** Processes the records of the current configuration, and discards older ones (§5.3). */
+  private processLogs(): void {
+    if (this.isRemoved) return;
     for (let next; (next = this.logs.take(this.drained)) !== undefined;) {
       const [{ c, type, content }, from] = next;
       if (c < this.drained) continue;
-      this.forReplicas[type]?.(content, from);
-      // A newer configuration has new questions.
-      if (c === this.machine.c) this.forMembers[type]?.(content, from);
+      this.regionHandlers[type]?.(content, from);
+      // Replies and recovery messages are obsolete as soon as a newer configuration is known.
+      if (c === this.machine.c) this.controlHandlers[type]?.(content, from);
     }
   }
 
-  private readonly forReplicas: Handlers = {
+  /** The records that change a region. They are also processed while the logs are drained. */
+  private readonly regionHandlers: Handlers = {
     LOCK: (record: WriteRecord, from) => {
       const { tx, region } = record;
       const isLocked = this.region(record).lock(record);
-      this.machine.tell(from, 'LOCK-REPLY', { tx, region, isLocked });
+      this.machine.writeTo(from, 'LOCK-REPLY', { tx, region, isLocked });
     },
     'COMMIT-BACKUP': (record: WriteRecord) =>
       this.region(record).learn({ record, seen: 'commit-backup' }),
-    'COMMIT-PRIMARY': (about: About) => this.commit(about),
-    ABORT: (about: About) => {
-      this.region(about).abort(about.tx);
-      this.region(about).truncate(about.tx);
+    'COMMIT-PRIMARY': (content: TransactionAtRegion) => this.commit(content),
+    ABORT: (content: TransactionAtRegion) => {
+      this.region(content).abort(content.tx);
+      this.region(content).truncate(content.tx);
     },
-    TRUNCATE: (about: About) => this.region(about).truncate(about.tx),
+    TRUNCATE: (content: TransactionAtRegion) => this.region(content).truncate(content.tx),
     'REPLICATE-TX-STATE': (state: RegionState) => this.region(state).adopt(state),
-    'COMMIT-RECOVERY': (about: About) => this.commit(about),
-    'ABORT-RECOVERY': (about: About) => this.region(about).abort(about.tx),
+    'COMMIT-RECOVERY': (content: TransactionAtRegion) => this.commit(content),
+    'ABORT-RECOVERY': (content: TransactionAtRegion) => this.region(content).abort(content.tx),
   };
 
-  private readonly forMembers: Handlers = {
-    'LOCK-REPLY': (reply: LockReply) => this.coordinator.lockReply(reply),
-    'NEED-RECOVERY': (state: RegionState, from) => this.recovery.needRecovery(state, from),
-    'REQUEST-VOTE': (request: VoteRequest, from) => this.recovery.requestVote(request, from),
-    'RECOVERY-VOTE': (vote: RecoveryVote) => this.recovery.recoveryVote(vote),
+  /** The records for the coordinator and for recovery. */
+  private readonly controlHandlers: Handlers = {
+    'LOCK-REPLY': (reply: LockReply) => this.coordinator.onLockReply(reply),
+    'NEED-RECOVERY': (state: RegionState, from) => this.recovery.onNeedRecovery(state, from),
+    'REQUEST-VOTE': (request: VoteRequest, from) => this.recovery.onVoteRequest(request, from),
+    'RECOVERY-VOTE': (vote: RecoveryVote) => this.recovery.onVote(vote),
   };
 
   private region({ region }: { readonly region: string }): Region {
     return this.machine.regions.get(region)!;
   }
 
-  private commit({ tx, region }: About): void {
+  private commit({ tx, region }: TransactionAtRegion): void {
     this.region({ region }).commit(tx);
     this.env.point('primary:applied');
   }

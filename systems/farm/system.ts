@@ -1,39 +1,117 @@
-import { definePack, type Pack } from '../../harness/index.ts';
+import { z } from 'zod';
+import {
+  bankWorkload,
+  countOutcomes,
+  defineSystem,
+  fleet,
+  lastingKinds,
+  type Pack,
+  roles,
+  settableMs,
+} from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
+import {
+  connect,
+  connectAuditor,
+  layoutOf,
+  recoveryMsOf,
+  REPEAT_MS,
+  startMachine,
+  startManager,
+} from './cluster.ts';
 import { commit, messages, reads } from './figure.ts';
+import { hints } from './hints.ts';
 import { oneSided } from './lesson.ts';
-import { scenarios } from './scenario.ts';
-import { words } from './words.ts';
+import { allOrNothing, expectRecovered, FarmObserver } from './observer.ts';
+import { farmLayers } from './reference.ts';
+import { crashPoints, scenarios } from './scenarios.ts';
+import { views } from './view.ts';
 
-export const farm: Pack = definePack({
+export const farm: Pack = defineSystem({
   name: 'farm',
   file: 'systems/farm/system.ts',
   title: 'FaRM',
-  scenarios: [...scenarios, commit],
+  params: {
+    machines: z.int().min(2).max(20).default(5).describe('number of machines'),
+    regions: z
+      .int()
+      .min(1)
+      .max(10)
+      .default(3)
+      .describe('number of regions that share the accounts'),
+    backups: z.int().min(1).max(5).default(2).describe('backups per region (f in the paper)'),
+    leaseMs: settableMs(20, 100, "length of a machine's lease"),
+  },
+  sizes: ['machines', 'regions', 'backups'],
+  layers: farmLayers,
+  contract: {
+    makeFarmCoordinator: [
+      'transact',
+      'onLockReply',
+      'onNewConfiguration',
+      'onConfigurationCommitted',
+      'undecided',
+      'onRecovered',
+      'unfinished',
+    ],
+  },
+  workload: bankWorkload(),
+  observer: ({ world, params }) => new FarmObserver(world, layoutOf(params)),
+  invariants: [allOrNothing],
+  roles: {
+    manager: {
+      nodes: (params) => layoutOf(params).managers,
+      start: startManager,
+      crashes: 'never',
+      isSynchronous: true,
+    },
+    machine: {
+      nodes: ({ machines }) => fleet('s', machines),
+      start: startMachine,
+      crashes: 'one-at-a-time',
+      crashPoints,
+      isSynchronous: true,
+    },
+  },
+  client: (env, { observer, index }) =>
+    env.id === 'auditor' ? connectAuditor(env, observer) : connect(env, observer.layout, index),
+  timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: REPEAT_MS }),
+  recoveryMs: recoveryMsOf,
+  selectors: {
+    'primary of r0': (_, { observer }) => observer.expendableReplica('r0', 0),
+    'backup of r0': (_, { observer }) => observer.expendableReplica('r0', 1),
+    'primary of r1': (_, { observer }) => observer.expendableReplica('r1', 0),
+    'backup of r1': (_, { observer }) => observer.expendableReplica('r1', 1),
+  },
+  // The selectors spare the last replica of each region, so chaos can crash several machines.
+  chaos: (_, params) => ({
+    profiles: ['lan', 'madsim'],
+    disks: ['perfect'],
+    servers: fleet('s', params.machines),
+    others: ['manager'],
+    kinds: { ...lastingKinds, clock: 1, buggify: 1 },
+    aimed: [
+      {
+        name: 'crash',
+        node: roles('primary of r0', 'backup of r0', 'primary of r1', 'backup of r1'),
+        counts: [0, 1, 2, 2],
+      },
+    ],
+  }),
+  without: {
+    'replace-servers': 'a machine that restarts never rejoins, because §5.4 is not implemented',
+  },
+  unrecoverable: (_, { observer }) => (observer.hasLostRegion() ? 'a region was lost' : undefined),
+  afterHealing: (t, { observer }) => expectRecovered(t, observer),
+  count(t, { observer }) {
+    countOutcomes(t, observer.state());
+    t.count('recoveries', observer.membership!.view.epoch - 1);
+  },
+  scenarios,
+  measurements: [commit],
   bugs,
+  hints,
   figures: [messages, reads],
   lessons: [oneSided],
-  views: [
-    {
-      kind: 'fields',
-      title: 'Machines',
-      fields: [
-        { name: 'is' },
-        { name: 'configuration' },
-        { name: 'transaction' },
-        { name: 'state' },
-      ],
-      strip: {
-        field: 'is',
-        tones: { member: 'good', recovering: 'warn', out: 'bad' },
-        beside: { name: 'configuration' },
-      },
-      story: [
-        { field: 'is', becomes: 'recovering', words: 'stops', beside: { name: 'configuration' } },
-        { field: 'is', becomes: 'out', words: 'learns that it was removed' },
-        { field: 'state', becomes: 'ABORTED', words: 'aborts', beside: { name: 'transaction' } },
-      ],
-    },
-    words,
-  ],
+  views,
 });

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { compare } from './compare.ts';
 
-test('all systems carry out the same transactions, and keep their invariants', async () => {
+test('all systems execute the same transactions without violating an invariant', async () => {
   const { result } = await runScenario(compare, 1, { params: { operations: 15, thinkMs: 0 } });
 
   expect(result.verdict).toBe('pass');
-  // Whoever waits for locks in one order for all never tries in vain.
+  // Chardonnay locks keys in a global order and waits, so it has no failed attempts.
   const numbers = result.table!.flatMap(({ system, 'failed tries of 100': failed, ...row }) =>
     Object.values(system === 'Chardonnay' ? row : { ...row, failed }).map(Number),
   );

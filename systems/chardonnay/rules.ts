@@ -1,0 +1,29 @@
+import { type LoggedLease, mayGrantLease } from '../parts/leader-lease.ts';
+
+/** The decisions of the protocol, which known bugs replace. */
+export interface ChardonnayRules {
+  /** Returns true if `holder` may get the lease, after it has read `epoch` from the service. */
+  acceptsLease(current: LoggedLease, holder: string, epoch: number): boolean;
+  /** Returns true if a log record takes effect. Its author may have lost the lease by now. */
+  acceptsRecord(current: LoggedLease, author: string): boolean;
+  /** Returns true if a transaction may prepare, given whether it still holds all of its locks. */
+  mayPrepare(hasLocks: boolean): boolean;
+  /**
+   * Returns true if a snapshot must wait for a transaction that holds a write lock.
+   * @param epoch the transaction's epoch, or undefined if it has not prepared at this range
+   */
+  waitsFor(epoch: number | undefined, snapshotEpoch: number): boolean;
+  /** Returns the keys in the order in which a transaction locks them. */
+  order(keys: readonly string[]): string[];
+  /** Returns the epoch that must have started before a snapshot of `epoch` can be read. */
+  settledBy(epoch: number): number;
+}
+
+export const chardonnayRules: ChardonnayRules = {
+  acceptsLease: mayGrantLease,
+  acceptsRecord: (current, author) => author === current.holder,
+  mayPrepare: (hasLocks) => hasLocks,
+  waitsFor: (epoch, snapshotEpoch) => epoch === undefined || epoch <= snapshotEpoch,
+  order: (keys) => keys.toSorted((a, b) => (a < b ? -1 : 1)),
+  settledBy: (epoch) => epoch + 1,
+};

@@ -1,0 +1,269 @@
+/** The scenarios that Chardonnay has in addition to the standard ones. */
+import {
+  addTransactionClient,
+  type ClientLoad,
+  type ClientPlan,
+  type Cluster,
+  drawBankClients,
+  seen,
+  type Step,
+  type SystemParams,
+  type SystemScenario,
+  type Tester,
+  transactionsText,
+  transfer,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { type ClusterParams, connect, layoutOf, REPEAT_MS, replicasOf } from './cluster.ts';
+import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './contract.ts';
+import type { ChardonnayLayers } from './layers.ts';
+import type { ChardonnayObserver } from './observer.ts';
+
+type Params = SystemParams<
+  ClusterParams & { readonly readsSnapshots: boolean; readonly hasObserver: boolean },
+  ClientLoad
+>;
+type Scenario = SystemScenario<Params, ChardonnayLayers, ChardonnayObserver, ChardonnayEvent>;
+
+/** The two accounts are in different ranges. */
+const TRANSFER = transfer('k0', 'k1');
+
+/** Returns an operation whose only purpose is the pause that follows it. */
+const waitFor = (thinkMs: number) => ({ op: 'read', steps: [{ key: 'k2' }], thinkMs });
+
+const POINTS = [...rangeCrashPoints, ...clientCrashPoints];
+/** The time between two crashes in `chardonnay/crash-points`. */
+const CRASH_PERIOD_MS = 2000;
+
+/** The longest time that `chardonnay/old-holder` waits for one of its steps. */
+const STEP_TIMEOUT_MS = 5000;
+
+/**
+ * Deposes a leader that holds a client's locks, and makes it the Raft leader again before it has
+ * applied its successor's lease. The client then prepares there, while the successor serves reads.
+ * @param prepares `clog` delivers all earlier copies of the prepare at once. `cut` drops them, and
+ *   lets a later copy through, for whose reply the client is still waiting
+ */
+async function bringBackOldHolder(
+  t: Tester<Params, ChardonnayLayers>,
+  cluster: Cluster<ChardonnayObserver>,
+  prepares: 'clog' | 'cut',
+): Promise<void> {
+  const [{ world }, { observer }, replicas] = [t, cluster, replicasOf(t.params)];
+  const waitUntil = async (condition: () => boolean): Promise<void> => {
+    for (let ms = 0; ms < STEP_TIMEOUT_MS && !condition(); ms++) await t.sleep(1);
+  };
+  const addClientAt = (node: string, id: string, steps: readonly Step[], times: number): void => {
+    const intent = { op: id, steps: steps as { key: string }[], thinkMs: 5 };
+    const plan = { id, settings: {}, intents: Array.from({ length: times }, () => intent) };
+    addTransactionClient(t, plan, (env) => connect(env, { layers: t.layers(env), observer }));
+    world.begin({ id, kind: 'cut', between: [id, replicas.filter((other) => other !== node)] });
+  };
+  await waitUntil(() => observer.leaderOf('r0') !== undefined);
+  const old = observer.leaderOf('r0') ?? replicas[0]!;
+  const others = replicas.filter((node) => node !== old);
+  const hasLocks = (): boolean => observer.replicas.get(old)!.lockedKeys().length === 2;
+  world.begin({ id: 'prepare', kind: prepares, types: ['prepare'], to: old });
+  addClientAt(old, 'transfer', TRANSFER.steps, 1);
+  await waitUntil(hasLocks);
+  world.begin({ id: 'mute', kind: 'cut', from: old, to: others });
+  await waitUntil(() => observer.leaderOf('r0') !== old);
+  const next = observer.leaderOf('r0') ?? others[0]!;
+  const voter = others.find((node) => node !== next)!;
+  world.begin({ id: 'next', kind: 'cut', between: [next, [old, voter]] });
+  // The clock drifts make the old holder's election timer expire first.
+  world.begin({ id: 'ahead', kind: 'clock', node: old, driftPpm: 500_000 });
+  world.begin({ id: 'behind', kind: 'clock', node: voter, driftPpm: -500_000 });
+  world.lift('mute');
+  await waitUntil(() => observer.replicas.get(old)!.isRaftLeader());
+  if (hasLocks()) t.count('leads again in time');
+  world.lift('prepare');
+  if (prepares === 'cut') {
+    // Without a majority, the old holder cannot apply the new lease before the prepare arrives.
+    world.begin({ id: 'hold', kind: 'clog', from: old, to: voter });
+    await t.sleep(3 * REPEAT_MS + 10);
+    world.lift('hold');
+  }
+  addClientAt(next, 'audit', [{ key: 'k0' }, { key: 'k1' }], 20);
+  await t.sleep(300);
+  world.heal();
+  await cluster.audit();
+}
+
+export const scenarios: readonly Scenario[] = [
+  {
+    name: 'chardonnay/chaos',
+    // The timeout is shorter than a lease, so a failover makes transactions lose their other locks.
+    defaults: { clients: 6, keys: 4, operations: 10, giveUpMs: 100 },
+    atLeast: { commits: 30, aborts: 2, snapshots: 50, crashes: 3 },
+    probes: [{ name: 'a message was lost', within: 5, seen: seen.lost }],
+  },
+  {
+    name: 'chardonnay/quiet',
+    description: 'clients transfer money without any faults',
+    defaults: { replicas: 1, hasObserver: false },
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'chardonnay/contention',
+    description: 'eight clients compete for the accounts, while another node reads snapshots',
+    defaults: { replicas: 1 },
+    atLeast: { operations: 120, snapshots: 35 },
+    plan: (stream, params) => ({
+      clients: drawBankClients(stream, { ...params, clients: 8, thinkMs: 0 }),
+    }),
+    run: (t) =>
+      t.expectDone('nobody waits in a circle', 5000, t.clientsDone(), () => ({
+        message: 'the clients did not finish in 5000 ms without faults, which suggests deadlocks',
+        kind: 'transactions wait for each other until locks are dropped',
+      })),
+  },
+  {
+    name: 'chardonnay/stalled',
+    description: 'the epoch service is down for so long that transactions lose their locks',
+    defaults: { replicas: 1, clients: 8, keys: 3, thinkMs: 20 },
+    atLeast: { operations: 60, aborts: 2, commits: 30 },
+    plan(stream) {
+      const random = stream('outages');
+      let untilMs = 100;
+      const faults = [0, 1, 2].map((i): FaultAction => {
+        const atMs = untilMs + random.between(20, 100);
+        untilMs = atMs + random.between(1100, 1900);
+        return { id: `outage${i}`, kind: 'crash', node: 'epochs', atMs, untilMs };
+      });
+      return { faults };
+    },
+  },
+  {
+    name: 'chardonnay/impatient',
+    description: "lock requests are so slow that a transaction's earlier locks time out",
+    // The faults select the reference implementation's messages by name.
+    isGraded: false,
+    defaults: { replicas: 1, clients: 8, keys: 4, thinkMs: 5, giveUpMs: 50 },
+    atLeast: { operations: 110, aborts: 20, commits: 50 },
+    plan: () => ({
+      faults: [
+        { id: 'late', kind: 'delay', atMs: 0, types: ['lock', 'lock.reply'], extraMs: [0, 30] },
+        // This delay is long enough for another transaction to use both keys in between.
+        { id: 'later', kind: 'delay', atMs: 0, types: ['lock'], extraMs: [60, 120], ppm: 100_000 },
+      ],
+    }),
+  },
+  {
+    name: 'chardonnay/unheard',
+    description: 'leaders cannot reach their followers, but still have their leases and clients',
+    defaults: { clients: 6, keys: 4, operations: 25, thinkMs: 40, giveUpMs: 100 },
+    atLeast: { operations: 150, aborts: 5, commits: 80 },
+    plan(stream, params) {
+      const random = stream('outages');
+      const copies = { kind: 'duplicate', atMs: 0, laterMs: [0, 300], ppm: 100_000 } as const;
+      let untilMs = 600;
+      const cuts = ['r0', 'r1', 'r0', 'r1'].map((range): FaultAction => {
+        const atMs = untilMs + random.between(20, 300);
+        untilMs = atMs + random.between(300, 900);
+        const [from, to] = [{ select: `leader of ${range}` }, layoutOf(params).ranges[range]!];
+        return { id: `${range} at ${atMs}`, kind: 'cut', atMs, untilMs, from, to };
+      });
+      const types = ['lock', 'prepare', 'decision'];
+      return { faults: [{ id: 'twice', ...copies, types }, ...cuts] };
+    },
+  },
+  {
+    name: 'chardonnay/cut-off',
+    description: 'a leader is cut off with a client, and must not serve stale snapshots',
+    // Both the lease and its last epoch are long enough for an overeager successor to write in
+    // them.
+    defaults: { epochMs: 100, leaseEpochs: 20 },
+    atLeast: { operations: 100 },
+    plan(stream, params) {
+      const read = { op: 'read', steps: [{ key: 'k0' }], thinkMs: 5 };
+      const [first, ...writers] = drawBankClients(stream, { ...params, keys: 2, thinkMs: 300 });
+      const reader = { ...first!, intents: Array.from({ length: 60 }, () => read) };
+      const others = [...layoutOf(params).ranges['r0']!, ...writers.map(({ id }) => id)];
+      const between = [{ select: 'leader of r0' }, others] as const;
+      // The cut may come just after a renewal, before the followers know that it has committed.
+      const atMs = stream('cut').between(1000, 1600);
+      return {
+        profile: 'steady',
+        clients: [reader, ...writers],
+        faults: [{ id: 'cut', kind: 'cut', atMs, untilMs: atMs + 3000, between }],
+      };
+    },
+  },
+  {
+    name: 'chardonnay/old-holder',
+    description: 'a former lease holder leads Raft again before it learns of the new lease',
+    isGraded: false,
+    defaults: { ranges: 1, leaseEpochs: 200, giveUpMs: 10_000, keys: 2 },
+    atLeast: { 'leads again in time': 1 },
+    plan: () => ({ profile: 'steady', clients: [] }),
+    run: (t, cluster) => bringBackOldHolder(t, cluster, 'clog'),
+  },
+  {
+    name: 'chardonnay/old-vote',
+    basedOn: 'chardonnay/old-holder',
+    description: 'a former lease holder logs a prepare, and its vote reaches the client',
+    run: (t, cluster) => bringBackOldHolder(t, cluster, 'cut'),
+  },
+  {
+    name: 'chardonnay/crash-points',
+    description: 'a client or a range crashes at each step, and a table shows the outcomes',
+    defaults: { replicas: 1 },
+    plan(_, params) {
+      const startMs = (i: number): number => CRASH_PERIOD_MS * i + 300;
+      const clients = POINTS.map((_point, i): ClientPlan => {
+        const intents = [waitFor(startMs(i)), { ...TRANSFER, thinkMs: 0 }];
+        return { id: `c${i}`, settings: {}, intents };
+      });
+      const faults = POINTS.map((point, i): FaultAction => {
+        // A restarted client repeats its operations, so it stays down until the table is complete.
+        const isClient = clientCrashPoints.includes(point);
+        const [node, downMs] = isClient ? [`c${i}`, 10_000] : [replicasOf(params), 300];
+        return { id: point, kind: 'crash-point', node, point, atMs: startMs(i), downMs };
+      });
+      return { profile: 'steady', clients, faults };
+    },
+    async run(t, cluster) {
+      for (const point of POINTS) {
+        const { outcomes } = cluster.observer.state();
+        await t.sleep(700);
+        const soon = cluster.observer.state();
+        await t.sleep(CRASH_PERIOD_MS - 700);
+        const later = cluster.observer.state();
+        t.row({
+          'a node crashes': `at ${point}`,
+          'soon afterwards': transactionsText(soon, outcomes.length),
+          'a second later': transactionsText(later, outcomes.length),
+        });
+        const keys = later.blocked.join(', ');
+        t.expectInTime('locks are free again', keys === '', () => ({
+          message: `these keys are still locked 1700 ms after a crash at ${point}: ${keys}`,
+          kind: `${keys} locked`,
+        }));
+      }
+      await cluster.audit();
+    },
+  },
+  {
+    name: 'chardonnay/snapshot',
+    description: 'a node reads snapshots while only one range knows that a transfer has committed',
+    isGraded: false,
+    defaults: { replicas: 1 },
+    plan() {
+      const transfers = Array.from({ length: 3 }, () => ({ ...TRANSFER, thinkMs: 50 }));
+      const delay = { kind: 'delay', atMs: 0, types: ['decision'], extraMs: [40, 40] } as const;
+      return {
+        profile: 'steady',
+        clients: [{ id: 'c0', settings: {}, intents: [waitFor(100), ...transfers] }],
+        faults: [{ id: 'late', ...delay, to: 'r1-0' }],
+      };
+    },
+  },
+  {
+    name: 'chardonnay/old-snapshots',
+    description: 'clients read snapshots of the previous epoch, which are consistent but stale',
+    expect: 'violation',
+    defaults: { readsSnapshots: true, thinkMs: 0 },
+  },
+];

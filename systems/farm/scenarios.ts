@@ -1,0 +1,231 @@
+/** The scenarios that FaRM has in addition to the standard ones. */
+import {
+  type ClientLoad,
+  crashAtEach,
+  drawBankClients,
+  type DrawStream,
+  fleet,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+  tellCrashes,
+  transfer,
+} from '../../harness/index.ts';
+import type { FaultAction, Random } from '../../sim/index.ts';
+import { type ClusterParams, connectToSurvivor, layoutOf } from './cluster.ts';
+import { coordinatorCrashPoints, type FarmEvent } from './contract.ts';
+import { initialReplicasOf, type Layout } from './manager.ts';
+import { expectRecovered, type FarmObserver } from './observer.ts';
+import type { FarmLayers } from './reference.ts';
+import { SLOW_CPU } from './server.ts';
+
+type Params = SystemParams<ClusterParams, ClientLoad>;
+type FarmScenario = SystemScenario<Params, FarmLayers, FarmObserver, FarmEvent>;
+type Plan = ReturnType<NonNullable<FarmScenario['plan']>>;
+
+/** The crash points of a machine: those of its coordinator, and those of its regions. */
+export const crashPoints: readonly string[] = [
+  ...coordinatorCrashPoints,
+  'primary:applied',
+  'primary:opened',
+];
+
+/** Runs the final audit and the checks of recovery. Unlike in chaos, a lost region is no excuse. */
+const run: NonNullable<FarmScenario['run']> = async (t, cluster) => {
+  await cluster.audit();
+  await expectRecovered(t, cluster.observer);
+};
+
+/** The records that scenarios delay, so that failures interrupt more commits and recoveries. */
+const SLOW = ['COMMIT-BACKUP', 'COMMIT-PRIMARY', 'TRUNCATE', 'RECOVERY-VOTE', 'COMMIT-RECOVERY'];
+
+/**
+ * In two of three runs, these faults make CPUs process records long after their acknowledgement.
+ */
+const slowCpus: readonly FaultAction[] = fleet('late', 4).map((id) => ({
+  ...{ id, kind: 'buggify', atMs: 0, untilMs: 1000, points: [SLOW_CPU] },
+}));
+
+/**
+ * Draws up to `count()` replicas of each region to crash, and spares one replica of every region.
+ */
+function drawVictims(
+  layout: Layout,
+  regions: readonly string[],
+  random: Random,
+  count: () => number,
+): string[] {
+  const victims = new Set<string>();
+  const isLastReplica = (machine: string): boolean =>
+    regions.some((region) => {
+      const left = initialReplicasOf(layout, region).filter((other) => !victims.has(other));
+      return left.length === 1 && left[0] === machine;
+    });
+  for (const region of regions) {
+    const candidates = random.shuffle(initialReplicasOf(layout, region)).slice(0, count());
+    for (const machine of candidates) if (!isLastReplica(machine)) victims.add(machine);
+  }
+  return [...victims];
+}
+
+/** Crashes f replicas of each region, while some kinds of record are slow. */
+function planFailures(stream: DrawStream, params: Params): Plan {
+  const random = stream('failures');
+  const delays = SLOW.filter(() => random.chance(1, 2)).map((type): FaultAction => {
+    const extraMs: [number, number] = [0, random.pick([50, 500])];
+    return { id: type, kind: 'delay', atMs: 0, untilMs: 1500, types: [type], extraMs };
+  });
+  // Machines learn of a configuration at different times, but none loses its lease through that.
+  const extraMs: [number, number] = [0, params.leaseMs / 2];
+  delays.push({ id: 'news', kind: 'delay', atMs: 0, types: ['ask.reply'], extraMs });
+  // A recovering primary may crash before its backups have received its state.
+  if (params.backups > 1 && stream('states').chance(1, 2)) {
+    const times = { atMs: 0, untilMs: 1500, extraMs: [100, 300] } as const;
+    delays.push({ id: 'states', kind: 'delay', ...times, types: ['REPLICATE-TX-STATE'] });
+  }
+  const layout = layoutOf(params);
+  const victims = drawVictims(layout, random.shuffle(layout.regions), random, () => params.backups);
+  let nextMs = random.between(50, 400);
+  const crashes = victims.map((node): FaultAction => {
+    const crash = { id: `crash ${node}`, atMs: nextMs, node };
+    const [point, isAtPoint] = [random.pick(crashPoints), random.chance(1, 2)];
+    // The next crash is simultaneous, before the detection, during the recovery, or after it.
+    nextMs += random.pick([0, 20, 150, 300]);
+    if (!isAtPoint) return { ...crash, kind: 'crash' };
+    return { ...crash, kind: 'crash-point', point, downMs: 600 };
+  });
+  const clients = drawBankClients(stream, { ...params, thinkMs: 5 });
+  return { clients, faults: [...delays, ...slowCpus, ...crashes] };
+}
+
+/** Crashes replicas while slow links keep the records of a commit from some of the survivors. */
+function planHalfKnown(stream: DrawStream, params: Params): Plan {
+  const random = stream('failures');
+  const layout = layoutOf(params);
+  const { machines, regions } = layout;
+  // With the longest delay, records arrive after the failure has been detected.
+  const ms = random.pick([40, 80, 400]);
+  const slowTypes = random.pick([2, SLOW.length]);
+  const times = { atMs: 0, untilMs: 400, extraMs: [ms / 2, ms] } as const;
+  const delays = machines.flatMap((from) => {
+    const receivers = random.shuffle(machines).slice(0, 3);
+    return receivers.map((to): FaultAction => {
+      const types = random.shuffle(SLOW).slice(0, slowTypes);
+      return { id: `${from}-${to}`, kind: 'delay', ...times, from, to, types };
+    });
+  });
+  const atMs = random.between(40, 120);
+  const victims = drawVictims(layout, regions, random, () => random.between(1, params.backups));
+  const crashes = victims.map((node): FaultAction => {
+    return { id: node, kind: 'crash', atMs: atMs + random.between(0, 10), node };
+  });
+  return { faults: [...delays, ...slowCpus, ...crashes] };
+}
+
+/**
+ * Cuts off the primary of `k0` with an application that keeps reading it, while others write it.
+ */
+function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
+  const layout = layoutOf(params);
+  const primary = initialReplicasOf(layout, layout.regionOf('k0'))[0]!;
+  const random = stream('cut');
+  // After its one long pause, the application returns when the others have already reconfigured.
+  const pauseAt = driftPpm === 0 ? random.below(120) : Infinity;
+  const reads = Array.from({ length: 300 }, (_, i) => {
+    return { op: 'read', steps: [{ key: 'k0' }], thinkMs: i === pauseAt ? 700 : 5 };
+  });
+  const clients = drawBankClients(stream, { ...params, keys: 2 }).map((client, i) =>
+    layout.machines[i] === primary ? { ...client, intents: reads } : client,
+  );
+  const inside = [primary, clients[layout.machines.indexOf(primary)]!.id];
+  const all = [...layout.managers, ...layout.machines, ...clients.map(({ id }) => id)];
+  const groups = [inside, all.filter((id) => !inside.includes(id))];
+  const faults: FaultAction[] = [
+    { id: 'cut', kind: 'partition', atMs: 100, groups, untilMs: random.between(1500, 2500) },
+  ];
+  if (driftPpm !== 0) faults.push({ id: 'slow', kind: 'clock', atMs: 0, node: primary, driftPpm });
+  return { profile: 'steady', clients, faults };
+}
+
+export const scenarios: readonly FarmScenario[] = [
+  // An application gives up the transaction that is in progress when its machine fails.
+  { name: 'farm/chaos', atLeast: { operations: 80, commits: 80, aborts: 10, recoveries: 1 } },
+  ...['crash-at-point', 'isolate-role', 'late-duplicates', 'near-timeouts', 'delay-then-cut'].map(
+    (kind) => ({ name: `farm/${kind}`, atLeast: { operations: 80 } }),
+  ),
+  {
+    name: 'farm/quiet',
+    description: 'applications transfer money without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'farm/failures',
+    description: 'each region loses one replica, while some records are delayed',
+    defaults: { machines: 6, backups: 1, clients: 6, keys: 8, operations: 18 },
+    atLeast: { operations: 90, recoveries: 2, crashes: 2 },
+    probes: [{ name: 'a crash point was reached', within: 5, seen: seen.crashPoint }],
+    plan: planFailures,
+    run,
+  },
+  {
+    name: 'farm/one-by-one',
+    basedOn: 'farm/failures',
+    description: 'each region loses two replicas, sometimes during an earlier recovery',
+    defaults: { machines: 9, backups: 2, clients: 9, operations: 12 },
+  },
+  {
+    name: 'farm/half-known',
+    description: 'regions lose replicas while only some replicas have the records of a commit',
+    defaults: { machines: 6, regions: 2, clients: 6, keys: 8, operations: 4, thinkMs: 0 },
+    atLeast: { operations: 20, recoveries: 1, crashes: 2 },
+    plan: planHalfKnown,
+    run,
+  },
+  {
+    name: 'farm/cut-off',
+    description: 'a primary is cut off with an application, which must not read stale values',
+    defaults: { leaseMs: 400 },
+    plan: (stream, params) => planCutOff(stream, params),
+    run,
+  },
+  {
+    name: 'farm/crash-points',
+    description: 'a machine crashes at each step of a commit, and a table shows the outcomes',
+    // Each crash removes a machine permanently.
+    defaults: { machines: 13, regions: 2, backups: 3 },
+    plan(_, params) {
+      const faults = crashAtEach(fleet('s', params.machines), crashPoints);
+      // The last crash point is reached only in a recovery, which this crash triggers.
+      const failure = { id: 'failure', kind: 'crash', node: 's8' } as const;
+      const atMs = faults.at(-1)!.atMs;
+      return { profile: 'steady', clients: [], faults: [...faults, { ...failure, atMs }] };
+    },
+    async run(t, cluster) {
+      const { observer } = cluster;
+      const state = () => observer.state();
+      await tellCrashes(t, transfer('k0', 'k1'), (env) => connectToSurvivor(env, observer), state);
+      await run(t, cluster);
+    },
+  },
+  {
+    name: 'farm/slow-clock',
+    description: "a cut-off primary's clock runs at half speed, so it overestimates its lease",
+    expect: 'violation',
+    // The lease is long enough for the others to write before the slow clock ends it.
+    defaults: { leaseMs: 800 },
+    plan: (stream, params) => planCutOff(stream, params, -500_000),
+    run,
+  },
+  {
+    name: 'farm/lost-region',
+    description: 'all replicas of a region crash at once, which is more than FaRM tolerates',
+    expect: 'violation',
+    defaults: { operations: 10 },
+    plan(_, params) {
+      const node = initialReplicasOf(layoutOf(params), 'r0');
+      return { faults: [{ id: 'all', kind: 'crash', atMs: 200, node }] };
+    },
+    run,
+  },
+];

@@ -1,0 +1,194 @@
+import {
+  type ClusterState,
+  type ClusterView,
+  clusterView,
+  type DataTable,
+  type FieldsView,
+  type MessagesView,
+  type PackView,
+  type ShardOwners,
+  type Tone,
+  transfer,
+} from '../../harness/index.ts';
+import { type ClusterParams, layoutOf } from './cluster.ts';
+import type {
+  LockReply,
+  ObjectRead,
+  TransactionAtRegion,
+  TransactRequest,
+  WriteRecord,
+} from './contract.ts';
+import { type Configuration, initialReplicasOf, replicasOf } from './manager.ts';
+import type { RecoveryVote } from './recovery.ts';
+import type { RegionState } from './region.ts';
+
+/** The fields that a machine shows. */
+interface Shown {
+  readonly is: 'member' | 'recovering' | 'out';
+  readonly configuration: number;
+}
+
+/** A record in a log. */
+interface Logged<Content> {
+  readonly content: Content;
+}
+
+const TONES: Readonly<Record<Shown['is'], Tone>> = {
+  member: 'good',
+  recovering: 'warn',
+  out: 'bad',
+};
+
+/** Returns the replicas of each region in the latest configuration that the manager has sent. */
+function readRegions({ params, messages }: ClusterState<Shown>): ShardOwners {
+  if (!('machines' in params)) return { owners: [] };
+  const layout = layoutOf(params as unknown as ClusterParams);
+  const latest = messages.findLast(({ type, content }) => type === 'ask.reply' && content);
+  const configuration = latest?.content as Configuration | undefined;
+  const owners = layout.regions.map((id) => {
+    const replicas = configuration
+      ? replicasOf(layout, configuration, id)
+      : initialReplicasOf(layout, id);
+    const shards = replicas.map(
+      (machine, i) => ({ id: machine, tone: i === 0 ? 'strong' : 'quiet' }) as const,
+    );
+    return { id, shards };
+  });
+  return { owners };
+}
+
+/**
+ * The records of a commit, each with whether it needs the receiver's CPU before it can continue.
+ */
+const COMMIT_STEPS = {
+  LOCK: true,
+  'COMMIT-BACKUP': false,
+  'COMMIT-PRIMARY': false,
+  TRUNCATE: false,
+};
+
+/** Returns the machines that have received each record of the latest commit. */
+function readCommit({ messages }: ClusterState<Shown>): DataTable {
+  const recent = messages.slice(-400);
+  const txOf = (content: unknown) => (content as Logged<TransactionAtRegion>).content.tx;
+  const lock = recent.findLast(({ type }) => type === 'LOCK');
+  const rows = Object.entries(COMMIT_STEPS).map(([id, needsCpu]) => {
+    const records = recent.filter(
+      (m) => lock && m.type === id && txOf(m.content) === txOf(lock.content),
+    );
+    const receivers = [...new Set(records.map(({ to }) => to))].toSorted().join(' ');
+    return {
+      id,
+      cells: [
+        receivers,
+        { text: needsCpu ? 'CPU' : 'NIC', tone: needsCpu ? 'warn' : 'quiet' },
+      ] as const,
+    };
+  });
+  return { columns: ['record', 'stored at', 'awaits'], rows };
+}
+
+const cluster: ClusterView = clusterView<Shown>({
+  layout: 'groups',
+  groupOf: (id) => (id === 'manager' ? undefined : 'Machines'),
+  isHidden: (id) => id === 'auditor',
+  background: ['ask', 'ack'],
+  node({ id, isClient, fields: { is, configuration } }) {
+    if (id === 'manager') return { role: 'grants leases' };
+    if (isClient) return { role: 'application' };
+    if (is === undefined) return {};
+    return {
+      role: is === 'out' ? 'removed' : is,
+      tone: TONES[is],
+      detail: `config ${configuration}`,
+    };
+  },
+  narrate({ id, fields: { is, configuration } }, before) {
+    if (is === before.is) return undefined;
+    if (is === 'out') return `${id} learns that it has been removed.`;
+    return is === 'recovering'
+      ? `${id} learns of configuration ${configuration}, and stops serving.`
+      : `${id} resumes in configuration ${configuration}.`;
+  },
+  playground: {
+    scenario: 'farm/quiet',
+    seed: '1',
+    params: { machines: 4, regions: 2, backups: 1, clients: 2, thinkMs: 400, chaosMs: 5000 },
+  },
+  requests: [
+    { label: 'Transfer from k0 to k1', intent: { ...transfer('k0', 'k1'), thinkMs: 0 } },
+    { label: 'Read k0', intent: { op: 'read', steps: [{ key: 'k0' }], thinkMs: 0 } },
+    {
+      label: 'Read k0 and k1',
+      intent: { op: 'audit', steps: [{ key: 'k0' }, { key: 'k1' }], thinkMs: 0 },
+    },
+  ],
+  panels: [
+    {
+      kind: 'shards',
+      title: 'Regions',
+      caption: 'the first replica is the primary',
+      read: readRegions,
+    },
+    {
+      kind: 'table',
+      title: 'Latest commit',
+      caption: "NIC: the receiver's network card acknowledges, without its CPU",
+      read: readCommit,
+    },
+  ],
+});
+
+const timeline: FieldsView = {
+  kind: 'fields',
+  title: 'Machines',
+  fields: ['is', 'configuration', 'transaction', 'state'].map((name) => ({ name })),
+  strip: { field: 'is', tones: TONES, beside: { name: 'configuration' } },
+  story: [
+    { field: 'is', becomes: 'recovering', words: 'stops', beside: { name: 'configuration' } },
+    { field: 'is', becomes: 'out', words: 'learns that it was removed' },
+    { field: 'state', becomes: 'ABORTED', words: 'aborts', beside: { name: 'transaction' } },
+  ],
+};
+
+const keysOf = ({ writes }: WriteRecord): string => writes.map(({ key }) => key).join(', ');
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    transact: ({ steps }: TransactRequest) => steps.map(({ key }) => key).join(', '),
+    'transact.reply': (values?: readonly number[] | string) =>
+      typeof values === 'object' ? `read ${values.join(', ')}` : 'not a member',
+    read: ({ key }: { readonly key: string }) => `read ${key}`,
+    'read.reply': (object?: ObjectRead) => {
+      if (object === undefined) return 'not serving';
+      return object.isLocked ? 'locked' : `${object.value}, version ${object.version}`;
+    },
+    LOCK: ({ content }: Logged<WriteRecord>) => `lock ${keysOf(content)}`,
+    'LOCK-REPLY': ({ content: { tx, isLocked } }: Logged<LockReply>) =>
+      isLocked ? 'locked' : { short: 'no', told: `cannot lock for ${tx}, because of a conflict` },
+    'COMMIT-BACKUP': ({ content }: Logged<WriteRecord>) => `back up ${keysOf(content)}`,
+    'COMMIT-PRIMARY': ({ content: { tx } }: Logged<TransactionAtRegion>) => ({
+      short: 'commit',
+      told: `commits ${tx} at the primaries, because all backups have it`,
+    }),
+    ABORT: () => 'abort',
+    TRUNCATE: () => 'truncate',
+    ack: () => 'stored',
+    ask: () => 'renew lease',
+    'ask.reply': ({ epoch, isCommitted }: Configuration) =>
+      `config ${epoch}${isCommitted ? '' : ': stop'}`,
+    'NEED-RECOVERY': ({ content: { region, known } }: Logged<RegionState>) =>
+      `${region}: ${known.length} to recover`,
+    'REPLICATE-TX-STATE': ({ content: { region } }: Logged<RegionState>) => `state of ${region}`,
+    'REQUEST-VOTE': ({ content: { region } }: Logged<TransactionAtRegion>) => `vote of ${region}?`,
+    'RECOVERY-VOTE': ({ content: { tx, region, vote } }: Logged<RecoveryVote>) => ({
+      short: vote,
+      told: `votes "${vote}" on ${tx} for ${region}`,
+    }),
+    'COMMIT-RECOVERY': ({ content: { tx } }: Logged<TransactionAtRegion>) => `commit ${tx}`,
+    'ABORT-RECOVERY': ({ content: { tx } }: Logged<TransactionAtRegion>) => `abort ${tx}`,
+  },
+};
+
+export const views: readonly PackView[] = [cluster, timeline, messageLabels];
