@@ -30,7 +30,7 @@ test('a removed machine does not count acknowledgements once its lease has expir
   expect((await runScenario(chaos, 1893)).result.verdict).toBe('pass');
 });
 
-test('if all replicas of a region are silent, the manager keeps the one it heard last', async () => {
+test("of a region's silent replicas, the manager keeps the one it heard last", async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
   const lost = 'a region was lost';
 
