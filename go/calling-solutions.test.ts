@@ -2,10 +2,19 @@ import { describe, expect, test } from 'vitest';
 import { inspectCode } from '../harness/run/node-target.ts';
 import { loaders, userModules } from '../scenarios/node-catalogue.ts';
 import { inferOutcome } from './clients.ts';
+import { diagnose } from './diagnosis.ts';
 import { idCountersIn } from './node-counters.ts';
 import { watchRetries } from './retry-watch.ts';
 import { decodeServiceSnapshot, encodeServiceSnapshot } from './saver.ts';
-import { edited, fixedLeader, hasGo, labsOf2024, open, run } from './testing/node-solutions.ts';
+import {
+  edited,
+  fixedLeader,
+  hasGo,
+  labsOf2024,
+  open,
+  run,
+  withFiles,
+} from './testing/node-solutions.ts';
 import type { ShardConfig } from '../shardkv/index.ts';
 import type { Peer } from '../sim/index.ts';
 
@@ -48,6 +57,30 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
   test("finds an older clerk's Put that does not replace the value", async () => {
     const module = edited(labsOf2024, 'kvraft/client.go', 'value, "Put")', 'value, "Append")');
     expect(await run(module, 'kvraft/basic')).toMatchObject({ check: 'Put replaces the value' });
+  });
+
+  test('gives a group of an older edition more than 2 s to fetch its shards', async () => {
+    const poll = 'kv.config = next\n\t\ttime.Sleep(';
+    const slow = edited(labsOf2024, 'shardkv/server.go', `${poll}20`, `${poll}8000`);
+    const { check, simMs } = await run(slow, 'shardkv/join-leave', { params: { rules: 'course' } });
+    // The fixture loses its data in a crash, which the test notices only after the change.
+    expect(check).toBe('data is intact');
+    expect(simMs).toBeGreaterThan(8000);
+  });
+
+  test('names the call of a sharded clerk that never asks for a new configuration', async () => {
+    const query = 'for {\n\t\tconfig, reply := ck.ctrlers.Query(-1), Reply{}';
+    const once =
+      'for ; first.Num == 0; first = ck.ctrlers.Query(-1) {\n}\nfor {\nconfig, reply := first, Reply{}';
+    const stale = withFiles(edited(labsOf2024, 'shardkv/server.go', query, once), {
+      'shardkv/first.go':
+        'package shardkv\nimport "6.5840/shardctrler"\nvar first shardctrler.Config',
+    });
+    const target = await open(stale, 'shardkv/join-basic');
+    const report = await target.run({ from: { seed: '1' }, isTraced: true });
+    expect(diagnose(report).join('\n')).toMatch(
+      /is stuck in its get of "k\d+": at shardkv\/server\.go:\d+ it has called ShardKV\.Get on g1\.s0 \d+ times/,
+    );
   });
 
   test('starts a package-level id counter at a random value, and says so', async () => {
