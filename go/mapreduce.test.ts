@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { RunResult } from '../harness/judge/result.ts';
@@ -42,6 +43,20 @@ describe.skipIf(!hasGo)('lab 1 in Go (skipped without Go)', () => {
     const source = `package mr\nimport "net/rpc"\nvar _ = ${name}`;
     const module = withFiles(oneWorker, { 'mr/more.go': source });
     await expect(open(module, 'mapreduce/wc')).rejects.toThrow(message);
+  });
+
+  test('may use a socket name without a directory, as the first skeleton of 2020 does', async () => {
+    const source = readFileSync(path.join(oneWorker, 'mr/mr.go'), 'utf8');
+    const module = withFiles(oneWorker, {
+      'mr/mr.go': source
+        .replaceAll('/var/tmp/master', 'mr-socket')
+        .replace(
+          /net\.Listen\("unix", "mr-socket"\)/,
+          'if _, err := $&; err != nil { panic(err) }',
+        ),
+    });
+    const { verdict, reason } = await run(module, 'mapreduce/wc', { params: { words: 60 } });
+    expect({ verdict, reason }).toEqual({ verdict: 'pass' });
   });
 
   test('gets more time in chaos while the job makes progress', async () => {

@@ -48,10 +48,13 @@ export class SocketTable {
     this.fileSystem = fileSystem;
   }
 
-  /** Registers a listener. Returns its address, in which port 0 is replaced by a free port. */
+  /** Registers a listener. Returns its address, with an absolute path or with a port other than 0. */
   bind({ id, incarnation }: Env, network: string, requested: string): string {
     const isUnix = network.startsWith('unix');
-    const address = isUnix ? requested : requested.replace(/:0?$/, () => `:${this.nextPort++}`);
+    // Go's network stub for WebAssembly rejects a socket path without a directory.
+    const address = isUnix
+      ? this.fileSystem.resolve(requested)
+      : requested.replace(/:0?$/, () => `:${this.nextPort++}`);
     const key = this.keyOf(network, address);
     const file = isUnix && this.createSocketFile(key) ? key : undefined;
     this.listeners.set(key, { node: id, incarnation, file });

@@ -43,6 +43,18 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     expect([outcome!.status, outcome!.reason]).toEqual(['passed', undefined]);
   });
 
+  test('a memory test has time for millions of goroutine switches', async () => {
+    const source = `package raft
+      import "testing"
+      func TestMemMany(t *testing.T) {
+        ping, pong := make(chan int), make(chan int)
+        go func() { for n := range ping { pong <- n } }()
+        for i := 0; i < 2000000; i++ { ping <- i; <-pong }
+      }`;
+    const module = withFiles(courseTests, { 'raft/memory_test.go': source });
+    expect(await runsOf(module, '--run', 'MemMany')).toMatchObject([{ status: 'passed' }]);
+  });
+
   test('a rare race fails with the same seeds after prints are added', async () => {
     const args = ['--lab', '2B', '--count', '40'];
     const quiet = await runsOf(courseTests, ...args);

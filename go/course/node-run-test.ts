@@ -15,6 +15,13 @@ export const DEFAULT_TIMEOUT_MS = 150_000;
 /** The limit for the CPU time of a run, in ms, as runtime/work.go estimates it. */
 const MAX_WORK_MS = 90_000;
 
+/**
+ * The mean virtual time of a goroutine switch, in ns. Normally an RPC takes about as long as under
+ * the race detector, which the course uses for grading. The memory tests of lab 2 make up to a
+ * million RPCs in a row, which only fits into their time limit at the speed of plain Go.
+ */
+const SWITCH_NS = { normal: 50_000, memoryTest: 5000 } as const;
+
 /** A run is stopped once its output exceeds this size, so that it cannot fill the disk. */
 const MAX_OUTPUT_BYTES = 2 ** 30;
 
@@ -96,6 +103,9 @@ function environmentOf({ test, seed, timeoutMs, isStress }: TestRun): NodeJS.Pro
     FAULTLAB_SEED: `${test.name} ${seed}`,
     FAULTLAB_TIMEOUT_MS: String(timeoutMs),
     FAULTLAB_MAX_WORK_MS: String(MAX_WORK_MS),
+    FAULTLAB_SWITCH_NS: String(
+      SWITCH_NS[test.name.startsWith('TestMem') ? 'memoryTest' : 'normal'],
+    ),
     FAULTLAB_STRESS: isStress ? '1' : '0',
     GOMAXPROCS: '1',
     GODEBUG: 'asyncpreemptoff=1,gcstoptheworld=1',

@@ -10,11 +10,6 @@
 package runtime
 
 const (
-	// The mean virtual time of one goroutine switch, in ns. Time must pass while goroutines run, or
-	// a client that retries without sleeping would stop the clock. The value makes an RPC take about
-	// as long as it does under the race detector, which the course uses for grading.
-	faultlabSwitchNs = 50_000
-
 	// Waiting goroutines would run on other cores, so they make switches cheaper, up to this factor.
 	faultlabCores = 4
 
@@ -44,8 +39,11 @@ var faultlab struct {
 	isTurnTaken bool
 	startNs     int64
 	deadlineNs  int64
-	switches    uint64
-	goroutines  int
+	// The mean virtual time of one goroutine switch. Time must pass while goroutines run, or a
+	// client that retries without sleeping would stop the clock.
+	switchNs   uint64
+	switches   uint64
+	goroutines int
 	// The thread that ran the latest turn. The watchdog sends its signal there.
 	thread muintptr
 
@@ -71,6 +69,7 @@ func faultlabStart() {
 	faultlab.startNs = faketime
 	faultlab.deadlineNs = faketime + faultlabSetting("FAULTLAB_TIMEOUT_MS")*1_000_000
 	faultlabWork.maxNs = faultlabSetting("FAULTLAB_MAX_WORK_MS") * 1_000_000
+	faultlab.switchNs = uint64(faultlabSetting("FAULTLAB_SWITCH_NS"))
 	faultlabIsStress = faultlabSetting("FAULTLAB_STRESS") == 1
 
 	gp := getg()
@@ -111,7 +110,7 @@ func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
 // digits of the time as random numbers.
 func faultlabSwitchCost() int64 {
 	waiting := max(1, faultlabQueue.length)
-	mean := faultlabSwitchNs / min(waiting, faultlabCores)
+	mean := faultlab.switchNs / min(waiting, faultlabCores)
 	mean = mean * faultlabFullQueue / max(waiting, faultlabFullQueue)
 	return 1 + int64(faultlabSchedule.below(2*max(mean, faultlabMinSwitchNs)))
 }
