@@ -3,7 +3,9 @@ import {
   type ChaosPlan,
   type ClientLoad,
   type ClientPlan,
+  drawClients,
   drawTextClients,
+  drawTexts,
   type DrawStream,
   fleet,
   planChaos,
@@ -224,13 +226,19 @@ const plainReads: ZooKeeperScenario = {
   name: 'zookeeper/plain-reads',
   description: 'reads without sync are not linearizable, because followers lag',
   expect: 'violation',
+  // Clients choose their servers at random, and a stale read needs two different ones.
+  defaults: { clients: 16, keys: 1 },
   clientSide: readsWithoutSync,
   plan: (stream, params) => ({
-    clients: drawTextClients(stream, { ...params, keys: 1 }),
-    // Whichever server leads, one of its followers is behind.
+    // One client writes. The others only read, so that they never wait for the log.
+    clients: drawClients(stream, params.clients, (random, i) =>
+      drawTexts(random, [i === 0 ? 'append' : 'get'], params),
+    ),
+    // Whichever server leads, one of its followers is behind. The delay must stay below the
+    // network's RPC timeout, or no leader is ever elected.
     faults: fleet('s', params.servers).map((from, i, servers) => {
       const to = servers[(i + 1) % servers.length]!;
-      return { id: `slow ${to}`, kind: 'delay', atMs: 0, from, to, extraMs: [100, 100] };
+      return { id: `slow ${to}`, kind: 'delay', atMs: 0, from, to, extraMs: [30, 30] };
     }),
   }),
 };

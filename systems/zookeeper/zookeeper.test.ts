@@ -25,3 +25,9 @@ test.each([
   const { result } = await runScenario({ ...scenario, layers }, 1);
   expect(result.reason).toContain(reason);
 });
+
+test.each(['plain-reads', 'paused-holder'])('%s violates linearizability', async (name) => {
+  const scenario = zookeeper.scenarios.find((one) => one.name === `zookeeper/${name}`)!;
+
+  expect((await runScenario(scenario, 1)).result.check).toBe('linearizable');
+});
