@@ -155,7 +155,7 @@ describe('a worker', () => {
     const split = { file: 'f', from: 10, to: 20 };
     const { failure } = await runScript({ assign: [{ ...map, split }], app: failing });
 
-    expect(failure).toContain('map of f, bytes 10 to 20, line 1 of it: no such word');
+    expect(failure).toContain('map of f, bytes 10 to 20, line 1 of the split: no such word');
   });
 
   test('reports bad lines and continues if skipping is allowed', async () => {
@@ -282,7 +282,7 @@ describe('a reduce task', () => {
     const files = { 'mr-0-1.2': torn, 'mr-1-1.5': pairs('a') };
     const run = await runScript({ assign: [reduce('all')], changes: [changes], files });
 
-    expect(run.failure).toContain('not whole');
+    expect(run.failure).toContain('is truncated');
   });
 });
 

@@ -146,8 +146,27 @@ describe('hints', () => {
     const folders = [...labs.map(({ name }) => name), ...shared];
     const ofWorld = worldHints.flatMap(({ checks }) => checks);
     const there = new Set([...folders.flatMap(checksIn), ...otherNames(), ...ofWorld]);
-    const told = packs.flatMap(({ hints = [] }) => hints.flatMap(({ checks }) => checks));
-    expect(told.filter((name) => !there.has(name))).toEqual([]);
+    const hinted = labs.flatMap(({ hints = [] }) => hints.flatMap(({ checks }) => checks));
+    expect(hinted.filter((name) => !there.has(name))).toEqual([]);
+  });
+
+  test('of the other systems refer only to checks that their sources name', () => {
+    const sources = ['../systems/', '../harness/'].flatMap((folder) => {
+      const root = new URL(folder, import.meta.url);
+      return readdirSync(root, { recursive: true, encoding: 'utf8' })
+        .filter((file) => file.endsWith('.ts') && !/(hints|\.test)\.ts$/.test(file))
+        .map((file) => readFileSync(new URL(file, root), 'utf8'));
+    });
+    // Remove the hints' own lists of check names, so that a hint cannot vouch for itself.
+    const text = sources.join('\n').replaceAll(/\bchecks: \[\s*['"][^\]]*\]/g, '');
+    const isNamed = (name: string): boolean =>
+      text.includes(`'${name}'`) || text.includes(`"${name}"`);
+    const hinted = packs
+      .filter(({ lab }) => lab === undefined)
+      .flatMap(({ hints = [] }) => hints.flatMap(({ checks }) => checks));
+
+    expect(hinted.length).toBeGreaterThan(0);
+    expect(hinted.filter((name) => !isNamed(name))).toEqual([]);
   });
 
   test('refer only to official tests that exist', () => {

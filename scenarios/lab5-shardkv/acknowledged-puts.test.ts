@@ -10,7 +10,7 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Ownership } from './ownership.ts';
 
-const KEPT = 'acknowledged puts are never lost';
+const KEPT = 'what is acknowledged is kept';
 
 /** Returns a shard view that holds key `a` at the given version, or no keys for version 0. */
 const having = (status: ShardView['status'], num: number, versions: number): ShardView => ({
