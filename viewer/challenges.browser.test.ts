@@ -13,10 +13,12 @@ import {
   type PartitionMove,
   type RequestMove,
 } from '../harness/live/moves.ts';
+import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { clusterViewOf } from '../report/cluster/default-view.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { Trace } from '../sim/index.ts';
+import { decodeRun, parseAddress } from './play/address.ts';
 import { describePages } from './testing/node-pages.ts';
 import { clickButton, sharedFragment, usePlayground } from './testing/node-playground.ts';
 
@@ -27,18 +29,16 @@ const challenges = packs.flatMap(({ lessons = [] }) =>
   lessons.flatMap(({ name, challenge }) => (challenge === undefined ? [] : [{ name, challenge }])),
 );
 
-/** Returns the time at which a message is sent after the given moves, in ms. */
+/** Returns the time at which a message is sent in the run that a URL names, in ms. */
 async function sendTime(
   challenge: Challenge,
-  moves: readonly Move[],
+  fragment: string,
   move: MessageMove,
 ): Promise<number> {
-  const { report } = await executeSpec(
-    registry,
-    attemptSpec(challenge, moves),
-    'picture',
-    platform,
-  );
+  const { run } = parseAddress(`#${fragment}`).address;
+  const spec =
+    run === undefined ? attemptSpec(challenge, []) : parseRunSpec((await decodeRun(run)).wish);
+  const { report } = await executeSpec(registry, spec, 'picture', platform);
   const sent = Trace.from(report.trace).records.find(
     ({ kind, from, to, label, n }) =>
       kind === 'send' &&
@@ -94,9 +94,7 @@ describePages('the challenge', (pages) => {
     let fragment = `challenge=${name}`;
     let page: Page | undefined;
     for (const [i, move] of solution.entries()) {
-      const atMs = isMessageMove(move)
-        ? await sendTime(challenge, solution.slice(0, i), move)
-        : move.atMs;
+      const atMs = isMessageMove(move) ? await sendTime(challenge, fragment, move) : move.atMs;
       // The URL places the cursor more exactly than the slider can.
       page = await open(`t=${atMs}&${fragment.replace(/&t=[^&]*/, '')}`);
       await makeMove(page, challenge, move);
