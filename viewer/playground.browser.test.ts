@@ -176,5 +176,8 @@ describePages('the playground', (pages) => {
       .evaluateAll((elements) => elements.map((element) => element.getBoundingClientRect().right));
     expect(Math.max(...edges)).toBeLessThanOrEqual(390);
     expect(await nodesOf(page)).toHaveLength(5);
+    await clickButton(page, 'Timeline');
+    expect((await page.locator('header .verdict').boundingBox())!.width).toBeGreaterThan(30);
+    expect(await page.locator('header').evaluate(({ scrollWidth }) => scrollWidth)).toBe(390);
   });
 });

@@ -110,6 +110,5 @@ export interface ClusterView<F = Fields> {
  * });
  */
 export function clusterView<F = Fields>(view: Omit<ClusterView<F>, 'kind'>): ClusterView {
-  // The viewer passes whatever the nodes show, so `F` is only the author's description of it.
-  return { kind: 'cluster', ...view } as ClusterView;
+  return { kind: 'cluster', ...view };
 }

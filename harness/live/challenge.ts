@@ -14,7 +14,8 @@ export interface Challenge {
    */
   readonly text: string;
   /**
-   * The run that the user starts from, without the bug. With the bug it must still pass. Its own `moves` set the scene, and do not count as the user's.
+   * The run that the user starts from, without the bug. With the bug it must still pass. Its own
+   * `moves` set the scene, and do not count as the user's.
    */
   readonly run: RunSpec;
   /** The ID of the known bug. It must replace `layers`, because a browser cannot edit sources. */

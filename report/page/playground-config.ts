@@ -49,6 +49,10 @@ export function prefixOfBug(id: string): string {
   return id.toUpperCase().replace(/\d+$/, '');
 }
 
+/**
+ * Describes a pack for a page. `viewer/node-build.mjs` calls it.
+ * @public
+ */
 export function systemEntry({
   name,
   title,

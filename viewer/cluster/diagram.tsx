@@ -4,6 +4,7 @@ import type { NodeLook } from '../../harness/define/cluster-view.ts';
 import type { ClusterNode } from '../../report/cluster/cluster-data.ts';
 import { useStore } from '../app/hooks.ts';
 import { sidesOf } from '../model/cuts.ts';
+import { operationText } from '../model/operations.ts';
 import { useSize } from './drawing.ts';
 import { ringsOf, visibleMessages } from './emphasis.ts';
 import { arrange } from './layout.ts';
@@ -91,5 +92,5 @@ function nodeLook(player: Player, { id, isClient, looks }: ClusterNode): NodeLoo
     ({ client, fromUs }) => client === id && fromUs <= cursorUs,
   );
   const isPending = operation !== undefined && (operation.line.completedUs ?? Infinity) > cursorUs;
-  return { ...look, role: isPending ? operation.text : 'client' };
+  return { ...look, role: isPending ? operationText(operation.line.input) : 'client' };
 }

@@ -33,14 +33,18 @@ export function visibleMessages({ scene, state }: Player): VisibleMessage[] {
     'message' in highlight ? pinnedMessages(scene, highlight, emphasis!) : [],
   );
   if (pinned.length > 0) return [...new Map(pinned.map((one) => [one.message, one])).values()];
-  const visible: VisibleMessage[] = [];
+  const visible = new Map<string, VisibleMessage>();
   for (const message of scene.messages) {
     if (scene.pacing.positionOf(message.sent) > position) break;
     const [from, until] = scene.pacing.spanOf(message);
     if (position >= until) continue;
-    visible.push({ message, label: message.label, progress: (position - from) / (until - from) });
+    const { label } = message;
+    // Identical messages that travel together are drawn as one.
+    const key = `${message.from} ${message.to} ${label} ${message.fate} ${from} ${until}`;
+    if (!visible.has(key))
+      visible.set(key, { message, label, progress: (position - from) / (until - from) });
   }
-  return visible;
+  return [...visible.values()];
 }
 
 /** Returns the last messages on each link that match a highlight. Routine ones are a fallback. */

@@ -17,6 +17,8 @@ export interface Place extends Point {
   readonly radius: number;
   /** True if the caption goes above the node, where no link crosses it. */
   readonly isCaptionAbove?: boolean;
+  /** The width that the caption may take without touching its neighbours' captions. */
+  readonly captionWidth?: number;
 }
 
 /** The facts about a server that determine its place. */
@@ -154,7 +156,7 @@ function row(
   const y = area.y + area.height / 2;
   return ids.map((id, i) => {
     const x = area.x + area.width / 2 + (i - (ids.length - 1) / 2) * step;
-    return [id, { x, y, radius, isCaptionAbove }];
+    return [id, { x, y, radius, isCaptionAbove, captionWidth: ids.length > 1 ? step - 6 : 220 }];
   });
 }
 
@@ -170,15 +172,18 @@ function ring(ids: readonly string[], area: Box): Places {
       area.height > 170,
     );
   }
-  const angles = ids.map((_, i) => (2 * Math.PI * i) / count);
+  // An even ring is rotated by half a step, so that no node sits directly above the clients.
+  const first = count % 2 === 0 && count > 2 ? -0.5 : 0;
+  const angles = ids.map((_, i) => (2 * Math.PI * (first + i)) / count);
+  const rise = Math.cos(angles[0]!);
   // With an odd number of nodes, the lowest ones are above the bottom of the ellipse.
   const depth = Math.max(...angles.map((angle) => -Math.cos(angle)));
   const reach = Math.max(0.5, ...angles.map(Math.sin));
   const radius = Math.min(MAX_RADIUS, (Math.min(area.width, area.height) * 0.85) / (count + 4));
   const fitX = (area.width / 2 - radius - MARGIN * 0.7) / reach;
-  const fitY = (area.height - 2 * (radius + MARGIN)) / (1 + depth);
-  const [radiusX, radiusY] = [Math.min(fitX, fitY * 1.3, 300), Math.min(fitY, fitX * 1.15, 230)];
-  const centerY = area.y + area.height / 2 + (radiusY * (1 - depth)) / 2;
+  const fitY = (area.height - 2 * (radius + MARGIN)) / (rise + depth);
+  const [radiusX, radiusY] = [Math.min(fitX, fitY * 1.3, 280), Math.min(fitY, fitX * 1.15, 250)];
+  const centerY = area.y + area.height / 2 + (radiusY * (rise - depth)) / 2;
   return ids.map((id, i) => {
     const x = area.x + area.width / 2 + radiusX * Math.sin(angles[i]!);
     const y = centerY - radiusY * Math.cos(angles[i]!);

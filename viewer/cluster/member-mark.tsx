@@ -35,9 +35,9 @@ const STATUS_TEXT = { up: undefined, down: 'crashed', paused: 'paused' } as cons
 /** One node of the diagram: a circle for a server, and a rounded square for a client. */
 export function NodeMark(props: NodeProps): VNode {
   const { id, name, isClient, place, look, status, isIsolated, nowMs, ring, width, onPick } = props;
-  const { x, y, radius, isCaptionAbove = false } = place;
+  const { x, y, radius, isCaptionAbove = false, captionWidth = 170 } = place;
   const role = [look.role, isIsolated && 'cut off'].filter(Boolean).join(', ');
-  const caption = fitted(STATUS_TEXT[status] ?? role, 13, 170);
+  const caption = fitted(STATUS_TEXT[status] ?? role, 13, captionWidth);
   const detail = isClient ? undefined : look.detail;
   const label = [name, caption, look.detail].filter(Boolean).join(', ');
   const fittingPx = (radius * 1.6) / textWidth(name, 1.1);

@@ -1,5 +1,6 @@
 /** The sentences that appear under "What just happened". */
 import { groupBy } from '../../report/lists.ts';
+import { operationText } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { DrawnMessage } from './messages.ts';
@@ -114,7 +115,8 @@ function operationSentences(
   for (let i = 0; i < data.length; i++) {
     const operation = data.kindAt(i) === 'invocation' ? operations.all[started++] : undefined;
     if (operation === undefined || !drawn.has(operation.client)) continue;
-    const { client, text, result, line } = operation;
+    const { client, line } = operation;
+    const [text, result] = [operationText(line.input), operationText(line.output)];
     if (!clients.has(client)) continue;
     sentences.push([data.event[i]!, `${client} started: ${text}.`]);
     if (line.event === undefined) continue;
@@ -129,9 +131,9 @@ function messageSentences({ data }: RunModel, messages: readonly DrawnMessage[])
   const batches = groupBy(shown, ({ sent, label }) => `${data.event[sent]} ${label}`);
   return [...batches.values()].map((batch) => {
     const { from, label, sent, isReply } = batch[0]!;
-    const receivers = listText(batch.map(({ to }) => to));
+    const receivers = listText([...new Set(batch.map(({ to }) => to))]);
     const lost = batch.filter(({ fate }) => fate === 'lost').map(({ to }) => to);
-    const loss = lost.length === 0 ? '' : `, but it will not reach ${listText(lost)}`;
+    const loss = lost.length === 0 ? '' : `, but it will not reach ${listText([...new Set(lost)])}`;
     const verb = isReply ? 'replied' : 'sent';
     return [data.event[sent]!, `${from} ${verb} “${label}” to ${receivers}${loss}.`];
   });

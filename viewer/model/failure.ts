@@ -1,7 +1,7 @@
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import { cutsOf } from './cuts.ts';
 import type { Flights } from './flights.ts';
-import type { Operations } from './operations.ts';
+import { operationText, type Operations } from './operations.ts';
 import type { RunData } from './run-data.ts';
 
 /** A fault or a client operation that takes part in a failure. */
@@ -61,19 +61,17 @@ export function failureOf(violation: number, run: Run): Failure {
   const conflicting = [
     ...new Set([...named, ...involved.flatMap((id) => operations.get(id) ?? [])]),
   ];
-  const listed = conflicting
-    .slice(-MAX_OPERATIONS)
-    .map(({ client, text, result, ...times }): Cause => {
-      const timeUs = times.line.completedUs ?? times.fromUs;
-      const record =
-        times.line.event === undefined ? data.firstAt(timeUs) : data.firstOf(times.line.event);
-      return {
-        kind: 'operation',
-        timeUs,
-        record,
-        text: `${client}: ${text}${result && ` → ${result}`}`,
-      };
-    });
+  const listed = conflicting.slice(-MAX_OPERATIONS).map(({ client, line, fromUs }): Cause => {
+    const timeUs = line.completedUs ?? fromUs;
+    const record = line.event === undefined ? data.firstAt(timeUs) : data.firstOf(line.event);
+    const [input, output] = [operationText(line.input), operationText(line.output)];
+    return {
+      kind: 'operation',
+      timeUs,
+      record,
+      text: `${client}: ${input}${output && ` → ${output}`}`,
+    };
+  });
   const faults = faultsBefore(violation, run);
   const words = new Set(reason.match(/\w+(?:[.-]\w+)*/g));
   const mentioned = data.cluster.nodes.map(({ id }) => id).filter((id) => words.has(id));

@@ -109,6 +109,24 @@ export class Operations {
   }
 }
 
+/**
+ * Formats the input or output of an operation for a sentence. Nested values are listed without
+ * their field names, as in `transfer k0 -1, k1 1`.
+ */
+export function operationText(value: unknown): string {
+  if (typeof value !== 'object' || value === null)
+    return value === undefined ? '' : compact(value, 60);
+  const fields = Object.entries(value).map(([name, field]: [string, unknown]) => {
+    if (!Array.isArray(field)) return compact({ [name]: field }, 60);
+    const items = field.map((item: unknown) =>
+      typeof item === 'object' && item !== null ? Object.values(item) : [item],
+    );
+    return items.map((parts) => parts.map((part) => compact(part, 20)).join(' ')).join(', ');
+  });
+  const text = fields.join(' ');
+  return text.length > 120 ? `${text.slice(0, 119)}…` : text;
+}
+
 function checkResults(data: RunData): Map<number, CheckResult> {
   const found = new Map<number, CheckResult>();
   for (const { check, info, ids } of data.checked) {

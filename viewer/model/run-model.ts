@@ -9,7 +9,7 @@ import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
 import { idleTime } from './idle.ts';
-import { NodeFacts } from './node-facts.ts';
+import { NodeFacts } from './state-facts.ts';
 import { nodeHistories, type NodeHistory, type FieldInterval } from './states.ts';
 import { nodeLanes, type NodeLane } from './nodes.ts';
 import { Operations } from './operations.ts';

@@ -1,13 +1,14 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
 import { VERSION } from '../../harness/define/version.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
 
 /** A run in a URL. The field names are those of version 0.2.0, whose URLs must still open. */
 export interface SharedRun {
   /** The version of Faultlab that created the URL. */
   readonly faultlab: string;
-  /** The run spec, which has not been validated. */
-  readonly wish: unknown;
+  /** The run spec. Only its scenario is checked here, and the worker validates the rest. */
+  readonly wish: RunSpec;
   /** The digest of the run that the sender saw. */
   readonly digest: string;
 }
@@ -59,7 +60,7 @@ export function formatAddress(address: Address): string {
 
 /** Encodes a run for the `run` parameter, as gzipped JSON in URL-safe base64. */
 export async function encodeRun(spec: unknown, digest: string): Promise<string> {
-  const run: SharedRun = { faultlab: VERSION, wish: spec, digest };
+  const run = { faultlab: VERSION, wish: spec, digest };
   const bytes = await gzipped(new TextEncoder().encode(JSON.stringify(run)));
   const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
   return base64.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
@@ -75,7 +76,11 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
     throw new Error('The run in this link is truncated or damaged. Ask for the whole link.');
   }
   const { faultlab, wish, digest } = run ?? {};
-  if (typeof faultlab !== 'string' || typeof digest !== 'string' || wish === undefined) {
+  if (
+    typeof faultlab !== 'string' ||
+    typeof digest !== 'string' ||
+    typeof wish?.scenario !== 'string'
+  ) {
     throw new Error('This link does not describe a run. Ask for a new link.');
   }
   return { faultlab, wish, digest };

@@ -1,6 +1,5 @@
 /** Keeps the URL and the playground in step. */
 import { attemptSpec } from '../../harness/live/challenge.ts';
-import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { prefixOfBug } from '../../report/page/playground-config.ts';
 import { FREE_PLAY, isSameSpec, stepSpec } from './activity.ts';
 import {
@@ -154,8 +153,7 @@ export class Router {
     const { session } = this;
     try {
       const shared = await decodeRun(encoded);
-      // The worker validates the spec before it runs.
-      const spec = { ...(shared.wish as RunSpec) };
+      const spec = shared.wish;
       if (!(await begin(session, spec, hasActivity ? session.activityWith(spec) : FREE_PLAY)))
         return false;
       const warning = mismatchWarning(shared, session.player.app.model.data.about.result.digest);

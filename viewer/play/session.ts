@@ -155,7 +155,7 @@ export class Session {
   ): Promise<RunReply | undefined> {
     const request = ++this.requests;
     this.store.set({ isBusy: true, aim: undefined });
-    const system = await this.loadSystemOf(String(spec.scenario));
+    const system = await this.loadSystemOf(spec.scenario);
     const reply = system && (await this.loaded!.runner.request({ kind: 'run', spec }));
     // A preview is shown even if a newer one is on its way, so that a drag gives feedback.
     if (request !== this.requests && !isPreview) return undefined;

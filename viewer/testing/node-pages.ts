@@ -53,11 +53,10 @@ export function describePages(name: string, body: (pages: Pages) => void): void 
     body({
       async open(html, { width = 1280, height = 800, scheme = 'light', isAnimated = false } = {}) {
         const isContent = html.includes('<');
-        let [file = '', fragment] = isContent ? [] : html.split('#');
-        if (isContent) {
-          file = join(folder, `${++count}.html`);
-          writeFileSync(file, html);
-        }
+        const [file = '', fragment] = isContent
+          ? [join(folder, `${++count}.html`)]
+          : html.split('#');
+        if (isContent) writeFileSync(file, html);
         await page.setViewportSize({ width, height });
         await page.emulateMedia({
           colorScheme: scheme,

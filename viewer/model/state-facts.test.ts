@@ -3,7 +3,7 @@ import type { Span } from '../../harness/define/span.ts';
 import type { View } from '../../harness/define/view.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { dataOf } from '../testing/recorded.ts';
-import type { NodeFacts } from './node-facts.ts';
+import type { NodeFacts } from './state-facts.ts';
 import type { TimeSeries, Fact } from './over-time.ts';
 import { runModel } from './run-model.ts';
 
