@@ -108,7 +108,7 @@ export const wholeEpochs: Lesson = {
         'r0 returns k0 after the transfer, and r1 returns k1 before it. The end of an epoch ' +
         'means that no transaction can join it, not that all of its writes have arrived.',
       highlight: [{ message: 'snapshot.reply', to: 'c2' }, { panel: 'Latest snapshot' }],
-      reason: 'c2',
+      reason: 'read skew',
     },
   ],
   challenge,

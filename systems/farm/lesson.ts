@@ -116,7 +116,7 @@ export const oneSided: Lesson = {
         { node: 's2', note: 'stale memory' },
         { message: 'transact.reply', to: 'c2', note: 'old balance' },
       ],
-      reason: 'c2',
+      reason: 'stale read',
     },
   ],
   challenge,

@@ -43,8 +43,8 @@ const plain: readonly CommitScenario[] = [
       { name: 'a message was lost', within: 5, seen: seen.lost },
     ],
   },
-  // The faults last for several seconds, so more transactions are needed to overlap with them.
-  { name: '2pc/near-timeouts', defaults: { operations: 60 } },
+  // A held link soon blocks every client, so more clients are needed to exercise it.
+  { name: '2pc/near-timeouts', defaults: { clients: 8, operations: 60 } },
   {
     name: '2pc/crash-points',
     description: 'a node crashes at each step of a commit, and a table shows the outcomes',
