@@ -1,6 +1,7 @@
 /** Measures the linearizability checker. The baseline is a native sort of as many timestamps. */
 import { type Case, checkCase, generateHistory, timeCheck, timeSort } from './checker-cases.ts';
 import { measureCheckCommand } from './checker-command.ts';
+import { measureLevels } from './checker-levels.ts';
 import { callInChild } from './measure.ts';
 import { peakMb } from './peak.ts';
 import type { Cell, Column, Table } from './table.ts';
@@ -75,6 +76,7 @@ export async function run(): Promise<Table[]> {
     for (const each of cases) rows.push(await measureCase(each));
     tables.push({ title: `${title} (history in memory, medians)`, columns: COLUMNS, rows });
   }
+  tables.push(measureLevels());
   const command = await measureCheckCommand({ operations: 1_000_000, clients: 50, keys: 10 });
   tables.push({
     title: 'The whole `faultlab check` process, including parsing',

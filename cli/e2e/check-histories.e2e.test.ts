@@ -142,3 +142,58 @@ describe('a custom model', () => {
     expect(code).toBe(64);
   });
 });
+
+describe('levels', () => {
+  const put = { op: 'put', key: 'x', value: 'a', version: 0 };
+  const missing = { value: '', version: 0, err: 'ErrNoKey' };
+  const stale = jsonl(done(1, put, { err: 'OK' }), done(2, { op: 'get', key: 'x' }, missing));
+
+  test('--consistency decides the exit code', async () => {
+    const strict = await check('stale.jsonl', stale, ' --json');
+    const weak = await check('stale.jsonl', stale, ' --json --consistency causal+');
+    expect([strict.code, weak.code]).toEqual([1, 0]);
+    expect(JSON.parse(strict.out)).toMatchObject({ verdict: 'violation', level: 'sequential' });
+    expect(JSON.parse(weak.out)).toMatchObject({ verdict: 'pass', level: 'sequential' });
+  });
+
+  test('the level considers all keys, and not only the key with the violation', async () => {
+    const by = (client: string, line: object): object => ({ ...line, client });
+    const history = jsonl(
+      by('a', done(1, put, { err: 'OK' })),
+      by('a', done(2, { ...put, key: 'y' }, { err: 'OK' })),
+      by('b', done(3, { op: 'get', key: 'y' }, { value: 'a', version: 1, err: 'OK' })),
+      by('b', done(4, { op: 'get', key: 'x' }, missing)),
+    );
+    const { out } = await check('keys.jsonl', history, ' --json');
+    expect(JSON.parse(out)).toMatchObject({ level: 'none', broken: 'monotonic writes' });
+  });
+
+  test('a level that the model does not have is rejected', async () => {
+    const { code, err } = await check('stale.jsonl', stale, ' --consistency serializable');
+    expect(err).toContain('has no level "serializable"; choose linearizable, sequential');
+    expect(code).toBe(64);
+  });
+
+  test('a value that was written twice is reported with both lines', async () => {
+    const write = (id: number): object => done(id, { op: 'write', value: 7 }, {});
+    const history = jsonl(write(1), write(2), done(3, { op: 'read' }, { value: null }));
+    const { out } = await check('twice.jsonl', history, ' --model register');
+    expect(out).toContain('warning: line 2: writes 7, as line 1 does');
+    expect(out).toContain('The strongest level that holds is sequential.');
+  });
+});
+
+test('--timeout ends a search, and the output says what made it expensive', async () => {
+  const overlapping = Array.from({ length: 40 }, (_, id) => ({
+    ...done(id, { op: 'add', delta: 2 * id }, {}),
+    invoked: 0,
+    completed: 1,
+  }));
+  const history = jsonl(...overlapping, done(40, { op: 'read' }, { value: 1 }));
+  const { code, out } = await check('hard.jsonl', history, ' --model counter --timeout 200ms');
+  expect(out).toContain('inconclusive: the search reached --timeout');
+  expect(code).toBe(2);
+  const limited = await check('hard.jsonl', history, ' --model counter --max-steps 1000');
+  expect(limited.out).toContain('Up to 40 completed ones overlap');
+  expect((await check('hard.jsonl', history, ' --timeout soon')).code).toBe(64);
+});

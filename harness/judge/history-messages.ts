@@ -73,12 +73,13 @@ export function describeStrongestLevel(outcome: HistoryOutcome): string | undefi
 /** Returns a warning with both lines for each value that was written twice. */
 export function duplicateWarnings({ levels }: HistoryOutcome): HistoryWarning[] {
   if (levels === undefined) return [];
+  const advice = levels.reason === 'duplicates' ? '; use unique values to decide every level' : '';
   return levels.duplicates.map(({ operations: [first, second], description }) => {
     const earlier =
       first === undefined
         ? 'which is also the initial value'
         : `as line ${lineOf(levels.operations[first]!)} does`;
-    const message = `writes ${description}, ${earlier}; use unique values to decide every level`;
+    const message = `writes ${description}, ${earlier}${advice}`;
     return { line: lineOf(levels.operations[second]!), message };
   });
 }

@@ -46,7 +46,7 @@ export function CycleDiagram({ anomaly }: { readonly anomaly: PageAnomaly }): VN
         const [x, y] = pointAt(place * step);
         return (
           <g key={place}>
-            <g class={`edge edge-${edge.kind}`}>
+            <g class={`dependency-${edge.kind}`}>
               <title>{edge.reason}</title>
               <path d={arc.flat().join(' ')} />
               <polygon points={head.join(' ')} />
@@ -58,10 +58,10 @@ export function CycleDiagram({ anomaly }: { readonly anomaly: PageAnomaly }): VN
                 {edge.kind}
               </text>
             </g>
-            <g class="node">
+            <g class="cycle-operation">
               <title>{operations[edge.from]?.text}</title>
               <circle cx={x} cy={y} r={NODE_RADIUS} />
-              <text x={x} y={y - 7} class="caption">
+              <text x={x} y={y - 7} class="cycle-caption">
                 line
               </text>
               <text x={x} y={y + 6}>

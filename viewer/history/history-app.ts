@@ -73,7 +73,7 @@ export class HistoryApp extends App<HistoryRow> {
     });
     if (first !== undefined) this.toViolation(0);
     const { requested = 'linearizable' } = data.about.levels ?? {};
-    if (requested !== 'linearizable') this.store.set({ tab: 'Levels' });
+    if (requested !== 'linearizable') this.store.set({ tab: 'Levels', isOnly: false });
   }
 
   override get state(): HistoryState {

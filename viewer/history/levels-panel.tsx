@@ -70,7 +70,7 @@ function AnomalyCard({ app, anomaly }: AnomalyProps): VNode {
               )}
               {edge !== undefined && (
                 <p class="dependency">
-                  <b class={`edge-${edge.kind}`}>
+                  <b class={`dependency-${edge.kind}`}>
                     {edge.kind} → line {operations[edge.to]?.line}
                   </b>{' '}
                   {edge.reason}

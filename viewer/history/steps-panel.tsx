@@ -14,6 +14,16 @@ export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
   if (data.length === 0) {
     return <p class="empty">This history has no operations, so there is nothing to check.</p>;
   }
+  if (data.about.levels?.verdicts['strict-serializable'] !== undefined) {
+    return (
+      <div class="column steps">
+        <div class="cards">
+          <SelectionCard app={app} />
+        </div>
+        <p class="empty">No order is shown for transactions. The Levels tab has their anomalies.</p>
+      </div>
+    );
+  }
   const verdict = data.verdicts[part];
   const count = data.keys.length;
   return (

@@ -99,8 +99,14 @@ export function findLostUpdate(
 function toAnomaly(
   history: TransactionHistory,
   versions: readonly Version[],
-  links: readonly Link[],
+  found: readonly Link[],
 ): TransactionAnomaly {
+  // Start with a transaction that missed a write, because its read is the first thing to look at.
+  const start = Math.max(
+    0,
+    found.findIndex(({ kind }) => kind === readWrite),
+  );
+  const links = [...found.slice(start), ...found.slice(0, start)];
   const cycle = links.map((link) => {
     const reason = describeLink(history, versions[link.label], link);
     return { from: link.from, to: link.to, kind: DEPENDENCY_KINDS[link.kind]!, reason };
