@@ -59,6 +59,11 @@ const TRIAL_STEPS_MIN = 25_000;
 const TRIAL_FACTOR = 4;
 /** Initial radius of the window of operations around the evidence. */
 const WINDOW_FIRST = 4;
+/**
+ * A window with more operations than this is not reduced further. Such a violation usually depends
+ * on most of them: for example, an element is lost only if none of the dequeues returned it.
+ */
+const MAX_WINDOW = 10_000;
 
 /**
  * Finds a minimal set of operations in an illegal history whose results contradict each other,
@@ -128,6 +133,10 @@ function shrink<I, O>(
   const scope = until ?? returned;
   const evidence = scope.filter(isEvidence);
   const start = firstWindow(trials, scope, evidence, isEvidence) ?? scope;
+  if (start.length > MAX_WINDOW) {
+    trials.giveUp();
+    return [...start];
+  }
   // Remove reads first. Relaxing a read is cheap, but every pending write slows down later trials.
   const rank = (operation: number): number =>
     isEvidence(operation) ? 2 : trials.isReadOnly(operation) ? 0 : 1;
@@ -153,7 +162,7 @@ function firstWindow<I, O>(
 ): readonly number[] | undefined {
   if (trials.isIllegal(evidence)) return evidence;
   const middle = scope.findLastIndex(isEvidence);
-  for (let size = WINDOW_FIRST; size < scope.length; size *= 2) {
+  for (let size = WINDOW_FIRST; size < Math.min(scope.length, MAX_WINDOW); size *= 2) {
     const window = scope.filter(
       (operation, place) => Math.abs(place - middle) <= size || isEvidence(operation),
     );
@@ -184,6 +193,11 @@ class Trials<I, O> {
   /** Returns the position before which completed operations were treated as finished, or 0. */
   startOf(kept: readonly number[]): number {
     return this.hasStart ? this.firstCall(kept) : 0;
+  }
+
+  /** Discards the rest of the budget, so that the result is reported as not minimal. */
+  giveUp(): void {
+    this.stepsLeft = 0;
   }
 
   /** True once the step budget is used up. */

@@ -26,6 +26,8 @@ import { textWidth } from '../../terminal/output.ts';
 /** The text shows this many warnings about the input, and this many about duplicate values. */
 const MAX_WARNINGS = 10;
 const MAX_DUPLICATES = 3;
+/** For a larger contradiction, only the operations that the reason mentions are listed. */
+const MAX_CORE = 100;
 
 /** @param warnings - the parser's warnings */
 export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryWarning[]): string {
@@ -74,6 +76,11 @@ function contradictionLines({
 }: HistoryOutcome): string[] {
   if (requested !== 'linearizable' || minimal === undefined) return [];
   const placeOf = (index: number): number => lineOf(history[index]!);
+  if (minimal.core.length > MAX_CORE && result.violation !== undefined) {
+    const anomaly = { ...result.violation, level: requested, cycle: [] };
+    const involved = describeAnomaly(model, history, anomaly, (index) => `line ${placeOf(index)}`);
+    return [...paragraph(anomaly.reason), '', ...indented(indented(involved))];
+  }
   const core = describeMinimal(model, history, minimal, { placeOf, placeName: 'line' });
   return [...paragraph(result.violation?.reason), '', ...indented(core.split('\n'))];
 }
