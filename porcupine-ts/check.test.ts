@@ -301,7 +301,7 @@ describe('a violation', () => {
       attempt: { prefix: [0, 1, 2], state: '"b"', candidates: [3] },
       reason:
         'key "x": client 4: read("x") -> "a" (called at 6, returned at 7) cannot be linearized. ' +
-        'The longest valid order without it has 3 of 5 operations and ends in state "b"',
+        'The longest valid sequence without it has 3 of 5 operations and ends in state "b"',
     });
   });
 

@@ -205,8 +205,8 @@ describe('toBeLinearizable', () => {
 
     expect(text).toMatchInlineSnapshot(`
       "not linearizable for the model register
-         client a: read() -> 1 (called at 6, returned at 7) cannot be linearized. The longest valid order
-         without it has 3 of 4 operations and ends in state 2
+         client a: read() -> 1 (called at 6, returned at 7) cannot be linearized. The longest valid
+         sequence without it has 3 of 4 operations and ends in state 2
          the longest valid order ends with:
            client a: write(1) (called at 0, returned at 1)
            client b: read() -> 1 (called at 2, returned at 3)

@@ -192,7 +192,7 @@ describePages('the page of a history', (pages) => {
     ]);
     const html = htmlOf(writes, { algorithm: 'search', maxSteps: 9 });
     const page = await opened(html);
-    expect(await page.locator('header').innerText()).toContain('that is not a pass');
+    expect(await page.locator('header').innerText()).toContain('This is not a pass');
     expect(await page.getByRole('region', { name: 'Undecided' }).innerText()).toContain(
       'Below is how far it came',
     );

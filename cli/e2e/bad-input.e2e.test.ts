@@ -190,7 +190,11 @@ describe('check', () => {
       history(get(0), get(1, { input: { op: 'frob', key: 'k' } })),
       /h\.jsonl: line 3: unknown operation "frob"; expected get or put/,
     ],
-    ['a newer format', `{"format":7,"kind":"history"}\n${get(0)}\n`, /line 1: .*newer than this/],
+    [
+      'a newer format',
+      `{"format":7,"kind":"history"}\n${get(0)}\n`,
+      /line 1: .*7 is not supported/,
+    ],
     ['text', 'garbage\n', /h\.jsonl: line 1: not JSON: garbage/],
     ['a line without end', 'x'.repeat(1e6), /h\.jsonl: line 1: not JSON: x{60}\.\.\.$/m],
     ['a list', '[1]\n', /line 1: expected a JSON object, got \[1\]/],
@@ -198,12 +202,12 @@ describe('check', () => {
     [
       'a field of another type',
       history(get(0), get(1, { output: { value: 'x', version: '4', err: 'OK' } })),
-      /line 3: output\.version: expected an integer from 0 on, got "4"/,
+      /line 3: output\.version: expected an integer from 0 to 2\^53 - 1, got "4"/,
     ],
     [
       'a file that was cut off',
       history(get(0), get(1)).trimEnd().slice(0, -9),
-      /line 3: not JSON: .*\(the last line, without a line end: is the file cut off\?\)/,
+      /line 3: not JSON: .*\(this last line has no newline, so the file may be truncated\)/,
     ],
     ['zero bytes', `${get(0)}\n\0\n`, /h\.jsonl: line 2: contains a zero byte/],
     ['two operations of one id', history(get(0), get(0)), /line 3: id: 0 is also the id of line 2/],

@@ -188,8 +188,8 @@ test('a lock held by two clients', () => {
   ]);
   expect(text).toMatchInlineSnapshot(`
     "key "l": client cyd: acquire("l") by "cyd" (called at 10, returned at 16) cannot
-    be linearized. The longest valid order without it has 3 of 6 operations and ends
-    in state held by "bob"
+    be linearized. The longest valid sequence without it has 3 of 6 operations and
+    ends in state held by "bob"
 
     These 2 results contradict each other:
                line  client  when
@@ -279,7 +279,7 @@ test('a counter that lost an increment', () => {
   ]);
   expect(text).toMatchInlineSnapshot(`
     "client ann: read() -> 1 (called at 7, returned at 9) cannot be linearized. The
-    longest valid order without it has 3 of 5 operations and ends in state 3
+    longest valid sequence without it has 3 of 5 operations and ends in state 3
 
     These 3 results contradict each other:
                    line  client  when

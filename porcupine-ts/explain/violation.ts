@@ -44,7 +44,7 @@ export function searchedViolation<S, I, O>(
     kind: `${kindOf(operation.input)} fits nowhere`,
     reason:
       `${where}${describeOperation(model, operation)} cannot be linearized. The longest ` +
-      `valid order without it has ${longest.order.length} of ${part.operations.length} ` +
+      `valid sequence without it has ${longest.order.length} of ${part.operations.length} ` +
       `operations and ends in state ${attempt.state}`,
     attempt,
   };

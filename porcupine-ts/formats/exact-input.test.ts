@@ -9,6 +9,7 @@ import { parseAnnotatedHistory } from './parse-history.ts';
 import { siftJsonl } from './sift-jsonl.ts';
 
 const register = models['cas-register']!;
+const custom: AnyModel = { name: 'custom', init: () => 0, step: (state) => state };
 const parse = (text: string, model: AnyModel = register): AnnotatedHistory<unknown, unknown> =>
   parseAnnotatedHistory(text, formatOf(text), model);
 const verdict = (text: string, model: AnyModel = register): string =>
@@ -125,7 +126,7 @@ test.each(['jsonl', 'EDN', 'JSON events', 'history.txt'])(
   '%s: the nesting limit applies',
   (name) => {
     const deep = '['.repeat(200) + ']'.repeat(200);
-    expect(() => parse(FORMATS[name]!(deep, '1'))).toThrow(/^line 1: .*at most 100 deep/);
+    expect(() => parse(FORMATS[name]!(deep, '1'), custom)).toThrow(/^line 1: .*at most 100 deep/);
   },
 );
 
@@ -203,7 +204,6 @@ describe('text that continues an error in history.txt', () => {
 });
 
 test('a custom model receives the argument and the result of every function', () => {
-  const custom: AnyModel = { name: 'custom', init: () => 0, step: (state) => state };
   const text =
     '0 :invoke :pop nil\n0 :ok :pop 7\n0 :invoke :get :a\n0 :ok :get {:b [true]}\n' +
     '0 :invoke :has 1\n0 :ok :has false';

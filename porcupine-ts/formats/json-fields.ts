@@ -1,7 +1,6 @@
 import { HistoryError } from '../history/history-error.ts';
 import { excerpt, shown } from '../model/excerpt.ts';
 import { parseJsonExactly, parseLongFractions } from './exact-numbers.ts';
-import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import type { NumberedLine } from './lines.ts';
 
 /** Matches the literal of a timestamp that has too many digits for a double. */
@@ -29,9 +28,6 @@ export class JsonLine {
   constructor(line: NumberedLine) {
     this.number = line.number;
     this.fields = parseObject(line);
-    if (line.text.length > 2 * MAX_DEPTH && isNestedDeeper(this.fields, MAX_DEPTH + 1)) {
-      throw this.error(`values may be nested at most ${MAX_DEPTH} deep`);
-    }
     this.fractions = parseLongFractions(line.text) as typeof this.fractions;
   }
 

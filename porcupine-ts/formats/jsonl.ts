@@ -15,6 +15,7 @@ import { readFlatKvLine } from './flat-kv-line.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
 import { type HistoryLineMetadata, type ReadOperation, readHistoryLine } from './history-line.ts';
 import { JsonLine } from './json-fields.ts';
+import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
 
@@ -154,6 +155,10 @@ function checkOperation(
   model: AnyModel,
 ): void {
   const { input, output } = operation;
+  // A model that validates its operations ignores unknown fields, however deep they are.
+  if (model.validate === undefined && isNestedDeeper([input, output], MAX_DEPTH + 1)) {
+    throw line.error(`values may be nested at most ${MAX_DEPTH} deep`);
+  }
   const problem = timestampProblem(operation) ?? model.validate?.(input, output);
   if (problem !== undefined) throw line.error(problem);
 }

@@ -21,7 +21,7 @@ export class Reachability {
   private readonly tails: number[] = [];
   /** 1 for the nodes whose chain is reserved for their successor in the same session. */
   private readonly isReserved: Uint8Array;
-  /** 1 for the nodes that need a chain. A node that precedes nothing and writes nothing does not. */
+  /** 1 for the nodes that need a chain, which are those that precede or write something. */
   private readonly needsChain: Uint8Array;
   /** The clocks of all nodes, with `width` words for each. */
   private clocks: Int32Array = new Int32Array(0);
@@ -47,7 +47,11 @@ export class Reachability {
    *
    * @param order - a topological order of the graph
    */
-  static of(graph: DependencyGraph, versions: Versions, order: readonly number[]): Reachability | undefined {
+  static of(
+    graph: DependencyGraph,
+    versions: Versions,
+    order: readonly number[],
+  ): Reachability | undefined {
     const reachability = new Reachability(graph, versions);
     return order.every((node) => reachability.add(node)) ? reachability : undefined;
   }

@@ -73,7 +73,7 @@ describe.each<
     });
   });
 
-  test('the verdict agrees with the general search if intervals are moved or results are lost', () => {
+  test('agrees with the general search if intervals are moved or results are lost', () => {
     const counts = { ok: 0, illegal: 0, unknown: 0, searched: 0 };
     for (let seed = 0; seed < 10_000; seed++) {
       const random = randomSource(seed);

@@ -22,7 +22,7 @@ export interface Lifetime {
   /** The operations, except reads of the whole set, that found the element present or absent. */
   readonly present: number[];
   readonly absent: number[];
-  /** `guess` if other operations may be the add and remove, `none` if there are several lifetimes. */
+  /** `guess` if the add or remove may be another operation, `none` if it has several lifetimes. */
   certainty: 'exact' | 'guess' | 'none';
 }
 

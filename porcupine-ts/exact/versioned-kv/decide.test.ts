@@ -208,7 +208,7 @@ describe('puts of unknown effect', () => {
     expect(strict(open(1, 0, 0), ...late)).toBe('ok');
     expect(strict(put([1, 0, 5], 0, 'ErrMaybe'), ...late)).toBe(
       'client 2 found no key "x" (called at 6) after the last put that may have written ' +
-        'version 1, by client 1, had returned (returned at 5), and that version existed, ' +
+        'version 1, by client 1, had finished (returned at 5), and that version existed, ' +
         'because client 2 read version 1 of key "x"',
     );
     const noOutput = { clientId: 1, call: 0, return: 5, input: put([1, 0, 5], 0).input };

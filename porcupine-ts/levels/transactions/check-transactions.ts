@@ -174,12 +174,18 @@ class IsolationCheck {
       const commits = outcome.order.filter((node) => node % 2 === 1);
       return { verdict: 'ok', order: commits.map((node) => node >> 1) };
     };
-    if (level === 'strict-serializable') return search(1 / 3, (copy) => addRealTimeEdges(copy, timeline));
+    if (level === 'strict-serializable')
+      return search(1 / 3, (copy) => addRealTimeEdges(copy, timeline));
     // Most databases respect sessions, or real time up to some delay, and those edges make the
     // search much smaller. Only the search without them can show that there is no order.
-    const delays = DELAYS.filter((delay) => delay < timeline.entries.length && (isSplit || delay > 0));
+    const delays = DELAYS.filter(
+      (delay) => delay < timeline.entries.length && (isSplit || delay > 0),
+    );
     const hints = [
-      ...delays.map((delay) => (copy: DependencyGraph) => addRealTimeEdges(copy, withLateReturns(timeline, delay))),
+      ...delays.map(
+        (delay) => (copy: DependencyGraph) =>
+          addRealTimeEdges(copy, withLateReturns(timeline, delay)),
+      ),
       (copy: DependencyGraph) => addSessionEdges(copy, history.all.slice(0, history.count)),
     ];
     for (const hint of history.isList && !isSplit ? [] : hints) {
@@ -209,6 +215,8 @@ class IsolationCheck {
 
 /** Returns a timeline in which every return is moved later by the given number of positions. */
 function withLateReturns({ callAt, returnAt, returnedCount }: Timeline, delay: number): Timeline {
-  const returns = Array.from(returnAt, (position) => (position === NEVER ? Infinity : position + delay));
+  const returns = Array.from(returnAt, (position) =>
+    position === NEVER ? Infinity : position + delay,
+  );
   return timelineOfStamps(Float64Array.from([...callAt, ...returns]), returnedCount);
 }
