@@ -194,7 +194,7 @@ describePages('the page of a history', (pages) => {
     const page = await opened(html);
     expect(await page.locator('header').innerText()).toContain('This is not a pass');
     expect(await page.getByRole('region', { name: 'Undecided' }).innerText()).toContain(
-      'Below is how far it came',
+      'The longest valid order is below',
     );
   });
 
