@@ -15,6 +15,11 @@ interface NetworkProps {
 /** With more cut links than this, only the sides of the partition are drawn. */
 const MAX_CUT_LINKS = 12;
 
+/**
+ * If the largest side has more nodes than this, it is not drawn, because it would cover the others.
+ */
+const MAX_MAJORITY = 3;
+
 /** The palette indexes of the sides of a partition, from the largest side on. */
 const SIDE_HUES = [7, 1, 4, 3];
 
@@ -49,13 +54,25 @@ export function NetworkMarks(props: NetworkProps): VNode {
           </text>
         </g>
       ))}
-      {chain.slice(1).map((id, i) => (
-        <path key={id} class="chain-link" d={lineBetween(place(chain[i]!), place(id))} />
-      ))}
+      {chain
+        .slice(1)
+        .map(
+          (id, i) =>
+            !isCut(chain[i]!, id) && (
+              <path key={id} class="chain-link" d={lineBetween(place(chain[i]!), place(id))} />
+            ),
+        )}
       {isSplit &&
-        areas.map((side, i) => (
-          <Side key={side.join()} hue={SIDE_HUES[i % SIDE_HUES.length]!} places={side.map(place)} />
-        ))}
+        areas.map(
+          (side, i) =>
+            (i > 0 || side.length <= MAX_MAJORITY) && (
+              <Side
+                key={side.join()}
+                hue={SIDE_HUES[i % SIDE_HUES.length]!}
+                places={side.map(place)}
+              />
+            ),
+        )}
       {links
         .filter(([a, b]) => isCut(a, b))
         .slice(0, MAX_CUT_LINKS)
