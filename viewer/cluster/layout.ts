@@ -102,10 +102,11 @@ function arrangeServers(
   // A single group below other servers is a row, so that no member hides another from them.
   const isRow = groups.length === 1 && outside.length > 0 && inside.length <= 5;
   const isFlat = isRow || groups.every(([, members]) => members.length === 1);
-  const cells = grid(groups.length, columns, rest, isFlat ? 200 : 400);
+  const cells = grid(groups.length, columns, rest, isFlat ? 200 : layout === 'regions' ? 600 : 400);
   const places = groups.flatMap(([, members], i) => {
     const cell = cells[i]!;
     if (isRow) return row(idsOf(members), cell, MAX_RADIUS, 230);
+    if (cell.width < cell.height / 2) return column(idsOf(members), cell);
     return ring(idsOf(members), {
       ...cell,
       y: cell.y + TITLE / 2,
@@ -157,6 +158,17 @@ function row(
   return ids.map((id, i) => {
     const x = area.x + area.width / 2 + (i - (ids.length - 1) / 2) * step;
     return [id, { x, y, radius, isCaptionAbove, captionWidth: ids.length > 1 ? step - 6 : 220 }];
+  });
+}
+
+/** Places nodes below each other, alternately left and right so that their links do not overlap. */
+function column(ids: readonly string[], area: Box): Places {
+  const step = (area.height - TITLE) / ids.length;
+  const radius = Math.min(34, step * 0.28, area.width * 0.26);
+  const sway = ids.length > 2 ? area.width * 0.14 : 0;
+  return ids.map((id, i) => {
+    const x = area.x + area.width / 2 + (i % 2 === 0 ? -sway : sway);
+    return [id, { x, y: area.y + TITLE + (i + 0.42) * step, radius, captionWidth: area.width }];
   });
 }
 
