@@ -14,16 +14,8 @@ export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
   if (data.length === 0) {
     return <p class="empty">This history has no operations, so there is nothing to check.</p>;
   }
-  if (data.about.levels?.verdicts['strict-serializable'] !== undefined) {
-    return (
-      <div class="column steps">
-        <div class="cards">
-          <SelectionCard app={app} />
-        </div>
-        <p class="empty">No order is shown for transactions. The Levels tab has their anomalies.</p>
-      </div>
-    );
-  }
+  const hasTransactions = data.about.levels?.verdicts['strict-serializable'] !== undefined;
+  if (hasTransactions) return <TransactionPanel app={app} />;
   const verdict = data.verdicts[part];
   const count = data.keys.length;
   return (
@@ -77,6 +69,19 @@ export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
           }}
         />
       )}
+    </div>
+  );
+}
+
+/** Shows only the selected transaction, because the page has no order of transactions. */
+function TransactionPanel({ app }: { readonly app: HistoryApp }): VNode {
+  useStore(app.store, 'selected');
+  return (
+    <div class="column steps">
+      <div class="cards">
+        <SelectionCard app={app} />
+      </div>
+      <p class="empty">No order is shown for transactions. The Levels tab has their anomalies.</p>
     </div>
   );
 }
