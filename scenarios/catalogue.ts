@@ -12,6 +12,7 @@ import { transactions } from '../systems/transactions/system.ts';
 import { twoPhaseCommit } from '../systems/two-phase-commit/system.ts';
 import { vmFt } from '../systems/vm-ft/system.ts';
 import { zookeeper } from '../systems/zookeeper/system.ts';
+import { sundr } from '../systems/sundr/system.ts';
 import { lab1 } from './lab1-mapreduce/pack.ts';
 import { lab2 } from './lab2-kv/pack.ts';
 import { lab3 } from './lab3-raft/pack.ts';
@@ -38,4 +39,5 @@ export const packs: readonly Pack[] = [
   zookeeper,
   grove,
   raftBeyond,
+  sundr,
 ];

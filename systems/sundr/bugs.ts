@@ -1,0 +1,72 @@
+import type { Bug } from '../../harness/index.ts';
+import { Client, precedes } from './client.ts';
+import type { SundrLayers } from './reference.ts';
+
+class ClientWithUnsignedFetches extends Client {
+  protected override commitFetch(): Promise<boolean> {
+    return Promise.resolve(true);
+  }
+}
+
+export const bugs: readonly Bug<SundrLayers>[] = [
+  {
+    id: 'SU1',
+    title: 'A client does not check its own entry',
+    guarantee: 'a user always sees their own earlier operations',
+    lesson:
+      'An old list has valid signatures and ordered vectors. Only the memory of the last own ' +
+      'operation reveals that it is old.',
+    scenarios: ['sundr/rollback', 'sundr/lies'],
+    layers: { rules: { isOwnEntryCurrent: () => true } },
+  },
+  {
+    id: 'SU2',
+    title: 'A fetch signs nothing',
+    guarantee: 'an operation that was hidden from a user can never be shown later',
+    lesson:
+      'Without a signed fetch, there is no record that the ' +
+      'user missed a modification. The server ' +
+      'can then delay modifications selectively, and reveal them whenever it likes.',
+    scenarios: ['sundr/rejoin'],
+    seam: 'contract',
+    layers: { makeSundrClient: (...args) => new ClientWithUnsignedFetches(...args) },
+  },
+  {
+    id: 'SU3',
+    title: 'A client checks only that its new vector follows all others',
+    guarantee: 'the two sides of a fork can never be joined',
+    lesson:
+      'The new vector takes the latest number of every user, so it follows both sides of a fork. ' +
+      'The fork shows only when the vectors in the list are compared with each other.',
+    scenarios: ['sundr/rejoin', 'sundr/mix', 'sundr/lies'],
+    layers: { rules: { isOneHistory: (list, next) => list.every((x) => precedes(x, next)) } },
+  },
+  {
+    id: 'SU4',
+    title: 'A client reuses the number of a commit that was rejected',
+    guarantee: 'the two sides of a fork can never be joined',
+    lesson:
+      'The server still has the rejected structure. With ' +
+      'two structures of the same number, it can ' +
+      'show users different histories whose vectors look the same.',
+    scenarios: ['sundr/swallow'],
+    layers: { rules: { nextNumber: (ownEntry) => ownEntry + 1 } },
+  },
+  {
+    id: 'SU5',
+    title: 'A client does not compare a block with its hash',
+    guarantee: "a fetch returns content that the file's owner signed",
+    lesson: 'The signature covers only the handle. Each block is authenticated by its hash.',
+    scenarios: ['sundr/alter', 'sundr/lies'],
+    layers: { rules: { isAuthentic: () => true } },
+  },
+  {
+    id: 'SU6',
+    title: 'A client assumes that an unacknowledged commit was lost',
+    guarantee: 'an honest server is never accused',
+    lesson:
+      'The reply may have been lost instead, so the own entry may be either of two structures.',
+    scenarios: ['sundr/chaos', 'sundr/crash-at-point'],
+    layers: { rules: { isOwnEntryCurrent: (number, { committed }) => number === committed } },
+  },
+];

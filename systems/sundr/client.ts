@@ -1,0 +1,180 @@
+/**
+ * The client of serialized SUNDR: Li, Krohn, Mazières and Shasha, OSDI 2004, §3.3. Every operation,
+ * even a fetch, signs a version vector. If the server hides one user's operation from another,
+ * their vectors become incompatible, and neither user can ever see the other's operations again.
+ */
+import type { Env } from '../../sim/index.ts';
+import {
+  type Block,
+  type Grant,
+  ServerMisbehaved,
+  type SundrClient,
+  type SundrClientConfig,
+  type SundrServer,
+  type VersionStructure,
+  type VersionVector,
+} from './contract.ts';
+
+type Table = Readonly<Record<string, string>>;
+
+/** The client's persistent state. Structures are identified by the user's own version number. */
+export interface Versions {
+  /** The last structure that is known to be committed, or 0. */
+  readonly committed: number;
+  /** A structure that was sent but not acknowledged, so that the server may or may not have it. */
+  readonly pending?: number | undefined;
+  /** The highest number that this user has ever signed. */
+  readonly highest: number;
+}
+
+/** The client's decisions. Known bugs replace them. */
+export interface SundrRules {
+  /** Returns true if the user's own entry in the list is one that an honest server could have. */
+  isOwnEntryCurrent(number: number, versions: Versions): boolean;
+  /**
+   * Returns the number of the user's next structure. The paper adds one to the own entry. If a
+   * commit was lost, that would sign two structures with the same number.
+   */
+  nextNumber(ownEntry: number, versions: Versions): number;
+  /** Returns true if the vectors of the list and the new one describe a single history. */
+  isOneHistory(list: readonly VersionVector[], next: VersionVector): boolean;
+  /** Returns true if a block from the server is the one that was requested. */
+  isAuthentic(actualHash: string, requestedHash: string): boolean;
+}
+
+/** Returns true if no entry of `x` is greater than that of `y`. The paper writes x ≤ y. */
+export function precedes(x: VersionVector, y: VersionVector): boolean {
+  return Object.entries(x).every(([user, number]) => number <= (y[user] ?? 0));
+}
+
+export const sundrRules: SundrRules = {
+  isOwnEntryCurrent: (number, { committed, pending }) => number === committed || number === pending,
+  nextNumber: (_, { highest }) => highest + 1,
+  isOneHistory(list, next) {
+    const all = [...list, next];
+    return all.every((x) => all.every((y) => precedes(x, y) || precedes(y, x)));
+  },
+  isAuthentic: (actualHash, requestedHash) => actualHash === requestedHash,
+};
+
+const FILE = 'versions';
+const RETRY_MS = 10;
+
+export class Client implements SundrClient {
+  private readonly env: Env;
+  private readonly config: SundrClientConfig;
+  private readonly rules: SundrRules;
+  private versions: Versions;
+
+  constructor(env: Env, config: SundrClientConfig, rules: SundrRules) {
+    this.env = env;
+    this.config = config;
+    this.rules = rules;
+    this.versions = env.disk.load<Versions>(FILE, { committed: 0, highest: 0 });
+  }
+
+  async fetch(owner: string, name: string): Promise<string> {
+    for (;;) {
+      const grant = await this.lock();
+      const vector = this.nextVector(grant);
+      const hash = (await this.tableOf(owner, grant))[name];
+      const content = hash === undefined ? '' : ((await this.retrieve(hash)) as string);
+      if (await this.commitFetch(grant, vector)) return content;
+    }
+  }
+
+  /** A repeated attempt writes the same content, and only this user writes the file. */
+  async modify(name: string, content: string): Promise<void> {
+    const { hash } = this.config;
+    for (;;) {
+      const grant = await this.lock();
+      const vector = this.nextVector(grant);
+      const table = { ...(await this.tableOf(this.env.id, grant)), [name]: hash(content) };
+      await this.call('store', { blocks: [content, table] });
+      if (await this.commit(grant, hash(table), vector)) return;
+    }
+  }
+
+  /** A fetch is signed too. That commits the user to what the server has shown so far (§3.1). */
+  protected commitFetch(grant: Grant, vector: VersionVector): Promise<boolean> {
+    return this.commit(grant, entryOf(this.env.id, grant)?.content.handle ?? '', vector);
+  }
+
+  private async lock(): Promise<Grant> {
+    for (;;) {
+      const grant = await this.call('lock', {});
+      if (grant !== null) return grant;
+      await this.env.sleep(this.env.random.between(1, 2 * RETRY_MS));
+    }
+  }
+
+  /** Checks the list (§3.3.2), and returns the vector of this operation. */
+  private nextVector(grant: Grant): VersionVector {
+    const { env, config, rules, versions } = this;
+    const forged = grant.list.find((structure) => !config.verify(structure));
+    if (forged !== undefined) throw new ServerMisbehaved(`${forged.by} did not sign its entry`);
+    const own = entryOf(env.id, grant)?.content.vector[env.id] ?? 0;
+    if (!rules.isOwnEntryCurrent(own, versions)) {
+      throw new ServerMisbehaved(
+        `my entry has version ${own}, but I committed ${versions.committed}`,
+      );
+    }
+    const numbers = grant.list.map(({ by, content }) => [by, content.vector[by]!] as const);
+    const next = { ...Object.fromEntries(numbers), [env.id]: rules.nextNumber(own, versions) };
+    const vectors = grant.list.map(({ content }) => content.vector);
+    if (!rules.isOneHistory(vectors, next)) {
+      throw new ServerMisbehaved('the version vectors are not totally ordered');
+    }
+    // The list settles the pending structure. If that is missing, it must never appear later.
+    this.versions = { committed: own, highest: versions.highest };
+    return next;
+  }
+
+  private async tableOf(owner: string, grant: Grant): Promise<Table> {
+    const handle = entryOf(owner, grant)?.content.handle ?? '';
+    return handle === '' ? {} : ((await this.retrieve(handle)) as Table);
+  }
+
+  private async retrieve(hash: string): Promise<Block> {
+    const block = await this.call('retrieve', { hash });
+    if (block !== null && this.rules.isAuthentic(this.config.hash(block), hash)) return block;
+    throw new ServerMisbehaved(`the block ${hash} is missing or has been altered`);
+  }
+
+  /**
+   * Returns false if the structure may not have been installed. The operation then starts again.
+   */
+  private async commit({ lock }: Grant, handle: string, vector: VersionVector): Promise<boolean> {
+    const { env, config } = this;
+    const number = vector[env.id]!;
+    this.save({ committed: this.versions.committed, pending: number, highest: number });
+    env.point('client:saved-before-sent');
+    const structure = config.sign({ handle, vector });
+    const reply = env.call(config.server, 'commit', { lock, structure });
+    env.point('client:sent-before-answer');
+    if ((await reply) !== true) return false;
+    this.save({ committed: number, highest: number });
+    return true;
+  }
+
+  private save(versions: Versions): void {
+    this.versions = versions;
+    this.env.disk.save(FILE, JSON.stringify(versions));
+  }
+
+  /** Repeats a call until the server replies. */
+  private async call<M extends keyof SundrServer>(
+    method: M,
+    request: Parameters<SundrServer[M]>[0],
+  ): Promise<ReturnType<SundrServer[M]>> {
+    for (;;) {
+      const reply = await this.env.call(this.config.server, method, request);
+      if (reply !== undefined) return reply as ReturnType<SundrServer[M]>;
+      await this.env.sleep(RETRY_MS);
+    }
+  }
+}
+
+function entryOf(user: string, { list }: Grant): VersionStructure | undefined {
+  return list.find(({ by }) => by === user);
+}

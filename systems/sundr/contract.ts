@@ -1,0 +1,74 @@
+/**
+ * @module The contract of SUNDR. An implementation exports `makeSundrClient`. Faultlab provides the
+ *   server, which may lie. `faultlab init sundr FOLDER` writes a skeleton and a handout.
+ */
+import type { Env } from '../../sim/index.ts';
+import type { Signed } from '../parts/signatures.ts';
+
+/** For each user, the number of that user's last operation. A missing user counts as 0. */
+export type VersionVector = Readonly<Record<string, number>>;
+
+/** The content of a version structure (§3.3). Its signer is the user. */
+export interface Version {
+  /** The hash of the user's table, or `''` if the user has no files. The paper's i-handle. */
+  readonly handle: string;
+  readonly vector: VersionVector;
+}
+
+export type VersionStructure = Signed<Version>;
+
+/** A block is the content of a file, or a table from file names to the hashes of their contents. */
+export type Block = string | Readonly<Record<string, string>>;
+
+/** The reply to `lock`. */
+export interface Grant {
+  /** The number of the lock, which `commit` must present. */
+  readonly lock: number;
+  /** The version structure list: the latest structure of each user who has one. */
+  readonly list: readonly VersionStructure[];
+}
+
+/** The RPCs of the server. */
+export interface SundrServer {
+  /** Returns the global lock with the list, or null while another user holds the lock. */
+  lock(request: object): Grant | null;
+  /** Installs a structure and releases the lock. Returns false if the lock has been taken away. */
+  commit(request: { readonly lock: number; readonly structure: VersionStructure }): boolean;
+  store(request: { readonly blocks: readonly Block[] }): boolean;
+  /** Returns the block with this hash, or null if the server has none. */
+  retrieve(request: { readonly hash: string }): Block | null;
+}
+
+/** The settings of a client. Its user is `env.id`. */
+export interface SundrClientConfig {
+  readonly server: string;
+  /** The time after which the server may give the lock to another user. */
+  readonly lockMs: number;
+  readonly hash: (block: Block) => string;
+  /** Signs in the name of this client's user. */
+  readonly sign: (version: Version) => VersionStructure;
+  /** Returns true if `structure.by` has really signed the structure. */
+  readonly verify: (structure: VersionStructure) => boolean;
+}
+
+/** A client throws this once it has proof that the server misbehaves. It is not called again. */
+export class ServerMisbehaved extends Error {
+  override readonly name = 'ServerMisbehaved';
+}
+
+/** One user's client. It is given one operation at a time. */
+export interface SundrClient {
+  /** Returns the content of a user's file, or `''` if the file does not exist. */
+  fetch(owner: string, name: string): Promise<string>;
+  /** Replaces the content of one of the own user's files. */
+  modify(name: string, content: string): Promise<void>;
+}
+
+/** Starts a client from its disk. */
+export type MakeSundrClient = (env: Env, config: SundrClientConfig) => SundrClient;
+
+/** The names that a client may pass to `env.point`, so that scenarios can crash it there. */
+export const crashPoints: readonly string[] = [
+  'client:saved-before-sent',
+  'client:sent-before-answer',
+];

@@ -1,0 +1,158 @@
+/** The checks. They use what the server sent and received, so a client needs to report nothing. */
+import {
+  type Check,
+  type Cluster,
+  type EventInvariant,
+  type EventSource,
+  textsAreLinearizable,
+} from '../../harness/index.ts';
+import { IdealHash } from '../parts/ideal-hash.ts';
+import { Signatures } from '../parts/signatures.ts';
+import type { Block, Grant } from './contract.ts';
+import type { SundrEvent } from './server.ts';
+
+/** One attempt at an operation: a grant of the lock. Sets of attempts are bit sets. */
+interface Attempt {
+  readonly bit: bigint;
+  readonly user: string;
+  readonly grant: Grant;
+  /** The attempts whose structures are in the grant's list, or in their lists, and so on. */
+  readonly seen: bigint;
+  /** The attempts whose structures the server had received when it made this grant. */
+  readonly earlier: bigint;
+  /** `seen`, plus the user's own completed operations and everything that those could know. */
+  readonly known: bigint;
+  isSigned: boolean;
+}
+
+/** The cryptography of one run, and what the server has shown to each user. */
+export class SundrObserver {
+  readonly hash: IdealHash = new IdealHash();
+  readonly signatures: Signatures = new Signatures();
+  hasLied = false;
+  /** The users who have detected a lie. */
+  readonly alarms: Set<string> = new Set();
+  readonly attempts: Attempt[] = [];
+  private readonly blocks = new Map<string, Block>();
+  private readonly bySignature = new Map<number, Attempt>();
+  private received = 0n;
+  private readonly knownTo = new Map<string, bigint>();
+  /** The number of attempts that had been made when each user's current operation started. */
+  private readonly startedAt = new Map<string, number>();
+
+  onEvent(event: SundrEvent, { node }: EventSource): void {
+    if (event.type === 'lied') this.hasLied = true;
+    if (event.type === 'alarm') this.alarms.add(node);
+    if (event.type === 'stored') this.blocks.set(event.hash, event.block);
+    if (event.type === 'started') this.startedAt.set(node, this.attempts.length);
+    if (event.type === 'granted') this.addAttempt(event.user, event.grant);
+    if (event.type === 'received') {
+      const attempt = this.attempts.findLast(({ grant }) => grant.lock === event.lock);
+      if (attempt === undefined) return;
+      attempt.isSigned = true;
+      this.bySignature.set(event.structure.signature, attempt);
+      this.received |= attempt.bit;
+    }
+    if (event.type === 'fetched' || event.type === 'modified') {
+      const attempt = this.attemptOf(node);
+      if (attempt !== undefined) this.knownTo.set(node, attempt.known | attempt.bit);
+    }
+  }
+
+  /** Returns the attempt with which a user's current operation completed. */
+  attemptOf(user: string): Attempt | undefined {
+    const own = this.attempts.slice(this.startedAt.get(user)).filter((one) => one.user === user);
+    return own.findLast(({ isSigned }) => isSigned) ?? own.at(-1);
+  }
+
+  /** Returns the content of a file according to a list. */
+  contentIn({ list }: Grant, owner: string, name: string): Block {
+    const handle = list.find(({ by }) => by === owner)?.content.handle ?? '';
+    const table = (this.blocks.get(handle) ?? {}) as Readonly<Record<string, string>>;
+    return this.blocks.get(table[name] ?? '') ?? '';
+  }
+
+  private addAttempt(user: string, grant: Grant): void {
+    let [seen, known] = [0n, this.knownTo.get(user) ?? 0n];
+    for (const { signature } of grant.list) {
+      const shown = this.bySignature.get(signature)!;
+      seen |= shown.bit | shown.seen;
+      known |= shown.bit | shown.known;
+    }
+    const bit = 1n << BigInt(this.attempts.length);
+    this.attempts.push({ bit, user, grant, seen, known, earlier: this.received, isSigned: false });
+  }
+}
+
+type SundrInvariant = EventInvariant<SundrEvent, SundrObserver>;
+
+/**
+ * If a completed operation knows of two others, the later of those must have seen the earlier one.
+ * Otherwise the server has hidden an operation, and then joined the two histories unnoticed.
+ */
+const forkConsistency: SundrInvariant = {
+  name: 'fork consistency',
+  needs: [],
+  start:
+    (observer) =>
+    (event, { node }) => {
+      if (event.type !== 'fetched' && event.type !== 'modified') return undefined;
+      const current = observer.attemptOf(node);
+      if (current === undefined) return `${node} completed an operation without taking the lock`;
+      const history = current.known | current.bit;
+      for (const later of observer.attempts) {
+        const hidden = (later.bit & history) === 0n ? 0n : later.earlier & history & ~later.seen;
+        if (hidden === 0n) continue;
+        const { user, grant } = observer.attempts.find(({ bit }) => (bit & hidden) !== 0n)!;
+        const lie =
+          `hid operation ${grant.lock} of ${user} from operation ` +
+          `${later.grant.lock} of ${later.user}`;
+        return {
+          message: `the server ${lie}, but ${node} accepted both`,
+          kind: 'a fork was joined',
+        };
+      }
+      return undefined;
+    },
+};
+
+const fetchMatchesList: SundrInvariant = {
+  name: 'a fetch returns the signed content',
+  needs: [],
+  start:
+    (observer) =>
+    (event, { node }) => {
+      if (event.type !== 'fetched') return undefined;
+      const signed = observer.contentIn(observer.attemptOf(node)!.grant, event.owner, event.name);
+      if (signed === event.content) return undefined;
+      const message =
+        `${node} fetched "${event.content}", but ${event.owner} ` +
+        `signed ${JSON.stringify(signed)}`;
+      return { message, kind: 'a fetch returned unsigned content' };
+    },
+};
+
+const noFalseAlarm: SundrInvariant = {
+  name: 'an honest server is never accused',
+  needs: [],
+  start:
+    (observer) =>
+    (event, { node }) => {
+      if (event.type !== 'alarm' || observer.hasLied) return undefined;
+      return `${node} accused the server, which has not lied: ${event.reason}`;
+    },
+};
+
+export const invariants: readonly SundrInvariant[] = [
+  forkConsistency,
+  fetchMatchesList,
+  noFalseAlarm,
+];
+
+/** A lying server can always break linearizability, so this check applies only to an honest one. */
+export const linearizableIfHonest: Check<Cluster<SundrObserver>> = {
+  name: textsAreLinearizable.name,
+  description: 'if the server does not lie, the fetches and modifications are linearizable',
+  judge: (run, cluster) =>
+    cluster.observer.hasLied ? undefined : textsAreLinearizable.judge(run, cluster),
+};

@@ -1,0 +1,77 @@
+/** A server that is honest until a scenario or the playground's user tells it to lie. */
+import type { Env } from '../../sim/index.ts';
+import type { Block, VersionStructure } from './contract.ts';
+import { Server, type ServerConfig, type VersionList } from './server.ts';
+
+/**
+ * The lies, each aimed at one user.
+ * - `fork`: the user gets a private copy of the list, and the two copies evolve separately.
+ * - `reveal`: the user's list gets the newest structure that the server has of every other user.
+ * - `rollback`: the user gets the list from before that user's last operation.
+ * - `swallow`: the user's next commit is rejected, but shown to all other users.
+ * - `alter`: the next file content that is retrieved is changed.
+ */
+export const LIES = ['fork', 'reveal', 'rollback', 'swallow', 'alter'] as const;
+export type Lie = (typeof LIES)[number];
+
+export class LyingServer extends Server {
+  /** The private lists of the forked users. All other users share the honest list. */
+  private readonly forks = new Map<string, VersionList>();
+  /** Each user's list before that user's last commit. */
+  private readonly before = new Map<string, VersionList>();
+  private readonly swallowed = new Set<string>();
+  private isAltering = false;
+
+  constructor(env: Env, config: ServerConfig) {
+    super(env, config);
+    env.serve({
+      lie: ({ lie, user }: { lie: Lie; user: string }) => {
+        config.report({ type: 'lied' });
+        this.lie(lie, user);
+        env.show({ lie: `${lie} ${user}`, forked: [...this.forks.keys()] });
+        return true;
+      },
+    });
+  }
+
+  private lie(lie: Lie, user: string): void {
+    if (lie === 'fork') this.forks.set(user, this.listFor(user));
+    if (lie === 'rollback') this.forks.set(user, this.before.get(user) ?? {});
+    if (lie === 'swallow') this.swallowed.add(user);
+    if (lie === 'alter') this.isAltering = true;
+    if (lie !== 'reveal') return;
+    const list = { ...this.listFor(user) };
+    const numberOf = (entry?: VersionStructure): number => entry?.content.vector[entry.by] ?? 0;
+    for (const other of [this.state.list, ...this.forks.values()]) {
+      for (const entry of Object.values(other)) {
+        if (entry.by !== user && numberOf(entry) >= numberOf(list[entry.by]))
+          list[entry.by] = entry;
+      }
+    }
+    this.forks.set(user, list);
+  }
+
+  protected override listFor(user: string): VersionList {
+    return this.forks.get(user) ?? super.listFor(user);
+  }
+
+  protected override install(user: string, structure: VersionStructure): boolean {
+    const list = this.listFor(user);
+    this.before.set(user, list);
+    if (this.swallowed.delete(user)) {
+      this.forks.set(user, list);
+      super.install(user, structure);
+      return false;
+    }
+    if (!this.forks.has(user)) return super.install(user, structure);
+    this.forks.set(user, { ...list, [user]: structure });
+    return true;
+  }
+
+  protected override retrieve(hash: string): Block | null {
+    const block = super.retrieve(hash);
+    if (!this.isAltering || typeof block !== 'string') return block;
+    this.isAltering = false;
+    return 'altered';
+  }
+}

@@ -1,0 +1,112 @@
+/** The scenarios with a lying server. In the standard scenarios, the server is honest. */
+import {
+  drawClients,
+  type Intent,
+  type SystemScenario,
+  textsAreLinearizable,
+} from '../../harness/index.ts';
+import type { SundrObserver } from './invariants.ts';
+import { LIES } from './lying-server.ts';
+import type { SundrLayers } from './reference.ts';
+import type { SundrEvent } from './server.ts';
+import { drawFileOperation, type SundrParams } from './workload.ts';
+
+export type SundrScenario<P = SundrParams> = SystemScenario<
+  P,
+  SundrLayers,
+  SundrObserver,
+  SundrEvent
+>;
+
+/**
+ * Defines a scenario in which all three users first modify their files, and then follow a script.
+ * @param script steps such as `fetch u1`, 100 ms apart. A fetch reads the file of u0
+ * @param alarms the users who must detect a lie
+ */
+function scripted(
+  name: string,
+  description: string,
+  script: readonly string[],
+  alarms: readonly string[],
+): SundrScenario {
+  const intents = ['modify u0', 'modify u1', 'modify u2', ...script].map((step): Intent => {
+    const [op, user] = step.split(' ');
+    return { op: op!, user: user!, thinkMs: 100 };
+  });
+  return {
+    name: `sundr/${name}`,
+    description,
+    once: true,
+    plan: () => ({ profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }] }),
+    async run(t, { observer }) {
+      await t.clientsDone();
+      const missing = alarms.filter((user) => !observer.alarms.has(user));
+      t.expect('the lie is detected', missing.length === 0, () => {
+        return `${missing.join(' and ')} did not detect the server's lie`;
+      });
+    },
+  };
+}
+
+const FORK = ['fork u1', 'modify u0', 'fetch u1'];
+
+export const scenarios: readonly SundrScenario[] = [
+  {
+    name: 'sundr/quiet',
+    description: 'users fetch and modify files without any faults or lies',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'sundr/lies',
+    description: 'the server forks, rolls back and rejoins its users at random',
+    isChaos: true,
+    defaults: { users: 4, clients: 2, operations: 15 },
+    atLeast: { 'detected lies': 1, operations: 8 },
+    plan: (stream, { clients, operations, users, thinkMs }) => ({
+      profile: stream('network').pick(['lan', 'madsim']),
+      clients: drawClients(stream, clients, (random) =>
+        Array.from({ length: operations }, () => {
+          const intent = drawFileOperation(random, users, thinkMs);
+          return random.chance(1, 5)
+            ? { ...intent, op: random.pick([...LIES, 'fork', 'reveal']) }
+            : intent;
+        }),
+      ),
+    }),
+  },
+  scripted('fork', 'the server hides a modification from u1, which u1 cannot detect', FORK, []),
+  scripted(
+    'rejoin',
+    'the server shows u1 a modification that it hid before',
+    [...FORK, 'reveal u1', 'fetch u1'],
+    ['u1'],
+  ),
+  scripted(
+    'mix',
+    'the server shows u2 the structures of both sides of a fork',
+    [...FORK, 'reveal u2', 'fetch u2'],
+    ['u2'],
+  ),
+  scripted(
+    'rollback',
+    "the server discards u1's last modification",
+    ['modify u1', 'rollback u1', 'fetch u1'],
+    ['u1'],
+  ),
+  scripted('alter', 'the server changes the content of a file', ['alter u1', 'fetch u1'], ['u1']),
+  scripted(
+    'swallow',
+    'the server rejects a commit of u0, but shows it to ' +
+      "u1, and later shows u0's second attempt too",
+    ['swallow u0', 'modify u0', 'fetch u1', 'reveal u1', 'fetch u1'],
+    ['u1'],
+  ),
+  {
+    name: 'sundr/not-linearizable',
+    basedOn: 'sundr/fork',
+    description: 'a fork is not linearizable, and no client can prevent it',
+    expect: 'violation',
+    checks: [textsAreLinearizable],
+  },
+];

@@ -1,0 +1,105 @@
+/** Applications that fetch and modify files. Their plans may also tell the server to lie. */
+import { z } from 'zod';
+import { NO_ANSWER } from '../../harness/define/history.ts';
+import {
+  type ClientLoad,
+  drawClients,
+  fleet,
+  type Intent,
+  loadOfClient,
+  type SystemParams,
+  type Workload,
+  workFields,
+} from '../../harness/index.ts';
+import type { Env, Random } from '../../sim/index.ts';
+import { type Lie, LIES } from './lying-server.ts';
+import type { FileRequest, FileResult } from './user-machine.ts';
+
+export type SundrParams = SystemParams<Readonly<Record<'users' | 'lockMs', number>>, ClientLoad>;
+
+/** An application's connection to the users' machines and to the server. */
+export interface Application {
+  fetch(user: string, owner: string): Promise<FileResult>;
+  modify(user: string, content: string): Promise<FileResult>;
+  lie(lie: Lie, user: string): Promise<void>;
+}
+
+export function makeApplication(env: Env): Application {
+  let number = 0;
+  const call = async <Reply>(node: string, method: string, request: object): Promise<Reply> => {
+    for (;;) {
+      const reply = await env.call(node, method, request, { timeoutMs: 400 });
+      if (reply !== undefined) return reply as Reply;
+      await env.sleep(20);
+    }
+  };
+  const run = (user: string, request: FileRequest): Promise<FileResult> =>
+    call(user, 'run', request);
+  return {
+    fetch: (user, owner) => run(user, { number: ++number, op: 'fetch', owner }),
+    modify: (user, content) => run(user, { number: ++number, op: 'modify', content }),
+    lie: (lie, user) => call('server', 'lie', { lie, user }),
+  };
+}
+
+const intentSchema = z.strictObject({
+  op: z.enum(['fetch', 'modify', ...LIES]),
+  user: z.string(),
+  owner: z.string().default('u0'),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
+});
+
+/** Draws a fetch or a modification by a random user. */
+export function drawFileOperation(random: Random, users: number, thinkMs: number): Intent {
+  const [user, owner] = [`u${random.below(users)}`, `u${random.below(users)}`];
+  return { op: random.pick(['fetch', 'modify']), user, owner, thinkMs: random.between(0, thinkMs) };
+}
+
+export const fileWorkload: Workload<ClientLoad, Application> = {
+  params: workFields,
+  // The system checks linearizability itself, because that applies only to an honest server.
+  checks: [],
+  drawClients: (stream, params: SundrParams, needs) =>
+    drawClients(stream, params.clients, (random, i) => {
+      const { operations, thinkMs } = loadOfClient(params, i, needs);
+      return Array.from({ length: operations }, () =>
+        drawFileOperation(random, params.users, thinkMs),
+      );
+    }),
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, intentSchema);
+    const users = fleet('u', (t.params as SundrParams).users);
+    const stranger = intents.find(({ user }) => !users.includes(user));
+    if (stranger !== undefined) t.refuse(`${client.id}: there is no user ${stranger.user}`);
+    t.addClient(client.id, async (env) => {
+      const application = connect(env);
+      for (const [i, { op, user, owner, thinkMs }] of intents.entries()) {
+        const value = `${env.id}.${i}`;
+        if (op === 'fetch') {
+          const input = { op: 'get', key: owner, user };
+          await t.record(env, input, () => application.fetch(user, owner), outputOfFetch);
+        } else if (op === 'modify') {
+          const input = { op: 'put', key: user, value };
+          await t.record(env, input, () => application.modify(user, value), outputOfModify);
+        } else await application.lie(op, user);
+        await env.sleep(thinkMs);
+      }
+    });
+  },
+  async audit(t, connect) {
+    const users = fleet('u', (t.params as SundrParams).users);
+    const intents = users.map((owner) => ({ op: 'fetch', user: 'u0', owner }));
+    this.addClient(t, { id: 'auditor', settings: {}, intents }, connect);
+    await t.clientsDone();
+  },
+  // An operation whose machine crashes has no result.
+  minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
+};
+
+function outputOfFetch(result: FileResult): unknown {
+  return result.status === 'ok' ? { value: result.content } : NO_ANSWER;
+}
+
+function outputOfModify(result: FileResult): unknown {
+  return result.status === 'ok' ? {} : NO_ANSWER;
+}
