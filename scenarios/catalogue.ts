@@ -13,6 +13,7 @@ import { twoPhaseCommit } from '../systems/two-phase-commit/system.ts';
 import { vmFt } from '../systems/vm-ft/system.ts';
 import { zookeeper } from '../systems/zookeeper/system.ts';
 import { sundr } from '../systems/sundr/system.ts';
+import { certificateTransparency } from '../systems/certificate-transparency/system.ts';
 import { lab1 } from './lab1-mapreduce/pack.ts';
 import { lab2 } from './lab2-kv/pack.ts';
 import { lab3 } from './lab3-raft/pack.ts';
@@ -39,5 +40,6 @@ export const packs: readonly Pack[] = [
   zookeeper,
   grove,
   raftBeyond,
+  certificateTransparency,
   sundr,
 ];

@@ -18,6 +18,7 @@ const systems: Readonly<Record<string, string>> = {
   chain: 'chain-replication',
   craq: 'chain-replication',
   '2pc': 'two-phase-commit',
+  ct: 'certificate-transparency',
 };
 
 /**

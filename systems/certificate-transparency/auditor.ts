@@ -1,0 +1,215 @@
+/**
+ * Browsers and monitors: Laurie, Langley and Kasper, RFC 6962, §5, and Cox, "Transparent Logs for
+ * Skeptical Clients", 2019. An auditor keeps one head, and accepts another only with a proof that
+ * the two describe the same log. Gossip extends that to the heads that other auditors have seen.
+ */
+import type { Env } from '../../sim/index.ts';
+import {
+  type AuditorConfig,
+  type Browser,
+  type Certificate,
+  type CtLog,
+  leafOf,
+  type MonitorConfig,
+  type Sct,
+  type TreeHead,
+} from './contract.ts';
+import { isWellFormed, MerkleTree, rootFromInclusion, rootsFromConsistency } from './merkle.ts';
+import type { CtRules } from './rules.ts';
+
+/** Signed statements of the log. An auditor gossips its own head, or the evidence of a lie. */
+export interface Statements {
+  readonly heads: readonly TreeHead[];
+  readonly scts: readonly Sct[];
+}
+
+interface AuditorState {
+  /** The newest head that is known to be consistent with all earlier ones. */
+  head?: TreeHead;
+  /** The SCTs whose inclusion has not been proved yet. */
+  unproved: Sct[];
+  /** The statements that the log could not justify. */
+  evidence?: Statements;
+}
+
+const FILE = 'auditor';
+
+export class Auditor implements Browser {
+  protected readonly env: Env;
+  protected readonly config: AuditorConfig;
+  protected readonly rules: CtRules;
+  protected readonly state: AuditorState;
+  /** The latest unchecked heads from each peer. */
+  private readonly gossiped = new Map<string, readonly TreeHead[]>();
+
+  constructor(env: Env, config: AuditorConfig, rules: CtRules) {
+    this.env = env;
+    this.config = config;
+    this.rules = rules;
+    this.state = env.disk.load<AuditorState>(FILE, { unproved: [] });
+    env.receive({
+      gossip: ({ heads, scts }: Statements, peer) => {
+        this.gossiped.set(peer, heads.filter(config.verifyHead));
+        for (const sct of scts.filter(config.verifySct)) this.remember(sct);
+      },
+    });
+    env.spawn('audit', () => this.run());
+  }
+
+  /** The SCT is enough for now. The log's promise is checked once the merge delay has passed. */
+  accept(certificate: Certificate, sct: Sct): boolean {
+    if (!this.config.verifySct(sct) || sct.content.leaf !== leafOf(certificate)) return false;
+    this.remember(sct);
+    return true;
+  }
+
+  private async run(): Promise<void> {
+    const { env, config, state } = this;
+    for (;;) {
+      await env.sleep(config.gossipMs / 2 + env.random.below(config.gossipMs));
+      if (state.evidence === undefined) await this.audit();
+      const own = { heads: state.head === undefined ? [] : [state.head], scts: [] };
+      env.send(env.random.pick(config.peers), 'gossip', state.evidence ?? own);
+    }
+  }
+
+  /**
+   * Does one round of checks. A call that fails proves nothing, and is repeated in a later round.
+   */
+  protected async audit(): Promise<void> {
+    const latest = await this.call('getHead', {});
+    if (latest !== undefined && this.config.verifyHead(latest)) await this.onHeadFromLog(latest);
+    for (const [peer, heads] of [...this.gossiped]) {
+      this.gossiped.delete(peer);
+      for (const head of heads) await this.onHeadFromPeer(head);
+    }
+    for (const sct of this.state.unproved) await this.checkInclusion(sct);
+  }
+
+  protected onHeadFromLog(head: TreeHead): Promise<void> {
+    return this.checkConsistency(head);
+  }
+
+  protected onHeadFromPeer(head: TreeHead): Promise<void> {
+    return this.checkConsistency(head);
+  }
+
+  /** Requires the log to prove that the earlier of two heads is a prefix of the later one. */
+  private async checkConsistency(other: TreeHead): Promise<void> {
+    const { head: own = other } = this.state;
+    const [older, newer] = [own, other].toSorted(byTimeAndSize) as [TreeHead, TreeHead];
+    const { size: oldSize, root: oldRoot } = older.content;
+    const { size, root } = newer.content;
+    const evidence = { heads: [older, newer], scts: [] };
+    if (size < oldSize)
+      return this.accuse(`the tree shrank from ${oldSize} to ${size} entries`, evidence);
+    if (size === oldSize && root !== oldRoot) {
+      return this.accuse(`the log signed two different trees of ${size} entries`, evidence);
+    }
+    if (oldSize > 0 && oldSize < size) {
+      const proof = await this.call('getConsistency', { oldSize, size });
+      if (proof === undefined) return;
+      const { split, provesConsistency } = this.rules;
+      const roots = isWellFormed(proof)
+        ? rootsFromConsistency({ oldSize, size }, oldRoot, proof, split)
+        : undefined;
+      if (!provesConsistency(roots, [oldRoot, root])) {
+        return this.accuse(
+          `the tree of ${size} entries does not extend that of ${oldSize}`,
+          evidence,
+        );
+      }
+    }
+    this.adopt(newer);
+  }
+
+  protected adopt(head: TreeHead): void {
+    this.state.head = head;
+    this.save();
+    this.env.show({ size: head.content.size, root: head.content.root.slice(0, 4) });
+  }
+
+  /** Requires an inclusion proof once the own head is later than the SCT's deadline. */
+  private async checkInclusion(sct: Sct): Promise<void> {
+    const { state, rules, config } = this;
+    const { head } = state;
+    const { leaf, timeMs } = sct.content;
+    if (head === undefined || head.content.timeMs <= timeMs + config.mergeMs) return;
+    const { size, root } = head.content;
+    const reply = await this.call('getInclusion', { leaf, size });
+    if (reply === undefined) return;
+    const computed = isWellFormed(reply?.proof)
+      ? rootFromInclusion(leaf, { index: reply.index, size }, reply.proof, rules.split)
+      : undefined;
+    if (!rules.provesInclusion(computed, root)) {
+      return this.accuse('the log cannot prove that it kept a promise', {
+        heads: [head],
+        scts: [sct],
+      });
+    }
+    state.unproved = state.unproved.filter((other) => other !== sct);
+    this.save();
+  }
+
+  private remember(sct: Sct): void {
+    const { unproved } = this.state;
+    if (unproved.some(({ content }) => content.leaf === sct.content.leaf)) return;
+    unproved.push(sct);
+    this.save();
+  }
+
+  /**
+   * Peers do not take the accusation on trust. They get the evidence, and ask the log themselves.
+   */
+  protected accuse(reason: string, evidence: Statements): void {
+    if (this.state.evidence !== undefined) return;
+    this.config.accuse(reason);
+    this.state.evidence = evidence;
+    this.save();
+  }
+
+  private save(): void {
+    this.env.disk.save(FILE, JSON.stringify(this.state));
+  }
+
+  protected async call<M extends keyof CtLog>(
+    method: M,
+    request: Parameters<CtLog[M]>[0],
+  ): Promise<ReturnType<CtLog[M]> | undefined> {
+    return (await this.env.call(this.config.log, method, request)) as
+      ReturnType<CtLog[M]> | undefined;
+  }
+}
+
+function byTimeAndSize({ content: a }: TreeHead, { content: b }: TreeHead): number {
+  return a.timeMs - b.timeMs || a.size - b.size;
+}
+
+/** An auditor that also fetches every entry, and shows it to the owner of its name (§5.3). */
+export class Monitor extends Auditor {
+  private readonly notifyOwner: MonitorConfig['notifyOwner'];
+  private readonly tree: MerkleTree;
+
+  constructor(env: Env, config: MonitorConfig, rules: CtRules) {
+    super(env, config, rules);
+    this.notifyOwner = config.notifyOwner;
+    this.tree = new MerkleTree([], rules.split);
+  }
+
+  protected override async audit(): Promise<void> {
+    await super.audit();
+    const { tree, state, rules } = this;
+    const { head } = state;
+    if (head === undefined || head.content.size <= tree.leaves.length) return;
+    const entries = await this.call('getEntries', {
+      from: tree.leaves.length,
+      to: head.content.size,
+    });
+    if (entries === undefined) return;
+    tree.leaves.push(...entries.map(leafOf));
+    if (!rules.matchesEntries(tree.root(), head.content.root)) {
+      return this.accuse('the entries do not match the signed root', { heads: [head], scts: [] });
+    }
+    for (const certificate of entries) this.notifyOwner(certificate);
+  }
+}

@@ -1,0 +1,17 @@
+/** The hashes of a Merkle tree (RFC 6962, §2.1). All hashes are SHA-256, written in hexadecimal. */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js';
+
+/** The root of a tree without leaves. */
+export const EMPTY_ROOT: string = bytesToHex(sha256(new Uint8Array()));
+
+/** Hashes a leaf. The prefix 0 keeps an inner node from being passed off as a leaf. */
+export function hashLeaf(data: string | Uint8Array): string {
+  const bytes = typeof data === 'string' ? utf8ToBytes(data) : data;
+  return bytesToHex(sha256(concatBytes(Uint8Array.of(0), bytes)));
+}
+
+/** Hashes an inner node from the hashes of its children. */
+export function hashChildren(left: string, right: string): string {
+  return bytesToHex(sha256(hexToBytes(`01${left}${right}`)));
+}

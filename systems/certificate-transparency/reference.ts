@@ -1,0 +1,17 @@
+import type { Env } from '../../sim/index.ts';
+import { Auditor, Monitor } from './auditor.ts';
+import type { AuditorConfig, Browser, MonitorConfig } from './contract.ts';
+import { type CtRules, ctRules } from './rules.ts';
+
+/** The replaceable parts. Only the reference implementation and the log use `rules`. */
+export interface CtLayers {
+  readonly makeCtBrowser: (env: Env, config: AuditorConfig, rules: CtRules) => Browser;
+  readonly makeCtMonitor: (env: Env, config: MonitorConfig, rules: CtRules) => unknown;
+  readonly rules: CtRules;
+}
+
+export const ctLayers: CtLayers = {
+  makeCtBrowser: (env, config, rules) => new Auditor(env, config, rules),
+  makeCtMonitor: (env, config, rules) => new Monitor(env, config, rules),
+  rules: ctRules,
+};

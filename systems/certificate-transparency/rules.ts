@@ -1,0 +1,24 @@
+import { balancedSplit, type RootPair, type Split } from './merkle.ts';
+
+/** The decisions of the log and its auditors. Known bugs replace them. */
+export interface CtRules {
+  /** The shape of the tree. */
+  readonly split: Split;
+  /** Returns true if the roots that a consistency proof leads to are those of the two heads. */
+  provesConsistency(computed: RootPair | undefined, signed: RootPair): boolean;
+  /** Returns true if the root that an inclusion proof leads to is that of the head. */
+  provesInclusion(computed: string | undefined, signed: string): boolean;
+  /** Returns true if the root of the entries that a monitor has fetched is that of the head. */
+  matchesEntries(computed: string, signed: string): boolean;
+  /** Returns how many entries a head may cover, if only `durable` of them are on disk. */
+  signableSize(durable: number, received: number): number;
+}
+
+export const ctRules: CtRules = {
+  split: balancedSplit,
+  provesConsistency: (computed, [oldRoot, newRoot]) =>
+    computed?.[0] === oldRoot && computed[1] === newRoot,
+  provesInclusion: (computed, signed) => computed === signed,
+  matchesEntries: (computed, signed) => computed === signed,
+  signableSize: (durable) => durable,
+};

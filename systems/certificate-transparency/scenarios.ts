@@ -1,0 +1,155 @@
+/** The scenarios with a lying log. In the standard scenarios, the log is honest. */
+import { drawClients, type Intent, type SystemScenario } from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { type CtEvent, type CtObserver, expectForgeriesExposed } from './invariants.ts';
+import { LIES } from './lying-log.ts';
+import type { CtLayers } from './reference.ts';
+import type { CtParams } from './workload.ts';
+
+export type CtScenario<P = CtParams> = SystemScenario<P, CtLayers, CtObserver, CtEvent>;
+
+const STEP_MS = 200;
+
+/**
+ * Defines a scenario in which the log first gets three honest certificates, and then follows a
+ * script. The victim is b0.
+ * @param script operations and lies, 200 ms apart. `wait` lets the merge delay pass
+ */
+function scripted(
+  name: string,
+  description: string,
+  script: readonly string[],
+  faults: readonly FaultAction[] = [],
+): CtScenario {
+  const intents: Intent[] = [0, 0, STEP_MS].map((thinkMs) => ({
+    op: 'issue',
+    browser: 'b1',
+    thinkMs,
+  }));
+  for (const op of script) {
+    if (op === 'wait') intents.push({ ...intents.pop()!, thinkMs: 5 * STEP_MS });
+    else intents.push({ op, browser: op === 'issue' ? 'b1' : 'b0', thinkMs: STEP_MS });
+  }
+  return {
+    name: `ct/${name}`,
+    description,
+    defaults: { browsers: 2 },
+    atLeast: { 'detected lies': 1 },
+    plan: () => ({ profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }], faults }),
+    async run(t, cluster) {
+      await t.clientsDone();
+      await cluster.healAndFinish(t.world.now());
+    },
+  };
+}
+
+/** Keeps the monitor and b1 from seeing the tree while it contains the forged certificate. */
+const OTHERS_AWAY: FaultAction = {
+  id: 'away',
+  kind: 'cut',
+  atMs: 195,
+  between: [
+    ['monitor', 'b1'],
+    ['log', 'b0'],
+  ],
+};
+
+const split = scripted('split', 'the log shows the victim a different tree than everyone else', [
+  'split',
+  'forge',
+  'issue',
+  'issue',
+]);
+
+export const scenarios: readonly CtScenario[] = [
+  {
+    name: 'ct/quiet',
+    description: 'websites present certificates, without any faults or lies',
+    plan: () => ({
+      profile: 'steady',
+      clients: [{ id: 'c0', settings: {}, intents: [{ op: 'issue' }, { op: 'issue' }] }],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'ct/lies',
+    description: 'the log tells one random lie, while messages are lost and browsers restart',
+    isChaos: true,
+    atLeast: { 'forgeries accepted': 1 },
+    plan(stream, { clients, operations, browsers, thinkMs }) {
+      const random = stream('lie');
+      const lie = { op: random.pick(LIES), browser: 'b0', thinkMs: 0 };
+      const [first, ...others] = drawClients(stream, clients, (own) =>
+        Array.from({ length: operations }, () => {
+          const browser = `b${own.below(browsers)}`;
+          return {
+            op: own.pick(['issue', 'issue', 'forge']),
+            browser,
+            thinkMs: own.between(0, thinkMs),
+          };
+        }),
+      );
+      const intents = first!.intents.toSpliced(random.below(operations), 0, lie);
+      const atMs = random.between(100, 1000);
+      return {
+        clients: [{ ...first!, intents }, ...others],
+        faults: [
+          { id: 'loss', kind: 'loss', atMs: 0, ppm: 100_000 },
+          {
+            id: 'restart',
+            kind: 'crash',
+            node: `b${random.below(browsers)}`,
+            atMs,
+            untilMs: atMs + 50,
+          },
+        ],
+      };
+    },
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  split,
+  scripted('omit', 'the log breaks its promise to include a certificate', ['omit', 'forge']),
+  scripted('forge-proof', "the log proves inclusion with another leaf's path", [
+    'forge-proof',
+    'forge',
+  ]),
+  scripted('disguise', 'the log gives the monitor other entries than it signed', [
+    'disguise',
+    'forge',
+  ]),
+  scripted(
+    'replace',
+    'the log overwrites a certificate after the victim has checked its inclusion',
+    // The old tree has six entries. The proof would omit its root if that were a power of two.
+    ['forge', 'forge', 'forge', 'wait', 'replace'],
+    [OTHERS_AWAY],
+  ),
+  {
+    name: 'ct/slow-disk',
+    description: 'the log crashes while certificates are on their way to its disk',
+    atLeast: { crashes: 2 },
+    plan: (stream) => ({
+      disk: 'lossy',
+      faults: [
+        { id: 'slow', kind: 'disk-slow', node: 'log', atMs: 0, extraMs: [50, 150] },
+        ...[0, 1, 2].map((i): FaultAction => {
+          const atMs = 300 * (i + 1) + stream('crashes').below(100);
+          return { id: `crash${i}`, kind: 'crash', node: 'log', atMs, untilMs: atMs + 10 };
+        }),
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    ...split,
+    name: 'ct/no-gossip',
+    description: 'the victim of a split gossips with nobody, so the lie is never found',
+    expect: 'violation',
+    atLeast: {},
+    async run(t, cluster) {
+      t.world.begin({ id: 'isolated', kind: 'cut', between: ['b0', ['b1', 'monitor']] });
+      await t.clientsDone();
+      await expectForgeriesExposed(t, cluster.observer);
+    },
+  },
+];

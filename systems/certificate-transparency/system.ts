@@ -1,0 +1,142 @@
+import { z } from 'zod';
+import {
+  defineSystem,
+  fleet,
+  healToLan,
+  type NodeContext,
+  type Pack,
+  settableMs,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { bugs } from './bugs.ts';
+import type { AuditorConfig, Certificate, Sct } from './contract.ts';
+import { proofLengths, proofs, shortProofs } from './figure.ts';
+import {
+  type CtEvent,
+  CtObserver,
+  expectForgeriesExposed,
+  noFalseAccusation,
+} from './invariants.ts';
+import { splitView } from './lesson.ts';
+import { logCrashPoints } from './log.ts';
+import { FORGED_KEY, LyingLog } from './lying-log.ts';
+import { type CtLayers, ctLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { revealLog, views } from './view.ts';
+import { type CtParams, makeCaller, visitWorkload } from './workload.ts';
+
+type Context = NodeContext<CtParams, CtLayers, CtObserver, CtEvent>;
+
+function auditorConfig(
+  env: Env,
+  { params, observer: { signatures }, report }: Context,
+): AuditorConfig {
+  const { browsers, mergeMs, gossipMs } = params;
+  return {
+    log: 'log',
+    peers: [...fleet('b', browsers), 'monitor'].filter((id) => id !== env.id),
+    mergeMs,
+    gossipMs,
+    verifySct: (sct) => sct.by === 'log' && signatures.verify('sct', sct),
+    verifyHead: (head) => head.by === 'log' && signatures.verify('head', head),
+    accuse(reason) {
+      report({ type: 'accused', reason });
+      env.show({ accusation: reason });
+    },
+  };
+}
+
+function startBrowser(env: Env, context: Context): void {
+  const { layers, report } = context;
+  const browser = layers.makeCtBrowser(env, auditorConfig(env, context), layers.rules);
+  env.serve({
+    visit({ certificate, sct }: { certificate: Certificate; sct: Sct }) {
+      const isAccepted = browser.accept(certificate, sct);
+      const { key, serial } = certificate;
+      if (isAccepted && key === FORGED_KEY) report({ type: 'accepted', serial });
+      return isAccepted;
+    },
+  });
+}
+
+function startMonitor(env: Env, context: Context): void {
+  const { layers, report } = context;
+  const notifyOwner = ({ key, serial }: Certificate): void => {
+    if (key !== FORGED_KEY) return;
+    report({ type: 'discovered', serial });
+    env.show({ found: serial });
+  };
+  layers.makeCtMonitor(env, { ...auditorConfig(env, context), notifyOwner }, layers.rules);
+}
+
+export const certificateTransparency: Pack = defineSystem({
+  name: 'certificate-transparency',
+  prefix: 'ct',
+  file: 'systems/certificate-transparency/system.ts',
+  title: 'Certificate Transparency',
+  params: {
+    browsers: z.int().min(2).max(10).default(3).describe('number of browsers'),
+    mergeMs: settableMs(1, 400, 'time within which the log must include a certificate'),
+    gossipMs: settableMs(10, 100, 'mean interval at which an auditor contacts the log and a peer'),
+  },
+  defaults: { clients: 2, operations: 10, thinkMs: 200 },
+  layers: ctLayers,
+  contract: { makeCtBrowser: ['accept'], makeCtMonitor: [] },
+  workload: visitWorkload,
+  observer: () => new CtObserver(),
+  invariants: [noFalseAccusation],
+  roles: {
+    log: {
+      nodes: () => ['log'],
+      start(env, { layers, observer, report, t }) {
+        const sign = observer.signatures.signer(env.id);
+        revealLog(t, env, new LyingLog(env, sign, layers.rules, () => report({ type: 'lied' })));
+      },
+      crashPoints: logCrashPoints,
+      isSynchronous: true,
+    },
+    browser: { nodes: ({ browsers }) => fleet('b', browsers), start: startBrowser },
+    monitor: { nodes: () => ['monitor'], start: startMonitor },
+  },
+  client: makeCaller,
+  timeouts: ({ mergeMs }) => ({ merge: mergeMs }),
+  afterHealing: (t, { observer }) => expectForgeriesExposed(t, observer),
+  count(t, { observer }) {
+    t.count('forgeries accepted', observer.accepted.size);
+    t.count('detected lies', observer.accusers.size);
+  },
+  scenarios: [
+    { name: 'ct/chaos', atLeast: { 'under faults': 2 }, run: healToLan },
+    ...scenarios,
+    shortProofs,
+  ],
+  measurements: [proofs],
+  bugs,
+  hints: [
+    {
+      checks: ['a forged certificate is exposed'],
+      guarantee:
+        'the monitor finds every certificate that a browser accepts, or catches the log lying',
+      source: 'RFC 6962, §5',
+      tests: [],
+      questions: [
+        'Is every new head, from the log or from a peer, proved consistent with the one before?',
+        'Against which root is each proof checked? Do unproved SCTs survive a restart?',
+        'How does the evidence that one browser has found reach the monitor?',
+      ],
+    },
+    {
+      checks: [noFalseAccusation.name],
+      guarantee: 'an honest log is never accused, whatever crashes or gets lost',
+      source: 'the handout',
+      tests: [],
+      questions: [
+        'What does a failed call prove? What about a head that is older than your own?',
+        'Whose clock decides that a promise is overdue?',
+      ],
+    },
+  ],
+  figures: [proofLengths],
+  lessons: [splitView],
+  views,
+});

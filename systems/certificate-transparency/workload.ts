@@ -1,0 +1,117 @@
+/**
+ * Websites that get certificates and present them to browsers. They may also tell the log to lie.
+ */
+import { z } from 'zod';
+import {
+  type Check,
+  type ClientLoad,
+  drawClients,
+  fleet,
+  loadOfClient,
+  type SystemParams,
+  type Workload,
+  workFields,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import type { Certificate, Sct } from './contract.ts';
+import { FORGED_KEY, LIES } from './lying-log.ts';
+
+export type CtParams = SystemParams<
+  Readonly<Record<'browsers' | 'mergeMs' | 'gossipMs', number>>,
+  ClientLoad
+>;
+
+/** Calls a node until it replies. */
+export type Call = <Reply>(node: string, method: string, request: object) => Promise<Reply>;
+
+export function makeCaller(env: Env): Call {
+  return async <Reply>(node: string, method: string, request: object): Promise<Reply> => {
+    for (;;) {
+      const reply = await env.call(node, method, request, { timeoutMs: 300 });
+      if (reply !== undefined) return reply as Reply;
+      await env.sleep(20);
+    }
+  };
+}
+
+/**
+ * `issue` and `forge` log a certificate and present it. `unlogged` presents one with the SCT of
+ * another certificate, and `unsigned` with an SCT that the log did not sign.
+ */
+const VISITS = ['issue', 'forge', 'unlogged', 'unsigned'] as const;
+type Visit = (typeof VISITS)[number];
+
+const intentSchema = z.strictObject({
+  op: z.enum([...VISITS, ...LIES]),
+  browser: z.string().default('b0'),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
+});
+
+async function visit(call: Call, op: Visit, browser: string, serial: string): Promise<boolean> {
+  const logged: Certificate = {
+    name: 'example.org',
+    key: op === 'forge' ? FORGED_KEY : 'owner',
+    serial,
+  };
+  const sct = await call<Sct>('log', 'add', logged);
+  const certificate = op === 'unlogged' ? { ...logged, key: FORGED_KEY } : logged;
+  const altered = { ...sct, content: { ...sct.content, timeMs: -1 } };
+  return await call(browser, 'visit', { certificate, sct: op === 'unsigned' ? altered : sct });
+}
+
+const acceptsValidScts: Check = {
+  name: 'a browser accepts exactly the logged certificates',
+  description: 'a browser accepts a certificate if and only if it comes with its own valid SCT',
+  judge({ history }) {
+    for (const { input, output } of history) {
+      const { op, browser } = input as { readonly op: Visit; readonly browser: string };
+      if (output === undefined || output === (op === 'issue' || op === 'forge')) continue;
+      const what =
+        output === true ? `accepted an ${op} certificate` : 'rejected a logged certificate';
+      return { verdict: 'violation', class: 'safety', message: `${browser} ${what}` };
+    }
+    return undefined;
+  },
+};
+
+export const visitWorkload: Workload<ClientLoad, Call> = {
+  params: workFields,
+  checks: [acceptsValidScts],
+  hints: [
+    {
+      checks: [acceptsValidScts.name],
+      guarantee: 'a browser trusts a certificate only if the log has promised to publish it',
+      source: 'RFC 6962, §5.2',
+      tests: [],
+      questions: ['Did the log sign the SCT, and is the SCT about this certificate?'],
+    },
+  ],
+  drawClients: (stream, params: CtParams, needs) =>
+    drawClients(stream, params.clients, (random, i) => {
+      const { operations, thinkMs } = loadOfClient(params, i, needs);
+      return Array.from({ length: operations }, () => ({
+        op: random.pick([...VISITS, 'issue', 'issue', 'issue']),
+        browser: `b${random.below(params.browsers)}`,
+        thinkMs: random.between(0, thinkMs),
+      }));
+    }),
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, intentSchema);
+    const browsers = fleet('b', (t.params as CtParams).browsers);
+    const stranger = intents.find(({ browser }) => !browsers.includes(browser));
+    if (stranger !== undefined) t.refuse(`${client.id}: there is no browser ${stranger.browser}`);
+    t.addClient(client.id, async (env) => {
+      const call = connect(env);
+      for (const [i, { op, browser, thinkMs }] of intents.entries()) {
+        const kind = VISITS.find((one) => one === op);
+        if (kind === undefined) await call('log', 'lie', { lie: op, victim: browser });
+        else
+          await t.record(env, { op, browser }, () => visit(call, kind, browser, `${env.id}.${i}`));
+        await env.sleep(thinkMs);
+      }
+    });
+  },
+  // The monitor is this system's audit.
+  audit: () => Promise.resolve(),
+  minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
+};
