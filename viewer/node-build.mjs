@@ -164,7 +164,11 @@ async function writeWorkerScripts() {
   const define = (file) =>
     `factories['./${file}'] = (require, module, exports) => {` +
     `'use strict';${byFile.get(file).code}\n};\n`;
-  const core = filesOf(CORE_SCRIPT);
+  // The core also holds the chunks that nearly every system needs, such as the checker.
+  const needed = packs.map(({ name }) => filesOf(name));
+  const isCommon = (file) =>
+    needed.filter((files) => files.includes(file)).length > packs.length * 0.8;
+  const core = [...new Set([...filesOf(CORE_SCRIPT), ...needed.flat().filter(isCommon)])];
   writeCompressed(`scripts/${CORE_SCRIPT}`, LOADER + core.map(define).join(''));
   for (const [i, { name }] of packs.entries()) {
     const own = filesOf(name).filter((file) => !core.includes(file));
