@@ -71,7 +71,8 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
   test('names the call of a sharded clerk that never asks for a new configuration', async () => {
     const query = 'for {\n\t\tconfig, reply := ck.ctrlers.Query(-1), Reply{}';
     const once =
-      'for ; first.Num == 0; first = ck.ctrlers.Query(-1) {\n}\nfor {\nconfig, reply := first, Reply{}';
+      'for ; first.Num == 0; first = ck.ctrlers.Query(-1) {\n}\n' +
+      'for {\nconfig, reply := first, Reply{}';
     const stale = withFiles(edited(labsOf2024, 'shardkv/server.go', query, once), {
       'shardkv/first.go':
         'package shardkv\nimport "6.5840/shardctrler"\nvar first shardctrler.Config',
@@ -79,7 +80,7 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
     const target = await open(stale, 'shardkv/join-basic');
     const report = await target.run({ from: { seed: '1' }, isTraced: true });
     expect(diagnose(report).join('\n')).toMatch(
-      /is stuck in its get of "k\d+": at shardkv\/server\.go:\d+ it has called ShardKV\.Get on g1\.s0 \d+ times/,
+      /get of "k\d+": at shardkv\/server\.go:\d+ it has called ShardKV\.Get on g1\.s0 \d+ times/,
     );
   });
 

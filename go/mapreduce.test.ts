@@ -45,7 +45,7 @@ describe.skipIf(!hasGo)('lab 1 in Go (skipped without Go)', () => {
     await expect(open(module, 'mapreduce/wc')).rejects.toThrow(message);
   });
 
-  test('may use a socket name without a directory, as the first skeleton of 2020 does', async () => {
+  test('may use a socket name without a directory, as a skeleton of 2020 does', async () => {
     const source = readFileSync(path.join(oneWorker, 'mr/mr.go'), 'utf8');
     const module = withFiles(oneWorker, {
       'mr/mr.go': source

@@ -20,7 +20,7 @@ export function outputPattern({ root, edition }: LabModule): RegExp {
   return readsOneDigit ? /^mr-out-\d$/ : /^mr-out-\d+$/;
 }
 
-/** Returns the coordinator's address, which the tests of 2026 pass in. Earlier editions ignore it. */
+/** Returns the coordinator's address, which only the tests of 2026 pass to a solution. */
 export function coordinatorAddress({ root }: Pick<LabModule, 'root'>): string {
   // Students on Windows change the tests' helper to return a TCP address.
   const usesTcp = readPackage(root, 'mr').some((source) =>

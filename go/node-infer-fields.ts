@@ -161,7 +161,7 @@ async function keepsOverwrittenEntries(start: Start, log: string): Promise<boole
     await trial.commit(1);
     await trial.overwriteEntries();
   } catch (error) {
-    // A Raft that cannot resolve the conflict has a bug, which the checks should be left on to find.
+    // A Raft that cannot resolve the conflict has a bug. The checks stay on to find it.
     if (error instanceof TrialFailure) return false;
     throw error;
   }

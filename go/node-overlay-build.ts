@@ -43,7 +43,7 @@ function explainMissingPackages(errors: string, { name }: LabModule): string {
     /cannot find module providing package (\S+): .*/g,
     (message, missing: string) =>
       missing.startsWith(`${name}/`)
-        ? `cannot import ${missing}: there is no folder ${missing.slice(name.length + 1)} with Go files`
+        ? `cannot import ${missing}: there is no folder ${missing.slice(name.length + 1)}`
         : message,
   );
 }

@@ -48,7 +48,7 @@ export class SocketTable {
     this.fileSystem = fileSystem;
   }
 
-  /** Registers a listener. Returns its address, with an absolute path or with a port other than 0. */
+  /** Registers a listener. Returns its address, with an absolute path or an assigned port. */
   bind({ id, incarnation }: Env, network: string, requested: string): string {
     const isUnix = network.startsWith('unix');
     // Go's network stub for WebAssembly rejects a socket path without a directory.

@@ -145,7 +145,7 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
     }
     case 'stalled': {
       const reason =
-        'stopped after 5 minutes without progress: a system call blocks, or the machine is overloaded';
+        'stopped after 5 minutes in a blocking system call, or on an overloaded machine';
       return { status: 'inconclusive', reason, stack: running, blocked: [] };
     }
     case 'memory': {

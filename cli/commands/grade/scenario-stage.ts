@@ -224,7 +224,7 @@ function isMachineBusy(): boolean {
   return loadavg()[0]! > availableParallelism();
 }
 
-/** Returns true if a run's worker was stopped from outside, which leaves the run without a digest. */
+/** Returns true if a run's worker was killed, which leaves the run without a digest. */
 function wasKilled({ results, stricter }: TestResults): boolean {
   return [...results, ...(stricter?.results ?? [])].some(({ digest }) => digest === '');
 }

@@ -1,4 +1,4 @@
-/** Runs one test with a range of seeds. `suite`, the quick grade and the scored grade all use it. */
+/** Runs one test with a range of seeds, for `suite`, the quick grade and the scored grade. */
 import { seedsIn, type SeedRange } from '../../../harness/define/seed-range.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import type { SweepHeader } from '../../../harness/files/sweep-file.ts';

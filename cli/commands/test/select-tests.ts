@@ -92,7 +92,8 @@ function rejectUnknownLabs(
   if (unknown === undefined) return;
   if (unknown === '1' || unknown === 'mr') {
     throw new UsageError(
-      `--lab ${unknown}: the tests of lab 1 start several processes, which cannot share a virtual clock. ${useGrade(path)}`,
+      `--lab ${unknown}: the tests of lab 1 start several processes, which cannot share a ` +
+        `virtual clock. ${useGrade(path)}`,
     );
   }
   const known = new Set([...all.map(({ part }) => part), ...all.map(({ folder }) => folder)]);
