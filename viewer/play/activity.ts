@@ -40,7 +40,7 @@ export function stepSpec({ run, steps }: Lesson, step: number): RunSpec {
 export function userMovesOf({ moves = [] }: RunSpec, activity: Activity): readonly Move[] {
   if (activity.kind === 'free') return moves;
   const { lesson } = activity;
-  const given = activity.kind === 'lesson' ? stepSpec(lesson, activity.step) : lesson.challenge!.run;
+/** Returns the moves that the user added to those of the lesson step or challenge. */
   return moves.slice(given.moves?.length ?? 0);
 }
 
