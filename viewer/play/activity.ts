@@ -40,8 +40,8 @@ export function stepSpec({ run, steps }: Lesson, step: number): RunSpec {
 export function userMovesOf({ moves = [] }: RunSpec, activity: Activity): readonly Move[] {
   if (activity.kind === 'free') return moves;
   const { lesson } = activity;
-/** Returns the moves that the user added to those of the lesson step or challenge. */
-  return moves.slice(given.moves?.length ?? 0);
+  const run = activity.kind === 'lesson' ? stepSpec(lesson, activity.step) : lesson.challenge!.run;
+  return moves.slice(run.moves?.length ?? 0);
 }
 
 /** Returns true if two specs describe the same run, regardless of the order of their fields. */
