@@ -82,10 +82,22 @@ function scenarioOf(registry: Registry, name: string): Scenario {
     const near = error.nearest.join(', ');
     throw new RunSpecError(`There is no scenario "${name}". Similar names: ${near}.`);
   }
-  if (scenario.once === true) {
-    throw new RunSpecError(`${name} measures heap usage, which is not possible in a browser.`);
+  // Most single-seed scenarios measure memory or a figure, but a scripted lesson may also be one.
+  if (scenario.once === true && !isInLesson(registry, name)) {
+    throw new RunSpecError(`${name} cannot run in a browser. Use "faultlab run ${name}" instead.`);
   }
   return scenario;
+}
+
+function isInLesson({ packs }: Registry, name: string): boolean {
+  return packs
+    .flatMap(({ lessons = [] }) => lessons)
+    .flatMap(({ run, steps, challenge }) => [
+      run,
+      challenge?.run,
+      ...steps.map(({ change }) => change),
+    ])
+    .some((spec) => spec?.scenario === name);
 }
 
 /**
