@@ -14,6 +14,8 @@ import { vmFt } from '../systems/vm-ft/system.ts';
 import { zookeeper } from '../systems/zookeeper/system.ts';
 import { sundr } from '../systems/sundr/system.ts';
 import { certificateTransparency } from '../systems/certificate-transparency/system.ts';
+import { bitcoin } from '../systems/bitcoin/system.ts';
+import { blockstack } from '../systems/blockstack/system.ts';
 import { lab1 } from './lab1-mapreduce/pack.ts';
 import { lab2 } from './lab2-kv/pack.ts';
 import { lab3 } from './lab3-raft/pack.ts';
@@ -40,6 +42,8 @@ export const packs: readonly Pack[] = [
   zookeeper,
   grove,
   raftBeyond,
+  blockstack,
+  bitcoin,
   certificateTransparency,
   sundr,
 ];

@@ -36,7 +36,6 @@ function scripted(
   return {
     name: `sundr/${name}`,
     description,
-    once: true,
     plan: () => ({ profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }] }),
     async run(t, { observer }) {
       await t.clientsDone();

@@ -1,0 +1,99 @@
+/** The valid blocks that a node knows, and the best chain among them (§4, §5). */
+import {
+  type BitcoinConfig,
+  type Block,
+  type Coins,
+  DIFFICULTY,
+  GENESIS,
+  RETARGET_BLOCKS,
+} from './contract.ts';
+import { type BitcoinRules, Ledger } from './ledger.ts';
+
+/** A valid block with the state after it. */
+export interface Link {
+  readonly id: string;
+  /** Both are undefined for the genesis block. */
+  readonly block: Block | undefined;
+  readonly parent: Link | undefined;
+  readonly height: number;
+  /** The sum of the difficulties from the genesis block to this one. */
+  readonly work: number;
+  readonly coins: Coins;
+}
+
+export class BlockTree {
+  /** The last block of the best chain. */
+  head: Link;
+  readonly links: Map<string, Link> = new Map();
+  private readonly config: BitcoinConfig;
+  private readonly rules: BitcoinRules;
+
+  constructor(config: BitcoinConfig, rules: BitcoinRules) {
+    this.config = config;
+    this.rules = rules;
+    this.head = {
+      id: GENESIS,
+      block: undefined,
+      parent: undefined,
+      height: 0,
+      work: 0,
+      coins: config.genesis,
+    };
+    this.links.set(GENESIS, this.head);
+  }
+
+  /** Adds a block whose parent is known, or returns why the block is invalid. */
+  add(id: string, block: Block): string | undefined {
+    const { config, rules } = this;
+    const parent = this.links.get(block.parent)!;
+    if (!config.hasProofOfWork(block)) return 'it has no proof of work';
+    const difficulty = this.difficultyAfter(parent);
+    if (block.difficulty !== difficulty) return `its difficulty must be ${difficulty}`;
+    const ledger = new Ledger(this.coinsAfter(parent), config, rules);
+    const problem = ledger.applyBlock(id, block);
+    if (problem !== undefined) return problem;
+    const [height, work] = [parent.height + 1, parent.work + difficulty];
+    const link: Link = { id, block, parent, height, work, coins: ledger.coins };
+    this.links.set(id, link);
+    if (rules.isBetter(work, this.head.work)) this.head = link;
+    return undefined;
+  }
+
+  /** Returns the difficulty that a child of this block must have. */
+  difficultyAfter(parent: Link): number {
+    const { block, height } = parent;
+    if (block === undefined) return DIFFICULTY.initial;
+    if (height % RETARGET_BLOCKS !== 0) return block.difficulty;
+    let first = parent;
+    while (first.height > height - RETARGET_BLOCKS) first = first.parent!;
+    const tookMs = block.timeMs - (first.block?.timeMs ?? 0);
+    return this.rules.retarget(block.difficulty, tookMs, this.config.blockMs);
+  }
+
+  /** Returns the blocks of the chain that ends in `tip`, oldest first. */
+  chainTo(tip: Link): Block[] {
+    const blocks: Block[] = [];
+    for (let link = tip; link.parent !== undefined; link = link.parent) blocks.push(link.block!);
+    return blocks.toReversed();
+  }
+
+  /**
+   * Returns the blocks of an earlier best chain that the current one does not have, oldest first.
+   */
+  abandonedSince(oldHead: Link): Block[] {
+    const abandoned: Block[] = [];
+    for (let [old, best] = [oldHead, this.head]; old !== best;) {
+      if (best.height > old.height) best = best.parent!;
+      else {
+        abandoned.push(old.block!);
+        old = old.parent!;
+      }
+    }
+    return abandoned.toReversed();
+  }
+
+  /** A block is checked against the state of its own branch, which need not be the best one. */
+  protected coinsAfter(parent: Link): Coins {
+    return parent.coins;
+  }
+}

@@ -1,0 +1,126 @@
+import type { Bug } from '../../harness/index.ts';
+import { BlockTree } from './block-tree.ts';
+import type { Coins } from './contract.ts';
+import { Node } from './node.ts';
+import type { BitcoinLayers } from './reference.ts';
+
+const nodeOf = (Subclass: typeof Node): Pick<BitcoinLayers, 'makeBitcoinNode'> => ({
+  makeBitcoinNode: (...args) => new Subclass(...args),
+});
+
+class ForgetfulNode extends Node {
+  protected override refillPool(): void {
+    super.refillPool([]);
+  }
+}
+
+class SingleStateTree extends BlockTree {
+  protected override coinsAfter(): Coins {
+    return this.head.coins;
+  }
+}
+
+class SingleStateNode extends Node {
+  protected override createTree(): BlockTree {
+    return new SingleStateTree(this.config, this.rules);
+  }
+}
+
+class OrphanDroppingNode extends Node {
+  protected override onOrphan(): void {}
+}
+
+class FirstSightNode extends Node {
+  private readonly firstHeights = new Map<string, number>();
+
+  protected override confirmationsOf(id: string): number | undefined {
+    const { height } = this.tree.head;
+    const confirmations = super.confirmationsOf(id);
+    if (confirmations && !this.firstHeights.has(id))
+      this.firstHeights.set(id, height - confirmations);
+    const first = this.firstHeights.get(id);
+    return first === undefined ? confirmations : height - first;
+  }
+}
+
+export const bugs: readonly Bug<BitcoinLayers>[] = [
+  {
+    id: 'BC1',
+    title: 'The transactions of abandoned blocks are forgotten',
+    guarantee: 'a valid payment that conflicts with no other ends up in the chain',
+    class: 'liveness',
+    lesson: 'The winning branch may never have seen the payment. It must return to the pool.',
+    scenarios: ['bitcoin/partition'],
+    seam: 'contract',
+    layers: nodeOf(ForgetfulNode),
+  },
+  {
+    id: 'BC2',
+    title: "A block is checked against the best chain's state instead of its parent's",
+    guarantee: 'honest nodes agree on all but the last few blocks',
+    class: 'liveness',
+    lesson:
+      'Two branches often spend the same coins. A node that ' +
+      'takes this for double spending rejects ' +
+      'the other branch forever, however long it grows.',
+    scenarios: ['bitcoin/partition'],
+    seam: 'contract',
+    layers: nodeOf(SingleStateNode),
+  },
+  {
+    id: 'BC3',
+    title: 'A block with an unknown parent is dropped',
+    guarantee: 'honest nodes agree on all but the last few blocks',
+    class: 'liveness',
+    lesson: 'A node that has missed two blocks can then never connect a later one.',
+    scenarios: ['bitcoin/partition', 'bitcoin/isolate-role'],
+    seam: 'contract',
+    layers: nodeOf(OrphanDroppingNode),
+  },
+  {
+    id: 'BC4',
+    title: 'Inputs are checked against the state before the block',
+    guarantee: 'no coin is spent twice',
+    lesson: 'Two transactions in the same block can then spend the same coin.',
+    scenarios: ['bitcoin/invalid-blocks'],
+    layers: { rules: { spendable: (_, beforeBlock) => beforeBlock } },
+  },
+  {
+    id: 'BC5',
+    title: 'A merchant counts confirmations from when it first saw the payment',
+    guarantee: 'an accepted payment has z confirmations in the best chain',
+    lesson:
+      'After a switch to another branch, the chain is longer but may not contain the payment.',
+    scenarios: ['bitcoin/partition'],
+    seam: 'contract',
+    layers: nodeOf(FirstSightNode),
+  },
+  {
+    id: 'BC6',
+    title: 'The reward is not checked',
+    guarantee: 'a block creates no more money than the subsidy',
+    lesson:
+      'A proof of work shows only that a miner made an effort. Every node must check the content.',
+    scenarios: ['bitcoin/invalid-blocks'],
+    layers: { rules: { isRewardAllowed: () => true } },
+  },
+  {
+    id: 'BC7',
+    title: 'A merchant counts the pool as a confirmation',
+    guarantee: 'an accepted payment has z confirmations in the best chain',
+    lesson:
+      'Each confirmation makes an attack several times less ' +
+      'likely to succeed, so one less matters.',
+    scenarios: ['bitcoin/chaos'],
+    layers: { rules: { isConfirmed: (confirmations, z) => confirmations + 1 >= z } },
+  },
+  {
+    id: 'BC8',
+    title: 'The difficulty never changes',
+    guarantee: 'blocks keep their mean interval when the mining power changes',
+    lesson:
+      'More power then means faster blocks, more forks, and less work behind each confirmation.',
+    scenarios: ['bitcoin/invalid-blocks'],
+    layers: { rules: { retarget: (difficulty) => difficulty } },
+  },
+];

@@ -1,0 +1,86 @@
+/** A miner that is honest until a scenario or the playground's user tells it to cheat. */
+import type { Env } from '../../sim/index.ts';
+import {
+  type BitcoinConfig,
+  type Block,
+  DIFFICULTY,
+  type PeerMessages,
+  SUBSIDY,
+  type Transaction,
+} from './contract.ts';
+import { bitcoinRules } from './ledger.ts';
+import type { BitcoinNetwork } from './network.ts';
+import { Node } from './node.ts';
+
+/** The ways in which the miner's next block can be invalid. */
+export const CHEATS = ['inflate', 'spend-twice', 'steal', 'easy-block', 'no-work'] as const;
+export type Cheat = (typeof CHEATS)[number];
+
+export class DishonestMiner extends Node {
+  private readonly network: BitcoinNetwork;
+  private cheat: Cheat | undefined;
+  /** True while the miner extends a secret chain, and neither sends nor takes blocks (§11). */
+  private isHiding = false;
+
+  constructor(env: Env, config: BitcoinConfig, network: BitcoinNetwork) {
+    super(env, config, bitcoinRules);
+    this.network = network;
+    env.serve({
+      cheat: ({ cheat }: { cheat: Cheat }) => {
+        if (cheat === 'no-work') this.broadcast('block', super.candidate());
+        else this.cheat = cheat;
+        return true;
+      },
+      hide: (refund: Transaction) => {
+        this.setHiding(true);
+        this.addToPool(refund);
+        return true;
+      },
+      publish: () => {
+        this.setHiding(false);
+        const { block } = this.tree.head;
+        if (block !== undefined) this.broadcast('block', block);
+        return true;
+      },
+    });
+  }
+
+  override candidate(): Block {
+    const block = super.candidate();
+    const { id } = this.env;
+    const pay = (coin: string, to: string): Transaction => this.network.pay(id, coin, to);
+    const withOnly = (...transactions: Transaction[]): Block => ({
+      ...block,
+      reward: SUBSIDY,
+      transactions,
+    });
+    if (this.cheat === 'inflate') return { ...block, reward: 1000 };
+    if (this.cheat === 'spend-twice')
+      return withOnly(pay(`${id}:0`, 'alice'), pay(`${id}:0`, 'bob'));
+    if (this.cheat === 'steal') return withOnly(pay('merchant:0', id));
+    return this.cheat === 'easy-block' ? { ...block, difficulty: DIFFICULTY.min } : block;
+  }
+
+  override onMined(block: Block): void {
+    if (this.cheat !== undefined) this.broadcast('block', block);
+    else super.onMined(block);
+    this.cheat = undefined;
+  }
+
+  protected override onBlock(block: Block, from: string): void {
+    if (!this.isHiding || from === this.env.id) super.onBlock(block, from);
+  }
+
+  protected override send<T extends keyof PeerMessages>(
+    to: string,
+    type: T,
+    message: PeerMessages[T],
+  ): void {
+    if (!this.isHiding) super.send(to, type, message);
+  }
+
+  private setHiding(isHiding: boolean): void {
+    this.isHiding = isHiding;
+    this.env.show({ isHiding });
+  }
+}

@@ -1,0 +1,84 @@
+/** The validity of transactions and blocks: Nakamoto, 2008, §2, §5 and §6. */
+import {
+  type BitcoinConfig,
+  type Block,
+  type Coins,
+  type Output,
+  retarget,
+  SUBSIDY,
+  type Transaction,
+} from './contract.ts';
+
+/** A node's decisions. Known bugs replace them. */
+export interface BitcoinRules {
+  /**
+   * Returns the coins that a transaction may spend: those left by its predecessors in the block.
+   */
+  spendable(current: Coins, beforeBlock: Coins): Coins;
+  isRewardAllowed(reward: number, fees: number): boolean;
+  /** Returns true if a chain replaces the best one. Of two equal chains, the first stays (§5). */
+  isBetter(work: number, bestWork: number): boolean;
+  /** Returns true if a merchant accepts a payment. A payment in the pool has 0 confirmations. */
+  isConfirmed(confirmations: number, z: number): boolean;
+  readonly retarget: typeof retarget;
+}
+
+export const bitcoinRules: BitcoinRules = {
+  spendable: (current) => current,
+  isRewardAllowed: (reward, fees) => reward <= SUBSIDY + fees,
+  isBetter: (work, bestWork) => work > bestWork,
+  isConfirmed: (confirmations, z) => confirmations >= z,
+  retarget,
+};
+
+/** The unspent coins, as transactions are applied one after the other. */
+export class Ledger {
+  readonly coins: Map<string, Output>;
+  /** The sum of the fees of the applied transactions. */
+  fees = 0;
+  private readonly before: Coins;
+  private readonly config: BitcoinConfig;
+  private readonly rules: BitcoinRules;
+
+  constructor(before: Coins, config: BitcoinConfig, rules: BitcoinRules) {
+    this.coins = new Map(before);
+    this.before = before;
+    this.config = config;
+    this.rules = rules;
+  }
+
+  /** Applies a transaction if it is valid. Otherwise returns the reason and changes nothing. */
+  apply(transaction: Transaction): string | undefined {
+    const { inputs, outputs } = transaction;
+    const spendable = this.rules.spendable(this.coins, this.before);
+    if (inputs.length === 0 || new Set(inputs).size < inputs.length)
+      return 'it needs distinct inputs';
+    let fee = 0;
+    for (const name of inputs) {
+      const coin = spendable.get(name);
+      if (coin === undefined) return `the coin ${name} is spent or does not exist`;
+      if (!this.config.isSignedBy(transaction, coin.owner))
+        return `${coin.owner} has not signed it`;
+      fee += coin.amount;
+    }
+    for (const { amount } of outputs) fee -= amount;
+    if (fee < 0 || outputs.some(({ amount }) => amount < 0)) return 'it creates money';
+    const id = this.config.idOfTransaction(transaction);
+    for (const name of inputs) this.coins.delete(name);
+    for (const [i, output] of outputs.entries()) this.coins.set(`${id}:${i}`, output);
+    this.fees += fee;
+    return undefined;
+  }
+
+  /** Applies a block's transactions and its reward, or returns why the block is invalid. */
+  applyBlock(id: string, { transactions, reward, miner }: Block): string | undefined {
+    for (const transaction of transactions) {
+      const problem = this.apply(transaction);
+      if (problem !== undefined) return `a transaction is invalid, because ${problem}`;
+    }
+    if (!this.rules.isRewardAllowed(reward, this.fees))
+      return `its reward of ${reward} is too high`;
+    this.coins.set(`${id}:reward`, { owner: miner, amount: reward });
+    return undefined;
+  }
+}

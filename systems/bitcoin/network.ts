@@ -1,0 +1,105 @@
+/** What all nodes of a run share: ideal hashes, signatures and proofs of work. */
+import type { Env } from '../../sim/index.ts';
+import { IdealHash } from '../parts/ideal-hash.ts';
+import { Signatures } from '../parts/signatures.ts';
+import {
+  type BitcoinConfig,
+  type BitcoinNode,
+  type Block,
+  type Coins,
+  DIFFICULTY,
+  type Transaction,
+} from './contract.ts';
+
+/** Every coin of the genesis block is worth this much. */
+export const COIN = 10;
+
+/** Creates the genesis coins `OWNER:0`, `OWNER:1`, ... from the number of coins of each owner. */
+export function genesisOf(counts: readonly (readonly [owner: string, count: number])[]): Coins {
+  return new Map(
+    counts.flatMap(([owner, count]) =>
+      Array.from({ length: count }, (_, i) => [`${owner}:${i}`, { owner, amount: COIN }] as const),
+    ),
+  );
+}
+
+export class BitcoinNetwork {
+  readonly hash: IdealHash = new IdealHash();
+  readonly signatures: Signatures = new Signatures();
+  readonly genesis: Coins;
+  readonly blockMs: number;
+  /** Every block that has a proof of work, by ID. */
+  readonly mined: Map<string, Block> = new Map();
+  /** Hashing is slow, and nodes ask for the ID of the same object many times. */
+  private readonly ids = new WeakMap<object, string>();
+
+  constructor(genesis: Coins, blockMs: number) {
+    this.genesis = genesis;
+    this.blockMs = blockMs;
+  }
+
+  readonly idOfBlock = (block: Block): string => this.cachedHash(block, block);
+
+  readonly idOfTransaction = (transaction: Transaction): string => {
+    const { inputs, outputs, data } = transaction;
+    return this.cachedHash(transaction, [inputs, outputs, data]);
+  };
+
+  readonly isSignedBy = (transaction: Transaction, owner: string): boolean =>
+    transaction.signatures.some((signed) => {
+      const isForIt = signed.by === owner && signed.content === this.idOfTransaction(transaction);
+      return isForIt && this.signatures.verify('transaction', signed);
+    });
+
+  configFor(peers: readonly string[]): BitcoinConfig {
+    const { genesis, blockMs, idOfBlock, idOfTransaction, isSignedBy } = this;
+    const hasProofOfWork = (block: Block): boolean => this.mined.has(idOfBlock(block));
+    return { peers, genesis, blockMs, idOfBlock, idOfTransaction, isSignedBy, hasProofOfWork };
+  }
+
+  /**
+   * Returns a transaction, signed by `payer`, that pays a coin to `owner` and leaves a fee of 1.
+   */
+  pay(payer: string, coin: string, owner: string, data?: unknown): Transaction {
+    const unsigned = {
+      inputs: [coin],
+      outputs: [{ owner, amount: COIN - 1 }],
+      data,
+      signatures: [],
+    };
+    const signature = this.signatures.signer(payer)('transaction', this.idOfTransaction(unsigned));
+    return { ...unsigned, signatures: [signature] };
+  }
+
+  /**
+   * Mines for a node. Each ms is one attempt. A node with `power` 100 finds one block of the
+   * initial difficulty per `blockMs` on average.
+   * @param onMined called before the node receives a block that it has found
+   */
+  mine(
+    env: Env,
+    node: BitcoinNode,
+    power: number,
+    onMined: (block: Block) => void = () => {},
+  ): void {
+    if (power === 0) return;
+    const { random } = env;
+    // An attempt succeeds in two stages, so that the node rarely has to build its candidate.
+    let waitMs = 1;
+    while (!random.chance(power, DIFFICULTY.min * this.blockMs)) waitMs++;
+    env.setTimer(waitMs, () => {
+      this.mine(env, node, power, onMined);
+      const block = node.candidate();
+      if (random.below(Math.max(1, Math.round(block.difficulty))) >= DIFFICULTY.min) return;
+      this.mined.set(this.idOfBlock(block), block);
+      onMined(block);
+      node.onMined(block);
+    });
+  }
+
+  private cachedHash(key: object, content: unknown): string {
+    let id = this.ids.get(key);
+    if (id === undefined) this.ids.set(key, (id = this.hash.of(content)));
+    return id;
+  }
+}

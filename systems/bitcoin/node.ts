@@ -1,0 +1,203 @@
+/**
+ * A Bitcoin node: the steps of §5 of Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System".
+ */
+import type { Env } from '../../sim/index.ts';
+import { WriteAheadLog } from '../parts/write-ahead-log.ts';
+import { BlockTree } from './block-tree.ts';
+import {
+  type BitcoinConfig,
+  type BitcoinNode,
+  type Block,
+  type PeerMessages,
+  SUBSIDY,
+  type Transaction,
+} from './contract.ts';
+import { type BitcoinRules, Ledger } from './ledger.ts';
+
+type Stored = { readonly block: Block } | { readonly transaction: Transaction };
+
+export class Node implements BitcoinNode {
+  protected readonly env: Env;
+  protected readonly config: BitcoinConfig;
+  protected readonly rules: BitcoinRules;
+  protected readonly tree: BlockTree;
+  /** The transactions that are valid, in this order, after the best chain. */
+  protected readonly pool: Map<string, Transaction> = new Map();
+  /** The coins after the best chain and the pool. */
+  private pooled: Ledger;
+  /** Blocks whose parent is unknown, by their own IDs. */
+  private readonly orphans = new Map<string, Block>();
+  private readonly invalid = new Set<string>();
+  private readonly log: WriteAheadLog<Stored>;
+
+  constructor(env: Env, config: BitcoinConfig, rules: BitcoinRules) {
+    this.env = env;
+    this.config = config;
+    this.rules = rules;
+    this.tree = this.createTree();
+    this.pooled = new Ledger(config.genesis, config, rules);
+    this.log = new WriteAheadLog(env);
+    for (const stored of this.log.found) {
+      if ('block' in stored) this.connect(config.idOfBlock(stored.block), stored.block);
+      else this.addToPool(stored.transaction);
+    }
+    env.receive({
+      block: (block: Block, from) => this.onBlock(block, from),
+      transaction: (transaction: Transaction) => this.submit(transaction, () => {}),
+      inventory: (inventory: PeerMessages['inventory'], from) => this.onInventory(inventory, from),
+      getData: ({ ids }: PeerMessages['getData'], from) => this.onGetData(ids, from),
+    });
+    this.announce();
+  }
+
+  // --- Steps 1 and 2: transactions are broadcast, and collected into a block --------------------
+
+  submit(transaction: Transaction, done: () => void): void {
+    const problem = this.addToPool(transaction);
+    if (problem !== undefined) this.env.log(`ignored a transaction: ${problem}`);
+    else this.broadcast('transaction', transaction);
+    // A repeated request must wait for the disk too, because the first write may still be pending.
+    if (this.pool.has(this.config.idOfTransaction(transaction)))
+      this.log.force({ transaction }, done);
+    else done();
+  }
+
+  candidate(): Block {
+    const { env, tree, pool, pooled } = this;
+    return {
+      parent: tree.head.id,
+      miner: env.id,
+      timeMs: env.monotonic(),
+      difficulty: tree.difficultyAfter(tree.head),
+      reward: SUBSIDY + pooled.fees,
+      transactions: [...pool.values()],
+    };
+  }
+
+  protected addToPool(transaction: Transaction): string | undefined {
+    const problem = this.pooled.apply(transaction);
+    if (problem === undefined) this.pool.set(this.config.idOfTransaction(transaction), transaction);
+    return problem;
+  }
+
+  // --- Steps 4 to 6: blocks are broadcast, checked and extended ---------------------------------
+
+  onMined(block: Block): void {
+    this.onBlock(block, this.env.id);
+  }
+
+  protected onBlock(block: Block, from: string): void {
+    const id = this.config.idOfBlock(block);
+    if (this.tree.links.has(id) || this.invalid.has(id)) return;
+    if (!this.tree.links.has(block.parent)) return this.onOrphan(id, block, from);
+    this.orphans.delete(id);
+    if (!this.connect(id, block)) return;
+    this.log.write({ block });
+    this.env.point('node:stored-before-sent');
+    this.broadcast('block', block);
+    for (const child of this.orphans.values()) if (child.parent === id) this.onBlock(child, from);
+  }
+
+  /** A node that receives the next block realizes that it missed one, and requests it. */
+  protected onOrphan(id: string, block: Block, from: string): void {
+    this.orphans.set(id, block);
+    this.request([id], from);
+  }
+
+  /** Adds a block to the tree, and returns true if it is valid. */
+  private connect(id: string, block: Block): boolean {
+    const { env, tree } = this;
+    const oldHead = tree.head;
+    const problem = tree.add(id, block);
+    if (problem !== undefined) {
+      this.invalid.add(id);
+      env.log(`rejected block ${id} of ${block.miner}: ${problem}`);
+      env.show({ rejected: `block ${id}: ${problem}` });
+      return false;
+    }
+    if (tree.head === oldHead) return true;
+    this.refillPool(tree.abandonedSince(oldHead));
+    env.show({ head: tree.head.id, height: tree.head.height });
+    return true;
+  }
+
+  /** Keeps the transactions that are still valid, including those of abandoned blocks. */
+  protected refillPool(abandoned: readonly Block[]): void {
+    const { env, tree, pool, config, rules } = this;
+    const waiting = [...abandoned.flatMap(({ transactions }) => transactions), ...pool.values()];
+    pool.clear();
+    if (abandoned.length > 0) env.point('node:between-undo-and-apply');
+    this.pooled = new Ledger(tree.head.coins, config, rules);
+    for (const transaction of waiting) this.addToPool(transaction);
+  }
+
+  // --- Repairing lost messages ------------------------------------------------------------------
+
+  private announce(): void {
+    this.broadcast('inventory', { head: this.tree.head.id, pool: [...this.pool.keys()] });
+    this.env.setTimer(this.config.blockMs / 2, () => this.announce());
+  }
+
+  private onInventory({ head, pool }: PeerMessages['inventory'], from: string): void {
+    this.request([head, ...pool.filter((id) => !this.pool.has(id))], from);
+  }
+
+  /** Requests the unknown items. For an orphan, that is its first missing ancestor. */
+  private request(wanted: readonly string[], from: string): void {
+    const firstMissing = (id: string): string => {
+      const orphan = this.orphans.get(id);
+      return orphan === undefined ? id : firstMissing(orphan.parent);
+    };
+    const ids = wanted
+      .map(firstMissing)
+      .filter((id) => !this.tree.links.has(id) && !this.invalid.has(id));
+    if (ids.length > 0) this.send(from, 'getData', { ids });
+  }
+
+  private onGetData(ids: readonly string[], from: string): void {
+    for (const id of ids) {
+      const [block, transaction] = [this.tree.links.get(id)?.block, this.pool.get(id)];
+      if (block !== undefined) this.send(from, 'block', block);
+      if (transaction !== undefined) this.send(from, 'transaction', transaction);
+    }
+  }
+
+  protected broadcast<T extends keyof PeerMessages>(type: T, message: PeerMessages[T]): void {
+    for (const peer of this.config.peers) this.send(peer, type, message);
+  }
+
+  protected send<T extends keyof PeerMessages>(
+    to: string,
+    type: T,
+    message: PeerMessages[T],
+  ): void {
+    this.env.send(to, type, message);
+  }
+
+  // --- §11: merchants ---------------------------------------------------------------------------
+
+  bestChain(): readonly Block[] {
+    return this.tree.chainTo(this.tree.head);
+  }
+
+  isConfirmed(id: string, z: number): boolean {
+    const confirmations = this.confirmationsOf(id);
+    return confirmations !== undefined && this.rules.isConfirmed(confirmations, z);
+  }
+
+  /**
+   * Counts in the current best chain, because the payment's first block may have been abandoned.
+   */
+  protected confirmationsOf(id: string): number | undefined {
+    const chain = this.bestChain();
+    const isPayment = (transaction: Transaction): boolean =>
+      this.config.idOfTransaction(transaction) === id;
+    const index = chain.findLastIndex(({ transactions }) => transactions.some(isPayment));
+    if (index >= 0) return chain.length - index;
+    return this.pool.has(id) ? 0 : undefined;
+  }
+
+  protected createTree(): BlockTree {
+    return new BlockTree(this.config, this.rules);
+  }
+}

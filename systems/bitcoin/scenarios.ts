@@ -1,0 +1,108 @@
+/** The scenarios that Bitcoin has in addition to the standard ones. */
+import { type ClientPlan, type Intent, type SystemScenario } from '../../harness/index.ts';
+import type { BitcoinObserver } from './checks.ts';
+import { CHEATS } from './dishonest-miner.ts';
+import type { BitcoinLayers } from './reference.ts';
+import type { BitcoinParams } from './workload.ts';
+
+export type BitcoinScenario = SystemScenario<BitcoinParams, BitcoinLayers, BitcoinObserver>;
+
+const wallet = (id: string, ...intents: Intent[]): ClientPlan => ({ id, settings: {}, intents });
+
+/** Cuts m0 off from the other miners. Wallets still reach all of them. */
+const partitionUntil = (untilMs: number) =>
+  ({
+    id: 'partition',
+    kind: 'partition',
+    groups: [['m0'], ['m1', 'm2', 'x0']],
+    atMs: 0,
+    untilMs,
+  }) as const;
+
+/** The honest nodes need 60 blocks to adjust the difficulty, and the next 60 are measured. */
+const MEASURED_BLOCKS = 60;
+
+export const scenarios: readonly BitcoinScenario[] = [
+  {
+    name: 'bitcoin/chaos',
+    description: 'random faults, conflicting payments, and a miner that publishes invalid blocks',
+    atLeast: { 'under faults': 2, 'abandoned blocks': 1 },
+  },
+  {
+    name: 'bitcoin/quiet',
+    description:
+      'miners extend the chain without any faults, and no accepted payment may be undone',
+    // A fork can undo a payment in any implementation. It is only unlikely.
+    isGraded: false,
+    plan: () => ({ profile: 'steady', clients: [wallet('c0', { op: 'pay' })] }),
+    async run(t, { observer }) {
+      observer.checksAcceptance = false;
+      await t.sleep(t.params.chaosMs);
+      t.world.heal();
+      await observer.expectAgreement();
+      observer.expectNothingUndone();
+    },
+  },
+  {
+    name: 'bitcoin/partition',
+    description: 'miners on both sides of a partition confirm payments, and one side then loses',
+    defaults: { confirmations: 2 },
+    atLeast: { 'abandoned blocks': 2 },
+    plan: () => ({
+      clients: ['m0', 'm0', 'm1'].map((node, i) =>
+        wallet(`c${i}`, { op: 'pay', node }, { op: 'conflict', node }),
+      ),
+      faults: [partitionUntil(2500)],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(2500),
+  },
+  {
+    name: 'bitcoin/invalid-blocks',
+    description: 'a strong miner publishes one invalid block of each kind',
+    defaults: { attackerPower: 100, chaosMs: 5000 },
+    plan: () => ({ clients: [wallet('c0', ...CHEATS.map((op) => ({ op, thinkMs: 1000 })))] }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'bitcoin/more-power',
+    description: 'the miners are four times as fast, and the difficulty must restore the interval',
+    defaults: { power: 400, attackerPower: 0 },
+    plan: () => ({ profile: 'steady', clients: [] }),
+    async run(t, { observer }) {
+      const { blockMs } = t.params;
+      const chain = () => observer.chains()[0]!;
+      const limitMs = 8 * MEASURED_BLOCKS * blockMs;
+      while (chain().length <= 2 * MEASURED_BLOCKS && t.world.now() < limitMs)
+        await t.sleep(blockMs);
+      const tookMs =
+        (chain().at(-1)?.timeMs ?? Infinity) - (chain().at(-1 - MEASURED_BLOCKS)?.timeMs ?? 0);
+      const ratio = tookMs / MEASURED_BLOCKS / blockMs;
+      t.expectWithin('the difficulty follows the mining power', ratio > 0.5 && ratio < 2, () => {
+        return (
+          `blocks arrive every ${Math.round(ratio * blockMs)} ` +
+          `ms instead of every ${blockMs} ms`
+        );
+      });
+    },
+  },
+  {
+    name: 'bitcoin/majority-attack',
+    description: 'an attacker with most of the mining power undoes a confirmed payment',
+    expect: 'violation',
+    defaults: { power: 30, attackerPower: 70 },
+    plan: () => ({ profile: 'steady', clients: [wallet('c0', { op: 'double-spend' })] }),
+    async run(t, { observer }) {
+      await t.clientsDone();
+      const workOf = (id: string): number =>
+        observer.nodes
+          .get(id)!
+          .bestChain()
+          .reduce((sum, { difficulty }) => sum + difficulty, 0);
+      // A comfortable lead ensures that the honest miners do not catch up during the publication.
+      while (workOf('x0') < workOf('m0') + 500) await t.sleep(t.params.blockMs);
+      await t.call('x0', 'publish', {});
+      await t.sleep(2 * t.params.blockMs);
+      observer.expectNothingUndone();
+    },
+  },
+];

@@ -1,0 +1,147 @@
+import { z } from 'zod';
+import {
+  defineSystem,
+  fleet,
+  type NodeContext,
+  type Pack,
+  settableMs,
+  type SystemEvent,
+} from '../../harness/index.ts';
+import { type Env, LaterReply } from '../../sim/index.ts';
+import { bugs } from './bugs.ts';
+import { BitcoinObserver } from './checks.ts';
+import { type BitcoinConfig, type BitcoinNode, crashPoints, type Transaction } from './contract.ts';
+import { DishonestMiner } from './dishonest-miner.ts';
+import { doubleSpend, race } from './figure.ts';
+import { longestChain } from './lesson.ts';
+import { type BitcoinLayers, bitcoinLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { type ShownBlock, views } from './view.ts';
+import { type BitcoinParams, paymentWorkload, Wallet } from './workload.ts';
+
+type Context = NodeContext<BitcoinParams, BitcoinLayers, BitcoinObserver, SystemEvent>;
+
+/** Starts a node that mines with this power. */
+function startMining(
+  env: Env,
+  { params, observer, t }: Context,
+  power: number,
+  make: (config: BitcoinConfig) => BitcoinNode,
+): BitcoinNode {
+  const { network } = observer;
+  const node = make(
+    network.configFor([...fleet('m', params.miners), 'x0'].filter((id) => id !== env.id)),
+  );
+  observer.nodes.set(env.id, node);
+  network.mine(env, node, power, (block) => {
+    if (env.id !== 'x0') observer.checkLedger(env.id);
+    t.reveal('blocks', '', (): ShownBlock => ({ ...block, id: network.idOfBlock(block) }));
+  });
+  return node;
+}
+
+function startHonestNode(env: Env, context: Context): void {
+  const { params, layers, observer } = context;
+  const power = Math.ceil(params.power / params.miners);
+  const node = startMining(env, context, power, (config) =>
+    layers.makeBitcoinNode(env, config, layers.rules),
+  );
+  env.serve({
+    submit(transaction: Transaction) {
+      const reply = new LaterReply();
+      node.submit(transaction, () => reply.answer(true));
+      return reply;
+    },
+    isConfirmed({ id }: { id: string }) {
+      const isConfirmed = node.isConfirmed(id, params.confirmations);
+      if (isConfirmed) observer.checkAcceptance(env.id, id);
+      return isConfirmed;
+    },
+  });
+}
+
+export const bitcoin: Pack = defineSystem({
+  name: 'bitcoin',
+  file: 'systems/bitcoin/system.ts',
+  title: 'Bitcoin',
+  params: {
+    miners: z.int().min(3).max(10).default(3).describe('number of honest miners'),
+    blockMs: settableMs(50, 200, 'intended mean time between blocks'),
+    confirmations: z
+      .int()
+      .min(1)
+      .max(50)
+      .default(3)
+      .describe('blocks that a merchant waits for (z)'),
+    power: z.int().min(1).max(1000).default(90).describe('mining power of all honest miners'),
+    attackerPower: z
+      .int()
+      .min(0)
+      .max(1000)
+      .default(10)
+      .describe('mining power of the dishonest miner'),
+  },
+  defaults: { clients: 3, operations: 4, thinkMs: 300, chaosMs: 3000, convergeMs: 90_000 },
+  layers: bitcoinLayers,
+  contract: { makeBitcoinNode: ['candidate', 'onMined', 'submit', 'bestChain', 'isConfirmed'] },
+  workload: paymentWorkload,
+  observer: (t) => new BitcoinObserver(t),
+  roles: {
+    miner: {
+      nodes: ({ miners }) => fleet('m', miners),
+      start: startHonestNode,
+      crashPoints,
+      isSynchronous: true,
+    },
+    attacker: {
+      nodes: () => ['x0'],
+      start(env, context: Context) {
+        const make = (config: BitcoinConfig): BitcoinNode =>
+          new DishonestMiner(env, config, context.observer.network);
+        startMining(env, context, context.params.attackerPower, make);
+      },
+      isSynchronous: true,
+    },
+  },
+  client: (env, { params, observer }) => new Wallet(env, observer, params.miners),
+  timeouts: ({ blockMs }) => ({ block: blockMs, twoBlocks: 2 * blockMs }),
+  afterHealing: (_, { observer }) => observer.expectAgreement(),
+  count(t, { observer }) {
+    const { length } = observer.chains()[0]!;
+    t.count('blocks', length);
+    t.count('abandoned blocks', observer.network.mined.size - length);
+  },
+  scenarios,
+  measurements: [race],
+  bugs,
+  hints: [
+    {
+      checks: ['the best chain is a legal ledger', 'the difficulty follows the mining power'],
+      guarantee: 'a node accepts a block only if the block and all of its transactions are valid',
+      source: 'Bitcoin §4, §5, §6',
+      tests: [],
+      questions: [
+        'Against which coins is the second transaction of a block checked?',
+        'Does the node check the proof of work, the difficulty, the signatures and the reward?',
+      ],
+    },
+    {
+      checks: [
+        'honest nodes agree',
+        'a valid payment stays in the chain',
+        'a merchant waits for its confirmations',
+      ],
+      guarantee:
+        'a node switches to the chain with the most work, and loses no payment when it does',
+      source: 'Bitcoin §5, §11',
+      tests: [],
+      questions: [
+        'What happens to a block whose parent is unknown, or that is on another branch?',
+        'After a switch, what happens to the abandoned transactions and to their confirmations?',
+      ],
+    },
+  ],
+  figures: [doubleSpend],
+  lessons: [longestChain],
+  views,
+});

@@ -1,0 +1,114 @@
+/** Wallets that pay a merchant. Their plans may also tell the dishonest miner to cheat. */
+import { z } from 'zod';
+import {
+  type ClientLoad,
+  drawClients,
+  fleet,
+  loadOfClient,
+  type SystemParams,
+  type Workload,
+  workFields,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import type { BitcoinObserver } from './checks.ts';
+import type { Transaction } from './contract.ts';
+import { CHEATS } from './dishonest-miner.ts';
+
+export type BitcoinParams = SystemParams<
+  Readonly<Record<'miners' | 'blockMs' | 'confirmations' | 'power' | 'attackerPower', number>>,
+  ClientLoad
+>;
+
+/**
+ * - `pay`: pays the merchant at one node.
+ * - `conflict`: also pays the same coin to the payer, at the next node.
+ * - `double-spend`: gives that second payment to the dishonest miner, which mines it in secret.
+ */
+const PAYMENTS = ['pay', 'conflict', 'double-spend'] as const;
+type Payment = (typeof PAYMENTS)[number];
+
+export class Wallet {
+  private readonly env: Env;
+  private readonly observer: BitcoinObserver;
+  private readonly miners: readonly string[];
+
+  constructor(env: Env, observer: BitcoinObserver, miners: number) {
+    this.env = env;
+    this.observer = observer;
+    this.miners = fleet('m', miners);
+  }
+
+  /** Resolves when the merchant has accepted the payment, or the second payment is confirmed. */
+  async pay(kind: Payment, coin: number, node: string): Promise<'accepted' | 'refunded'> {
+    const { env, observer, miners } = this;
+    const { network } = observer;
+    const payTo = (owner: string): Transaction => network.pay(env.id, `${env.id}:${coin}`, owner);
+    const [payment, refund] = [payTo('merchant'), payTo(env.id)];
+    const id = network.idOfTransaction(payment);
+    if (kind !== 'pay') observer.contested.add(id);
+    if (kind === 'double-spend') await this.call('x0', 'hide', refund);
+    const next = miners[(miners.indexOf(node) + 1) % miners.length]!;
+    await Promise.all([
+      this.call(node, 'submit', payment),
+      kind === 'conflict' && this.call(next, 'submit', refund),
+    ]);
+    for (;;) {
+      if (await this.call(node, 'isConfirmed', { id })) {
+        observer.accepted.add(id);
+        return 'accepted';
+      }
+      const refundId = { id: network.idOfTransaction(refund) };
+      if (kind !== 'pay' && (await this.call(node, 'isConfirmed', refundId))) return 'refunded';
+      await env.sleep(network.blockMs / 4);
+    }
+  }
+
+  /** Calls a node until it replies. */
+  async call(node: string, method: string, request: object): Promise<boolean> {
+    for (;;) {
+      const reply = await this.env.call(node, method, request, { timeoutMs: 300 });
+      if (reply !== undefined) return reply as boolean;
+      await this.env.sleep(20);
+    }
+  }
+}
+
+const intentSchema = z.strictObject({
+  op: z.enum([...PAYMENTS, ...CHEATS, 'publish']),
+  node: z.string().default('m0'),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
+});
+
+export const paymentWorkload: Workload<ClientLoad, Wallet> = {
+  params: workFields,
+  checks: [],
+  drawClients: (stream, params: BitcoinParams, needs) =>
+    drawClients(stream, params.clients, (random, i) => {
+      const { operations, thinkMs } = loadOfClient(params, i, needs);
+      return Array.from({ length: operations }, () => ({
+        op: random.pick(['pay', 'pay', 'pay', 'conflict', random.pick(CHEATS)]),
+        node: `m${random.below(params.miners)}`,
+        thinkMs: random.between(0, thinkMs),
+      }));
+    }),
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, intentSchema);
+    const miners = fleet('m', (t.params as BitcoinParams).miners);
+    const stranger = intents.find(({ node }) => !miners.includes(node));
+    if (stranger !== undefined) t.refuse(`${client.id}: there is no miner ${stranger.node}`);
+    t.addClient(client.id, async (env) => {
+      const wallet = connect(env);
+      for (const [coin, { op, node, thinkMs }] of intents.entries()) {
+        const kind = PAYMENTS.find((one) => one === op);
+        if (kind !== undefined)
+          await t.record(env, { op, node }, () => wallet.pay(kind, coin, node));
+        else await wallet.call('x0', op === 'publish' ? op : 'cheat', { cheat: op });
+        await env.sleep(thinkMs);
+      }
+    });
+  },
+  // The system's own checks replay the chains.
+  audit: () => Promise.resolve(),
+  // A fifth of the planned operations are cheats, which are not part of the history.
+  minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
+};

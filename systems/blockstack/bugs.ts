@@ -1,0 +1,64 @@
+import type { Bug } from '../../harness/index.ts';
+import type { BlockstackLayers } from './reference.ts';
+
+export const bugs: readonly Bug<BlockstackLayers>[] = [
+  {
+    id: 'BS1',
+    title: 'A registration needs no preorder',
+    guarantee: 'the first user to ask for a name gets it',
+    lesson:
+      'A registration is public before it is in the chain, so anyone can copy it and be faster.',
+    scenarios: ['blockstack/front-runner'],
+    layers: { rules: { isPreordered: () => true } },
+  },
+  {
+    id: 'BS2',
+    title: "A preorder's commitment does not cover its owner",
+    guarantee: 'the first user to ask for a name gets it',
+    lesson: 'The registration reveals the name and the salt. Anyone can then claim the preorder.',
+    scenarios: ['blockstack/front-runner'],
+    layers: { rules: { committedTo: (name, salt) => [name, salt] } },
+  },
+  {
+    id: 'BS3',
+    title: 'A name node processes blocks at once',
+    guarantee: 'a short fork of the chain does not affect the names',
+    lesson: 'The last few blocks are often replaced. Ten confirmations make that very unlikely.',
+    scenarios: ['blockstack/shallow-forks'],
+    layers: { rules: { isSettled: () => true } },
+  },
+  {
+    id: 'BS4',
+    title: "An operation's consensus hash is ignored",
+    guarantee: 'an operation that misses its 30 blocks never takes effect',
+    lesson:
+      'A signed operation then stays valid forever, and whoever holds it can undo newer ones.',
+    scenarios: ['blockstack/held-update'],
+    layers: { rules: { isRecent: () => true } },
+  },
+  {
+    id: 'BS5',
+    title: "A consensus hash does not cover its block's operations",
+    guarantee: 'two nodes with the same consensus hash have the same names',
+    lesson: 'The hash then depends only on the height, and proves nothing about the names.',
+    scenarios: ['blockstack/deep-fork', 'blockstack/lying-node'],
+    layers: { rules: { consensusOver: (_, previous) => previous } },
+  },
+  {
+    id: 'BS6',
+    title: 'A thin client does not hash the operations that it fetches',
+    guarantee: 'a thin client accepts no false operation',
+    lesson: 'The skip list authenticates only the hash of the operations.',
+    scenarios: ['blockstack/lying-node'],
+    layers: { rules: { matchesOperations: () => true } },
+  },
+  {
+    id: 'BS7',
+    title: 'A thin client goes back one block at a time',
+    guarantee: 'verification is logarithmic in the age of the block',
+    class: 'performance',
+    lesson: 'That is safe, but takes as many requests as reading the chain.',
+    scenarios: ['blockstack/long-walk'],
+    layers: { rules: { jump: () => 0 } },
+  },
+];

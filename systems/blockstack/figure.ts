@@ -1,0 +1,80 @@
+import { z } from 'zod';
+import type { Figure } from '../../harness/index.ts';
+import type { Level } from './contract.ts';
+import type { BlockstackScenario } from './scenarios.ts';
+import { VirtualChain } from './virtual-chain.ts';
+
+/** Lets a thin client go back through a chain of empty blocks, and counts the levels it fetches. */
+const walk = (
+  distanceOf: (params: object) => number,
+): Pick<BlockstackScenario, 'plan' | 'run' | 'once'> => ({
+  once: true,
+  plan: () => ({ clients: [] }),
+  async run(t, { observer: { cryptography } }) {
+    const { makeThinClient, rules } = t.declaredLayers();
+    const chain = new VirtualChain(cryptography, rules);
+    const height = 1 + distanceOf(t.params);
+    while (chain.levels.length <= height) chain.append([]);
+    let fetched = 0;
+    const fetchLevel = (at: number): Promise<Level> => {
+      fetched++;
+      return Promise.resolve(chain.levels[at]!);
+    };
+    const trusted = { height, consensus: chain.levels[height]!.consensus };
+    const operations = await makeThinClient(cryptography, rules).operationsAt(
+      1,
+      trusted,
+      fetchLevel,
+    );
+    t.expect('a thin client accepts exactly the true operations', operations !== undefined, () => {
+      return 'the thin client rejected true levels';
+    });
+    t.count('jumps', fetched - 1);
+    if (!('distance' in t.params)) {
+      t.expectWithin('verification is logarithmic', fetched <= 11, () => {
+        return `the thin client fetched ${fetched} levels to go back ${height - 1} blocks`;
+      });
+    }
+  },
+});
+
+export const jumps: BlockstackScenario = {
+  name: 'blockstack/jumps',
+  description: 'counts the jumps of a thin client that goes back a number of blocks',
+  params: {
+    distance: z.int().min(1).max(100_000).default(100).describe('number of blocks'),
+  } as object,
+  ...walk((params) => (params as { readonly distance: number }).distance),
+};
+
+export const longWalk: BlockstackScenario = {
+  name: 'blockstack/long-walk',
+  description: 'a thin client goes back 1,023 blocks, and may fetch only eleven levels',
+  ...walk(() => 1023),
+};
+
+const DISTANCES = [1, 3, 7, 8, 100, 1000, 1023, 1024, 4095, 4096];
+
+export const skipList: Figure = {
+  name: 'jumps',
+  title: 'Jumps that a thin client needs to reach an old block',
+  source: 'the number of ones in the binary form of the distance, from §4.1 of Ali et al., 2017',
+  kind: 'formula',
+  brokenBy: 'BS7',
+  scenario: jumps.name,
+  measure: 'jumps',
+  axes: { x: 'distance (blocks)', y: 'jumps' },
+  vary: 'distance',
+  runs: 1,
+  curves: [
+    {
+      name: 'skip list',
+      set: {},
+      tolerance: 0,
+      points: DISTANCES.map((distance) => [
+        distance,
+        distance.toString(2).replaceAll('0', '').length,
+      ]),
+    },
+  ],
+};

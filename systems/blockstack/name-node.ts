@@ -1,0 +1,82 @@
+/** A name node. It follows one miner's best chain at a safe distance (§4.1). */
+import type { Env } from '../../sim/index.ts';
+import { WriteAheadLog } from '../parts/write-ahead-log.ts';
+import type { Level, Miner, NameNode, NameNodeConfig, NameRecord } from './contract.ts';
+import type { BlockstackRules } from './rules.ts';
+import { VirtualChain } from './virtual-chain.ts';
+
+type ChainBlock = ReturnType<Miner['chain']>[number];
+
+export class FollowingNode implements NameNode {
+  private readonly env: Env;
+  private readonly config: NameNodeConfig;
+  private readonly rules: BlockstackRules;
+  private readonly chain: VirtualChain;
+  private readonly log: WriteAheadLog<ChainBlock>;
+  /** The ID of the last processed block. */
+  private lastId: string | undefined;
+  private isStopped = false;
+
+  constructor(env: Env, config: NameNodeConfig, rules: BlockstackRules) {
+    this.env = env;
+    this.config = config;
+    this.rules = rules;
+    this.chain = new VirtualChain(config, rules);
+    this.log = new WriteAheadLog(env);
+    for (const block of this.log.found) this.process(block);
+    this.poll();
+  }
+
+  height(): number {
+    return this.chain.levels.length - 1;
+  }
+
+  levelAt(height: number): Level {
+    return this.chain.levels[height]!;
+  }
+
+  namesAt(height: number): ReadonlyMap<string, NameRecord> {
+    return this.chain.names[height]!;
+  }
+
+  /**
+   * Fetches the chain from the last processed block on, to see whether that block is still in it.
+   */
+  private poll(): void {
+    const { env, config } = this;
+    if (this.isStopped) return;
+    const height = this.height();
+    const onReply = (blocks: unknown): void => {
+      if (blocks !== undefined && height === this.height())
+        this.follow(blocks as readonly ChainBlock[]);
+    };
+    env.request(config.miner, 'chain', { from: Math.max(1, height) }, onReply, {
+      timeoutMs: 5 * config.blockMs,
+    });
+    env.setTimer(config.blockMs, () => this.poll());
+  }
+
+  private follow(blocks: readonly ChainBlock[]): void {
+    const settled = blocks.filter((_, i) => this.rules.isSettled(blocks.length - 1 - i));
+    if (this.isStopped || settled.length === 0) return;
+    if (this.lastId !== undefined && settled.shift()!.id !== this.lastId) {
+      // Users may have acted on the names of the old branch, so the paper leaves the repair to
+      // people.
+      this.isStopped = true;
+      return this.config.onRewrite(this.height());
+    }
+    for (const block of settled) {
+      this.process(block);
+      this.log.write(block);
+      this.env.point('node:names-saved');
+    }
+  }
+
+  private process({ id, operations }: ChainBlock): void {
+    for (const problem of this.chain.append(operations)) this.env.show({ ignored: problem });
+    this.lastId = id;
+    const height = this.height();
+    const owners = [...this.namesAt(height)].map(([name, { owner }]) => [name, owner]);
+    this.env.show({ height, consensus: this.levelAt(height).consensus, owners });
+  }
+}

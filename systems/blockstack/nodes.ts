@@ -1,0 +1,146 @@
+/** The nodes that Faultlab provides: the miners, the name nodes' RPCs and the dishonest relay. */
+import { type Env, LaterReply } from '../../sim/index.ts';
+import type { Block, Transaction } from '../bitcoin/contract.ts';
+import { bitcoinRules } from '../bitcoin/ledger.ts';
+import { Node } from '../bitcoin/node.ts';
+import type { Level, Miner, NameNode, Operation } from './contract.ts';
+import type { BlockstackObserver } from './observer.ts';
+
+export const MINERS: readonly string[] = ['m0', 'm1', 'm2'];
+/** Name node `nI` follows miner `mI`. */
+export const NAME_NODES: readonly string[] = ['n0', 'n1'];
+
+/** Runs a Bitcoin miner with a third of the mining power. */
+export function serveMiner(
+  env: Env,
+  observer: BlockstackObserver,
+  onMined: (block: Block) => void,
+): void {
+  const { network } = observer;
+  const node = new Node(env, network.configFor(MINERS.filter((id) => id !== env.id)), bitcoinRules);
+  network.mine(env, node, 33, onMined);
+  const chain: Miner['chain'] = ({ from }) => {
+    const blocks = node.bestChain();
+    observer.sawChain(blocks.map(network.idOfBlock));
+    return blocks.slice(from - 1).map((block) => ({
+      id: network.idOfBlock(block),
+      operations: block.transactions.map(({ data }) => data as Operation),
+    }));
+  };
+  env.serve({
+    chain,
+    submit(transaction: Transaction) {
+      const reply = new LaterReply();
+      node.submit(transaction, () => reply.answer(true));
+      return reply;
+    },
+  });
+}
+
+/** What a name node tells a user about the progress of an operation. */
+export interface Progress {
+  readonly height: number;
+  readonly consensus: string;
+  /** The height at which the operation took effect, if it has. */
+  readonly effectiveAt?: number | undefined;
+  readonly owner?: string | undefined;
+}
+
+/**
+ * Serves a name node's state to users. Zone files are not in the chain (§3.2): a node stores them
+ * by their hashes, and gets the ones that it lacks from its peer.
+ */
+export function serveNames(env: Env, node: NameNode, hash: (zone: string) => string): void {
+  const stored = (zoneHash: string): string | null =>
+    env.disk.load<string | null>(`zone ${zoneHash}`, null);
+  const store = (zone: string): boolean => {
+    env.disk.save(`zone ${hash(zone)}`, JSON.stringify(zone));
+    return true;
+  };
+  env.serve({
+    progress({
+      from = Infinity,
+      signature,
+      name = '',
+    }: {
+      from?: number;
+      signature?: number;
+      name?: string;
+    }): Progress {
+      const height = node.height();
+      let effectiveAt: number | undefined;
+      for (let h = from; h <= height; h++) {
+        if (node.levelAt(h).operations.some((one) => one.signature === signature))
+          effectiveAt ??= h;
+      }
+      const owner = node.namesAt(height).get(name)?.owner;
+      return { height, consensus: node.levelAt(height).consensus, effectiveAt, owner };
+    },
+    level: ({ height }: { height: number }) =>
+      height <= node.height() ? node.levelAt(height) : undefined,
+    putZone: ({ zone }: { zone: string }) => store(zone),
+    getZone({ zoneHash, isForwarded }: { zoneHash: string; isForwarded?: boolean }) {
+      if (stored(zoneHash) !== null || isForwarded === true) return stored(zoneHash);
+      const peer = NAME_NODES.find((id) => id !== env.id)!;
+      env.request(peer, 'getZone', { zoneHash, isForwarded: true }, (zone) => {
+        if (typeof zone === 'string' && hash(zone) === zoneHash) store(zone);
+      });
+      return null;
+    },
+  });
+}
+
+/** How the relay falsifies a level: only its operations, or their hash too. */
+export type LevelLie = 'none' | 'operations' | 'hash';
+
+/** Runs a relay that users may send their transactions through, and fetch levels from. */
+export function serveRelay(env: Env, observer: BlockstackObserver): void {
+  let isCopying = false;
+  const submit = async (transaction: Transaction): Promise<true> => {
+    while ((await env.call('m0', 'submit', transaction, { timeoutMs: 300 })) === undefined)
+      await env.sleep(20);
+    return true;
+  };
+  env.serve({
+    copy() {
+      isCopying = true;
+      env.show({ isCopying });
+      return true;
+    },
+    async submit(transaction: Transaction) {
+      const { consensus, ...action } = (transaction.data as Operation).content;
+      if (isCopying && action.op === 'register')
+        await submit(observer.transactionOf(env.id, action, consensus));
+      return await submit(transaction);
+    },
+    hold({ transaction, untilHeight }: { transaction: Transaction; untilHeight: number }) {
+      env.spawn('hold', async () => {
+        while ((await env.call('n0', 'level', { height: untilHeight })) === undefined)
+          await env.sleep(200);
+        await submit(transaction);
+      });
+      return true;
+    },
+    async level({
+      height,
+      target,
+      lie,
+      node,
+    }: {
+      height: number;
+      target: number;
+      lie: LevelLie;
+      node: string;
+    }) {
+      const level = (await env.call(node, 'level', { height }, { timeoutMs: 300 })) as
+        Level | undefined;
+      if (level === undefined || lie === 'none' || height !== target) return level;
+      const operations = [
+        observer.transactionOf(env.id, { op: 'revoke', name: 'any.id' }, '').data,
+      ];
+      const operationsHash =
+        lie === 'hash' ? observer.cryptography.hash(operations) : level.operationsHash;
+      return { ...level, operations, operationsHash };
+    },
+  });
+}

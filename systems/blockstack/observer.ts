@@ -1,0 +1,128 @@
+/** What the nodes of one run share, and the checks on the name nodes. */
+import type { Tester } from '../../harness/index.ts';
+import type { Transaction } from '../bitcoin/contract.ts';
+import { BitcoinNetwork, genesisOf } from '../bitcoin/network.ts';
+import {
+  type Action,
+  CONFIRMATIONS,
+  type NameNode,
+  type NameNodeConfig,
+  type NameRecord,
+  type Operation,
+} from './contract.ts';
+import type { BlockstackLayers } from './reference.ts';
+
+/** Each transaction spends one coin. A user who has to repeat operations needs several per name. */
+const COINS_PER_USER = 60;
+/** After the users have finished, the name nodes get this many block intervals to catch up. */
+const SETTLE_INTERVALS = 300;
+
+export class BlockstackObserver {
+  readonly network: BitcoinNetwork;
+  readonly cryptography: Pick<NameNodeConfig, 'hash' | 'commitmentOf' | 'verify'>;
+  readonly nodes: Map<string, NameNode> = new Map();
+  /** The name nodes that have reported a rewrite. */
+  readonly stopped: Set<string> = new Set();
+  /** The record that each name must end with, according to its owner's confirmed operations. */
+  readonly expected: Map<string, NameRecord> = new Map();
+  /** True once a block with enough confirmations has been replaced. Most guarantees then end. */
+  isRewritten = false;
+  private readonly t: Tester<{ readonly blockMs: number }, BlockstackLayers>;
+  private readonly settledIds = new Map<number, string>();
+  private readonly spent = new Map<string, number>();
+
+  constructor(t: Tester<{ readonly blockMs: number }, BlockstackLayers>) {
+    const owners = [...t.clients.map(({ id }) => id), 'x0'];
+    const network = new BitcoinNetwork(
+      genesisOf(owners.map((id) => [id, COINS_PER_USER])),
+      t.params.blockMs,
+    );
+    const { rules } = t.declaredLayers();
+    this.t = t;
+    this.network = network;
+    this.cryptography = {
+      hash: (content) => network.hash.of(content),
+      commitmentOf: (...parts) => network.hash.of(rules.committedTo(...parts)),
+      verify: (operation) => network.signatures.verify('operation', operation),
+    };
+  }
+
+  /** Returns a transaction that carries an operation, signed by `user`. */
+  transactionOf(
+    user: string,
+    action: Action,
+    consensus: string,
+  ): Transaction & { readonly data: Operation } {
+    const coin = this.spent.get(user) ?? 0;
+    this.spent.set(user, coin + 1);
+    const data = this.network.signatures.signer(user)('operation', { ...action, consensus });
+    return { ...this.network.pay(user, `${user}:${coin}`, user, data), data };
+  }
+
+  /** Notes the IDs of a chain that a miner has shown to a name node. */
+  sawChain(ids: readonly string[]): void {
+    const height = ids.length - CONFIRMATIONS;
+    // An ID covers all earlier blocks, so it is enough to go back to the first known height.
+    for (let h = height; h >= 1; h--) {
+      const known = this.settledIds.get(h);
+      this.isRewritten ||= known !== undefined && known !== ids[h - 1];
+      if (known !== undefined) return;
+      this.settledIds.set(h, ids[h - 1]!);
+    }
+  }
+
+  /** Asserts that the name nodes agree about every block that both have processed. */
+  expectAgreement(isRewriteExcused: boolean): void {
+    const [[first, a], [second, b]] = [...this.nodes] as [[string, NameNode], [string, NameNode]];
+    const namesOn = (node: NameNode, height: number): string =>
+      JSON.stringify(
+        [...node.namesAt(height)].map(([name, record]) => describe(name, record)).toSorted(),
+      );
+    for (let height = 1; height <= Math.min(a.height(), b.height()); height++) {
+      const isSameHash = a.levelAt(height).consensus === b.levelAt(height).consensus;
+      const areSame = namesOn(a, height) === namesOn(b, height);
+      const difference = (): string =>
+        `after block ${height}, ${first} has ${namesOn(a, height)}, ` +
+        `and ${second} has ${namesOn(b, height)}`;
+      this.t.expect('a consensus hash determines the names', areSame || !isSameHash, difference);
+      if (isRewriteExcused && this.isRewritten) continue;
+      this.t.expect('name nodes agree', areSame, difference);
+    }
+  }
+
+  /** Asserts that every name node comes to have the records that the users' operations imply. */
+  async expectRecords(): Promise<void> {
+    const { t } = this;
+    const { blockMs } = t.params;
+    const height = Math.max(...[...this.nodes.values()].map((node) => node.height()));
+    const untilMs = t.world.now() + SETTLE_INTERVALS * blockMs;
+    const isBehind = (): boolean => [...this.nodes.values()].some((node) => node.height() < height);
+    while (isBehind() && !this.isRewritten && t.world.now() < untilMs) await t.sleep(blockMs);
+    this.expectAgreement(true);
+    if (this.isRewritten) return;
+    t.expectInTime(
+      'name nodes catch up',
+      !isBehind(),
+      () => `a name node has not reached block ${height}`,
+    );
+    for (const [id, node] of this.nodes) {
+      for (const [name, expected] of this.expected) {
+        const actual = describe(name, node.namesAt(node.height()).get(name));
+        t.expect(
+          "only its owner's current operations change a name",
+          actual === describe(name, expected),
+          () => {
+            return `${id} has ${actual} instead of ${describe(name, expected)}`;
+          },
+        );
+      }
+    }
+  }
+}
+
+function describe(name: string, record: NameRecord | undefined): string {
+  if (record === undefined) return `no record of ${name}`;
+  const { owner, zoneHash, isRevoked } = record;
+  const zone = zoneHash && ` with zone ${zoneHash}`;
+  return `${name} of ${owner}${zone}${isRevoked ? ', revoked' : ''}`;
+}

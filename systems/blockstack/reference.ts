@@ -1,0 +1,21 @@
+import type { Env } from '../../sim/index.ts';
+import type { NameNode, NameNodeConfig, ThinClient } from './contract.ts';
+import { FollowingNode } from './name-node.ts';
+import { type BlockstackRules, blockstackRules } from './rules.ts';
+import { makeSkipListClient } from './thin-client.ts';
+
+/** The replaceable parts of Blockstack. Only the reference implementation is given `rules`. */
+export interface BlockstackLayers {
+  readonly makeNameNode: (env: Env, config: NameNodeConfig, rules: BlockstackRules) => NameNode;
+  readonly makeThinClient: (
+    config: Pick<NameNodeConfig, 'hash'>,
+    rules: BlockstackRules,
+  ) => ThinClient;
+  readonly rules: BlockstackRules;
+}
+
+export const blockstackLayers: BlockstackLayers = {
+  makeNameNode: (env, config, rules) => new FollowingNode(env, config, rules),
+  makeThinClient: makeSkipListClient,
+  rules: blockstackRules,
+};

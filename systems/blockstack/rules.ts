@@ -1,0 +1,29 @@
+import { CONFIRMATIONS, CONSENSUS_BLOCKS, PREORDER_BLOCKS } from './contract.ts';
+
+/** The decisions of name nodes and thin clients. Known bugs replace them. */
+export interface BlockstackRules {
+  /** Returns true if a block with this many blocks after it may be processed. */
+  isSettled(blocksAfter: number): boolean;
+  /** Returns what a preorder's commitment hashes. */
+  committedTo(name: string, salt: string, owner: string): readonly string[];
+  /** Returns true if a preorder of this age, in blocks, allows a registration. */
+  isPreordered(age: number | undefined): boolean;
+  /** Returns true if a consensus hash of this age is recent. An unknown hash has no age. */
+  isRecent(age: number | undefined): boolean;
+  /** Returns what a consensus hash covers. */
+  consensusOver(operationsHash: string, previous: readonly string[]): unknown;
+  /** Returns i, so that a thin client at this distance from its target jumps 2^i levels back. */
+  jump(distance: number): number;
+  /** Returns true if the hash of the fetched operations is the one that the level commits to. */
+  matchesOperations(actualHash: string, operationsHash: string): boolean;
+}
+
+export const blockstackRules: BlockstackRules = {
+  isSettled: (blocksAfter) => blocksAfter >= CONFIRMATIONS,
+  committedTo: (name, salt, owner) => [name, salt, owner],
+  isPreordered: (age) => age !== undefined && age >= 1 && age <= PREORDER_BLOCKS,
+  isRecent: (age) => age !== undefined && age <= CONSENSUS_BLOCKS,
+  consensusOver: (operationsHash, previous) => [operationsHash, previous],
+  jump: (distance) => 31 - Math.clz32(distance),
+  matchesOperations: (actualHash, operationsHash) => actualHash === operationsHash,
+};

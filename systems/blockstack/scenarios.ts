@@ -1,0 +1,128 @@
+/** The scenarios that Blockstack has in addition to the standard ones. */
+import type { ClientPlan, Intent, SystemScenario } from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { CONSENSUS_BLOCKS } from './contract.ts';
+import type { BlockstackObserver } from './observer.ts';
+import type { BlockstackLayers } from './reference.ts';
+import type { BlockstackParams } from './workload.ts';
+
+export type BlockstackScenario = SystemScenario<
+  BlockstackParams,
+  BlockstackLayers,
+  BlockstackObserver
+>;
+
+const user = (id: string, ...intents: Intent[]): ClientPlan => ({ id, settings: {}, intents });
+
+const finish: BlockstackScenario['run'] = (_, cluster) => cluster.healAndFinish();
+
+/** Cuts m0 off from the other miners. Users and name nodes still reach their own miners. */
+const splitMiners = (atMs: number, untilMs?: number): FaultAction => {
+  return {
+    id: `partition ${atMs}`,
+    kind: 'partition',
+    groups: [['m0'], ['m1', 'm2']],
+    atMs,
+    untilMs,
+  };
+};
+
+/** Each side of the partition settles a different owner for the same name. */
+const deepFork: BlockstackScenario = {
+  name: 'blockstack/deep-fork',
+  description: 'the miners are partitioned for more than ten blocks, so a name node must stop',
+  plan: () => ({
+    profile: 'steady',
+    clients: [0, 1].map((i) =>
+      user(`c${i}`, { op: 'register', name: 'shared.id', node: `n${i}`, via: `m${i}` }),
+    ),
+    faults: [splitMiners(0)],
+  }),
+  async run(t, { observer }) {
+    const limitMs = 600 * t.params.blockMs;
+    await t.expectDone('both sides register the name', limitMs, t.clientsDone(), () => {
+      return `a registration is still pending after ${limitMs} ms`;
+    });
+    t.world.heal();
+    const untilMs = t.world.now() + limitMs;
+    while (observer.stopped.size === 0 && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
+    t.expectInTime('a deep rewrite is reported', observer.stopped.size > 0, () => {
+      return 'one side of the partition has lost its blocks, but no name node has reported that';
+    });
+    observer.expectAgreement(true);
+  },
+};
+
+export const scenarios: readonly BlockstackScenario[] = [
+  { name: 'blockstack/chaos', atLeast: { 'under faults': 1 } },
+  {
+    name: 'blockstack/quiet',
+    description: 'a user registers a name through the relay, without any faults',
+    plan: () => ({
+      profile: 'steady',
+      clients: [user('c0', { op: 'register', name: 'alice.id', via: 'x0' })],
+    }),
+    run: finish,
+  },
+  {
+    name: 'blockstack/front-runner',
+    description: 'the relay sees a registration, and submits its own copy first',
+    plan: () => ({
+      profile: 'steady',
+      clients: [user('c0', { op: 'copy' }, { op: 'register', via: 'x0' })],
+    }),
+    run: finish,
+  },
+  {
+    name: 'blockstack/held-update',
+    description: 'the relay holds an update back, and submits it after a newer one',
+    plan: () => ({
+      clients: [user('c0', { op: 'register' }, { op: 'held-update' }, { op: 'update' })],
+    }),
+    async run(t, cluster) {
+      const height = (): number => cluster.observer.nodes.get('n0')!.height();
+      await t.inTime(t.params.convergeMs, t.clientsDone());
+      // The relay's transaction needs its ten confirmations too.
+      const [settled, untilMs] = [
+        height() + CONSENSUS_BLOCKS + 10,
+        t.world.now() + t.params.convergeMs,
+      ];
+      while (height() < settled && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
+      await cluster.healAndFinish(t.world.now());
+    },
+  },
+  {
+    name: 'blockstack/lying-node',
+    description: 'a thin client fetches an old block from a node that lies about it',
+    atLeast: { 'detected lies': 2 },
+    plan: () => ({
+      clients: [
+        user(
+          'c0',
+          { op: 'register' },
+          ...['none', 'operations', 'hash'].map((lie) => ({ op: 'verify', lie })),
+        ),
+      ],
+    }),
+    run: finish,
+  },
+  {
+    name: 'blockstack/shallow-forks',
+    description:
+      'the miners are repeatedly partitioned for a few blocks, which must change no name',
+    atLeast: { 'abandoned blocks': 1 },
+    plan: () => ({ faults: [0, 1, 2].map((i) => splitMiners(1000 * i, 1000 * i + 600)) }),
+    run: (_, cluster) => cluster.healAndFinish(3000),
+  },
+  deepFork,
+  {
+    name: 'blockstack/two-owners',
+    basedOn: deepFork.name,
+    description: 'during a fork of more than ten blocks, a name has a different owner on each side',
+    expect: 'violation',
+    async run(t, cluster) {
+      await deepFork.run!(t, cluster);
+      cluster.observer.expectAgreement(false);
+    },
+  },
+];

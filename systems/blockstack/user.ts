@@ -1,0 +1,152 @@
+/** A user who owns one name. */
+import type { Tester } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import {
+  type Action,
+  CONSENSUS_BLOCKS,
+  type Level,
+  type NameRecord,
+  type ThinClient,
+} from './contract.ts';
+import type { LevelLie, Progress } from './nodes.ts';
+import type { BlockstackObserver } from './observer.ts';
+
+/** Where a user sends its requests. */
+export interface Route {
+  /** The name node that it trusts. */
+  readonly node: string;
+  /** A miner, or the relay. */
+  readonly via: string;
+}
+
+export class User {
+  private readonly env: Env;
+  private readonly t: Tester<unknown, unknown>;
+  private readonly observer: BlockstackObserver;
+  private readonly thinClient: ThinClient;
+  /** The height of the user's last operation. */
+  private lastHeight = 1;
+
+  constructor(
+    env: Env,
+    t: Tester<unknown, unknown>,
+    observer: BlockstackObserver,
+    thinClient: ThinClient,
+  ) {
+    this.env = env;
+    this.t = t;
+    this.observer = observer;
+    this.thinClient = thinClient;
+  }
+
+  /** Preorders a name, and reveals it only once the preorder is settled. */
+  async register(name: string, route: Route): Promise<void> {
+    const { env, observer } = this;
+    const salt = env.random.token();
+    const commitment = observer.cryptography.commitmentOf(name, salt, env.id);
+    await this.perform({ op: 'preorder', commitment }, name, route);
+    const owner = await this.perform({ op: 'register', name, salt }, name, route);
+    this.t.expect('the first to preorder gets the name', owner !== 'x0', () => {
+      return (
+        `${env.id} preordered ${name}, but the relay x0 ` +
+        'copied the registration and got the name'
+      );
+    });
+    if (owner === env.id) observer.expected.set(name, { owner, zoneHash: '', isRevoked: false });
+  }
+
+  /** Publishes a zone file, and then fetches it from the other name node. */
+  async update(name: string, zone: string, route: Route): Promise<void> {
+    const zoneHash = this.observer.cryptography.hash(zone);
+    await this.call(route.node, 'putZone', { zone });
+    await this.change({ op: 'update', name, zoneHash }, { zoneHash }, route);
+    const other = route.node === 'n0' ? 'n1' : 'n0';
+    while ((await this.call(other, 'getZone', { zoneHash })) !== zone) await this.env.sleep(50);
+  }
+
+  /**
+   * Performs an action on the user's own name. It does nothing if the user does not own the name.
+   */
+  async change(
+    action: Action & { name: string },
+    effect: Partial<NameRecord>,
+    route: Route,
+  ): Promise<void> {
+    const record = this.observer.expected.get(action.name);
+    if (record?.owner !== this.env.id || record.isRevoked) return;
+    await this.perform(action, action.name, route);
+    this.observer.expected.set(action.name, { ...record, ...effect });
+  }
+
+  /** Signs an action that must have no effect, and does not wait for it. */
+  async attempt(action: Action, route: Route, isHeldBack: boolean): Promise<void> {
+    const { height, consensus } = await this.progress(route);
+    const transaction = this.observer.transactionOf(this.env.id, action, consensus);
+    if (isHeldBack)
+      await this.call('x0', 'hold', { transaction, untilHeight: height + CONSENSUS_BLOCKS });
+    else await this.call(route.via, 'submit', transaction);
+  }
+
+  /** Reads the level of the user's last operation from the relay, trusting only one hash. */
+  async verify(lie: LevelLie, route: Route): Promise<void> {
+    const { lastHeight: target, observer } = this;
+    let trusted = await this.progress(route);
+    while (trusted.height < target + 5) {
+      await this.env.sleep(observer.network.blockMs);
+      trusted = await this.progress(route);
+    }
+    const fetchLevel = (height: number): Promise<Level> =>
+      this.call('x0', 'level', { height, target, lie, node: route.node });
+    const operations = await this.thinClient.operationsAt(target, trusted, fetchLevel);
+    const truth = await this.call<Level>(route.node, 'level', { height: target });
+    if (observer.isRewritten) return;
+    if (operations === undefined) this.t.count('detected lies');
+    const isRight =
+      operations === undefined
+        ? lie !== 'none'
+        : JSON.stringify(operations) === JSON.stringify(truth.operations);
+    this.t.expect('a thin client accepts exactly the true operations', isRight, () => {
+      return (
+        `${this.env.id} ${operations === undefined ? 'rejected the true' : 'accepted false'} ` +
+        `operations of block ${target}`
+      );
+    });
+  }
+
+  /**
+   * Repeats an action until it has taken effect, or another user owns the name. An attempt whose
+   * consensus hash has become too old can never take effect, so it is safe to repeat.
+   * @returns the name's owner
+   */
+  private async perform(action: Action, name: string, route: Route): Promise<string | undefined> {
+    const { env, observer } = this;
+    for (;;) {
+      const start = await this.progress(route);
+      const transaction = observer.transactionOf(env.id, action, start.consensus);
+      await this.call(route.via, 'submit', transaction);
+      for (let now = start; now.height < start.height + CONSENSUS_BLOCKS;) {
+        await env.sleep(observer.network.blockMs);
+        now = await this.progress(route, {
+          from: start.height,
+          signature: transaction.data.signature,
+          name,
+        });
+        this.lastHeight = now.effectiveAt ?? this.lastHeight;
+        if (now.effectiveAt !== undefined || (now.owner ?? env.id) !== env.id) return now.owner;
+      }
+    }
+  }
+
+  private progress({ node }: Route, request: object = {}): Promise<Progress> {
+    return this.call(node, 'progress', request);
+  }
+
+  /** Calls a node until it replies. */
+  async call<Reply>(node: string, method: string, request: object): Promise<Reply> {
+    for (;;) {
+      const reply = await this.env.call(node, method, request, { timeoutMs: 700 });
+      if (reply !== undefined) return reply as Reply;
+      await this.env.sleep(20);
+    }
+  }
+}

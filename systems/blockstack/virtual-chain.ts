@@ -1,0 +1,84 @@
+/**
+ * The virtual chain: a state machine of names on top of a blockchain that knows nothing about them.
+ * Ali, Shea, Nelson and Freedman, "Blockstack: A New Internet for Decentralized Applications",
+ * 2017, §3.1 and §4.1. Miners include any operation, so each node decides for itself which ones are
+ * valid.
+ */
+import {
+  FIRST_LEVEL,
+  type Level,
+  type NameNodeConfig,
+  type NameRecord,
+  type Operation,
+} from './contract.ts';
+import type { BlockstackRules } from './rules.ts';
+
+type Names = ReadonlyMap<string, NameRecord>;
+type Cryptography = Pick<NameNodeConfig, 'hash' | 'commitmentOf' | 'verify'>;
+
+export class VirtualChain {
+  /** The level and the names after each block, by height. */
+  readonly levels: Level[] = [FIRST_LEVEL];
+  readonly names: Names[] = [new Map()];
+  /** The height of each consensus hash. */
+  private readonly heights = new Map([[FIRST_LEVEL.consensus, 0]]);
+  /** The height of each unused preorder, by its commitment. */
+  private readonly preorders = new Map<string, number>();
+  private readonly config: Cryptography;
+  private readonly rules: BlockstackRules;
+
+  constructor(config: Cryptography, rules: BlockstackRules) {
+    this.config = config;
+    this.rules = rules;
+  }
+
+  /** Processes the next block. Returns the reasons for which operations were ignored. */
+  append(all: readonly Operation[]): string[] {
+    const { levels, config, rules } = this;
+    const height = levels.length;
+    const names = new Map(this.names.at(-1));
+    const problems = all.map((operation) => this.apply(operation, height, names));
+    const operations = all.filter((_, i) => problems[i] === undefined);
+    const previous: string[] = [];
+    for (let back = 1; back <= height; back *= 2) previous.push(levels[height - back]!.consensus);
+    const operationsHash = config.hash(operations);
+    const consensus = config.hash(rules.consensusOver(operationsHash, previous));
+    levels.push({ operations, operationsHash, previous, consensus });
+    this.names.push(names);
+    this.heights.set(consensus, height);
+    return problems.filter((problem) => problem !== undefined);
+  }
+
+  /** Applies an operation to `names`, or returns why it has no effect. */
+  private apply(
+    operation: Operation,
+    height: number,
+    names: Map<string, NameRecord>,
+  ): string | undefined {
+    const { by, content: action } = operation;
+    const { config, rules, preorders } = this;
+    const ageOf = (then: number | undefined): number | undefined =>
+      then === undefined ? then : height - then;
+    if (!config.verify(operation)) return `${by} did not sign the ${action.op}`;
+    // This ties an operation to one branch, and lets its signer know when it can no longer happen.
+    if (!rules.isRecent(ageOf(this.heights.get(action.consensus)))) {
+      return `the ${action.op} of ${by} has an old or unknown consensus hash`;
+    }
+    if (action.op === 'preorder') return void preorders.set(action.commitment, height);
+    const { name } = action;
+    const record = names.get(name);
+    if (action.op === 'register') {
+      const commitment = config.commitmentOf(name, action.salt, by);
+      if (record !== undefined) return `${name} is taken`;
+      if (!rules.isPreordered(ageOf(preorders.get(commitment))))
+        return `${by} has not preordered ${name}`;
+      preorders.delete(commitment);
+      return void names.set(name, { owner: by, zoneHash: '', isRevoked: false });
+    }
+    if (record?.owner !== by || record.isRevoked) return `${by} does not own ${name}`;
+    if (action.op === 'update') names.set(name, { ...record, zoneHash: action.zoneHash });
+    if (action.op === 'transfer') names.set(name, { ...record, owner: action.to });
+    if (action.op === 'revoke') names.set(name, { ...record, isRevoked: true });
+    return undefined;
+  }
+}

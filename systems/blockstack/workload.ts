@@ -1,0 +1,103 @@
+/** Users who register and change names, and who also try operations that must fail. */
+import { z } from 'zod';
+import {
+  type ClientLoad,
+  drawClients,
+  type SystemParams,
+  type Workload,
+  workFields,
+} from '../../harness/index.ts';
+import { MINERS, NAME_NODES } from './nodes.ts';
+import type { User } from './user.ts';
+
+export type BlockstackParams = SystemParams<{ readonly blockMs: number }, ClientLoad>;
+
+/**
+ * - `steal`: tries to transfer the name of c0 to the user.
+ * - `held-update`: gives the relay an update, which it submits only after it has expired.
+ * - `copy`: tells the relay to submit its own copy of every registration first.
+ */
+const OPS = [
+  'register',
+  'update',
+  'transfer',
+  'revoke',
+  'verify',
+  'steal',
+  'held-update',
+  'copy',
+] as const;
+
+const intentSchema = z.strictObject({
+  op: z.enum(OPS),
+  /** Default: the user's own name. */
+  name: z.string().optional(),
+  node: z.enum(NAME_NODES).default('n0'),
+  via: z.enum([...MINERS, 'x0']).default('m0'),
+  lie: z.enum(['none', 'operations', 'hash']).default('none'),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
+});
+
+function perform(
+  user: User,
+  id: string,
+  zone: string,
+  intent: z.output<typeof intentSchema>,
+): Promise<unknown> {
+  const { op, name = `${id}.id`, lie } = intent;
+  const actions: Readonly<Record<typeof op, () => Promise<unknown>>> = {
+    register: () => user.register(name, intent),
+    update: () => user.update(name, zone, intent),
+    transfer: () => user.change({ op: 'transfer', name, to: 'heir' }, { owner: 'heir' }, intent),
+    revoke: () => user.change({ op: 'revoke', name }, { isRevoked: true }, intent),
+    verify: () => user.verify(lie, intent),
+    steal: () => user.attempt({ op: 'transfer', name: 'c0.id', to: id }, intent, false),
+    'held-update': () => user.attempt({ op: 'update', name, zoneHash: 'stale' }, intent, true),
+    copy: () => user.call('x0', 'copy', {}),
+  };
+  return actions[op]();
+}
+
+export const nameWorkload: Workload<ClientLoad, User> = {
+  params: workFields,
+  checks: [],
+  drawClients: (stream, { clients, operations, thinkMs }) =>
+    drawClients(stream, clients, (random, user) => {
+      const route = { node: NAME_NODES[user % NAME_NODES.length]!, via: random.pick(MINERS) };
+      const later = [
+        'update',
+        'update',
+        'verify',
+        'verify',
+        'transfer',
+        'revoke',
+        ...(user > 0 ? ['steal'] : []),
+      ];
+      return Array.from({ length: operations }, (_, i) => ({
+        op: i === 0 ? 'register' : random.pick(later),
+        lie: random.pick(['none', 'operations', 'hash']),
+        thinkMs: random.between(0, thinkMs),
+        ...route,
+      }));
+    }),
+  addClient(t, client, connect) {
+    const intents = t.intentsOf(client, intentSchema);
+    t.addClient(client.id, async (env) => {
+      const user = connect(env);
+      for (const [i, intent] of intents.entries()) {
+        const { op, name = `${env.id}.id` } = intent;
+        await t.record(
+          env,
+          { op, name },
+          () => perform(user, env.id, `zone ${env.id}.${i}`, intent),
+          () => ({}),
+        );
+        await env.sleep(intent.thinkMs);
+      }
+    });
+  },
+  // The system's own checks read the name nodes.
+  audit: () => Promise.resolve(),
+  // A deep rewrite of the chain stops the name nodes, and with them the users.
+  minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
+};
