@@ -54,6 +54,7 @@ export const longestChain: Lesson = {
       say:
         'No honest node has seen the secret branch. For them, the payment is in the best chain ' +
         'and has three confirmations.',
+      reason: 'not in the best chain',
       highlight: [{ node: 'x0', note: 'mines in secret' }, { panel: 'Block tree' }],
     },
     {
@@ -67,6 +68,7 @@ export const longestChain: Lesson = {
       say:
         'They cannot tell an attack from a healed partition. The payment now conflicts with the ' +
         'best chain and is lost. Bitcoin assumes that honest miners have most of the power.',
+      reason: 'not in the best chain',
       highlight: [{ panel: 'Block tree' }],
     },
   ],
