@@ -39,7 +39,10 @@ const folders: Readonly<Record<string, Folder>> = {
   harness: { imports: ['sim', 'porcupine-ts'], tests: ['scenarios', 'testing', 'report'] },
   report: { imports: ['sim', 'porcupine-ts', 'harness'], tests: ['scenarios', 'testing'] },
   testing: { imports: ['sim', 'porcupine-ts', 'harness', 'report'], tests: ['scenarios'] },
-  systems: { imports: ['sim', 'raft', 'porcupine-ts', 'harness'], tests: ['scenarios', 'testing'] },
+  systems: {
+    imports: ['sim', 'raft', 'porcupine-ts', 'harness'],
+    tests: ['scenarios', 'testing', 'report'],
+  },
   go: { imports: [...labs, 'harness'], tests: ['scenarios'] },
   scenarios: { imports: [...labs, 'harness', 'systems', 'go'], tests: ['testing', 'report'] },
   viewer: {

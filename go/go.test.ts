@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { Trace, type FaultAction } from '../sim/index.ts';
 import { recipeOf } from './node-build.ts';
 import { aboutOf, findModule } from './node-module.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { declaredNames, removeDeclarations } from './declarations.ts';
 import { replaceImports, type GoImport } from './imports.ts';
 import { instrument } from './instrument.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { CAUGHT, expectCaught, open, registry, rows, specimens } from './testing/caught.ts';
 
 /** The names of the Raft invariants, extracted from their source files. */

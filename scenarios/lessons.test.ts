@@ -10,7 +10,7 @@ import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
 import { isPlayable, playgroundSpec } from '../harness/live/playground-spec.ts';
 import type { RunSpec } from '../harness/live/run-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { clusterData, type ClusterData } from '../report/cluster/cluster-data.ts';
 import { Trace } from '../sim/index.ts';
 import { packs } from './catalogue.ts';

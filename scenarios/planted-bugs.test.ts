@@ -7,7 +7,8 @@ import type { JsonObject } from '../harness/define/plan.ts';
 import { packs } from './catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
 import { userModules } from './node-catalogue.ts';
-import { loadUserCode, packageFile, type UserCode } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
+import { loadUserCode, type UserCode } from '../harness/user-code/node-user-code.ts';
 import { findDiscrepancies } from '../testing/broken-code.ts';
 
 interface Planted {

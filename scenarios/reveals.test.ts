@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 
 const registry = new Registry(packs);
 const text = readFileSync(packageFile('docs/faults.md'), 'utf8');

@@ -9,7 +9,7 @@ import type { SweepSummary } from '../report/sweep/summary.ts';
 import { summarise } from '../report/sweep/tally.ts';
 import { activityText } from '../report/text/run.ts';
 import { Target } from '../harness/run/node-target.ts';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 
 const registry = new Registry(packs);
 

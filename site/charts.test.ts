@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { describeKind } from '../harness/define/figure.ts';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { sourceSentence } from '../report/figure/page.ts';
 import { figureSvg } from '../report/figure/svg.ts';
 import { signed } from '../report/figure/text.ts';

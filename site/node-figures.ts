@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import type { MeasuredCurve } from '../report/figure/measured.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import type { MeasuredFigure } from './figures.ts';

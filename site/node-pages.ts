@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path/posix';
 import type { Pack } from '../harness/define/pack.ts';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import type { Markup } from '../report/page/document.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { figuresPage } from './figures.ts';

@@ -5,7 +5,7 @@ import { Registry } from '../harness/define/registry.ts';
 import { executeSpec } from '../harness/live/execute-spec.ts';
 import { isPlayable } from '../harness/live/playground-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import type { WorkerReply, WorkerRequest } from './live/protocol.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { packageFile } from '../harness/user-code/node-user-code.ts';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { problemsIn } from './testing/node-axe.ts';
 import { describePages } from './testing/node-pages.ts';

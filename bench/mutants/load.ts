@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import type { Layers } from '../../harness/define/scenario.ts';
-import { packageFile } from '../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { instrument, type Mutant } from './instrument.ts';
 import type { Subject } from './subjects.ts';
 import type { Trial, trialsOf } from './trials.ts';

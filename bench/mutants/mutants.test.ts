@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../harness/judge/result.ts';
-import { packageFile } from '../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { MutantTester } from './mutant-tester.ts';
 import { instrument, type Mutant } from './instrument.ts';
 import { rules } from './subjects.ts';

@@ -1,7 +1,7 @@
 /** Connects the scheduler in runtime/ to the user's Go installation, through a build overlay. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { applyPatches, type Patch } from '../node-library-patch.ts';
 import type { Toolchain } from '../node-toolchain.ts';
 

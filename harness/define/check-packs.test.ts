@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
-import { packageFile } from '../user-code/node-user-code.ts';
+import { packageFile } from '../files/node-package-file.ts';
 import type { Pack } from './pack.ts';
 import { Registry } from './registry.ts';
 import { defineScenario } from './scenario.ts';

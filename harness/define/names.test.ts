@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { packs } from '../../scenarios/catalogue.ts';
-import { packageFile } from '../user-code/node-user-code.ts';
+import { packageFile } from '../files/node-package-file.ts';
 import { describeParams, ParamsError, parseParams } from './params.ts';
 import { Registry, UnknownNameError } from './registry.ts';
 import { defineScenario, type Scenario } from './scenario.ts';

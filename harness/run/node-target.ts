@@ -18,9 +18,9 @@ import { completing, withOurRules } from '../user-code/complete-layers.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
+import { packageFile } from '../files/node-package-file.ts';
 import {
   loadUserCode,
-  packageFile,
   type CodeLoader,
   type UserModules,
   type UserCode,

@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import type { Message, Plugin } from 'esbuild';
 import { describeThrown, guarded, isA } from '../../sim/index.ts';
 import { PackError } from '../define/pack-error.ts';
 import type { Edit } from '../define/specimen.ts';
+import { packageFile } from '../files/node-package-file.ts';
 import { isUtf16 } from '../files/node-read-text.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
@@ -329,19 +329,4 @@ function sourceOf(map: TraceMap, root: string, { line, column }: Place): string 
   // Source maps store their sources as URLs.
   const file = resolve(root, decodeURIComponent(at.source));
   return `${relative(process.cwd(), file)}:${at.line}:${at.column + 1}`;
-}
-
-/** Returns the absolute path of a file in the Faultlab package, wherever that is installed. */
-export function packageFile(path: string): string {
-  // Walk up to Faultlab's package.json, which works from both the sources and dist/.
-  for (let url = new URL('.', import.meta.url); ; url = new URL('..', url)) {
-    const candidate = fileURLToPath(new URL('package.json', url));
-    try {
-      const { name } = JSON.parse(readFileSync(candidate, 'utf8')) as { name?: string };
-      if (name === 'faultlab') return resolve(dirname(candidate), path);
-    } catch {
-      if (url.pathname === '/')
-        throw new Error("cannot find Faultlab's package.json; reinstall the package");
-    }
-  }
 }

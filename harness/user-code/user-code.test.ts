@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../define/registry.ts';
 import { userModules } from '../../scenarios/node-catalogue.ts';
-import { loadUserCode, packageFile, type UserCode } from './node-user-code.ts';
+import { packageFile } from '../files/node-package-file.ts';
+import { loadUserCode, type UserCode } from './node-user-code.ts';
 import { Target } from '../run/node-target.ts';
 
 const registry = new Registry(packs);

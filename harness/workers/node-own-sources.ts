@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import { packageFile } from '../user-code/node-user-code.ts';
+import { packageFile } from '../files/node-package-file.ts';
 
 /** The fixed URL that the bundled command reports in stack traces; see cli/node-load.cjs. */
 const SCRIPT = 'file:///faultlab/dist/';

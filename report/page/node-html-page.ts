@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
-import { packageFile } from '../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { escaped } from '../export/xml.ts';
 import {
   CONFIG_ID,

@@ -7,7 +7,8 @@ import { packs } from '../catalogue.ts';
 import type { Implementation } from '../../harness/define/implementation.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { loadUserCode, packageFile } from '../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
+import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
 import { runScenario } from '../../testing/index.ts';
 
 const registry = new Registry(packs);

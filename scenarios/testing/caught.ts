@@ -1,6 +1,7 @@
 /** The registry used to test that scenarios catch the labs' known bugs. */
 import { expect } from 'vitest';
-import { loadUserCode, packageFile } from '../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
+import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
 import { withSpecimen } from '../../harness/define/implementation.ts';
 import { packs } from '../catalogue.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';

@@ -124,7 +124,9 @@ class SessionChecker implements ClientListener {
     });
     sequentialNodes.push({ zxid, path });
     this.t.expect('sequential nodes are numbered in order', other === undefined, () => {
-      return `${this.client} has created ${path} in entry ${zxid}, out of order with ${other!.path}`;
+      return (
+        `${this.client} has created ${path} in entry ` + `${zxid}, out of order with ${other!.path}`
+      );
     });
   }
 

@@ -10,7 +10,7 @@ import { ExitCode } from '../../../report/exit-code.ts';
 import { OUTPUT } from '../../../report/store/node-output-folder.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { Target } from '../../../harness/run/node-target.ts';
-import { packageFile } from '../../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { checkGo, type GoCheck } from './check-go.ts';
 import { knownDigests } from './known-digests.ts';

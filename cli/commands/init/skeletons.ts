@@ -4,7 +4,7 @@ import { quoted } from '../../../report/shell-word.ts';
 import { makeFolder } from '../../../report/store/node-make-folder.ts';
 import { VERSION } from '../../../harness/define/version.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { packageFile } from '../../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { packs } from '../../packs.ts';
 import { ownSpec } from './own-spec.ts';

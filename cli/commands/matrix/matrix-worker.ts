@@ -1,7 +1,7 @@
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import type { Specimen } from '../../../harness/define/specimen.ts';
 import type { SeedSearch, OfficialPass } from '../../../report/matrix/kill-matrix.ts';
-import { packageFile } from '../../../harness/user-code/node-user-code.ts';
+import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { Runs } from '../../runs.ts';
 import type { CodeOptions, PackOptions, TargetOptions } from '../../options/target-options.ts';
