@@ -58,7 +58,7 @@ export type {
 export type { RunSpec, RunSpec as Wish } from './live/run-spec.ts';
 export type { Figure, FigureCurve, FigureKind, FigurePoint } from './define/figure.ts';
 export type { HistoryLine } from './define/history.ts';
-export { addFleet, fleet } from './define/fleet.ts';
+export { addFleet, fleet, runsReference } from './define/fleet.ts';
 export type { Hint, Pack } from './define/pack.ts';
 export {
   expectClientsDone,

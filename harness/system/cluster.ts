@@ -1,4 +1,5 @@
 import type { Env } from '../../sim/index.ts';
+import { runsReference } from '../define/fleet.ts';
 import { expectClientsDone, type Phases } from '../define/phases.ts';
 import type { Layers } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
@@ -59,7 +60,7 @@ export class SystemCluster implements Cluster {
   /** Adds the nodes of all roles, and returns their names. */
   private addServers(): string[] {
     const { t, system } = this;
-    const isReference = this.runsReference();
+    const isReference = runsReference(t, system.layers, Object.keys(system.contract));
     return Object.values(system.roles).flatMap((role) =>
       role.nodes(t.params).map((id, index) => {
         const isSynchronous = isReference && role.isSynchronous === true;
@@ -68,14 +69,6 @@ export class SystemCluster implements Cluster {
         return id;
       }),
     );
-  }
-
-  /** Returns true if none of the contract's exports has been replaced. */
-  private runsReference(): boolean {
-    const reference = new Map(Object.entries(this.system.layers));
-    const running = new Map(Object.entries(this.t.declaredLayers()));
-    const names = Object.keys(this.system.contract);
-    return names.every((name) => running.get(name) === reference.get(name));
   }
 
   private connect(env: Env, index: number): unknown {

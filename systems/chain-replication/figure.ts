@@ -4,6 +4,7 @@ import {
   defineScenario,
   type Figure,
   fleet,
+  runsReference,
   type Scenario,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
@@ -69,7 +70,7 @@ export const throughput: Scenario = defineScenario({
       if (protocol === 'pb') primaryBackup(server, servers);
       else chain.join(server, (member) => makeChainServer(member, { report: () => {} }, rules));
     };
-    t.addNodes(servers, serve, { isSynchronous: true });
+    t.addNodes(servers, serve, { isSynchronous: runsReference(t, chainLayers) });
     const asked = protocol === 'pb' ? firstMember : queried;
     return addClosedLoop(t, CLIENTS, (env) => {
       const client = new GroupClient(env, group);

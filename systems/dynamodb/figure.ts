@@ -7,6 +7,7 @@ import {
   FIRST_BALANCE,
   fleet,
   recordedTransact,
+  runsReference,
   type Scenario,
   settableMs,
 } from '../../harness/index.ts';
@@ -62,13 +63,14 @@ export const steps: Scenario = defineScenario({
     };
     const startPartition = (env: Env): void =>
       observer.startPartition(observed(env), t.layers(env), ignoreEvent);
-    t.addNodes(table.coordinators, startCoordinator, SYNCHRONOUS);
+    const isSynchronous = runsReference(t, tableLayers);
+    t.addNodes(table.coordinators, startCoordinator, { isSynchronous });
     t.addNodes(
       table.ledger,
       (env) => observer.startLedger(observed(env), ignoreEvent),
       SYNCHRONOUS,
     );
-    t.addNodes(table.partitions.flat(), startPartition, SYNCHRONOUS);
+    t.addNodes(table.partitions.flat(), startPartition, { isSynchronous });
     return { instants, observer };
   },
   async run(t, { instants, observer }) {
@@ -156,7 +158,7 @@ export const hotPartition: Scenario = defineScenario({
     const observer = new TableObserver(t, table);
     const startPartition = (env: Env): void =>
       observer.startPartition(env, t.layers(env), ignoreEvent, partitionLimit(env, t.params));
-    t.addNodes(machines, startPartition, SYNCHRONOUS);
+    t.addNodes(machines, startPartition, { isSynchronous: runsReference(t, tableLayers) });
     t.addNode(GAC, (env) => serveTokens(env, capacity), SYNCHRONOUS);
 
     const counts = { served: 0, throttled: 0 };

@@ -1,12 +1,13 @@
 import { z } from 'zod';
 import {
-  addFleet,
   defineScenario,
   type Figure,
   fleet,
+  runsReference,
   type Scenario,
   settableMs,
 } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
 import type { PaxosPeer } from './contract.ts';
 import { PaxosObserver } from './invariants.ts';
 import { paxosLayers } from './reference.ts';
@@ -28,12 +29,14 @@ export const agreement: Scenario = defineScenario({
   setup(t) {
     const observer = new PaxosObserver(t, fleet('s', t.params.servers));
     const { servers, peers } = observer;
-    addFleet(t, servers, peers, (env): PaxosPeer => {
+    const startPeer = (env: Env): PaxosPeer => {
       const { makePaxosPeer, rules } = t.layers(env);
       const source = { node: env.id, incarnation: env.incarnation };
       const settings = { servers, waitMs: t.params.waitMs, onLearned: () => {} };
       return makePaxosPeer(env, { ...settings, report: (e) => observer.onEvent(e, source) }, rules);
-    });
+    };
+    const isSynchronous = runsReference(t, paxosLayers);
+    t.addNodes(servers, (env) => void peers.set(env.id, startPeer(env)), { isSynchronous });
     return observer;
   },
   async run(t, { servers, peers }) {

@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario, settableMs } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  runsReference,
+  type Scenario,
+  settableMs,
+} from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { pbftLayers } from './reference.ts';
@@ -28,7 +34,7 @@ export const oneRequest: Scenario = defineScenario({
   setup(t) {
     const cluster = new PbftObserver(t);
     const start = (env: Env): void => cluster.startReplica(env, t.layers(env), () => {});
-    t.addNodes(cluster.group.replicas, start, { isSynchronous: true });
+    t.addNodes(cluster.group.replicas, start, { isSynchronous: runsReference(t, pbftLayers) });
     return cluster;
   },
   async run(t, cluster) {

@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  fleet,
+  runsReference,
+  type Scenario,
+} from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { processor } from '../parts/busy.ts';
 import { ZooKeeper } from './client.ts';
@@ -87,7 +93,7 @@ export const throughput: Scenario = defineScenario({
         const settings = { servers: ids, sessionMs: FOREVER_MS, report: () => {} };
         void new Replica(env, { ...settings, tree: new Tree(rules), createServer });
       },
-      { isSynchronous: true },
+      { isSynchronous: runsReference(t, zooKeeperLayers) },
     );
     t.addNodes(fleet('c', CLIENTS_PER_SERVER * servers), async (env) => {
       await env.sleep(ELECTION_MS);
