@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { SeedRange } from '../../harness/define/seed-range.ts';
+import { seedCount, type SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../harness/grade/grading.ts';
 import { ExitCode } from '../exit-code.ts';
 import { cleanRunsText } from '../grade/clean-runs.ts';
@@ -23,9 +23,9 @@ const MOST_TESTS = 4;
 const MOST_SEEDS = 6;
 
 /** The explanation that is printed below the score. */
-const FORMULA =
-  'The score is the percentage of tests that pass with every seed, rounded down. ' +
-  "Official tests count by the course's rules.";
+const FORMULA = 'The score is the percentage of tests that pass with every seed, rounded down.';
+/** The addition to {@link FORMULA} for a grade that includes official tests. */
+const OFFICIAL_RULES = "Official tests count by the course's rules.";
 
 /** The information that a grade table needs before any test has run. */
 export interface GradeForm {
@@ -59,16 +59,12 @@ export class GradeTable {
     const { file, tests, description, notes, code, range, width } = this.form;
     const official = tests.filter(({ isOfficial }) => isOfficial).length;
     const beyond = tests.length - official;
-    const { prefix, first, last } = range;
-    const seeds = first === last ? `seed ${prefix}${first}` : `seeds ${prefix}${first}..${last}`;
-    const most = Math.max(...tests.map(({ weight }) => weight));
-    const more = most === 1 ? '' : `, and up to ${most} times as many for extra scenarios`;
     const scenarios = counted(beyond, 'scenario');
     const tested =
       official === 0
         ? scenarios
         : `${official} official tests and ${counted(beyond, 'extra scenario')}`;
-    const what = `${tested}; ${seeds}${more}`;
+    const what = `${tested}; ${seedsText(range, tests)}`;
     return [
       ...wrap(`${clean(file)} (${description}; code ${code})`, '', width).map((l) => pc.bold(l)),
       ...[what, ...notes].flatMap((text) => wrap(text, '', width)),
@@ -122,6 +118,18 @@ export class GradeTable {
   }
 }
 
+/** Describes the seeds of a grade. A test runs `weight` times as many seeds as `range` has. */
+function seedsText(range: SeedRange, tests: readonly GradedTest[]): string {
+  const { prefix, first } = range;
+  const weights = tests.map(({ weight }) => weight);
+  const [min, max] = [Math.min(...weights), Math.max(...weights)];
+  const end = first + seedCount(range) * min - 1;
+  const seeds = first === end ? `seed ${prefix}${first}` : `seeds ${prefix}${first}..${end}`;
+  if (min === max) return seeds;
+  const which = tests.some(({ isOfficial }) => isOfficial) ? 'extra' : 'some';
+  return `${seeds}, and up to ${max / min} times as many for ${which} scenarios`;
+}
+
 /** Formats a test's result, such as `pass 10 seeds` or `FAIL 3/10 seeds: 2, 5, 9`. */
 function resultText(row: Omit<GradeRow, 'stricter'>): string {
   const { verdict, ran, seeds, failed } = row;
@@ -144,13 +152,15 @@ function gradeLines(grade: Grade, width: number): string[] {
   const which = `${official.counted} of ${official.tests} official`;
   const besides = `${beyond.counted} of ${beyond.tests} beyond`;
   const shares = official.tests === 0 ? '' : ` (${which}, ${besides})`;
+  const formula = official.tests === 0 ? FORMULA : `${FORMULA} ${OFFICIAL_RULES}`;
+  const verb = official.tests === 0 ? 'pass' : 'count';
   return [
     ...remarks.flatMap((text) => wrap(text, ' ', width).map((line) => pc.yellow(line))),
     ...(perPart.length > 1 ? wrap(perPart.join('   '), ' ', width) : []),
-    ...wrap(`score ${score}: ${grade.counted} of ${tests} tests count${shares}`, ' ', width).map(
+    ...wrap(`score ${score}: ${grade.counted} of ${tests} tests ${verb}${shares}`, ' ', width).map(
       (line) => pc.bold(line),
     ),
-    ...wrap(FORMULA, ' ', width).map((line) => pc.dim(line)),
+    ...wrap(formula, ' ', width).map((line) => pc.dim(line)),
     ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
     ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
     ...(grade.isInterrupted ? [pc.yellow(' interrupted; these results are incomplete')] : []),
