@@ -1,0 +1,195 @@
+/**
+ * The solutions in examples/systems/ use only the contracts. They must pass the graded scenarios,
+ * and those scenarios must catch bugs that are inserted into them.
+ */
+import { expect, test } from 'vitest';
+import { Registry } from '../harness/define/registry.ts';
+import { gradedTests } from '../harness/grade/grading.ts';
+import { loadUserCode, packageFile, type UserCode } from '../harness/user-code/node-user-code.ts';
+import { findDiscrepancies } from '../testing/broken-code.ts';
+import { runScenario } from '../testing/run-scenario.ts';
+import { packs } from './catalogue.ts';
+import { userModules } from './node-catalogue.ts';
+
+/** The exports of each system's example. */
+const EXPORTS = {
+  paxos: ['makePaxosPeer'],
+  'chain-replication': ['makeChainServer'],
+  'two-phase-commit': ['makeCommitWorker', 'makeCommitCoordinator'],
+};
+type System = keyof typeof EXPORTS;
+
+interface Planted {
+  readonly bug: string;
+  readonly system: System;
+  readonly find: string;
+  readonly replace: string;
+  /** A graded scenario, a seed that exposes the bug, and the check that fails. */
+  readonly shows: readonly [scenario: string, seed: number, check: string];
+}
+
+const planted: readonly Planted[] = [
+  {
+    bug: 'a proposer adopts the first accepted value instead of the highest',
+    system: 'paxos',
+    find: 'earlier.toSorted((a, b) => compareProposalNumbers(a.n, b.n)).at(-1)',
+    replace: 'earlier[0]',
+    shows: ['paxos/crash-at-point', 2, 'a majority allows each proposal'],
+  },
+  {
+    bug: 'accepting a proposal does not raise the promise',
+    system: 'paxos',
+    find: '{ promised: n, accepted:',
+    replace: "{ promised: phase === 'accept' ? old.promised : n, accepted:",
+    shows: ['paxos/rivals', 1, 'acceptors keep their promises'],
+  },
+  {
+    bug: 'half of the servers count as a majority',
+    system: 'paxos',
+    find: 'Math.floor(config.servers.length / 2) + 1',
+    replace: 'Math.ceil(config.servers.length / 2)',
+    shows: ['paxos/rivals', 1, 'a majority allows each proposal'],
+  },
+  {
+    bug: 'a restart resets the lowest remembered instance',
+    system: 'paxos',
+    find: "env.disk.load('min', 0)",
+    replace: '0',
+    shows: ['paxos/late-duplicates', 1, 'only what all are done with is forgotten'],
+  },
+  {
+    bug: 'an acceptor replies before its state is on disk',
+    system: 'paxos',
+    find: 'env.disk.save(SLOT_PREFIX',
+    replace: 'env.disk.write(SLOT_PREFIX',
+    shows: ['paxos/chaos', 1, 'one value is chosen'],
+  },
+  {
+    bug: 'the tail replies to queries without a lease',
+    system: 'chain-replication',
+    find: ' || !this.isTail || !member.lease.isHeld',
+    replace: ' || !this.isTail',
+    shows: ['chain/isolate-role', 1, 'linearizable'],
+  },
+  {
+    bug: "a copy omits the clients' latest replies",
+    system: 'chain-replication',
+    find: "'copy', { state }",
+    replace: "'copy', { state: { ...state, replies: {} } }",
+    shows: ['chain/chaos', 1, 'Update Propagation Invariant'],
+  },
+  {
+    bug: 'a new tail is ready before it has the state',
+    system: 'chain-replication',
+    find: 'this.member.place < 0 || this.state !== undefined',
+    replace: 'true',
+    shows: ['chain/isolate-role', 11, 'clients finish once the world has healed'],
+  },
+  {
+    bug: 'a late copy replaces newer state',
+    system: 'chain-replication',
+    find: '    if (this.state !== undefined) return;\n',
+    replace: '',
+    shows: ['chain/chaos', 4, 'Update Propagation Invariant'],
+  },
+  {
+    bug: 'a server acknowledges updates that the tail does not have yet',
+    system: 'chain-replication',
+    find: '{ sn: sn - sent.length }',
+    replace: '{ sn }',
+    shows: ['chain/chaos', 1, 'Inprocess Requests Invariant'],
+  },
+  {
+    bug: 'a worker votes yes after it has lost its locks in a crash',
+    system: 'two-phase-commit',
+    find: '      if (incarnation !== this.env.incarnation) return false;\n',
+    replace: '',
+    shows: ['2pc/echoes', 4, 'the order of the servers'],
+  },
+  {
+    bug: 'recovery does not lock the keys of a prepared transaction',
+    system: 'two-phase-commit',
+    find: 'void this.lock(tid, key, true)',
+    replace: 'void key',
+    shows: ['2pc/late-duplicates', 1, 'the order of the servers'],
+  },
+  {
+    bug: 'a prepared worker aborts after a timeout',
+    system: 'two-phase-commit',
+    find: 'isLate && branch.prepared === undefined',
+    replace: 'isLate',
+    shows: ['2pc/delay-then-cut', 1, 'all or nothing'],
+  },
+  {
+    bug: "a coordinator forgets its clients' requests in a crash",
+    system: 'two-phase-commit',
+    find: '      this.latest.set(client, { number, results: Promise.resolve(results) });\n',
+    replace: '',
+    shows: ['2pc/chaos', 1, 'the order of the servers'],
+  },
+  {
+    bug: 'late copies of messages execute a finished transaction again',
+    system: 'two-phase-commit',
+    find: '    this.ended.add(tid);\n',
+    replace: '',
+    shows: ['2pc/late-duplicates', 1, 'the order of the servers'],
+  },
+];
+
+/** The default value of `--count` for `grade`. */
+const GRADE_COUNT = 10;
+
+const registry = new Registry(packs);
+const examples = new Map<System, Promise<UserCode>>();
+
+const fileOf = (system: System): string => `examples/systems/${system}.ts`;
+const testsOf = (system: System) => gradedTests(packs, [system], EXPORTS[system]);
+
+/** Loads the unmodified example of a system. */
+function exampleOf(system: System): Promise<UserCode> {
+  const example = examples.get(system) ?? loadUserCode(packageFile(fileOf(system)), userModules);
+  examples.set(system, example);
+  return example;
+}
+
+const graded = (Object.keys(EXPORTS) as System[]).flatMap((system) =>
+  testsOf(system).map(({ scenario }) => ({ system, scenario })),
+);
+
+test.each(graded)('the example passes $scenario', async ({ system, scenario }) => {
+  const implementation = await exampleOf(system);
+  for (const seed of [1, 2]) {
+    const { result } = await runScenario(registry.scenario(scenario), seed, { implementation });
+
+    expect(result).toMatchObject({ verdict: 'pass' });
+  }
+});
+
+test.each([
+  ['paxos/agreement', 'paxos', {}],
+  ['chain/throughput', 'chain-replication', { requests: 100 }],
+] as const)('the measurement %s accepts async code', async (scenario, system, params) => {
+  const implementation = await exampleOf(system);
+  const { result } = await runScenario(registry.scenario(scenario), 1, { implementation, params });
+
+  expect(result).toMatchObject({ verdict: 'pass' });
+});
+
+test.each(planted)('$system: $bug', async ({ bug, system, find, replace, shows }) => {
+  const [scenario, seed, check] = shows;
+  const file = fileOf(system);
+
+  const discrepancies = await findDiscrepancies(registry.scenario(scenario), {
+    broken: bug,
+    scenario,
+    implementation: await loadUserCode(packageFile(file), userModules, { file, find, replace }),
+    correct: await exampleOf(system),
+    seeds: [seed],
+    check,
+    class: 'any',
+  });
+
+  expect(discrepancies).toEqual([]);
+  const { weight = 0 } = testsOf(system).find((one) => one.scenario === scenario) ?? {};
+  expect(seed).toBeLessThanOrEqual(GRADE_COUNT * weight);
+});
