@@ -1,10 +1,17 @@
 import type { Bug } from '../../harness/index.ts';
-import { Client, precedes } from './client.ts';
+import { Client, precedes, type Versions } from './client.ts';
 import type { SundrLayers } from './reference.ts';
 
 class ClientWithUnsignedFetches extends Client {
   protected override commitFetch(): Promise<boolean> {
     return Promise.resolve(true);
+  }
+}
+
+class ClientWithUnsavedAcknowledgements extends Client {
+  protected override save(versions: Versions): void {
+    if (versions.pending === undefined) this.versions = versions;
+    else super.save(versions);
   }
 }
 
@@ -68,5 +75,43 @@ export const bugs: readonly Bug<SundrLayers>[] = [
       'The reply may have been lost instead, so the own entry may be either of two structures.',
     scenarios: ['sundr/chaos', 'sundr/crash-at-point'],
     layers: { rules: { isOwnEntryCurrent: (number, { committed }) => number === committed } },
+  },
+  {
+    id: 'SU7',
+    title: 'A client does not verify the signatures in the list',
+    guarantee: "a fetch returns content that the file's owner signed",
+    lesson:
+      'Hashes tie the blocks to a handle, but only the signature ties the handle to its user.',
+    scenarios: ['sundr/forge', 'sundr/lies'],
+    seam: 'contract',
+    layers: {
+      makeSundrClient: (env, config, rules) =>
+        new Client(env, { ...config, verify: () => true }, rules),
+    },
+  },
+  {
+    id: 'SU8',
+    title: 'A client does not save that its commit was acknowledged',
+    guarantee: 'a user always sees their own earlier operations',
+    lesson:
+      'After a restart, the commit looks unacknowledged, so the client accepts a list without it.',
+    scenarios: ['sundr/rollback-after-restart'],
+    seam: 'contract',
+    layers: { makeSundrClient: (...args) => new ClientWithUnsavedAcknowledgements(...args) },
+  },
+  {
+    id: 'SU9',
+    title: 'A client does not compare its new vector with those in the list',
+    guarantee: 'a user who sees an operation also sees everything that this operation saw',
+    lesson:
+      'An old structure precedes the newer ones of other users, so the list is still ordered. ' +
+      'Only the new vector, which takes its number from the old structure, does not fit.',
+    scenarios: ['sundr/outdate'],
+    layers: {
+      rules: {
+        isOneHistory: (list) =>
+          list.every((x) => list.every((y) => precedes(x, y) || precedes(y, x))),
+      },
+    },
   },
 ];

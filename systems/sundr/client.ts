@@ -64,7 +64,7 @@ export class Client implements SundrClient {
   private readonly env: Env;
   private readonly config: SundrClientConfig;
   private readonly rules: SundrRules;
-  private versions: Versions;
+  protected versions: Versions;
 
   constructor(env: Env, config: SundrClientConfig, rules: SundrRules) {
     this.env = env;
@@ -157,7 +157,7 @@ export class Client implements SundrClient {
     return true;
   }
 
-  private save(versions: Versions): void {
+  protected save(versions: Versions): void {
     this.versions = versions;
     this.env.disk.save(FILE, JSON.stringify(versions));
   }

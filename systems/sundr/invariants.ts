@@ -35,6 +35,8 @@ export class SundrObserver {
   readonly attempts: Attempt[] = [];
   private readonly blocks = new Map<string, Block>();
   private readonly bySignature = new Map<number, Attempt>();
+  /** The handles as their users signed them, by signature. The server may show other ones. */
+  private readonly handles = new Map<number, string>();
   private received = 0n;
   private readonly knownTo = new Map<string, bigint>();
   /** The number of attempts that had been made when each user's current operation started. */
@@ -51,6 +53,7 @@ export class SundrObserver {
       if (attempt === undefined) return;
       attempt.isSigned = true;
       this.bySignature.set(event.structure.signature, attempt);
+      this.handles.set(event.structure.signature, event.structure.content.handle);
       this.received |= attempt.bit;
     }
     if (event.type === 'fetched' || event.type === 'modified') {
@@ -65,9 +68,9 @@ export class SundrObserver {
     return own.findLast(({ isSigned }) => isSigned) ?? own.at(-1);
   }
 
-  /** Returns the content of a file according to a list. */
+  /** Returns the content of a file according to what the users in a list have signed. */
   contentIn({ list }: Grant, owner: string, name: string): Block {
-    const handle = list.find(({ by }) => by === owner)?.content.handle ?? '';
+    const handle = this.handles.get(list.find(({ by }) => by === owner)?.signature ?? -1) ?? '';
     const table = (this.blocks.get(handle) ?? {}) as Readonly<Record<string, string>>;
     return this.blocks.get(table[name] ?? '') ?? '';
   }

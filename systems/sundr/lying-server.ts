@@ -10,8 +10,10 @@ import { Server, type ServerConfig, type VersionList } from './server.ts';
  * - `rollback`: the user gets the list from before that user's last operation.
  * - `swallow`: the user's next commit is rejected, but shown to all other users.
  * - `alter`: the next file content that is retrieved is changed.
+ * - `forge`: the other users' structures in the user's list lose their handles, and so their files.
+ * - `outdate`: the shared list gets the user's previous structure in place of the latest one.
  */
-export const LIES = ['fork', 'reveal', 'rollback', 'swallow', 'alter'] as const;
+export const LIES = ['fork', 'reveal', 'rollback', 'swallow', 'alter', 'forge', 'outdate'] as const;
 export type Lie = (typeof LIES)[number];
 
 export class LyingServer extends Server {
@@ -39,7 +41,26 @@ export class LyingServer extends Server {
     if (lie === 'rollback') this.forks.set(user, this.before.get(user) ?? {});
     if (lie === 'swallow') this.swallowed.add(user);
     if (lie === 'alter') this.isAltering = true;
-    if (lie !== 'reveal') return;
+    if (lie === 'forge') this.forge(user);
+    if (lie === 'outdate') this.outdate(user);
+    if (lie === 'reveal') this.reveal(user);
+  }
+
+  private forge(user: string): void {
+    const entries = Object.values(this.listFor(user)).map((entry) =>
+      entry.by === user ? entry : { ...entry, content: { ...entry.content, handle: '' } },
+    );
+    this.forks.set(user, Object.fromEntries(entries.map((entry) => [entry.by, entry])));
+  }
+
+  private outdate(user: string): void {
+    const previous = this.before.get(user)?.[user];
+    if (previous === undefined) return;
+    this.forks.set(user, this.listFor(user));
+    this.state = { ...this.state, list: { ...this.state.list, [user]: previous } };
+  }
+
+  private reveal(user: string): void {
     const list = { ...this.listFor(user) };
     const numberOf = (entry?: VersionStructure): number => entry?.content.vector[entry.by] ?? 0;
     for (const other of [this.state.list, ...this.forks.values()]) {

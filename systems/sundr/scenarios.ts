@@ -9,7 +9,7 @@ import type { SundrObserver } from './invariants.ts';
 import { LIES } from './lying-server.ts';
 import type { SundrLayers } from './reference.ts';
 import type { SundrEvent } from './server.ts';
-import { drawFileOperation, type SundrParams } from './workload.ts';
+import { drawFileOperation, fileWorkload, makeApplication, type SundrParams } from './workload.ts';
 
 export type SundrScenario<P = SundrParams> = SystemScenario<
   P,
@@ -18,27 +18,41 @@ export type SundrScenario<P = SundrParams> = SystemScenario<
   SundrEvent
 >;
 
+/** Converts steps such as `fetch u1` to intents, 100 ms apart. A fetch reads the file of u0. */
+function intentsOf(script: readonly string[]): Intent[] {
+  return script.map((step) => {
+    const [op, user] = step.split(' ');
+    return { op: op!, user: user!, thinkMs: 100 };
+  });
+}
+
 /**
  * Defines a scenario in which all three users first modify their files, and then follow a script.
- * @param script steps such as `fetch u1`, 100 ms apart. A fetch reads the file of u0
+ * @param script the steps; see {@link intentsOf}
  * @param alarms the users who must detect a lie
+ * @param afterRestart further steps, before which the users in `alarms` crash and restart
  */
 function scripted(
   name: string,
   description: string,
   script: readonly string[],
   alarms: readonly string[],
+  afterRestart: readonly string[] = [],
 ): SundrScenario {
-  const intents = ['modify u0', 'modify u1', 'modify u2', ...script].map((step): Intent => {
-    const [op, user] = step.split(' ');
-    return { op: op!, user: user!, thinkMs: 100 };
-  });
+  const intents = intentsOf(['modify u0', 'modify u1', 'modify u2', ...script]);
   return {
     name: `sundr/${name}`,
     description,
     plan: () => ({ profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }] }),
     async run(t, { observer }) {
       await t.clientsDone();
+      if (afterRestart.length > 0) {
+        for (const user of alarms) t.world.crash(user);
+        for (const user of alarms) t.world.restart(user);
+        const client = { id: 'c1', settings: {}, intents: intentsOf(afterRestart) };
+        fileWorkload.addClient(t, client, makeApplication);
+        await t.clientsDone();
+      }
       const missing = alarms.filter((user) => !observer.alarms.has(user));
       t.expect('the lie is detected', missing.length === 0, () => {
         return `${missing.join(' and ')} did not detect the server's lie`;
@@ -91,6 +105,25 @@ export const scenarios: readonly SundrScenario[] = [
     'rollback',
     "the server discards u1's last modification",
     ['modify u1', 'rollback u1', 'fetch u1'],
+    ['u1'],
+  ),
+  scripted(
+    'rollback-after-restart',
+    "u1 restarts, and the server then discards u1's last modification",
+    ['modify u1'],
+    ['u1'],
+    ['rollback u1', 'fetch u1'],
+  ),
+  scripted(
+    'outdate',
+    'the server shows u2 an old structure of u0, although u1 has signed that it saw a newer one',
+    ['modify u0', 'fetch u1', 'outdate u0', 'fetch u2'],
+    ['u2'],
+  ),
+  scripted(
+    'forge',
+    "the server changes the handle in u0's structure",
+    ['forge u1', 'fetch u1'],
     ['u1'],
   ),
   scripted('alter', 'the server changes the content of a file', ['alter u1', 'fetch u1'], ['u1']),
