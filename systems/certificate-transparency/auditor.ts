@@ -103,12 +103,12 @@ export class Auditor implements Browser {
     const evidence = { heads: [older, newer], scts: [] };
     if (size < oldSize)
       return this.accuse(`the tree shrank from ${oldSize} to ${size} entries`, evidence);
-    if (size === oldSize && root !== oldRoot) {
+    if (size === oldSize && !this.rules.isSameTree(oldRoot, root)) {
       return this.accuse(`the log signed two different trees of ${size} entries`, evidence);
     }
     if (oldSize > 0 && oldSize < size) {
       const proof = await this.call('getConsistency', { oldSize, size });
-      if (proof === undefined) return;
+      if (proof === undefined) return this.onMissingProof(newer);
       const { split, provesConsistency } = this.rules;
       const roots = isWellFormed(proof)
         ? rootsFromConsistency({ oldSize, size }, oldRoot, proof, split)
@@ -122,6 +122,9 @@ export class Auditor implements Browser {
     }
     this.adopt(newer);
   }
+
+  /** A failed call proves nothing, so the auditor keeps its own head and tries again later. */
+  protected onMissingProof(_newer: TreeHead): void {}
 
   protected adopt(head: TreeHead): void {
     this.state.head = head;
@@ -151,7 +154,7 @@ export class Auditor implements Browser {
     this.save();
   }
 
-  private remember(sct: Sct): void {
+  protected remember(sct: Sct): void {
     const { unproved } = this.state;
     if (unproved.some(({ content }) => content.leaf === sct.content.leaf)) return;
     unproved.push(sct);

@@ -1,11 +1,23 @@
 import type { Bug } from '../../harness/index.ts';
 import { Auditor, Monitor } from './auditor.ts';
-import type { TreeHead } from './contract.ts';
+import type { Sct, TreeHead } from './contract.ts';
 import type { CtLayers } from './reference.ts';
 
 class TrustingBrowser extends Auditor {
   protected override onHeadFromLog(head: TreeHead): Promise<void> {
     return Promise.resolve(this.adopt(head));
+  }
+}
+
+class ForgetfulBrowser extends Auditor {
+  protected override remember(sct: Sct): void {
+    this.state.unproved.push(sct);
+  }
+}
+
+class ImpatientBrowser extends Auditor {
+  protected override onMissingProof(newer: TreeHead): void {
+    this.adopt(newer);
   }
 }
 
@@ -91,5 +103,32 @@ export const bugs: readonly Bug<CtLayers>[] = [
     lesson: 'A chain is just as safe, but a proof for an old entry contains all later entries.',
     scenarios: ['ct/short-proofs'],
     layers: { rules: { split: (size) => size - 1 } },
+  },
+  {
+    id: 'CT8',
+    title: 'Two heads of the same size are not compared',
+    guarantee: 'all auditors see the same log',
+    lesson: 'Heads of the same size need no consistency proof, but their roots must be equal.',
+    scenarios: ['ct/twin'],
+    layers: { rules: { isSameTree: () => true } },
+  },
+  {
+    id: 'CT9',
+    title: 'A browser accepts a certificate before it has saved the SCT',
+    guarantee: 'the log keeps its promises',
+    lesson: "The SCT is the only evidence of the log's promise, and a crash can erase it.",
+    scenarios: ['ct/restart'],
+    seam: 'contract',
+    layers: { makeCtBrowser: (...args) => new ForgetfulBrowser(...args) },
+  },
+  {
+    id: 'CT10',
+    title: 'A browser accepts a newer head if the request for its proof fails',
+    guarantee: 'a certificate that was in the log stays in the log',
+    lesson:
+      'The log decides which requests fail, so it could avoid every proof that it cannot give.',
+    scenarios: ['ct/stall'],
+    seam: 'contract',
+    layers: { makeCtBrowser: (...args) => new ImpatientBrowser(...args) },
   },
 ];

@@ -10,17 +10,31 @@ import type { CtRules } from './rules.ts';
 /**
  * The ways to hide a forged certificate from the monitor.
  * - `split`: only the victim's tree contains it. Everyone else sees another tree.
+ * - `twin`: like `split`, but the other tree gets a harmless certificate, so the sizes stay equal.
  * - `omit`: the log promises to include it, but never does.
  * - `forge-proof`: like `omit`, but the log returns an inclusion proof from another tree.
  * - `disguise`: it is in the tree, but `getEntries` returns a harmless certificate in its place.
  * - `replace`: every forged certificate that is already in the tree is overwritten.
+ * - `stall`: like `replace`, but requests for consistency proofs fail for a while.
  * - `truncate`: the tree is cut off before its first forged certificate.
  */
-export const LIES = ['split', 'omit', 'forge-proof', 'disguise', 'replace', 'truncate'] as const;
+export const LIES = [
+  'split',
+  'twin',
+  'omit',
+  'forge-proof',
+  'disguise',
+  'replace',
+  'stall',
+  'truncate',
+] as const;
 export type Lie = (typeof LIES)[number];
 
 /** The key of a certificate that the name's owner has not ordered. */
 export const FORGED_KEY = 'attacker';
+
+/** How long `stall` withholds consistency proofs, in ms. */
+const STALL_MS = 500;
 
 const isForged = ({ key }: Certificate): boolean => key === FORGED_KEY;
 const disguised = (one: Certificate): Certificate =>
@@ -31,6 +45,7 @@ export class LyingLog extends Log {
   private victim = '';
   /** The victim's entries after a split. */
   private secret: Entries | undefined;
+  private stallsUntilMs = 0;
 
   constructor(env: Env, sign: Sign, rules: CtRules, onLie: () => void) {
     super(env, sign, rules);
@@ -53,8 +68,9 @@ export class LyingLog extends Log {
     const { certificates } = this.entries;
     this.lie = lie;
     this.victim = victim;
-    if (lie === 'split') this.secret = new Entries(certificates, this.rules);
-    if (lie === 'replace') {
+    if (lie === 'stall') this.stallsUntilMs = this.env.monotonic() + STALL_MS;
+    if (lie === 'split' || lie === 'twin') this.secret = new Entries(certificates, this.rules);
+    if (lie === 'replace' || lie === 'stall') {
       // With one more entry, the new head does not contradict an old one of the same size.
       const padding = { name: 'example.org', key: 'owner', serial: 'padding' };
       this.entries = new Entries([...certificates.map(disguised), padding], this.rules);
@@ -70,6 +86,10 @@ export class LyingLog extends Log {
   protected override add(certificate: Certificate): LaterReply | Sct {
     const { lie, secret } = this;
     if (secret?.tree.leaves.includes(leafOf(certificate)) === false) secret.push(certificate);
+    if (lie === 'twin' && isForged(certificate)) {
+      super.add(disguised(certificate));
+      return this.promise(certificate);
+    }
     const isOmitted = lie === 'split' || lie === 'omit' || lie === 'forge-proof';
     return isOmitted && isForged(certificate) ? this.promise(certificate) : super.add(certificate);
   }
@@ -78,6 +98,10 @@ export class LyingLog extends Log {
     if (this.lie === undefined) return super.interfaceFor(reader);
     const entries = this.entriesOf(reader);
     const served = this.interfaceOver(entries, entries.certificates.length);
+    if (this.env.monotonic() < this.stallsUntilMs) {
+      // To the caller, an undefined reply looks like a lost one.
+      return { ...served, getConsistency: () => undefined as never };
+    }
     if (this.lie === 'disguise') {
       return { ...served, getEntries: (range) => served.getEntries(range).map(disguised) };
     }

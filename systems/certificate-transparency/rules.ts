@@ -4,6 +4,8 @@ import { balancedSplit, type RootPair, type Split } from './merkle.ts';
 export interface CtRules {
   /** The shape of the tree. */
   readonly split: Split;
+  /** Returns true if two heads of the same size describe the same tree. */
+  isSameTree(oldRoot: string, newRoot: string): boolean;
   /** Returns true if the roots that a consistency proof leads to are those of the two heads. */
   provesConsistency(computed: RootPair | undefined, signed: RootPair): boolean;
   /** Returns true if the root that an inclusion proof leads to is that of the head. */
@@ -16,6 +18,7 @@ export interface CtRules {
 
 export const ctRules: CtRules = {
   split: balancedSplit,
+  isSameTree: (oldRoot, newRoot) => oldRoot === newRoot,
   provesConsistency: (computed, [oldRoot, newRoot]) =>
     computed?.[0] === oldRoot && computed[1] === newRoot,
   provesInclusion: (computed, signed) => computed === signed,

@@ -61,6 +61,25 @@ const split = scripted('split', 'the log shows the victim a different tree than 
   'issue',
 ]);
 
+const restart: CtScenario = {
+  name: 'ct/restart',
+  description: 'the victim restarts just after it has accepted a certificate that the log omits',
+  defaults: { browsers: 2 },
+  atLeast: { 'detected lies': 1 },
+  plan: () => ({
+    profile: 'steady',
+    clients: [
+      { id: 'c0', settings: {}, intents: [{ op: 'issue' }, { op: 'omit' }, { op: 'forge' }] },
+    ],
+  }),
+  async run(t, cluster) {
+    await t.clientsDone();
+    t.world.crash('b0');
+    t.world.restart('b0');
+    await cluster.healAndFinish(t.world.now());
+  },
+};
+
 export const scenarios: readonly CtScenario[] = [
   {
     name: 'ct/quiet',
@@ -108,6 +127,8 @@ export const scenarios: readonly CtScenario[] = [
     run: (_, cluster) => cluster.healAndFinish(),
   },
   split,
+  scripted('twin', 'the log shows the victim a different tree of the same size', ['twin', 'forge']),
+  restart,
   scripted('omit', 'the log breaks its promise to include a certificate', ['omit', 'forge']),
   scripted('forge-proof', "the log proves inclusion with another leaf's path", [
     'forge-proof',
@@ -122,6 +143,12 @@ export const scenarios: readonly CtScenario[] = [
     'the log overwrites a certificate after the victim has checked its inclusion',
     // The old tree has six entries. The proof would omit its root if that were a power of two.
     ['forge', 'forge', 'forge', 'wait', 'replace'],
+    [OTHERS_AWAY],
+  ),
+  scripted(
+    'stall',
+    'the log overwrites a certificate, and the first requests for a consistency proof fail',
+    ['forge', 'forge', 'forge', 'wait', 'stall'],
     [OTHERS_AWAY],
   ),
   {
