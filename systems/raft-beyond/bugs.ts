@@ -119,4 +119,26 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     seam: 'contract',
     layers: nodeWith({ usesLearners: false }),
   },
+  {
+    id: 'RB11',
+    title: 'A server keeps a configuration whose entry has been overwritten',
+    guarantee: 'a server uses the latest configuration in its log',
+    class: 'liveness',
+    lesson:
+      'A configuration takes effect before it is committed, so a server must be able to return ' +
+      'to the previous one. Otherwise it counts majorities of a group that never existed.',
+    scenarios: ['raft-beyond/truncated-change'],
+    layers: { rules: { truncatesConfiguration: () => false } },
+  },
+  {
+    id: 'RB12',
+    title: 'A snapshot stores the latest configuration instead of the one at its index',
+    guarantee: 'a server uses the latest configuration in its log',
+    class: 'liveness',
+    lesson:
+      'The latest configuration may be uncommitted. If its entry is overwritten, the server ' +
+      'falls back to the snapshot, and finds the same configuration there.',
+    scenarios: ['raft-beyond/truncated-change'],
+    layers: { rules: { snapshotConfiguration: (_, latest) => latest } },
+  },
 ];

@@ -1,12 +1,20 @@
 import type { Tester } from '../../harness/index.ts';
 import { membersOf } from './configuration.ts';
+import type { Configuration } from './contract.ts';
 import type { RaftObserver } from './invariants.ts';
 import type { RaftSettings } from './workload.ts';
 
 /** The groups get this many election timeouts to settle after the clients have finished. */
 const SETTLE_TIMEOUTS = 20;
 
-/** Asserts that in every group all transfers end, and all members apply what the leader has. */
+function describeConfiguration({ voters, learners }: Configuration): string {
+  return `the voters [${voters.toSorted().join(', ')}] and learners [${learners.toSorted().join(', ')}]`;
+}
+
+/**
+ * Asserts that in every group all transfers end, and that all members apply the leader's entries
+ * and adopt its configuration.
+ */
 export async function expectGroupsSettle(
   t: Tester<RaftSettings, unknown>,
   observer: RaftObserver,
@@ -35,6 +43,17 @@ export async function expectGroupsSettle(
         `${behind} has applied ${appliedOn(behind)} of ` +
         `${leader.lastApplied} entries of group ${group}`
       );
+    });
+    await expectSoon('the members agree on the configuration', () => {
+      const leader = observer.leaderOf(group);
+      if (leader === undefined) return `group ${group} still has no leader`;
+      const expected = describeConfiguration(leader);
+      for (const id of membersOf(leader)) {
+        const actual = describeConfiguration(observer.statusOf(id, group) ?? leader);
+        if (actual === expected) continue;
+        return `the leader ${leader.id} of group ${group} has ${expected}, but ${id} has ${actual}`;
+      }
+      return undefined;
     });
   }
 }

@@ -93,7 +93,10 @@ export class Replica implements ReplicaContext {
   /** Replaces the log up to `index` with the service's snapshot. */
   compact(index: number, service: string): void {
     if (index <= this.state.log.snapshotIndex) return;
-    const { voters, learners } = this.configurationAt(index);
+    const { voters, learners } = this.node.rules.snapshotConfiguration(
+      this.configurationAt(index),
+      this.configuration,
+    );
     const snapshot: Snapshot = { configuration: { voters, learners }, service };
     this.step({ type: 'Snapshot', index, snapshot: JSON.stringify(snapshot) });
   }
@@ -130,7 +133,10 @@ export class Replica implements ReplicaContext {
     if (this.state.role !== 'leader') this.endLeadership();
     const mayChangeConfiguration =
       persist?.snapshot !== undefined ||
-      (persist?.log?.from ?? Infinity) <= this.configuration.index ||
+      this.node.rules.truncatesConfiguration(
+        persist?.log?.from ?? Infinity,
+        this.configuration.index,
+      ) ||
       persist?.log?.entries.some(({ command }) => (command as Entry).kind === 'configuration');
     if (mayChangeConfiguration) this.configuration = this.configurationAt(this.state.log.lastIndex);
     this.reportApplied(effects);

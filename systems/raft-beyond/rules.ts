@@ -1,3 +1,5 @@
+import type { Configuration } from './contract.ts';
+
 /** The decisions that the extensions add to those of the lab's Raft. Known bugs replace them. */
 export interface ExtensionRules {
   /**
@@ -5,6 +7,10 @@ export interface ExtensionRules {
    * configuration from an earlier term could still be committed, and have a disjoint majority.
    */
   mayChange(isConfigurationCommitted: boolean, hasCommittedInTerm: boolean): boolean;
+  /** Returns true if a write from this index on removes the current configuration's entry (§4.1). */
+  truncatesConfiguration(fromIndex: number, configurationIndex: number): boolean;
+  /** Returns the configuration to store in a snapshot. The latest one may still be truncated. */
+  snapshotConfiguration(atSnapshotIndex: Configuration, latest: Configuration): Configuration;
   /** Returns true if a leader's commitIndex is known to include every committed entry (§6.4). */
   knowsCommitIndex(hasCommittedInTerm: boolean): boolean;
   /** Returns the round of heartbeats that a reply confirms: the one that it replies to (§6.4). */
@@ -29,6 +35,8 @@ export interface ExtensionRules {
 export const extensionRules: ExtensionRules = {
   mayChange: (isConfigurationCommitted, hasCommittedInTerm) =>
     isConfigurationCommitted && hasCommittedInTerm,
+  truncatesConfiguration: (fromIndex, configurationIndex) => fromIndex <= configurationIndex,
+  snapshotConfiguration: (atSnapshotIndex) => atSnapshotIndex,
   knowsCommitIndex: (hasCommittedInTerm) => hasCommittedInTerm,
   confirmedRound: (repliedTo) => repliedTo,
   ignoresCandidates: (sinceLeaderMs, sinceRestartMs, electionMs) =>

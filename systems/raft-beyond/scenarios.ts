@@ -7,6 +7,7 @@ import {
   type DrawStream,
   drawClients,
   drawTexts,
+  fleet,
   healToLan,
   type Intent,
   type SystemScenario,
@@ -14,6 +15,7 @@ import {
 import type { FaultAction } from '../../sim/index.ts';
 import type { AdminRequest, RaftEvent } from './contract.ts';
 import type { RaftObserver } from './invariants.ts';
+import { expectGroupsSettle } from './liveness.ts';
 import type { RaftNodeLayers } from './reference.ts';
 import type { RaftParams } from './workload.ts';
 
@@ -108,6 +110,62 @@ const disjointMajorities: RaftScenario = {
     };
   },
   run: (_, cluster) => cluster.healAndFinish(3600),
+};
+
+/** More writes than the reference implementation applies between two snapshots. */
+const BURST = 35;
+
+/**
+ * s0 sends a burst of writes, is cut off, and appends a configuration that no other server gets.
+ * The late replies let s0 commit the writes and take a snapshot. A new leader then overwrites the
+ * configuration's entry.
+ */
+const truncatedChange: RaftScenario = {
+  name: 'raft-beyond/truncated-change',
+  description:
+    'a leader appends a configuration and takes a snapshot, and the entry is overwritten',
+  defaults: { ...THREE_NODES, nodes: 4, usesLearners: false },
+  plan: () => ({
+    profile: 'steady',
+    clients: [
+      ...fleet('c', BURST).map((id, i): ClientPlan => {
+        const [read, append] = lateWriter(id, START_MS).intents;
+        // Separate keys keep the history cheap to check.
+        return {
+          id,
+          settings: {},
+          intents: [read!, append!].map((one) => ({ ...one, key: `k${i}` })),
+        };
+      }),
+      administrator('a0', 'add', 's3', START_MS + 110),
+    ],
+    faults: [
+      {
+        id: 'slow',
+        kind: 'delay',
+        atMs: START_MS,
+        untilMs: 600,
+        from: ['s1', 's2'],
+        to: 's0',
+        extraMs: [150, 150],
+      },
+      {
+        id: 'mute',
+        kind: 'cut',
+        atMs: START_MS + 100,
+        untilMs: 1600,
+        from: 's0',
+        to: ['s1', 's2', 's3'],
+      },
+      { id: 'no second attempt', kind: 'cut', atMs: 0, from: 'a0', to: ['s1', 's2', 's3'] },
+    ],
+  }),
+  async run(t, cluster) {
+    await t.sleep(1600);
+    // Once the faults end, the administrator repeats the change, which would hide a difference.
+    await expectGroupsSettle(t, cluster.observer);
+    await cluster.healAndFinish(t.world.now());
+  },
 };
 
 const failovers: RaftScenario = {
@@ -308,6 +366,7 @@ export const scenarios: readonly RaftScenario[] = [
     defaults: { groups: 20, keys: 20 },
   },
   disjointMajorities,
+  truncatedChange,
   failovers,
   lateReplies,
   restartedVoter,

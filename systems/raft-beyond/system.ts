@@ -121,6 +121,16 @@ export const raftBeyond: Pack = defineSystem({
       ],
     },
     {
+      checks: ['the members agree on the configuration'],
+      guarantee: 'a server uses the latest configuration in its log',
+      source: 'Ongaro 2014, §4.1',
+      tests: [],
+      questions: [
+        'Which configuration applies after the entry of the latest one is overwritten?',
+        'Which configuration does a snapshot store, if the log has a later one?',
+      ],
+    },
+    {
       checks: ['no leader is elected during a lease'],
       guarantee: "no server votes while a leader's lease depends on it",
       source: 'Ongaro 2014, §6.4.1',
