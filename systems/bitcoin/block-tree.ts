@@ -52,7 +52,7 @@ export class BlockTree {
     const ledger = new Ledger(this.coinsAfter(parent), config, rules);
     const problem = ledger.applyBlock(id, block);
     if (problem !== undefined) return problem;
-    const [height, work] = [parent.height + 1, parent.work + difficulty];
+    const [height, work] = [parent.height + 1, parent.work + rules.workOf(difficulty)];
     const link: Link = { id, block, parent, height, work, coins: ledger.coins };
     this.links.set(id, link);
     if (rules.isBetter(work, this.head.work)) this.head = link;

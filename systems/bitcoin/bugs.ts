@@ -123,4 +123,37 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { retarget: (difficulty) => difficulty } },
   },
+  {
+    id: 'BC9',
+    title: 'A transaction may list the same input twice',
+    guarantee: 'no coin is spent twice',
+    lesson: 'Each input is unspent when it is checked, so the coin counts twice.',
+    scenarios: ['bitcoin/invalid-blocks'],
+    layers: { rules: { areDistinct: () => true } },
+  },
+  {
+    id: 'BC10',
+    title: "A transaction's outputs may exceed its inputs",
+    guarantee: 'a transaction creates no money',
+    lesson: 'A check of the whole block misses this, because fees can cover the difference.',
+    scenarios: ['bitcoin/invalid-blocks'],
+    layers: { rules: { createsMoney: (_, outputs) => outputs.some(({ amount }) => amount < 0) } },
+  },
+  {
+    id: 'BC11',
+    title: 'An output may be negative',
+    guarantee: 'a transaction creates no money',
+    lesson:
+      'The sums still match, but the payer keeps a large output and abandons the negative one.',
+    scenarios: ['bitcoin/invalid-blocks'],
+    layers: { rules: { createsMoney: (fee) => fee < 0 } },
+  },
+  {
+    id: 'BC12',
+    title: 'The chain with the most blocks wins',
+    guarantee: 'a node follows the chain with the most work',
+    lesson: 'An attacker can lower the difficulty of its own branch, and then add blocks cheaply.',
+    scenarios: ['bitcoin/most-work'],
+    layers: { rules: { workOf: () => 1 } },
+  },
 ];

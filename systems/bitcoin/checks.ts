@@ -143,17 +143,21 @@ export class BitcoinObserver {
         return `difficulty ${block.difficulty} instead of ${difficulty} ${at}`;
       let allowed = SUBSIDY;
       for (const transaction of block.transactions) {
+        let fee = 0;
         for (const name of transaction.inputs) {
           const coin = coins.get(name);
           if (coin === undefined) return `a coin that is spent twice ${at}`;
           if (!isSignedBy(transaction, coin.owner)) return `a stolen coin ${at}`;
           coins.delete(name);
-          allowed += coin.amount;
+          fee += coin.amount;
         }
         for (const [n, output] of transaction.outputs.entries()) {
           coins.set(`${idOfTransaction(transaction)}:${n}`, output);
-          allowed -= output.amount;
+          if (output.amount < 0) return `a negative output ${at}`;
+          fee -= output.amount;
         }
+        if (fee < 0) return `a transaction whose outputs exceed its inputs ${at}`;
+        allowed += fee;
       }
       if (block.reward > allowed) return `a reward of ${block.reward} instead of ${allowed} ${at}`;
       coins.set(`${idOfBlock(block)}:reward`, { owner: block.miner, amount: block.reward });

@@ -9,11 +9,20 @@ import {
   type Transaction,
 } from './contract.ts';
 import { bitcoinRules } from './ledger.ts';
-import type { BitcoinNetwork } from './network.ts';
+import { type BitcoinNetwork, COIN } from './network.ts';
 import { Node } from './node.ts';
 
 /** The ways in which the miner's next block can be invalid. */
-export const CHEATS = ['inflate', 'spend-twice', 'steal', 'easy-block', 'no-work'] as const;
+export const CHEATS = [
+  'inflate',
+  'spend-twice',
+  'steal',
+  'overspend',
+  'repeat-input',
+  'negative-output',
+  'easy-block',
+  'no-work',
+] as const;
 export type Cheat = (typeof CHEATS)[number];
 
 export class DishonestMiner extends Node {
@@ -29,6 +38,14 @@ export class DishonestMiner extends Node {
       cheat: ({ cheat }: { cheat: Cheat }) => {
         if (cheat === 'no-work') this.broadcast('block', super.candidate());
         else this.cheat = cheat;
+        return true;
+      },
+      // The scenario has chosen these blocks, so they get their proofs of work without mining.
+      release: ({ blocks }: { blocks: readonly Block[] }) => {
+        for (const block of blocks) {
+          network.mined.set(network.idOfBlock(block), block);
+          this.onBlock(block, env.id);
+        }
         return true;
       },
       hide: (refund: Transaction) => {
@@ -54,9 +71,15 @@ export class DishonestMiner extends Node {
       reward: SUBSIDY,
       transactions,
     });
+    const spend = (inputs: string[], ...amounts: number[]): Transaction =>
+      this.network.sign(id, { inputs, outputs: amounts.map((amount) => ({ owner: id, amount })) });
+    const own = `${id}:0`;
+    // The reward makes up for the negative fee, so that only the transaction itself is invalid.
+    if (this.cheat === 'overspend') return { ...withOnly(spend([own], COIN + SUBSIDY)), reward: 0 };
+    if (this.cheat === 'repeat-input') return withOnly(spend([own, own], 2 * COIN));
+    if (this.cheat === 'negative-output') return withOnly(spend([own], 1000, COIN - 1000));
     if (this.cheat === 'inflate') return { ...block, reward: 1000 };
-    if (this.cheat === 'spend-twice')
-      return withOnly(pay(`${id}:0`, 'alice'), pay(`${id}:0`, 'bob'));
+    if (this.cheat === 'spend-twice') return withOnly(pay(own, 'alice'), pay(own, 'bob'));
     if (this.cheat === 'steal') return withOnly(pay('merchant:0', id));
     return this.cheat === 'easy-block' ? { ...block, difficulty: DIFFICULTY.min } : block;
   }

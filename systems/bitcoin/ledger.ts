@@ -15,6 +15,12 @@ export interface BitcoinRules {
    * Returns the coins that a transaction may spend: those left by its predecessors in the block.
    */
   spendable(current: Coins, beforeBlock: Coins): Coins;
+  /** Returns true if no coin is listed twice among a transaction's inputs. */
+  areDistinct(inputs: readonly string[]): boolean;
+  /** Returns true if a transaction with this fee and these outputs creates money. */
+  createsMoney(fee: number, outputs: readonly Output[]): boolean;
+  /** Returns how much a block of this difficulty adds to the work of its chain. */
+  workOf(difficulty: number): number;
   isRewardAllowed(reward: number, fees: number): boolean;
   /** Returns true if a chain replaces the best one. Of two equal chains, the first stays (§5). */
   isBetter(work: number, bestWork: number): boolean;
@@ -25,6 +31,9 @@ export interface BitcoinRules {
 
 export const bitcoinRules: BitcoinRules = {
   spendable: (current) => current,
+  areDistinct: (inputs) => new Set(inputs).size === inputs.length,
+  createsMoney: (fee, outputs) => fee < 0 || outputs.some(({ amount }) => amount < 0),
+  workOf: (difficulty) => difficulty,
   isRewardAllowed: (reward, fees) => reward <= SUBSIDY + fees,
   isBetter: (work, bestWork) => work > bestWork,
   isConfirmed: (confirmations, z) => confirmations >= z,
@@ -51,8 +60,7 @@ export class Ledger {
   apply(transaction: Transaction): string | undefined {
     const { inputs, outputs } = transaction;
     const spendable = this.rules.spendable(this.coins, this.before);
-    if (inputs.length === 0 || new Set(inputs).size < inputs.length)
-      return 'it needs distinct inputs';
+    if (inputs.length === 0 || !this.rules.areDistinct(inputs)) return 'it needs distinct inputs';
     let fee = 0;
     for (const name of inputs) {
       const coin = spendable.get(name);
@@ -62,7 +70,7 @@ export class Ledger {
       fee += coin.amount;
     }
     for (const { amount } of outputs) fee -= amount;
-    if (fee < 0 || outputs.some(({ amount }) => amount < 0)) return 'it creates money';
+    if (this.rules.createsMoney(fee, outputs)) return 'it creates money';
     const id = this.config.idOfTransaction(transaction);
     for (const name of inputs) this.coins.delete(name);
     for (const [i, output] of outputs.entries()) this.coins.set(`${id}:${i}`, output);

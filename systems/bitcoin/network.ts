@@ -61,12 +61,12 @@ export class BitcoinNetwork {
    * Returns a transaction, signed by `payer`, that pays a coin to `owner` and leaves a fee of 1.
    */
   pay(payer: string, coin: string, owner: string, data?: unknown): Transaction {
-    const unsigned = {
-      inputs: [coin],
-      outputs: [{ owner, amount: COIN - 1 }],
-      data,
-      signatures: [],
-    };
+    return this.sign(payer, { inputs: [coin], outputs: [{ owner, amount: COIN - 1 }], data });
+  }
+
+  /** Returns the transaction with a signature by `payer`. The transaction need not be valid. */
+  sign(payer: string, content: Omit<Transaction, 'signatures'>): Transaction {
+    const unsigned = { ...content, signatures: [] };
     const signature = this.signatures.signer(payer)('transaction', this.idOfTransaction(unsigned));
     return { ...unsigned, signatures: [signature] };
   }

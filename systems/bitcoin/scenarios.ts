@@ -1,7 +1,9 @@
 /** The scenarios that Bitcoin has in addition to the standard ones. */
 import { type ClientPlan, type Intent, type SystemScenario } from '../../harness/index.ts';
 import type { BitcoinObserver } from './checks.ts';
+import { type Block, DIFFICULTY, GENESIS, retarget, RETARGET_BLOCKS, SUBSIDY } from './contract.ts';
 import { CHEATS } from './dishonest-miner.ts';
+import type { BitcoinNetwork } from './network.ts';
 import type { BitcoinLayers } from './reference.ts';
 import type { BitcoinParams } from './workload.ts';
 
@@ -21,6 +23,50 @@ const partitionUntil = (untilMs: number) =>
 
 /** The honest nodes need 60 blocks to adjust the difficulty, and the next 60 are measured. */
 const MEASURED_BLOCKS = 60;
+
+/** Returns a valid chain of fewer than 20 empty blocks, whose times are `intervalMs` apart. */
+function emptyChain(network: BitcoinNetwork, length: number, intervalMs: number): Block[] {
+  const adjusted = retarget(DIFFICULTY.initial, RETARGET_BLOCKS * intervalMs, network.blockMs);
+  const blocks: Block[] = [];
+  for (let i = 0; i < length; i++) {
+    blocks.push({
+      parent: i === 0 ? GENESIS : network.idOfBlock(blocks[i - 1]!),
+      miner: 'x0',
+      timeMs: (i + 1) * intervalMs,
+      difficulty: i < RETARGET_BLOCKS ? DIFFICULTY.initial : adjusted,
+      reward: SUBSIDY,
+      transactions: [],
+    });
+  }
+  return blocks;
+}
+
+const totalWork = (chain: readonly Block[]): number =>
+  chain.reduce((sum, { difficulty }) => sum + difficulty, 0);
+
+const mostWork: BitcoinScenario = {
+  name: 'bitcoin/most-work',
+  description: 'a miner publishes a short chain with more work and a long chain with less',
+  defaults: { power: 1, attackerPower: 0 },
+  plan: () => ({ profile: 'steady', clients: [] }),
+  async run(t, { observer }) {
+    const { blockMs } = t.params;
+    const heavy = emptyChain(observer.network, 12, 1);
+    const long = emptyChain(observer.network, 15, blockMs);
+    // Wait until the times of all blocks are in the past.
+    await t.sleep(long.length * blockMs);
+    await t.call('x0', 'release', { blocks: [...heavy, ...long] });
+    await t.sleep(20 * blockMs);
+    for (const [i, chain] of observer.chains().entries()) {
+      t.expect('the chain with the most work wins', totalWork(chain) >= totalWork(heavy), () => {
+        return (
+          `m${i} follows ${chain.length} blocks with work ${totalWork(chain)}, although it was ` +
+          `sent ${heavy.length} blocks with work ${totalWork(heavy)}`
+        );
+      });
+    }
+  },
+};
 
 export const scenarios: readonly BitcoinScenario[] = [
   {
@@ -63,6 +109,7 @@ export const scenarios: readonly BitcoinScenario[] = [
     plan: () => ({ clients: [wallet('c0', ...CHEATS.map((op) => ({ op, thinkMs: 1000 })))] }),
     run: (_, cluster) => cluster.healAndFinish(),
   },
+  mostWork,
   {
     name: 'bitcoin/more-power',
     description: 'the miners are four times as fast, and the difficulty must restore the interval',
@@ -93,11 +140,7 @@ export const scenarios: readonly BitcoinScenario[] = [
     plan: () => ({ profile: 'steady', clients: [wallet('c0', { op: 'double-spend' })] }),
     async run(t, { observer }) {
       await t.clientsDone();
-      const workOf = (id: string): number =>
-        observer.nodes
-          .get(id)!
-          .bestChain()
-          .reduce((sum, { difficulty }) => sum + difficulty, 0);
+      const workOf = (id: string): number => totalWork(observer.nodes.get(id)!.bestChain());
       // A comfortable lead ensures that the honest miners do not catch up during the publication.
       while (workOf('x0') < workOf('m0') + 500) await t.sleep(t.params.blockMs);
       await t.call('x0', 'publish', {});

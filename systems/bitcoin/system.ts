@@ -128,6 +128,7 @@ export const bitcoin: Pack = defineSystem({
     {
       checks: [
         'honest nodes agree',
+        'the chain with the most work wins',
         'a valid payment stays in the chain',
         'a merchant waits for its confirmations',
       ],
@@ -136,6 +137,7 @@ export const bitcoin: Pack = defineSystem({
       source: 'Bitcoin §5, §11',
       tests: [],
       questions: [
+        'Does the node compare chains by their length or by their work?',
         'What happens to a block whose parent is unknown, or that is on another branch?',
         'After a switch, what happens to the abandoned transactions and to their confirmations?',
       ],
