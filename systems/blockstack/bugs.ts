@@ -1,4 +1,5 @@
 import type { Bug } from '../../harness/index.ts';
+import { FollowingNode } from './name-node.ts';
 import type { BlockstackLayers } from './reference.ts';
 
 export const bugs: readonly Bug<BlockstackLayers>[] = [
@@ -60,5 +61,33 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     lesson: 'That is safe, but takes as many requests as reading the chain.',
     scenarios: ['blockstack/long-walk'],
     layers: { rules: { jump: () => 0 } },
+  },
+  {
+    id: 'BS8',
+    title: "An operation's signature is not verified",
+    guarantee: 'only its owner can change a name',
+    lesson: 'Miners check who pays for a transaction, but not the operation that it carries.',
+    scenarios: ['blockstack/invalid-operations'],
+    seam: 'contract',
+    layers: {
+      makeNameNode: (env, config, rules) =>
+        new FollowingNode(env, { ...config, verify: () => true }, rules),
+    },
+  },
+  {
+    id: 'BS9',
+    title: 'A name that is taken can be registered again',
+    guarantee: 'only its owner can change a name',
+    lesson: 'A preorder hides its name, so any user can preorder a name that has an owner.',
+    scenarios: ['blockstack/invalid-operations'],
+    layers: { rules: { isFree: () => true } },
+  },
+  {
+    id: 'BS10',
+    title: 'The owner of a revoked name can still change it',
+    guarantee: 'a revoked name never changes',
+    lesson: 'An owner revokes a name when its key is stolen. The thief has the same key.',
+    scenarios: ['blockstack/invalid-operations'],
+    layers: { rules: { mayChange: ({ owner }, user) => owner === user } },
   },
 ];

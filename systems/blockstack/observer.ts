@@ -47,15 +47,20 @@ export class BlockstackObserver {
     };
   }
 
-  /** Returns a transaction that carries an operation, signed by `user`. */
+  /**
+   * Returns a transaction that carries an operation, signed by `user`.
+   * @param by the user whom the operation names as its signer. Any other than `user` is a forgery
+   */
   transactionOf(
     user: string,
     action: Action,
     consensus: string,
+    by: string = user,
   ): Transaction & { readonly data: Operation } {
     const coin = this.spent.get(user) ?? 0;
     this.spent.set(user, coin + 1);
-    const data = this.network.signatures.signer(user)('operation', { ...action, consensus });
+    const sign = this.network.signatures.signer(user);
+    const data = { ...sign('operation', { ...action, consensus }), by };
     return { ...this.network.pay(user, `${user}:${coin}`, user, data), data };
   }
 

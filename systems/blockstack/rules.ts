@@ -1,4 +1,4 @@
-import { CONFIRMATIONS, CONSENSUS_BLOCKS, PREORDER_BLOCKS } from './contract.ts';
+import { CONFIRMATIONS, CONSENSUS_BLOCKS, type NameRecord, PREORDER_BLOCKS } from './contract.ts';
 
 /** The decisions of name nodes and thin clients. Known bugs replace them. */
 export interface BlockstackRules {
@@ -8,6 +8,10 @@ export interface BlockstackRules {
   committedTo(name: string, salt: string, owner: string): readonly string[];
   /** Returns true if a preorder of this age, in blocks, allows a registration. */
   isPreordered(age: number | undefined): boolean;
+  /** Returns true if a name with this record may be registered. */
+  isFree(record: NameRecord | undefined): boolean;
+  /** Returns true if `user` may update, transfer or revoke the name with this record. */
+  mayChange(record: NameRecord, user: string): boolean;
   /** Returns true if a consensus hash of this age is recent. An unknown hash has no age. */
   isRecent(age: number | undefined): boolean;
   /** Returns what a consensus hash covers. */
@@ -22,6 +26,8 @@ export const blockstackRules: BlockstackRules = {
   isSettled: (blocksAfter) => blocksAfter >= CONFIRMATIONS,
   committedTo: (name, salt, owner) => [name, salt, owner],
   isPreordered: (age) => age !== undefined && age >= 1 && age <= PREORDER_BLOCKS,
+  isFree: (record) => record === undefined,
+  mayChange: ({ owner, isRevoked }, user) => owner === user && !isRevoked,
   isRecent: (age) => age !== undefined && age <= CONSENSUS_BLOCKS,
   consensusOver: (operationsHash, previous) => [operationsHash, previous],
   jump: (distance) => 31 - Math.clz32(distance),

@@ -16,6 +16,19 @@ const user = (id: string, ...intents: Intent[]): ClientPlan => ({ id, settings: 
 
 const finish: BlockstackScenario['run'] = (_, cluster) => cluster.healAndFinish();
 
+/** Waits until the operations that users did not wait for have been processed too. */
+const finishAfterAttempts: BlockstackScenario['run'] = async (t, cluster) => {
+  const height = (): number => cluster.observer.nodes.get('n0')!.height();
+  await t.inTime(t.params.convergeMs, t.clientsDone());
+  // The last transaction needs its ten confirmations too.
+  const [settled, untilMs] = [
+    height() + CONSENSUS_BLOCKS + 10,
+    t.world.now() + t.params.convergeMs,
+  ];
+  while (height() < settled && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
+  await cluster.healAndFinish(t.world.now());
+};
+
 /** Cuts m0 off from the other miners. Users and name nodes still reach their own miners. */
 const splitMiners = (atMs: number, untilMs?: number): FaultAction => {
   return {
@@ -79,17 +92,20 @@ export const scenarios: readonly BlockstackScenario[] = [
     plan: () => ({
       clients: [user('c0', { op: 'register' }, { op: 'held-update' }, { op: 'update' })],
     }),
-    async run(t, cluster) {
-      const height = (): number => cluster.observer.nodes.get('n0')!.height();
-      await t.inTime(t.params.convergeMs, t.clientsDone());
-      // The relay's transaction needs its ten confirmations too.
-      const [settled, untilMs] = [
-        height() + CONSENSUS_BLOCKS + 10,
-        t.world.now() + t.params.convergeMs,
-      ];
-      while (height() < settled && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
-      await cluster.healAndFinish(t.world.now());
-    },
+    run: finishAfterAttempts,
+  },
+  {
+    name: 'blockstack/invalid-operations',
+    description: 'the chain gets a forged transfer, and operations on a taken and a revoked name',
+    plan: () => ({
+      profile: 'steady',
+      clients: [
+        user('c0', { op: 'register' }, { op: 'forged-transfer' }),
+        user('c1', { op: 'register' }, { op: 'transfer' }, { op: 'register-taken' }),
+        user('c2', { op: 'register' }, { op: 'revoke' }, { op: 'update-revoked' }),
+      ],
+    }),
+    run: finishAfterAttempts,
   },
   {
     name: 'blockstack/lying-node',

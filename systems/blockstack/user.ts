@@ -87,6 +87,23 @@ export class User {
     else await this.call(route.via, 'submit', transaction);
   }
 
+  /** Submits a transfer of the user's name that the relay has signed in the user's place. */
+  async forgeTransfer(name: string, route: Route): Promise<void> {
+    const { consensus } = await this.progress(route);
+    const action: Action = { op: 'transfer', name, to: 'x0' };
+    const transaction = this.observer.transactionOf('x0', action, consensus, this.env.id);
+    await this.call(route.via, 'submit', transaction);
+  }
+
+  /** Preorders a name that is taken, and attempts to register it. */
+  async registerTaken(name: string, route: Route): Promise<void> {
+    const salt = this.env.random.token();
+    const commitment = this.observer.cryptography.commitmentOf(name, salt, this.env.id);
+    // Without a name, `perform` waits for the preorder although another user is the owner.
+    await this.perform({ op: 'preorder', commitment }, '', route);
+    await this.attempt({ op: 'register', name, salt }, route, false);
+  }
+
   /** Reads the level of the user's last operation from the relay, trusting only one hash. */
   async verify(lie: LevelLie, route: Route): Promise<void> {
     const { lastHeight: target, observer } = this;

@@ -69,13 +69,13 @@ export class VirtualChain {
     const record = names.get(name);
     if (action.op === 'register') {
       const commitment = config.commitmentOf(name, action.salt, by);
-      if (record !== undefined) return `${name} is taken`;
+      if (!rules.isFree(record)) return `${name} is taken`;
       if (!rules.isPreordered(ageOf(preorders.get(commitment))))
         return `${by} has not preordered ${name}`;
       preorders.delete(commitment);
       return void names.set(name, { owner: by, zoneHash: '', isRevoked: false });
     }
-    if (record?.owner !== by || record.isRevoked) return `${by} does not own ${name}`;
+    if (record === undefined || !rules.mayChange(record, by)) return `${by} does not own ${name}`;
     if (action.op === 'update') names.set(name, { ...record, zoneHash: action.zoneHash });
     if (action.op === 'transfer') names.set(name, { ...record, owner: action.to });
     if (action.op === 'revoke') names.set(name, { ...record, isRevoked: true });

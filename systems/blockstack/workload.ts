@@ -15,6 +15,8 @@ export type BlockstackParams = SystemParams<{ readonly blockMs: number }, Client
 /**
  * - `steal`: tries to transfer the name of c0 to the user.
  * - `held-update`: gives the relay an update, which it submits only after it has expired.
+ * - `forged-transfer`: submits a transfer of the name that its owner has not signed.
+ * - `register-taken`, `update-revoked`: tries that operation, which must have no effect.
  * - `copy`: tells the relay to submit its own copy of every registration first.
  */
 const OPS = [
@@ -25,6 +27,9 @@ const OPS = [
   'verify',
   'steal',
   'held-update',
+  'forged-transfer',
+  'register-taken',
+  'update-revoked',
   'copy',
 ] as const;
 
@@ -53,6 +58,9 @@ function perform(
     verify: () => user.verify(lie, intent),
     steal: () => user.attempt({ op: 'transfer', name: 'c0.id', to: id }, intent, false),
     'held-update': () => user.attempt({ op: 'update', name, zoneHash: 'stale' }, intent, true),
+    'forged-transfer': () => user.forgeTransfer(name, intent),
+    'register-taken': () => user.registerTaken(name, intent),
+    'update-revoked': () => user.attempt({ op: 'update', name, zoneHash: 'late' }, intent, false),
     copy: () => user.call('x0', 'copy', {}),
   };
   return actions[op]();
