@@ -41,8 +41,9 @@ function bareEvents(pending: number, events: number): Promise<number> {
 }
 
 /**
- * Returns the CPU time of one event on a bare heap, in ns. Other benchmarks print this number next
- * to their results, to show how fast and how loaded the machine was.
+ * Returns the CPU time of one event in a minimal event loop that is just a binary heap, in ns.
+ * Other benchmarks print this number next to their results, to show how fast and how loaded the
+ * machine was.
  */
 export async function timeBaselineEventNs(): Promise<number> {
   const { cpuMs, value: events } = await time(() => bareEvents(100, 1_000_000));

@@ -11,7 +11,8 @@ import { Runs } from './runs.ts';
  * @throws PackError if it uses a name that is taken
  */
 export async function loadPacks(names: readonly string[]): Promise<void> {
-  // Load each pack in a worker first, with any built-in scenario, so that a hang can be killed.
+  // Load each pack in a worker first, so that we can kill the worker if the pack hangs. A worker
+  // needs a scenario to start, and any built-in one will do.
   const [{ scenarios } = { scenarios: [] }] = packs;
   // Remove the packs of an earlier command, because tests run several commands in one process.
   packs.length -= ownPacks().length;

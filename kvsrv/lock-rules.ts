@@ -1,6 +1,6 @@
 import type { GetReply, PutOutcome } from './contract.ts';
 
-/** The lock's decisions. A known bug can replace any of them. */
+/** The lock's protocol rules. Tests override one of them to inject a bug. */
 export interface LockRules {
   /** Returns the key that stores the lock with this name. */
   keyOf(name: string): string;

@@ -240,7 +240,8 @@ export interface WorkerHost {
 }
 
 /**
- * The callbacks with which a worker that writes its own files, as in Go, reports to the harness.
+ * Callbacks to the test harness, for workers that write their output files directly, as Go workers
+ * do.
  */
 export interface WorkerEvents {
   /** The worker has given an output file its final name. */

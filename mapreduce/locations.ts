@@ -1,8 +1,8 @@
 import type { MapOutput, OutputChange } from './contract.ts';
 
 /**
- * Returns the outputs that were valid after `asOf` changes.
- * @param changes the changes of one holder, in order
+ * Returns the map outputs that were valid at position `asOf` in the log of changes.
+ * @param changes the log entries about one node's outputs, in order
  */
 export function outputsAsOf(changes: readonly OutputChange[], asOf: number): MapOutput[] {
   const byAttempt = new Map<number, MapOutput>();

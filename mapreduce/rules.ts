@@ -36,7 +36,9 @@ export interface BackupQuestion {
   readonly job: Job;
 }
 
-/** The coordinator's decisions, as pure functions. A known bug can replace any of them. */
+/**
+ * The coordinator's protocol rules, as pure functions. Tests override one of them to inject a bug.
+ */
 export interface CoordinatorRules {
   /** Returns true if reduce tasks may start. They need every map task's output (§3.1, step 5). */
   mayReduce(maps: Progress): boolean;

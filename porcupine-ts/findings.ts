@@ -136,7 +136,10 @@ export class Findings<S, I, O> {
   }
 }
 
-/** Maps part indices to history indices. A loop is ten times as fast as `Array.from` here. */
+/**
+ * Converts indices into a part to indices into the whole history. A loop is ten times as fast as
+ * `Array.from` here.
+ */
 function globalOrder({ indices }: Part<unknown, unknown>, order: ArrayLike<number>): number[] {
   const global: number[] = [];
   for (let place = 0; place < order.length; place++) global.push(indices[order[place]!]!);

@@ -150,7 +150,7 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The replaceable parts of a Raft server. A known bug replaces one rule or port. */
+/** The replaceable parts of a Raft server. Tests override one rule or port to inject a bug. */
 export interface Parts {
   readonly rules: Rules;
   readonly ports: Ports;

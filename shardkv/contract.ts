@@ -73,7 +73,7 @@ export interface DeleteArgs {
 
 export type DeleteReply = { readonly err: 'OK' } | OldConfig | WrongGroup;
 
-/** The replies with which a server can decline any request. */
+/** The error replies that a server may send for any request. */
 export type Refused = WrongLeader | TooLarge;
 
 /** The state of a shard at a group. */
@@ -107,7 +107,9 @@ export interface ShardGroup {
   };
   /** Returns the server's term and whether it is the leader, for tests that target the leader. */
   getState(): ServerState;
-  /** Optionally exposes the server's shards to invariants and displays. */
+  /**
+   * Returns the server's shards, so that invariants can check them and the viewer can show them.
+   */
   view?(): GroupView;
 }
 
@@ -164,8 +166,8 @@ export type ChangeResult =
   | {
       readonly err: 'OK';
       /**
-       * True if the harness inferred this result because the controller, as in Go, returns no
-       * result.
+       * True if the harness had to infer this result, because the controller returned none.
+       * Controllers written in Go never return a result.
        */
       readonly isUntold?: boolean;
     }
@@ -177,7 +179,8 @@ export type ChangeResult =
   | {
       readonly err: 'ErrMaybe';
       /**
-       * True if the outcome is unknown only because the controller, as in Go, returns no result.
+       * True if the outcome is unknown only because the controller returned no result. Controllers
+       * written in Go never return one.
        */
       readonly isUntold?: boolean;
     };

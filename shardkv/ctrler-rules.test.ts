@@ -23,7 +23,7 @@ describe('a configuration that a controller wants to install', () => {
     { what: 'may be posted', store: both(config(2), config(2)), claim: 'free' },
     { what: 'is the one that is posted', store: both(config(2), wanted), claim: 'posted' },
     { what: 'is the one in force', store: both(wanted, wanted), claim: 'in force' },
-    // `next` is read first, so it can be older than `current`.
+    // The controller reads `next` before `current`, so `next` can be the older of the two.
     { what: 'is in force, and read late', store: both(wanted, config(2)), claim: 'in force' },
   ])('$what', ({ store, claim }) => {
     expect(ctrlerRules.claim(wanted, store, false)).toBe(claim);

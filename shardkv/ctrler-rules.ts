@@ -27,11 +27,13 @@ export type Claim =
   /** The number is not available for this configuration. */
   | Exclude<ChangeResult, { readonly err: 'OK' }>;
 
-/** The controller's decisions, as pure functions. A known bug can replace any of them. */
+/**
+ * The controller's protocol rules, as pure functions. Tests override one of them to inject a bug.
+ */
 export interface CtrlerRules {
   /**
-   * Decides whether the controller may use the number of `config`. `isMaybe` is true if its earlier
-   * put of `config` may have succeeded.
+   * Decides whether the controller may store `config` under its configuration number. `isMaybe` is
+   * true if the controller's earlier put of `config` may have succeeded.
    */
   claim(config: ShardConfig, both: StoredConfigs, isMaybe: boolean): Claim;
   /** Returns the configuration of an incomplete change that must be finished, if any. */
@@ -73,7 +75,8 @@ export const ctrlerRules: CtrlerRules = {
   unfinished: ({ current, next }) =>
     (next.config?.num ?? 0) > (current.config?.num ?? 0) ? next.config : undefined,
 
-  // A later change starts only after this one is complete, so another controller has completed it.
+  // A change starts only after the previous one is complete. So if a group has seen a later number,
+  // another controller has already completed change `num`.
   isSuperseded: (num, seen) => seen > num,
 
   // A delayed controller must not roll the configuration back.

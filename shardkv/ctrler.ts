@@ -21,7 +21,7 @@ import {
 import { knownGroups } from './known-groups.ts';
 import { type Move, movesBetween } from './rebalance.ts';
 
-/** The two keys that hold the whole state of a controller. */
+/** The keys of the current and the next configuration. A controller has no other state. */
 const CURRENT = 'config/current';
 const NEXT = 'config/next';
 
@@ -50,7 +50,7 @@ export interface Steps {
   delete(move: Move): Promise<void>;
 }
 
-/** The order in which a controller moves shards. A known bug can replace either function. */
+/** The order in which a controller moves shards. Tests override either function to inject a bug. */
 export interface CtrlerPorts {
   moveAll(env: Env, moves: readonly Move[], moveOne: (move: Move) => Promise<void>): Promise<void>;
   moveOne(env: Env, move: Move, steps: Steps): Promise<void>;
@@ -138,8 +138,8 @@ class Controller implements ShardCtrler {
       }
       const outcome = await this.store.put(NEXT, configText(config), both.next.version);
       if (outcome === 'OK') {
-        // This controller now owns the number, because `next` cannot change until this change
-        // completes.
+        // The put claimed the configuration number for this controller. No controller can replace
+        // `next` until this change has completed.
         await this.complete(both.current.config, config);
         return { err: 'OK' };
       }

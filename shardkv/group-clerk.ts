@@ -15,7 +15,7 @@ const CALL_TIMEOUT_MS = 1000;
 /** The RPC methods of a group. */
 type Method = keyof GroupClerk;
 
-/** How the clerk of a group sends requests and waits. */
+/** The functions that a group's clerk uses to send requests and to wait between retries. */
 export interface GroupClerkPorts {
   /** Sends a request. Resolves with undefined if no reply arrives in time. */
   call(server: Peer, method: Method, args: unknown): Promise<unknown>;

@@ -19,7 +19,7 @@ export interface Arriving {
 /** The whole state of a group, read-only. */
 export type Shards = readonly Shard[];
 
-/** A group's decisions, as pure functions. A known bug can replace any of them. */
+/** A group's protocol rules, as pure functions. Tests override one of them to inject a bug. */
 export interface GroupRules extends ServerRules {
   /** Returns true if the group may serve gets and puts for this shard. */
   mayServe(shard: Shard): boolean;

@@ -5,7 +5,7 @@ import type { GroupView, MakeShardGroup, ShardGroupHost } from './contract.ts';
 import { GroupMachine, type GroupRequest } from './group-machine.ts';
 import { groupRules, type GroupRules } from './group-rules.ts';
 
-/** How a server uses the layers below it. */
+/** The functions through which a group's server uses its replicated state machine. */
 export interface GroupPorts {
   /** Executes a request. Returns the reply, or a promise or LaterReply for it. */
   submit(rsm: Rsm, request: GroupRequest, machine: GroupMachine): unknown;

@@ -4,14 +4,17 @@ import { checkConfig, type ShardConfig } from './config.ts';
 import { joined, left, moved, movesBetween, rebalance } from './rebalance.ts';
 
 const gids = fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 12 });
-/** Generates owners that are current groups, departed groups or no group. */
+/** Generates an owner for each shard: a current group, a group that has left, or no group. */
 const owners = fc.array(fc.integer({ min: 0, max: 30 }), { minLength: 1, maxLength: 60 });
 
 function loads(shards: readonly number[], groups: readonly number[]): number[] {
   return groups.map((gid) => shards.filter((owner) => owner === gid).length);
 }
 
-/** Computes the minimum number of moves, in which every group keeps as many shards as it may. */
+/**
+ * Computes the minimum number of moves. It is reached when every group keeps as many of its shards
+ * as a balanced assignment allows.
+ */
 function fewestMoves(shards: readonly number[], groups: readonly number[]): number {
   const each = Math.floor(shards.length / groups.length);
   const larger = shards.length % groups.length;

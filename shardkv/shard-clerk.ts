@@ -14,7 +14,7 @@ const ROUNDS = 2;
 /** Pause before retrying groups that do not serve the shard, in ms. Moves are usually quick. */
 const PAUSE_MS = 30;
 
-/** The shard clerk's decisions. A known bug can replace any of them. */
+/** The shard clerk's protocol rules. Tests override one of them to inject a bug. */
 export interface ShardClerkRules extends ClerkRules {
   /**
    * Returns the number of attempts that may have been executed, when the clerk leaves a group.
@@ -26,11 +26,12 @@ export interface ShardClerkRules extends ClerkRules {
 
 export const shardClerkRules: ShardClerkRules = {
   ...clerkRules,
-  // A put that was executed before the shard was frozen has moved with the shard.
+  // Keep the earlier count. A put that the old group executed before the freeze has moved with the
+  // shard, so it can cause an ErrVersion at the new group.
   carriedOver: (before, here) => before + here,
 };
 
-/** How the shard clerk waits between retries. */
+/** The function that the shard clerk uses to wait between retries. */
 export interface ShardClerkPorts {
   /** Waits before trying the groups again. `rounds` counts the failed rounds, starting at 1. */
   pause(env: Env, rounds: number): Promise<void>;

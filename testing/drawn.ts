@@ -19,7 +19,10 @@ class Drawn<T> extends fc.Arbitrary<T> {
     return value === this.value;
   }
 
-  /** The context is the value's index in `simpler`. Only earlier values are tried. */
+  /**
+   * Yields the candidates for shrinking. `context` is the current value's index in `simpler`, and
+   * only the values before that index are tried.
+   */
   shrink(_value: T, context: unknown): fc.Stream<fc.Value<T>> {
     const before = typeof context === 'number' ? context : this.simpler.length;
     return fc.stream(
@@ -32,8 +35,8 @@ class Drawn<T> extends fc.Arbitrary<T> {
 }
 
 /**
- * Returns an arbitrary that always generates `value`, and shrinks to the first failing `simpler`
- * value.
+ * Returns an arbitrary that always generates `value`. If the test fails, it shrinks to the first
+ * value in `simpler` for which the test still fails.
  */
 export function drawn<T>(value: T, ...simpler: readonly T[]): fc.Arbitrary<T> {
   return new Drawn(value, simpler);

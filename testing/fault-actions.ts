@@ -113,7 +113,7 @@ function actionOf(kind: FaultKindName, nodes: Nodes, endMs: number): fc.Arbitrar
     });
 }
 
-// Generators that the table of fault kinds uses.
+// The rest of this file has the generators for the fields of faults, which `bodies` uses.
 
 type Nodes = readonly string[];
 
@@ -142,7 +142,10 @@ function atLeast(count: number, nodes: Nodes): Nodes {
   );
 }
 
-/** Generates a one-way or two-way link between two nodes, together with the fields in `what`. */
+/**
+ * Generates a link between two nodes, one-way or two-way, and adds the fields that `what`
+ * generates.
+ */
 function on<T extends object>(
   nodes: Nodes,
   what: { [K in keyof T]: fc.Arbitrary<T[K]> },

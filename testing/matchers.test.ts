@@ -64,7 +64,7 @@ describe('toPass', () => {
     expect(readPlan(file)).toEqual({ ...run.plan, code: { specimen: 'LK1' } });
     const again = await runScenario(lock, readPlan(file), wrong);
     expect(text).toContain(again.result.digest);
-    // The digest must be saved as the command saves it, because a replay compares digests.
+    // The saved result must include the digest, because `faultlab replay` compares its run with it.
     const result: unknown = JSON.parse(readFileSync(file.replace('plan', 'result'), 'utf8'));
     expect(result).toMatchObject({ digest: again.result.digest, verdict: 'violation' });
   });

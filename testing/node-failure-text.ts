@@ -29,7 +29,7 @@ export function passText(judged: Judged): string {
   return plain(runLine(resultOf(judged)));
 }
 
-/** Describes a sweep that is vacuous because too little happened in it. */
+/** Describes a sweep that proves nothing, because it missed a probe or had too little activity. */
 export function sweepText(summary: SweepSummary): string {
   return plain(sweepBlock(summary));
 }
@@ -41,7 +41,8 @@ function againLine(judged: Judged): string {
   try {
     const file = keepPlan(judged.plan, judged.result);
     const isKnown = !('isKnownToCommand' in judged) || judged.isKnownToCommand;
-    // No code options are needed, because the plan records the code that it was run with.
+    // The command needs no `--impl` or `--bug`, because the plan records which code it was run
+    // with.
     if (isKnown) return replayLine(file, {}, judged.plan.code?.hash);
     return `runScenario(scenario, readPlan('${file.replaceAll('\\', '/')}'))`;
   } catch (error) {

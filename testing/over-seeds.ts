@@ -13,8 +13,9 @@ export interface OverSeedsOptions extends Omit<RunScenarioOptions, 'trace'> {
   /** A count (`50` means 1 to 50), a range such as `'7..20'` or `'prefix/1..20'`, or a list. */
   readonly seeds: number | string | readonly (string | number)[];
   /**
-   * Minimum medians of activity counters. By default the scenario's own minimums apply, but only
-   * with at least 20 seeds and the default settings.
+   * The minimum for each activity counter, which the counter's median over all seeds must reach. By
+   * default the scenario's own minimums apply, but only with at least 20 seeds and the default
+   * settings.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
 }
@@ -38,7 +39,7 @@ export async function overSeeds(
       const before = counted(results.length - 1, 'seed');
       throw new SeedsFailed(`${failureText(run)}\n   ${before} passed before this failure`);
     }
-    // The result of such a scenario does not depend on the seed.
+    // One run is enough, because the result of a `once` scenario does not depend on the seed.
     if (scenario.once === true) break;
   }
   const isDrawn = worldChoices.every((choice) => options[choice] === undefined);
@@ -50,7 +51,7 @@ export async function overSeeds(
   throw new SeedsFailed(sweepText({ ...summary, verdict: 'vacuous', tooLow }));
 }
 
-/** Thrown if a seed fails or a sweep is vacuous. */
+/** Thrown if a seed fails, or if a sweep missed a probe or had too little activity. */
 export class SeedsFailed extends Error {
   constructor(message: string) {
     super(message);

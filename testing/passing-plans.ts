@@ -17,9 +17,9 @@ export class ActivityTotals {
   }
 
   /**
-   * Returns the counters that are below their minimum, with their totals. Besides the activity
-   * counters, there are `operations` and the number of runs with each `fault <kind>` and `profile
-   * <name>`.
+   * Returns the name and total of each counter that is below its minimum in `least`. A name can be
+   * an activity counter, `operations`, `fault <kind>` or `profile <name>`. The last two count the
+   * runs that had that fault or profile.
    */
   below(least: Readonly<Record<string, number>>): [what: string, seen: number][] {
     return Object.entries(least).flatMap(([what, count]) => {
@@ -29,7 +29,9 @@ export class ActivityTotals {
   }
 }
 
-/** Returns minimums for {@link Seen.below} that require each kind of fault at least once. */
+/**
+ * Returns minimums for {@link ActivityTotals.below} that require each kind of fault at least once.
+ */
 export function eachKind(kinds: readonly string[]): Readonly<Record<string, number>> {
   return Object.fromEntries(kinds.map((kind) => [`fault ${kind}`, 1]));
 }

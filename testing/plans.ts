@@ -19,7 +19,7 @@ export interface PlansOptions {
   readonly streamSeed?: fc.Arbitrary<string> | undefined;
 }
 
-/** The stream seeds that shrinking tries in place of the generated one. */
+/** Replacement seeds for the run's random streams. Shrinking tries each of them in turn. */
 const STREAM_SEEDS: readonly string[] = Array.from({ length: 10 }, (_, i) => String(i + 1));
 
 /**

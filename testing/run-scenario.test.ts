@@ -43,7 +43,8 @@ describe('running a scenario in a test', () => {
     const evaluate = (): object => ({ times: times++ });
     const { result } = await runScenario(kv, 1, { implementation: { name: 'counted', evaluate } });
 
-    // The server, five clients and the reader at the end; and the server once more per crash.
+    // Seven nodes start (the server, five clients and the final reader), and the server starts
+    // again after each crash.
     expect(times).toBe(7 + result.activity['crashes']!);
   });
 });

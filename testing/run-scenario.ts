@@ -22,7 +22,8 @@ export interface CodeUnderTest {
 }
 
 /**
- * Options of {@link runScenario}. Parameters, profiles and faults apply only to a seed, not a plan.
+ * Options of {@link runScenario}. Parameters, profiles and faults are used only when you pass a
+ * seed, because a plan already contains them.
  */
 export interface RunScenarioOptions extends CodeUnderTest, PlanOverrides {
   readonly trace?: TraceSink | undefined;

@@ -23,7 +23,9 @@ export const rules: Readonly<Record<string, Subject>> = {
   shardkv: { files: ['shardkv/group-rules.ts', 'shardkv/ctrler-rules.ts'], labs: ['5'] },
 };
 
-/** The subjects for the independent example implementations, which are mutated in full. */
+/**
+ * The targets for mutation testing among the example implementations. All of their code is mutated.
+ */
 export const examples: Readonly<Record<string, Subject>> = {
   'mapreduce-async': example('mapreduce-async', '1'),
   'kv-async': example('kv-async', '2'),

@@ -1,4 +1,6 @@
-/** Builds the peers' programs, on demand, into a folder that git ignores. */
+/**
+ * Builds the programs that Faultlab is compared with, on demand, into a folder that git ignores.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

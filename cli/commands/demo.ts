@@ -26,7 +26,7 @@ import type { Reporter } from '../reporters/reporter.ts';
  */
 const LAB_SEEDS = 10;
 
-/** Number of seeds for the one chaos scenario that is run of each system. */
+/** Number of seeds per system. The demo runs one chaos scenario of each system. */
 const SYSTEM_SEEDS = 3;
 
 /** Workers per pack. These short sweeps would end before a second worker had warmed up. */

@@ -95,12 +95,15 @@ async function explore(
   if (failed !== undefined) {
     return await printFailure(first, { plan, changed: failed.plan ?? plan, ways, json });
   }
-  // Exploring catches bugs in more scenarios than sweeps do, so warn only after a pass.
+  // Warn that the bug may not affect this scenario only after a pass, because exploring can catch a
+  // bug in scenarios where a sweep does not.
   await first.warnOfIdleSpecimen();
   return printPass(unchanged!, scope, ways, json);
 }
 
-/** Reports that no variant failed. The verdict is vacuous if there was only the unchanged run. */
+/**
+ * Reports that no variant failed. If only the unchanged run was tried, the verdict is `vacuous`.
+ */
 function printPass(unchanged: JobReport, scope: Scope, ways: number, json: boolean): number {
   const { result, fates, calls = [] } = unchanged;
   const { scenario, seed } = result;

@@ -108,7 +108,8 @@ function printTrials(
   const wanted = identityOf(first.report.result);
   const mismatch = trials.find(({ report }) => identityOf(report.result) !== wanted);
   const { result } = first.report;
-  // A run that killed its worker was tried only once, so keep its own verdict.
+  // A run that killed its worker was not repeated, so there is nothing to compare. Report that
+  // run's verdict.
   const verdict: Verdict =
     mismatch !== undefined ? 'nondeterministic' : result.digest === '' ? result.verdict : 'pass';
   const differs = mismatch === undefined ? [] : firstDifference(first, mismatch);

@@ -1,4 +1,4 @@
-/** A folder with labs in Go, graded by the command as it is built. */
+/** Tests the built `grade` command on a folder with labs in Go. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

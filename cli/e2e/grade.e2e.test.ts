@@ -1,4 +1,4 @@
-/** A class of files, most of them broken in some way, graded by the command as it is built. */
+/** Tests the built `grade` command on the submissions of a class, most of which are broken. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const raft = `{
     handlers: {},
   }`;
 
-/** A Raft that does this when it starts, in the third line of its file. */
+/** Returns a Raft that runs the given code when it starts. That code is on line 3 of the file. */
 const raftThat = (does: string): string => `// A class of one's own.
 export function makeRaft(env: any, peers: any, me: number) {
   ${does}
@@ -33,7 +33,7 @@ export function makeRaft(...args: Parameters<typeof right>) {
 }
 `;
 
-/** Files, and what their lines say. */
+/** The submissions, each with its source and the result that its row must show. */
 const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> = {
   'compile.ts': ['export const makeRaft = (;\n', /cannot load compile\.ts:[^]*compile\.ts:1:\d+/],
   'nothing.ts': [
@@ -61,7 +61,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   'date.ts': [raftThat('Date.now();'), /used Date\.now\(\).* \(date\.ts:3:\d+\)/],
   'random.ts': [raftThat('Math.random();'), /used Math\.random\(\).* \(random\.ts:3:\d+\)/],
   'hangs.ts': [
-    // In one of the tests: each takes as long as the limit for such code.
+    // Misbehave in only one test, because each such run lasts until the time limit.
     ours(`if (args[1].length > 5) args[0].spawn('x', async () => { for (;;) await null; });`),
     /without returning.* an infinite loop \(hangs\.ts:4:\d+\)/,
   ],
@@ -91,7 +91,7 @@ test('every file gets its output and its CSV row, even if other files are broken
     expect(blocks.get(name)).toMatch(says);
     expect(row(csv, name)).toBeDefined();
   }
-  // What outlives a node is odd, and breaks nothing here.
+  // State that outlives a node is suspicious, but causes no failure here.
   expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,7,7,7 of 7,,"keeps state/);
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
   expect(readFileSync(report, 'utf8')).toContain('9 clean runs: too few');
@@ -116,7 +116,7 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   const report = join(folder, '.faultlab/grade/class/=anna.zip/report.txt');
   expect(readFileSync(report, 'utf8')).toContain('makeRaft must return');
 
-  // Whatever stands there is taken up: nobody is graded twice.
+  // A resumed grade reuses whatever was saved, so no submission is graded twice.
   const kept = join(folder, '.faultlab/grade/class/=anna.zip/grade.json');
   writeFileSync(kept, readFileSync(kept, 'utf8').replace('"score":0', '"score":42'));
   const second = await grade([...line, '--resume']);

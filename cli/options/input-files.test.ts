@@ -63,7 +63,7 @@ describe('the files that a pattern matches', () => {
     expect(() => found(pattern)).toThrow(message);
   });
 
-  // Even root cannot read this file.
+  // Root ignores file modes, so it gets /proc/self/mem, which even root cannot read.
   const isRoot = process.getuid?.() === 0;
   test('an unreadable file is rejected', () => {
     const file = isRoot ? '/proc/self/mem' : join(folder, 'secret');

@@ -16,7 +16,8 @@ export function githubReporter(): Reporter {
   return {
     end({ summary, folders }) {
       summaries.push(summary);
-      // Disable workflow commands meanwhile, so that output from a run cannot inject one.
+      // Disable GitHub's workflow commands while printing, so that a run's output cannot inject
+      // one.
       const token = randomBytes(8).toString('hex');
       print(`::stop-commands::${token}`);
       print(sweepBlock(summary, folders, textWidth()));

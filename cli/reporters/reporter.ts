@@ -12,7 +12,10 @@ export interface Progress {
 export interface Reporter {
   /** Called when a sweep starts. `count` is the number of seeds that it will run. */
   begin?(header: SweepHeader, count: number): void;
-  /** Called before new runs start. `done` results so far came from a resumed sweep. */
+  /**
+   * Called before the first new run. `done` is the number of results taken over from a resumed
+   * sweep.
+   */
   goOn?(done: number): void;
   /** Called with each result, in seed order. */
   result?(result: RunResult, progress: Progress): void;

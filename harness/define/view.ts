@@ -108,7 +108,7 @@ export interface TimelineView {
 /** Labels messages in the system's own terms. A page stores the labels, not these functions. */
 export interface MessagesView {
   readonly kind: 'messages';
-  /** Label functions by message type, such as `RequestVote` or `RequestVote.reply`. */
+  /** Maps a message type, such as `RequestVote` or `RequestVote.reply`, to its label function. */
   readonly words: Readonly<Record<string, MessageWords>>;
 }
 

@@ -73,7 +73,8 @@ export class Target {
     const { name, test, lab, once = false, expect, atLeast = {}, sizes = [] } = scenario;
     const isAwaited = ({ name: probe }: ProbeBound): boolean =>
       !code.some(({ neverHits = [] }) => neverHits.includes(probe));
-    // A contract does not require an implementation to call `env.probe`.
+    // A user's implementation of a system need not call `env.probe`, so do not expect it to reach
+    // the probes that depend on such calls.
     const isOwnSystem = scenario.contract !== undefined && spec.impl !== undefined;
     const probes = scenario.probes
       .filter((probe) => isAwaited(probe) && !(isOwnSystem && probe.seen === undefined))

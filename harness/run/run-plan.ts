@@ -79,7 +79,7 @@ export interface Run {
   readonly unmatchedOverrides: number;
   /** IDs of the faults that never started or had no effect. */
   readonly idleFaults: readonly string[];
-  /** IDs of the idle faults that started, but selected no node or reached no crash point. */
+  /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
   readonly unmatchedTargets: readonly string[];
   /** Overrides that reproduce the fate of every message. Empty unless `recordFates` was set. */
   readonly fates: readonly MessageOverride[];

@@ -32,7 +32,7 @@ export const replicatedClerkPorts: ReplicatedClerkPorts = {
   pause: (env, rounds) => env.sleep(ROUND_PAUSES_MS[rounds - 1] ?? ROUND_PAUSES_MS.at(-1)!),
 };
 
-/** The replicated clerk's decisions. A known bug can replace any of them. */
+/** The replicated clerk's protocol rules. Tests override one of them to inject a bug. */
 export interface ReplicatedClerkRules extends ClerkRules {
   /** Returns true if a failed attempt may have been executed, or may still be executed later. */
   mayHaveHappened(reply: WrongLeader | undefined): boolean;

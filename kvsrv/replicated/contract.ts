@@ -30,7 +30,7 @@ export interface WrongLeader {
  */
 export interface TooLarge {
   readonly err: 'ErrTooLarge';
-  /** The request's size. `most` is the maximum size. */
+  /** The request's size in bytes, which exceeds the limit given in `most`. */
   readonly bytes: number;
   readonly most: number;
 }

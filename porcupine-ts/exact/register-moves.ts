@@ -5,10 +5,11 @@ import type { ValueEffect } from './unique-values.ts';
 /** A write, followed by the operations up to the next write. Times are timeline positions. */
 interface Block {
   /**
-   * Orders the blocks: twice the time of the write, plus 1 unless it was inserted into the past.
+   * The sort key of the block: twice the time of its write, plus 1 for a normal write. A write that
+   * was inserted before an already placed one gets no 1, so that it sorts first.
    */
   readonly rank: number;
-  /** The block's write, or -1 for the block of the initial value. */
+  /** Index of the write that starts this block, or -1 if the block holds the initial value. */
   readonly write: number;
   readonly start: number;
   /** The time of the next block's write, or {@link NEVER} for the current block. */
@@ -36,9 +37,15 @@ export interface Candidate {
    * Estimates how easy the candidate is to extend. Unplaced writes help, and unplaced reads hurt.
    */
   readonly score: number;
-  /** Sums up how late each unplaced compare-and-set could extend an earlier block. */
+  /**
+   * The sum, over the unplaced compare-and-sets, of the latest time at which each could still be
+   * added to an earlier block.
+   */
   readonly lateness: number;
-  /** Equal for candidates with the same value, unplaced operations and ways to place them. */
+  /**
+   * A hash for finding equivalent candidates. It covers the register's value, the unplaced
+   * operations and the ways to place them.
+   */
   readonly hash: number;
 }
 
@@ -108,7 +115,8 @@ export class RegisterMoves {
     const found = [current, ...recent]
       .filter((block) => block.value === value && chain.every((each) => callAt[each]! < block.end))
       .map((block) => this.extend(candidate, block, chain));
-    // Of equal writes, use the one that returns first, both for the present and for the past.
+    // If several writes have this value, use the one that returns first. `write` is the choice for
+    // the current time, and `earlyWrite` the choice for an insertion into the past.
     let [write, earlyWrite]: (number | undefined)[] = [];
     const sooner = (a: number | undefined, b: number): number =>
       a === undefined || returnAt[b]! < returnAt[a]! ? b : a;
@@ -129,7 +137,8 @@ export class RegisterMoves {
   }
 
   /**
-   * Places a chain that starts with a write: now, and if possible just before the current block.
+   * Starts a new block with `chain`, whose first operation is a write. The block is tried at the
+   * current time and, if possible, just before the current block.
    */
   private startBlock(candidate: Candidate, chain: readonly number[], now: number): Candidate[] {
     const { current, recent } = candidate;
@@ -145,7 +154,9 @@ export class RegisterMoves {
     return found;
   }
 
-  /** Appends operations to a block, each followed by the read-only operations that it allows. */
+  /**
+   * Appends `chain` to a block. After each operation, also places the reads that have become legal.
+   */
   private extend(candidate: Candidate, block: Block, chain: readonly number[]): Candidate {
     const { callAt } = this.timeline;
     let { placed, unplaced } = candidate;

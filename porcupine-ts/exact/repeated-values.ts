@@ -16,7 +16,10 @@ import { expectedValueOf, type ValueEffect } from './unique-values.ts';
 const MIN_WIDTH = 2;
 const MAX_WIDTH = 2048;
 const WIDTH_FACTOR = 4;
-/** After a failure, the search goes back this many returns for each failure at that point. */
+/**
+ * When all candidates fail, the search goes back this many returns, multiplied by the number of
+ * times that it has failed at that point.
+ */
 const REWIND_RETURNS = 64;
 /** The search gives up after examining this many unplaced operations, plus some per operation. */
 const MIN_WORK = 50_000_000;
@@ -67,7 +70,10 @@ function callsBeforeEachReturn(
   return calls;
 }
 
-/** Passes all returns. Where all candidates fail, it repeats the last returns with a wider beam. */
+/**
+ * Advances the beam over all returns. If all candidates fail, it goes back and retries with a wider
+ * beam.
+ */
 function beamSearch(
   moves: RegisterMoves,
   start: Candidate,

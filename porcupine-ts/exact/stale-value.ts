@@ -12,8 +12,8 @@ interface Observation {
 }
 
 /**
- * The value observed by a successful compare-and-set. It saw two values, so one differs from any
- * given value.
+ * Stands for the value that a successful compare-and-set observed. That operation saw both the old
+ * and the new value, so at least one of them differs from any value that it is compared with.
  */
 const ANOTHER = Symbol('another value');
 

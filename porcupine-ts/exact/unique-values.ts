@@ -199,8 +199,8 @@ class UniqueValues extends BlockObject<ValueEffect> {
 
   private explainCycle(start: number): Evidence {
     const cycle = [start];
-    // Every value has one writer and was replaced once, so following the writers leads back to
-    // `start`.
+    // The values form a cycle. Each has one writer and was replaced once, so following the writers
+    // leads back to `start`.
     for (;;) {
       const { from } = this.effects[cycle.at(-1)!] as { from: unknown };
       const before = this.writers.get(from)!;

@@ -53,11 +53,14 @@ const MAX_STEPS = 2_000_000;
 /** Minimum step limit for the search in one trial. */
 const TRIAL_STEPS_MIN = 25_000;
 /**
- * A trial may take this many times the steps of the first, because pending operations slow the
- * search.
+ * A trial may take this many times as many steps as the first trial, because pending operations
+ * slow the search.
  */
 const TRIAL_FACTOR = 4;
-/** Initial radius of the window of operations around the evidence. */
+/**
+ * The search for a small contradiction starts with this many operations on each side of the
+ * violation.
+ */
 const WINDOW_FIRST = 4;
 /**
  * A window with more operations than this is not reduced further. Such a violation usually depends
@@ -153,7 +156,10 @@ function shrink<I, O>(
   );
 }
 
-/** Returns the smallest doubling window around the evidence that is still illegal, if any. */
+/**
+ * Doubles a window of operations around the violation until the window alone is illegal, and
+ * returns it. Returns undefined if there is no such window.
+ */
 function firstWindow<I, O>(
   trials: Trials<I, O>,
   scope: readonly number[],
@@ -179,7 +185,9 @@ class Trials<I, O> {
   private stepsLeft: number;
   private trialSteps = Infinity;
   private readonly statesBefore: StatesBefore<unknown, I, O>;
-  /** True if the last illegal trial treated the earlier operations as finished. */
+  /**
+   * True if the last illegal trial treated the operations before its window as already finished.
+   */
   private hasStart = false;
 
   constructor(model: Model<unknown, I, O>, part: Part<I, O>, maxSteps: number) {

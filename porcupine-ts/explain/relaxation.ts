@@ -41,7 +41,8 @@ export class Relaxation<I, O> {
       counts[operation] = 1;
       horizon = Math.max(horizon, returnAt[operation]!);
     }
-    // Renumber the operations that were called before the horizon, which include all kept ones.
+    // Renumber the operations that were called before the last kept result. They include all of
+    // `kept`.
     const renumbered = new Int32Array(operationCount).fill(-1);
     const chosen: number[] = [];
     for (let operation = 0; operation < operationCount; operation++) {

@@ -20,7 +20,7 @@ interface Configuration {
   /** Bit i is set if operation `front + i` in return order is placed. Bit 0 is never set. */
   readonly ahead: bigint;
   readonly state: number;
-  /** The class of each pending operation that has taken effect, sorted. */
+  /** The pending operations that have taken effect, as sorted indices into `classes`. */
   readonly used: readonly number[];
 }
 
@@ -60,7 +60,10 @@ class RelaxedSearch<S, I, O> {
   private readonly classes: readonly (readonly number[])[];
   /** The configurations to explore, by the number of pending operations that they use. */
   private readonly layers: Configuration[][] = [[]];
-  /** For each front, placed set and state, the sets of pending operations that have reached it. */
+  /**
+   * For each combination of placed operations and state, the sets of pending operations with which
+   * the search has reached it.
+   */
   private readonly visited = new Map<string, (readonly number[])[]>();
 
   constructor(
@@ -123,7 +126,8 @@ class RelaxedSearch<S, I, O> {
 
   private placeReturned({ front, ahead, state, used }: Configuration): void {
     const { byReturn } = this.part.timeline;
-    // The queue is a stack, so the operation that returned earliest is explored first.
+    // Candidates are queued from the latest return to the earliest. The last one queued is explored
+    // first, so the search starts with the operation that returned earliest.
     for (const rank of this.candidates(front)) {
       const operation = byReturn[rank]!;
       if (this.readOnly[operation] === 1 || isPlaced(ahead, rank - front)) continue;
@@ -150,8 +154,8 @@ class RelaxedSearch<S, I, O> {
   }
 
   /**
-   * Returns true if this was already reached with a subset of its pending operations. Otherwise
-   * records it.
+   * Returns true if the search has already reached this configuration with a subset of its pending
+   * operations. Otherwise records the configuration.
    */
   private isKnown({ front, ahead, state, used }: Configuration): boolean {
     const key = `${front},${ahead},${state}`;
@@ -163,7 +167,10 @@ class RelaxedSearch<S, I, O> {
     return false;
   }
 
-  /** Returns the return ranks of the operations that could be placed at this front. */
+  /**
+   * Returns the operations that can be placed once the first `front` have been, as ranks in return
+   * order.
+   */
   private candidates(front: number): readonly number[] {
     return this.candidatesAt[front] ?? [];
   }
@@ -185,7 +192,10 @@ function isContained(few: readonly number[], many: readonly number[]): boolean {
   return found === few.length;
 }
 
-/** Computes the candidates at each front. Returns undefined if their total exceeds `limit`. */
+/**
+ * For each return, lists the operations in progress just before it. Returns undefined if the lists
+ * have more than `limit` entries in total.
+ */
 function candidatesOf({ timeline }: Part<unknown, unknown>, limit: number): number[][] | undefined {
   const { byReturn, returnAt, operationCount, entries } = timeline;
   const rankOf = new Int32Array(operationCount);

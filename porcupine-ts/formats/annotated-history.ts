@@ -1,7 +1,7 @@
 import type { Annotation } from '../annotation.ts';
 import type { Operation } from '../history/operation.ts';
 
-/** A remark by a parser, for example about input that it skipped. Show it to the user. */
+/** A parser's warning, for example about input that it skipped. Show it to the user. */
 export interface HistoryWarning {
   /** One-based number of the first line concerned. Undefined if the whole file is concerned. */
   readonly line?: number;

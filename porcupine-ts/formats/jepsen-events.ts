@@ -113,7 +113,10 @@ function* jsonEvents(text: string): Generator<JepsenEvent, void> {
  */
 function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[] {
   const events: JepsenEvent[] = [];
-  /** What a line that is not an event would belong to. Undefined if such a line is invalid. */
+  /**
+   * The kind of text that a non-event line would continue. Undefined if such a line is an error
+   * here.
+   */
   let context: string | undefined;
   let skipped: { line: number; lastLine: number; message: string } | undefined;
   for (const { number: line, text: whole } of numberedLines(text)) {

@@ -52,8 +52,8 @@ export function parseJepsenHistory(
 }
 
 /**
- * Returns the processes that are clients. These are all except the nemesis, and except those that
- * are not numbered and only log `:info` events.
+ * Returns the processes that are clients. This excludes the nemesis (Jepsen's fault injector), and
+ * any process that has no number and only logs `:info` events.
  */
 function clientsOf(events: readonly JepsenEvent[]): Set<JepsenEvent['process']> {
   const clients = new Set<JepsenEvent['process']>();

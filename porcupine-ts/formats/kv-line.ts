@@ -35,8 +35,8 @@ const TOKEN = /"[^"]*"(\s*:)?|-?\d[\d.eE+-]*|./g;
 /** String values that are fixed parts of a line's shape. */
 const KINDS = ['"ok"', '"get"', '"put"'];
 /**
- * Captures a string. For a long one, V8 retains a slice of the file, which is smaller than a parsed
- * line.
+ * Matches and captures a JSON string. V8 stores a long match as a slice of the file's text, which
+ * takes less memory than the parsed line would.
  */
 const TEXT = '"([^"\\\\\\u0000-\\u001f]*)"';
 const COUNT = '(0|[1-9]\\d{0,14})';
@@ -123,7 +123,10 @@ export class LineShapes {
     return undefined;
   }
 
-  /** Learns the shape of a fully parsed line, provided that the shape gives the same operation. */
+  /**
+   * Learns a pattern from a fully parsed line. The pattern is kept only if applying it to that line
+   * gives the same operation.
+   */
   learn(line: NumberedLine, operation: VersionedKvOperation): KvLine | undefined {
     if (this.examples === MAX_EXAMPLES || operation.output === undefined) return undefined;
     this.examples++;

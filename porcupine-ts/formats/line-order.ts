@@ -6,7 +6,7 @@ import type { HistoryLineMetadata } from './history-line.ts';
  * skipped.
  */
 export class LineOrder {
-  /** True if the ids are increasing, which rules out duplicates. */
+  /** True if the ids have been increasing so far, which rules out duplicates. */
   isRising: boolean = true;
   /**
    * True if each client's call comes after its previous line's return, which rules out overlaps.

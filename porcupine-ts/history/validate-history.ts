@@ -80,7 +80,7 @@ export function findClientOverlap(
   { entries, callAt, returnAt, operationCount }: Timeline,
 ): ClientOverlap | undefined {
   const clientOf = numberClients(history);
-  /** For each client, the operation that returned last among those seen so far, or -1. */
+  /** For each client, its latest-returning operation so far, or -1 if it has none. */
   const lastReturned = new Int32Array(operationCount).fill(-1);
   for (const entry of entries) {
     if (entry >= operationCount) continue;

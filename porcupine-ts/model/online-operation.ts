@@ -9,7 +9,7 @@ export type OperationId = string | number;
  */
 export interface OnlineOperation<I, O> extends Operation<I, O> {
   readonly id: OperationId;
-  /** How many operations were called before it. */
+  /** Number of operations that were called before this one. */
   readonly index: number;
   /** True if the operation can still return. */
   open: boolean;

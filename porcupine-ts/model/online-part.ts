@@ -10,7 +10,7 @@ import type { OnlineOperation } from './online-operation.ts';
 export interface OnlinePart<I, O> {
   /** The result so far. Once it is no longer `open`, it is final and no more events are needed. */
   readonly outcome: OnlineOutcome<I, O>;
-  /** Number of operations that it holds in memory. */
+  /** Number of operations that this checker holds in memory. */
   readonly held: number;
   /** Records that an operation was called. */
   call(operation: OnlineOperation<I, O>): void;

@@ -67,7 +67,10 @@ function effectOf({ input, output }: Operation<AppendInput, AppendOutput>): Text
   return value === undefined ? { kind: 'nothing' } : { kind: 'get', value };
 }
 
-/** A state is dead unless the read starts with that state or with the value of some put. */
+/**
+ * Returns a test for states from which a read can never become legal. A read stays possible only if
+ * its value starts with the state, or with the value of some put.
+ */
 function deadAppendStates(
   operations: readonly Operation<AppendInput, AppendOutput>[],
 ): DeadStates<string, AppendInput, AppendOutput> {

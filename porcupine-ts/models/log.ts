@@ -56,8 +56,8 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
     },
     isReadOnly: (input) => input.op !== 'append',
     simplifyPending: (operations) => {
-      // An unobserved append still shifts later indices, so merge such values instead of dropping
-      // them.
+      // An append that was never read still shifts later indices, so it cannot be dropped. Instead,
+      // all such appends get the same value.
       const seen = new Set(
         operations.flatMap(({ output }) => [output?.value, ...(output?.values ?? [])]),
       );

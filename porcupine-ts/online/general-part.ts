@@ -34,12 +34,17 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   private readonly budget: OnlineBudget;
   private readonly slots: OpenSlots<I, O>;
   private states: States<S, I, O>;
-  /** The calls and returns that the frontier has not passed yet. */
+  /** The calls and returns that the checker has received but not processed yet. */
   private readonly queue = new Queue<QueuedEvent<I, O>>();
   private queuedCalls = 0;
-  /** Number of operations at the frontier that have not settled. */
+  /**
+   * Number of operations in progress at the frontier that have neither returned nor been abandoned.
+   */
   private unsettled = 0;
-  /** The configurations at the frontier. */
+  /**
+   * The possible configurations (a state, and which open operations have taken effect) after the
+   * events processed so far.
+   */
   private current = new ConfigurationSet();
   /** Scratch sets for the next configurations, and for the intermediate ones. */
   private following = new ConfigurationSet();
@@ -91,10 +96,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /**
-   * Moves the frontier past a return, keeping the configurations in which the operation took
-   * effect.
-   */
+  /** Processes a return. Keeps only the configurations in which that operation has taken effect. */
   private passReturn(operation: OnlineOperation<I, O>): void {
     const { slots, current, visited, following } = this;
     slots.settle();

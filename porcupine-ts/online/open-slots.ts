@@ -19,7 +19,10 @@ export class OpenSlots<I, O> {
   private readonly isReadOnly: (operation: OnlineOperation<I, O>) => boolean;
   private readonly slotOf = new Map<OnlineOperation<I, O>, number>();
   private readonly free: number[] = [];
-  /** Newly assigned slots, which are classified once their operations have settled. */
+  /**
+   * Newly assigned slots. Once their operations have returned or been abandoned, `settle` marks
+   * them as read-only or optional.
+   */
   private fresh: number[] = [];
   /**
    * For an abandoned operation, the slot of an earlier one with equal input that must be placed

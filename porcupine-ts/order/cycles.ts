@@ -69,7 +69,10 @@ class PathFinder {
   followed = 0;
   private readonly graph: DependencyGraph;
   private readonly kinds: number;
-  /** A path never leaves the component in which it starts. */
+  /**
+   * The strongly connected component of each node. A path never leaves the component that it starts
+   * in.
+   */
   private readonly component: Int32Array;
 
   constructor(graph: DependencyGraph, kinds: number, component: Int32Array) {

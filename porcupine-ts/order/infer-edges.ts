@@ -46,7 +46,7 @@ export function inferEdges(
   }
 }
 
-/** Returns the nodes that write each key, grouped by chain. */
+/** Returns the nodes that write each key, grouped by their chain in {@link Reachability}. */
 export function writersByKey(
   { keyOf, writerOf }: Versions,
   reachability: Reachability,

@@ -2,7 +2,7 @@ import { ILLEGAL } from '../model/model.ts';
 import { NONE } from './graph.ts';
 import type { OrderProblem } from './problem.ts';
 
-/** The versions of a node that reads or writes none. */
+/** An empty list of versions, shared by all nodes that read or write nothing. */
 const NO_VERSIONS: readonly number[] = [];
 
 /**
@@ -114,7 +114,10 @@ export class OrderPrefix {
     }
   }
 
-  /** Returns a string that is equal for two prefixes if their simulated states are equal. */
+  /**
+   * Returns a key for the states of the simulated objects. Two prefixes with equal states get equal
+   * keys.
+   */
   stateKey(): string {
     return this.states.map((state) => this.problem.simulation!.stateKey(state)).join('\n');
   }

@@ -100,7 +100,10 @@ export class OrderSearch {
     while (choices.length > 0 && choices.at(-1)!.length >= hopeless) choices.pop();
   }
 
-  /** Identifies the current prefix. The waiting nodes determine which nodes are placed. */
+  /**
+   * Returns a key for the current prefix. It uses the waiting nodes, which determine the placed
+   * ones.
+   */
   private keyOf(waiting: readonly number[]): string {
     const key = `${waiting.join(',')}\n${this.prefix.stateKey()}`;
     // Charge for the key's length, so that the step limit also limits the memory.

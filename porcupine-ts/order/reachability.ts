@@ -30,7 +30,8 @@ export class Reachability {
   private constructor(graph: DependencyGraph, { writerOf }: Versions) {
     this.graph = graph;
     this.chainOf = new Int32Array(graph.nodeCount);
-    // The initial position exceeds every clock, so a node without a chain precedes nothing.
+    // Start with a position that exceeds every clock value, so that a node without a chain precedes
+    // nothing.
     this.positionOf = new Int32Array(graph.nodeCount).fill(graph.nodeCount + 1);
     this.isReserved = new Uint8Array(graph.nodeCount);
     this.needsChain = Uint8Array.from(graph.firstOut, (edge) => (edge === NONE ? 0 : 1));

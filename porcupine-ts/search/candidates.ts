@@ -50,7 +50,10 @@ export class Candidates {
     return this.callOrNone(this.next[operation]!);
   }
 
-  /** Returns the first candidate. `front` is the rank of the earliest remaining return. */
+  /**
+   * Returns the first operation that could be linearized next. `front` is the rank, in return
+   * order, of the earliest-returning operation that is left.
+   */
   first(front: number): number {
     const operation = this.firstReturned();
     return operation === NONE ? this.pendingFrom(this.pendingHead, front) : operation;

@@ -1,7 +1,10 @@
 import type { MemoryBudget } from './memory-budget.ts';
 
 const CAPACITY_FIRST = 64;
-/** Number of words before an entry's mask: the link to the next entry, the front and the state. */
+/**
+ * Number of words in an entry before its bit mask. They hold the link to the next entry,
+ * `Prefix.front` and the state.
+ */
 const HEAD_WORDS = 3;
 const FRONT = 1;
 const STATE = 2;

@@ -10,9 +10,12 @@ import type { Prefix } from './prefix.ts';
  * never backtracks pays nothing.
  */
 export class LongestPrefix {
-  /** Rank of the return that the prefix cannot pass, or -1 before the first {@link offer}. */
+  /**
+   * The rank, in return order, of the first operation that no extension of the prefix can include.
+   * It is -1 before the first {@link offer}.
+   */
   break: number = -1;
-  /** Number of returns passed. */
+  /** Number of leading operations, in return order, that the prefix includes. */
   front: number = 0;
   /** The number of the state after the prefix. */
   state: number = 0;

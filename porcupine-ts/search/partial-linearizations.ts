@@ -18,7 +18,7 @@ export class PartialLinearizations {
   private readonly longest: (Place | undefined)[];
   /** The elements of the current prefix that have been linked so far. */
   private readonly places: Place[] = [];
-  /** For each element of `places`, the greatest length recorded while it was in place. */
+  /** For each element of `places`, the length of the longest recorded prefix that contained it. */
   private readonly recorded: number[] = [];
 
   constructor(operationCount: number) {

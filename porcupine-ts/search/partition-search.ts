@@ -244,7 +244,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Backtracks, because no extension of the current prefix can pass the return with rank `breakAt`.
+   * Backtracks, because no extension of the current prefix can include the operation whose rank in
+   * return order is `breakAt`.
    */
   private giveUp(breakAt: number): void {
     this.longest.offer(this.prefix, this.state, breakAt);

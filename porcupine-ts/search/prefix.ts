@@ -18,7 +18,10 @@ export class Prefix {
   length: number = 0;
   /** Number of pending operations that are linearized. */
   pendingLength: number = 0;
-  /** One bit per slot, set if the operation that holds the slot at the front is linearized. */
+  /**
+   * One bit per slot (see `Slots`). A bit is set if the operation that currently holds that slot is
+   * linearized.
+   */
   readonly mask: Int32Array;
   /** Number of leading mask words that are for completed operations. */
   readonly returnedWords: number;
@@ -30,7 +33,7 @@ export class Prefix {
   private readonly order: Int32Array;
   /** 1 for operations that are linearized. */
   private readonly placed: Uint8Array;
-  /** For each position in `order`, the front before that operation was added. */
+  /** For each position in `order`, the value of `front` before that operation was added. */
   private readonly frontBefore: Int32Array;
 
   constructor(timeline: Timeline) {

@@ -39,8 +39,8 @@ export class ReadOnlyOperations {
   firstLeft(prefix: Prefix): number {
     const { byReturn, nextRank } = this;
     let rank = nextRank[prefix.front]!;
-    // This loop is short, because only operations in progress at the front can be linearized beyond
-    // it.
+    // This loop is short, because the only linearized operations that it can skip are those in
+    // progress at the return with rank `front`.
     while (rank < byReturn.length && prefix.has(byReturn[rank]!)) rank = nextRank[rank + 1]!;
     return rank < byReturn.length ? rank : NO_READ;
   }

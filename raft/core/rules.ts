@@ -11,8 +11,9 @@ import type { ReadonlyState } from './state.ts';
 export type TimerCause = 'current leader' | 'stale leader' | 'vote granted' | 'vote refused';
 
 /**
- * Raft's decisions, as pure functions. A known bug can replace any of them. Every rule receives the
- * whole state and the full request and reply, even if the correct rule does not need them.
+ * Raft's protocol rules, as pure functions. Tests override one of them to inject a bug. Every rule
+ * receives the whole state and the full request and reply, even if the correct rule does not need
+ * them.
  */
 export interface Rules {
   // --- terms (§5.1)

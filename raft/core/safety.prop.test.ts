@@ -32,7 +32,9 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 );
 
 /**
- * With a slow disk, a single server could lead before that is durable, which nothing can observe.
+ * Generates cluster sizes and disk speeds. A cluster of one server never gets a slow disk, because
+ * that server could become leader before its term is durable. This is harmless, since no other
+ * server can observe it.
  */
 const options: fc.Arbitrary<RunOptions> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ size: 1, areDisksSlow: false }) },

@@ -9,7 +9,8 @@ import type { Rsm, SubmitResult } from './contract.ts';
 import { makeRsm } from './rsm.ts';
 
 /**
- * Runs one replica on a scripted Raft, in a strict world that verifies that it creates no promises.
+ * Runs one replica on a scripted Raft. The world is strict, so the test fails if the replica
+ * creates a promise.
  */
 class Bench {
   readonly raft = new ScriptedRaft();

@@ -31,7 +31,10 @@ export const rsmPorts: RsmPorts = {
   compact: (raft, replica) => raft.snapshot(replica.lastApplied, replica.snapshot()),
 };
 
-/** The replaceable parts of the replicated state machine. A known bug replaces one rule or port. */
+/**
+ * The replaceable parts of the replicated state machine. Tests override one rule or port to inject
+ * a bug.
+ */
 export interface RsmParts {
   readonly rules: RsmRules;
   readonly ports: RsmPorts;

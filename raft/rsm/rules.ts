@@ -11,7 +11,8 @@ export interface Waiting {
 }
 
 /**
- * The replicated state machine's decisions, as pure functions. A known bug can replace any of them.
+ * The replicated state machine's protocol rules, as pure functions. Tests override one of them to
+ * inject a bug.
  */
 export interface RsmRules {
   /**

@@ -13,8 +13,8 @@ export interface Storage {
   /**
    * Makes changes durable in call order, then calls `done`, either immediately or in a later event.
    * The cost is proportional to the size of the changes.
-   * @param whole returns the full state after the changes, which is rewritten if there is a new
-   * snapshot
+   * @param whole returns the full state after the changes. If the changes include a new snapshot,
+   *   the full state is written in place of the changes
    */
   persist(changes: Changes, whole: () => Durable, done: () => void): void;
 }

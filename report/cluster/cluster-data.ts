@@ -34,7 +34,7 @@ export interface ClusterPanel {
   readonly contents: Track;
 }
 
-/** The results of a cluster view's functions for a whole run. */
+/** The data that the cluster view draws, precomputed for a whole run from the scenario's view. */
 export interface ClusterData {
   readonly layout: Layout;
   readonly nodes: readonly ClusterNode[];

@@ -129,7 +129,8 @@ export function isKilled({ kills, official }: Pick<MatrixRow, 'kills' | 'officia
 }
 
 /**
- * Returns the scenario result with the lowest median seed count. Ties go to the lowest worst case.
+ * Returns the result of the scenario that finds the bug fastest: the one with the lowest median
+ * number of seeds until a failure. Ties are broken by the worst case.
  */
 export function soonest(kills: readonly Kill[]): Kill | undefined {
   const cost = ({ seeds }: Kill): readonly number[] => [

@@ -53,13 +53,16 @@ export function bulkOutput(bytes: number): string {
   return `${RECORDS} ${bytes}\n`;
 }
 
-/** Each map attempt writes one file that holds its size. Every reduce task gets an equal share. */
+/**
+ * Names a map attempt's only output file, which stores just its size. Every reduce task gets an
+ * equal share of that size.
+ */
 const outputKey = ({ map, attempt }: Pick<MapOutput, 'map' | 'attempt'>): string =>
   `mr-${map}.${attempt}`;
 
 /**
- * Worker ports that store sizes instead of pairs, and poll less often because there are many
- * workers.
+ * Replacements for a worker's I/O that store sizes instead of pairs. They also poll less often,
+ * because there are many workers.
  */
 export const bulkPorts: Pick<WorkerPorts, 'keep' | 'waitMs'> = {
   waitMs: (env) => env.random.between(2000, 4000),
@@ -90,7 +93,8 @@ export function rack(
   let known: { readonly asOf: number; readonly crashes: number; readonly sum: number } | undefined;
   return {
     async fetch(args: FetchArgs) {
-      // Only a crash can lose an output, so the result stays valid until the next one.
+      // Reuse the cached reply unless there has been a crash since, because only a crash can lose
+      // an output.
       if (known?.asOf !== args.asOf || known.crashes !== world.crashes) {
         const found = await heldFor(held, args, sizeOf);
         if (found.contents === undefined) return found;

@@ -44,13 +44,13 @@ const KINDS: Kinds = {
   clock: 2,
 };
 /**
- * Restarts with an empty disk. They are not used with a shared disk, where they would erase the
- * whole job.
+ * Faults that restart a node with an empty disk. They are not used with a shared disk, where they
+ * would erase the whole job.
  */
 const WIPES = { wipe: 2 } as const;
 /**
- * On a shared disk, slowdowns multiply until one access takes minutes. Pauses create the stragglers
- * instead.
+ * Limits `limp` faults on a shared disk, where their slowdowns would multiply until one access
+ * takes minutes. Pauses create the stragglers instead.
  */
 const SHARED_LIMPS = { limp: 1, pause: 6 } as const;
 

@@ -206,8 +206,8 @@ function addReader(t: Run, cluster: Cluster, client: Plan['clients'][number]): v
 
 async function runChaos(t: Run, cluster: Cluster): Promise<void> {
   let isDone = await throughPhases(t, () => cluster.untilDone());
-  // A solution in Go has the lab's task timeout of 10 s, and may sleep for seconds between tasks.
-  // It gets more time for as long as the job makes progress.
+  // A solution in Go uses the lab's task timeout of 10 s, and may sleep for seconds between tasks.
+  // So extend the deadline for as long as the job makes progress.
   let progress = 0;
   while (!isDone && cluster.direct !== undefined && cluster.progress() > progress) {
     progress = cluster.progress();

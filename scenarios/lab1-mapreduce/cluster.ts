@@ -73,7 +73,7 @@ export class Cluster {
   readonly options: ClusterOptions;
   /** Set if the workers write their output files directly, as solutions in Go do. */
   readonly direct: DirectOutputs | undefined;
-  /** The outputs at the moment when the first node exited. Undefined until then. */
+  /** The outputs as they were when the first process of the job exited. Undefined until then. */
   atFirstExit: readonly (string | undefined)[] | undefined = undefined;
   /** The time at which the coordinator reported that the job is done, in ms. */
   doneMs: number | undefined = undefined;
@@ -349,7 +349,10 @@ export class Cluster {
     startedSplits.add(split);
   }
 
-  /** Many correct workers end with log.Fatal or a panic once the coordinator has exited. */
+  /**
+   * Records a worker's failure if the job is still running. Later failures are ignored, because
+   * many correct workers end with log.Fatal or a panic once the coordinator has exited.
+   */
   private recordFailure(worker: string, reason: string, isPanic: boolean): void {
     if (this.doneMs !== undefined) return;
     this.firstFailure ??= `${worker} failed: ${reason}`;

@@ -8,7 +8,7 @@ export const PAPER: JsonObject = {
   // The paper does not give the CPU time of its tasks. These values are fitted to the first data
   // point.
   ...{ mapMsPerMB: 350, reduceMsPerMB: 715 },
-  // It does not give the speed of the slow machines or the task timeout either. These values are
+  // The paper also omits the speed of the slow machines and the task timeout. These values are
   // fitted to the time that backup tasks save.
   ...{ slow: 17, slowFactor: 40, expiryMs: 600_000 },
 };

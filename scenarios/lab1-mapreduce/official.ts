@@ -248,7 +248,8 @@ const tests: readonly OfficialTest[] = [
     test: 'TestJobCount',
     since: 2021,
     description: 'map tasks take 2 to 5 s, and each must run exactly once',
-    // test-mr.sh starts four workers, but the last two only after the second has exited.
+    // test-mr.sh starts four workers, but starts the last two only after the second has exited. So
+    // two run at a time.
     workers: [2, 4],
     limitMs: 45_000,
     start: (t) => countMaps(t, MAPS),

@@ -186,8 +186,8 @@ function refuse(t: Run, { read }: Inputs, error: RecordError): void {
     return;
   }
   const { file, from = 0 } = split;
-  // Adjacent splits contain each line exactly once, so the earlier splits give this one's first
-  // line number.
+  // Each line belongs to exactly one split, so counting the lines of the earlier splits gives the
+  // number of this split's first line.
   let [bytes, lines] = [0, 1];
   const size = t.params.splitKB * 1000;
   for (let at = 0; at < from; at += size) {
@@ -213,7 +213,9 @@ function takingTime(applicationOf: MakeApplication, cpuMsPerMB: number): MakeApp
   };
 }
 
-/** @returns the outputs in order, or undefined if the job does not have to finish */
+/**
+ * Runs the job. Returns its outputs in order, or undefined if the job is not required to finish.
+ */
 async function throughJob(
   t: Run,
   { cluster, applicationOf }: Running,

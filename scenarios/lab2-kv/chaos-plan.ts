@@ -12,7 +12,8 @@ export interface ChaosParams extends Phases {
 
 /**
  * The kinds of faults, with the maximum number of each. Messages are never duplicated, as in the
- * labs' network. If they were, a clerk of this lab could not tell what ErrVersion means.
+ * labs' network. With duplicates, a clerk could not tell whether ErrVersion was caused by a copy of
+ * its own put.
  */
 const KINDS = {
   crash: 4,
@@ -102,7 +103,8 @@ function drawKvWorld(stream: DrawStream): Partial<Decisions> {
   });
   return {
     ...world,
-    // The labs' disk never loses writes. With other networks a crash loses unsynced writes.
+    // Use a perfect disk with the labs' network profiles, as the course does. With `lan`, a crash
+    // loses unsynced writes.
     disk: world.profile === 'lan' ? world.disk : 'perfect',
     // Drawn from the network's stream, so that existing seeds produce the same plans.
     ties: stream('network').pick(['fifo', 'random'] as const),

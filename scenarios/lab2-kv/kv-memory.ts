@@ -36,8 +36,9 @@ function memoryScenario(
         .min(1)
         .default(bytesPerClerk)
         .describe('maximum heap growth per clerk, in bytes'),
-      // The heap varies by about 10 kB for other reasons, such as compiled code. Per-client state
-      // grows in every round, so one round within the bound is enough to pass.
+      // The number of measurements. The heap varies by about 10 kB for other reasons, such as
+      // compiled code. A per-client leak would show in every round, so one round within the bound
+      // is enough to pass.
       rounds: z
         .int()
         .min(1)
@@ -62,7 +63,8 @@ function memoryScenario(
         let least = Infinity;
         for (let round = 0; round < t.params.rounds; round++) {
           const clerks = clerksOf(t.params.clerks);
-          // A measurement runs a full garbage collection, which takes as long as thousands of puts.
+          // Measure again only if no round has passed yet. A measurement runs a full garbage
+          // collection, which takes as long as thousands of puts.
           const isOpen = least > t.params.bytesPerClerk;
           const before = isOpen ? t.heapBytes() : undefined;
           version = await putOnceEach(t, guard, clerks, version);

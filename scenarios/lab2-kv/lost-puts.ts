@@ -8,7 +8,10 @@ import { addLock } from './recorded-lock.ts';
 
 type Run = Tester<unknown, KvLayers>;
 
-/** How long puts are dropped, and how long the next holder then keeps the lock, in ms. */
+/**
+ * How long the scenario drops a client's puts, and how long the next client then holds the lock, in
+ * ms.
+ */
 const SPAN_MS = 1500;
 /** The time limit for an operation that nothing blocks, in ms. */
 const DONE_MS = 20_000;
@@ -61,7 +64,7 @@ class Client extends ScriptedNode<Lock> {
   private readonly run: Run;
 
   constructor(t: Run, id: string) {
-    // The clerk may give up, like those of lock/chaos.
+    // This client's clerk may give up on a request, like the clerks in the `lock/chaos` scenario.
     super(t, id, (env) => addLock(t, env, addClerk(t, env, { patienceMs: SPAN_MS / 2 }), 'l'));
     this.run = t;
   }

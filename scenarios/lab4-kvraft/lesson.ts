@@ -10,7 +10,10 @@ const split: Move = {
   atMs: 700,
 };
 
-/** Raft §8: "read-only operations ... would run the risk of returning stale data". */
+/**
+ * A lesson on why reads go through the log. Raft §8: "read-only operations ... would run the risk
+ * of returning stale data".
+ */
 export const readsAreLogged: Lesson = {
   name: 'reads-are-logged',
   title: 'Why reads go through the log',

@@ -11,7 +11,10 @@ type Judge = Pick<
   'expect' | 'count' | 'probe' | 'reveal' | 'world' | 'params'
 >;
 
-/** Applies the checks of lab 3 to the Raft servers underneath a service, with or without a view. */
+/**
+ * Applies the checks of lab 3 to the Raft servers underneath a service, whether or not they expose
+ * their internal state.
+ */
 export class RaftJudge {
   private readonly t: Judge;
   private readonly outside: BlackBoxJudge;
@@ -45,7 +48,8 @@ export class RaftJudge {
   }
 
   /**
-   * Returns the leader of the latest term, according to the servers' views or else `getState()`.
+   * Returns the leader of the latest term. It uses the servers' internal state if they expose it,
+   * and otherwise `getState()`.
    */
   leader(present: readonly string[]): string | undefined {
     const termOf = (fields: ReadonlyMap<string, unknown>): number =>

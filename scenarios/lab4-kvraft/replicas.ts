@@ -101,7 +101,8 @@ export class Replicas<B extends Booted> {
   }
 
   /**
-   * Like {@link enter}, for work that completes later through a callback. See {@link Tester.ask}.
+   * Runs `work` on server `i`, and resolves with the value that `work` passes to `done`. Resolves
+   * with undefined if the server is down. See {@link Tester.ask}.
    */
   ask<T>(i: number, work: (server: B, done: (answer: T) => void) => void): Promise<T | undefined> {
     return this.t.ask<T | undefined>(this.ids[i]!, (done) => {
@@ -204,8 +205,8 @@ export class Replicas<B extends Booted> {
   }
 
   /**
-   * Wraps the persister of a Raft that manages its own disk, so that `stateSize` sums its log
-   * files.
+   * Wraps the persister of a Raft that writes its own files, so that `stateSize` returns the total
+   * size of its log files.
    */
   private besideDisk(id: string, persister: Persister): Persister {
     const { files } = this.t.world.disk(id);

@@ -31,7 +31,10 @@ interface RunningMachine {
   last: number | undefined;
 }
 
-/** A snapshot is premature if Raft's state is smaller than the threshold divided by this factor. */
+/**
+ * A snapshot counts as too early if Raft's state is smaller than the snapshot threshold divided by
+ * this factor.
+ */
 const EARLY = 4;
 
 /** Checks that all replicas apply the same request and return the same result at each index. */
@@ -227,7 +230,10 @@ function rowsOf(request: unknown, answer: unknown): RowChange[] {
   return [{ row: String(key), cells: { value: String(value), version: version + 1 } }];
 }
 
-/** Wraps `machine` so that an unserializable result throws while its request is still known. */
+/**
+ * Wraps `machine` so that a result which cannot be serialized throws at once. The error can then
+ * name the request that produced it.
+ */
 function travelling(machine: StateMachine): StateMachine {
   const doOp: StateMachine['doOp'] = (request, index) => {
     const answer = machine.doOp(request, index);

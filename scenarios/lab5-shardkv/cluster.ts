@@ -83,7 +83,7 @@ export interface ClusterOptions {
    * The configuration store: the single server of lab 2 (the default), or three servers of lab 4.
    */
   readonly store?: (typeof STORES)[number];
-  /** Whether to check the shard state of groups that expose a view. Default: true. */
+  /** Whether to check the shard state of the groups that expose it. Default: true. */
   readonly view?: boolean;
   /** Whether to check the groups' Raft and state machine internals. Default: true. */
   readonly looksBelow?: boolean;

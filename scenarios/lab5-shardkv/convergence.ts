@@ -3,7 +3,10 @@ import { keysOf, readBack } from '../../harness/workload/keyed.ts';
 import type { ShardCluster } from './cluster.ts';
 import type { Changes } from './random-ctrler.ts';
 
-/** Interval between convergence checks, in ms. After `LOOKS` checks, the keys are read again. */
+/**
+ * Interval between convergence checks, in ms. If the cluster has not converged after `LOOKS`
+ * checks, the keys are read again.
+ */
 const LOOK_MS = 50;
 const LOOKS = 20;
 
@@ -53,7 +56,8 @@ async function settled(cluster: ShardCluster): Promise<ShardConfig> {
 }
 
 /**
- * Describes a shard that its owner does not serve. Undefined if none, or if no group has a view.
+ * Describes a shard that its owner does not serve. Returns undefined if there is none, or if no
+ * group exposes its shards.
  */
 function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): string | undefined {
   if (ownership.isBlind) return undefined;
@@ -70,7 +74,10 @@ export function expectServed(cluster: ShardCluster, config: ShardConfig): void {
   cluster.t.expect('whoever owns a shard serves it', problem === undefined, () => problem!);
 }
 
-/** Describes a moved shard that its old group still holds. Undefined if no view shows one. */
+/**
+ * Describes a shard that has moved but is still stored by its old group. Returns undefined if no
+ * group is seen to have one.
+ */
 export function leftOver({ ownership, shards }: ShardCluster): string | undefined {
   for (let shard = 0; shard < shards; shard++) {
     const gid = ownership.frozenAt(shard);

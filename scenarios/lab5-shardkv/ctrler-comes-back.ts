@@ -9,7 +9,7 @@ const RECOVERY_MS = 10_000;
 /** How long the course's test lets the reconnected controller run, in ms. */
 const BACK_MS = 1000;
 
-/** A controller that was cut off while a group joined. */
+/** A controller that was disconnected while it was adding a group. */
 export interface CutOffJoin {
   readonly old: ScriptedCtrler;
   readonly work: Promise<Attempt>;

@@ -246,7 +246,7 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   const { ctrler, client } = await begin(run);
   await joinInTurn(run, ctrler, addGroups(run, STANDING_GROUPS));
   const configs = [await ctrler.query()];
-  // The temporary group always has the highest gid, so the same shards move each time.
+  // The group that joins and leaves always gets the highest gid, so the same shards move each time.
   const passing = { [cluster.groups.size + 1]: [] };
   for (let round = 0; round < 2; round++) {
     configs.push(joined(configs.at(-1)!, passing));

@@ -19,7 +19,7 @@ export const tests5B: readonly ScriptedTest[] = [
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gid = addGroup(run);
-      // The course's test waits only 2 ns here.
+      // With the course's rules, do not wait, because the course's test waits only 2 ns here.
       const stuckMs = hasCourseRules(run.t.params) ? 0 : STUCK_MS;
       await waitsFor(run, FIRST_GID, () => ctrler.join(gid), stuckMs);
       await client.checkAll();
@@ -58,7 +58,7 @@ async function waitsFor(
     message: `the change finished within ${stuckMs} ms, although group ${gid} was down`,
   }));
   cluster.group(gid).startAgain();
-  // The tests of the editions up to 2024, whose controllers choose the owners, have no such limit.
+  // The tests up to 2024, in which the controller assigns the shards, have no deadline for this.
   const backMs = t.declaredLayers().makeShardCtrler.choosesOwners === true ? TEST_MS : BACK_MS;
   const isDone = await t.inTime(backMs, work);
   t.expectInTime('a change ends when the group is back', isDone, () => ({

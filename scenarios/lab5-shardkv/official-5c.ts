@@ -23,7 +23,9 @@ import { startWorkers } from './workers.ts';
 const CTRLERS = 4;
 const CONCURRENT_MS = 2000;
 
-/** How long the clerks run, in ms. `THINK_MS` times the number of clerks is their maximum pause. */
+/**
+ * How long the clerks run, in ms. A clerk pauses for up to `THINK_MS` times the number of clerks.
+ */
 const CLERKS_MS = 60_000;
 const THINK_MS = 20;
 

@@ -81,7 +81,7 @@ export class Ownership {
     machine: StateMachine,
     view: () => GroupView | undefined,
   ): StateMachine {
-    // The view's change count at the last check. Undefined after a start or a snapshot restore.
+    // The value of `view.changes` at the last check. Undefined after a start or a snapshot restore.
     let seen: number | undefined = undefined;
     const { read } = machine;
     return {
@@ -146,8 +146,8 @@ export class Ownership {
   }
 
   /**
-   * Checks that the serving group has all acknowledged writes. If `own` is not being served, any
-   * group that holds the shard may have them.
+   * Checks that the group which serves a shard has all of its acknowledged writes. If the copy
+   * `own` is not being served, the writes may be in any group that holds the shard.
    */
   private keeps(shard: number, own: ShardView, what: () => string): void {
     const holders = own.status === 'serving' ? [own] : this.holders(shard);

@@ -134,7 +134,8 @@ export async function runCtrler(
   await recover();
   let refused = 0;
   while (!isOver()) {
-    // Remove the intent first, so that a controller continues with the next one after a crash.
+    // Remove the change from the plan first, so that a controller continues with the next one after
+    // a crash.
     const intent = intents.shift();
     if (intent === undefined) break;
     const next = nextOf(await ctrler.query(), intent, cluster);
@@ -157,8 +158,8 @@ function nextOf(
 ): ShardConfig | undefined {
   const { gid } = intent;
   const isMember = gid in config.groups;
-  // A service that chooses owners does not reject stale changes. Keep the first group, so that at
-  // least one always remains.
+  // If the service assigns the shards itself, it does not reject stale changes. Never remove the
+  // first group, so that at least one always remains.
   if (cluster.choosesOwners && (intent.op === 'move' || gid === FIRST_GID)) return undefined;
   if (intent.op === 'move') {
     const shard = intent.shard % config.shards.length;

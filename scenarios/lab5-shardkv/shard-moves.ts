@@ -8,14 +8,15 @@ import {
 import type { Tester } from '../../harness/define/tester.ts';
 
 /**
- * Counts each shard move once, whether it is seen in a view, in a reply to a controller, or both.
+ * Counts shard moves. A move can be observed in a server's shard state, in a group's reply to a
+ * controller, or in both, and it is counted only once.
  */
 export class Moves {
   private readonly t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>;
   private readonly made = new Set<string>();
   private readonly moved = new Set<number>();
   private readonly present = new Map<number, Gid>();
-  /** Every pair of a shard and a group that has served it. */
+  /** All pairs of a shard and a group that has served that shard. */
   private readonly homes = new Set<string>();
 
   constructor(t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>) {
@@ -46,8 +47,8 @@ export class Moves {
   }
 
   /**
-   * Infers moves from a configuration that has taken effect. This is the fallback when no view or
-   * reply reveals them, as with controllers that use their own clerks.
+   * Infers moves from a configuration that has taken effect. This is the fallback if neither the
+   * groups' state nor their replies can be observed, as with controllers that use their own clerks.
    */
   inForce({ num, shards }: ShardConfig): void {
     if (this.made.size > this.fromConfigs) return;

@@ -7,8 +7,8 @@ import { keys, type ScriptRun } from './scripted.ts';
 const workKeys: readonly string[] = keys.map((key) => `w${key}`);
 
 /**
- * Maximum pause between two keys, in ms. It is multiplied by the number of workers, so that the
- * total load stays at hundreds of operations per second.
+ * Maximum time that a worker waits before it accesses its next key, in ms. It is multiplied by the
+ * number of workers, so that the total load stays at hundreds of operations per second.
  */
 const THINK_MS = 8;
 

@@ -17,9 +17,7 @@ export const specimens: readonly Specimen[] = registry.specimens.filter(
   ({ lab }) => lab !== undefined,
 );
 
-/**
- * The number of seeds needed to catch a bug, the check that must fail, and the first seed to try.
- */
+/** How a bug is caught: within how many seeds, by which check, and with which seed to try first. */
 type Caught = readonly [within: number, check: RegExp, seed?: number];
 
 export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> = {

@@ -139,7 +139,9 @@ test('removing one fault from a plan does not change the effects of the others',
           if (!nodesOf((out as { node: string }).node).includes(node)) return true;
           if (ms >= out.atMs && ms < out.untilMs!) return false;
           if (!what.startsWith('read') || ms < out.atMs) return true;
-          // The timing of an fsync decides what survives a crash, except on a perfect disk.
+          // A read after the fault may differ. A slow disk changes when fsyncs finish, and so what
+          // survives a crash, unless the disk is perfect. Other faults matter only if they block
+          // writes.
           return out.kind === 'disk-slow' ? profile === 'perfect' : !keepsFromWriting(out.kind);
         };
         const rest = less.filter(isAlike).map(line);

@@ -153,7 +153,10 @@ export class Incarnation implements Owner {
     kernel.queueTurn(this);
   }
 
-  /** Blocks the current step, and so the node, on the disk until `untilUs`. CPU work continues. */
+  /**
+   * Makes the current step wait for the disk until `untilUs`. The node starts no other step before
+   * then, but CPU work that is already queued continues.
+   */
   waitUntil(untilUs: number): void {
     const { kernel, hardware } = this;
     if (hardware === undefined || untilUs <= kernel.stepNow) return;

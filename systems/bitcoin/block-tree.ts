@@ -12,7 +12,7 @@ import { type BitcoinRules, Ledger } from './ledger.ts';
 /** A valid block with the state after it. */
 export interface Link {
   readonly id: string;
-  /** Both are undefined for the genesis block. */
+  /** The block and its parent. Both are undefined for the genesis block. */
   readonly block: Block | undefined;
   readonly parent: Link | undefined;
   readonly height: number;

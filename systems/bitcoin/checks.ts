@@ -32,7 +32,10 @@ export class BitcoinObserver {
   readonly accepted: Set<string> = new Set();
   /** The payments whose coins their owners also spent in another transaction. */
   readonly contested: Set<string> = new Set();
-  /** If false, a payment may be accepted too early, and the run continues until that does harm. */
+  /**
+   * If false, accepting a payment too early is not an error by itself. The run then fails only if
+   * such a payment is undone.
+   */
   checksAcceptance = true;
   private readonly t: Tester<Settings, unknown>;
 
@@ -50,7 +53,10 @@ export class BitcoinObserver {
     return fleet('m', this.t.params.miners).map((id) => this.nodes.get(id)?.bestChain() ?? []);
   }
 
-  /** Returns the number of blocks from the one that holds a transaction to the end, or 0. */
+  /**
+   * Returns a transaction's confirmations: the number of blocks from the one that contains it to
+   * the end of the chain. Returns 0 if the chain does not contain it.
+   */
   depthIn(chain: readonly Block[], id: string): number {
     const { idOfTransaction } = this.network;
     const index = chain.findIndex(({ transactions }) =>

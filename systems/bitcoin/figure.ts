@@ -52,7 +52,10 @@ export const race: Scenario = defineScenario({
   },
 });
 
-/** The probability in percent by z, from the exact formula and from the table in §11. */
+/**
+ * The attacker's chance of success in percent, by the number of confirmations z. The values come
+ * from the exact formula and from the table in §11.
+ */
 const EXACT: Readonly<Record<number, readonly FigurePoint[]>> = {
   10: [
     [1, 20],

@@ -9,7 +9,7 @@ import {
   type Transaction,
 } from './contract.ts';
 
-/** A node's decisions. Known bugs replace them. */
+/** A node's protocol rules. Tests override one of them to inject a bug. */
 export interface BitcoinRules {
   /**
    * Returns the coins that a transaction may spend: those left by its predecessors in the block.

@@ -84,7 +84,8 @@ export class BitcoinNetwork {
   ): void {
     if (power === 0) return;
     const { random } = env;
-    // An attempt succeeds in two stages, so that the node rarely has to build its candidate.
+    // Draw success in two stages. Only an attempt that passes the first stage needs the candidate
+    // block, which is expensive to build.
     let waitMs = 1;
     while (!random.chance(power, DIFFICULTY.min * this.blockMs)) waitMs++;
     env.setTimer(waitMs, () => {

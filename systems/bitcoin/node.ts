@@ -23,7 +23,7 @@ export class Node implements BitcoinNode {
   protected readonly tree: BlockTree;
   /** The transactions that are valid, in this order, after the best chain. */
   protected readonly pool: Map<string, Transaction> = new Map();
-  /** The coins after the best chain and the pool. */
+  /** The unspent coins after applying the best chain and then the pool. */
   private pooled: Ledger;
   /** Blocks whose parent is unknown, by their own IDs. */
   private readonly orphans = new Map<string, Block>();
@@ -186,7 +186,8 @@ export class Node implements BitcoinNode {
   }
 
   /**
-   * Counts in the current best chain, because the payment's first block may have been abandoned.
+   * Counts a payment's confirmations in the current best chain, because the block that first
+   * contained it may have been abandoned.
    */
   protected confirmationsOf(id: string): number | undefined {
     const chain = this.bestChain();

@@ -5,7 +5,9 @@ import { Node } from './node.ts';
 
 /** The replaceable parts of Bitcoin. */
 export interface BitcoinLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeBitcoinNode: (env: Env, config: BitcoinConfig, rules: BitcoinRules) => BitcoinNode;
   readonly rules: BitcoinRules;
 }

@@ -78,7 +78,8 @@ export const scenarios: readonly BitcoinScenario[] = [
     name: 'bitcoin/quiet',
     description:
       'miners extend the chain without any faults, and no accepted payment may be undone',
-    // A fork can undo a payment in any implementation. It is only unlikely.
+    // This scenario is not graded, because a fork can undo a payment even in a correct
+    // implementation.
     isGraded: false,
     plan: () => ({ profile: 'steady', clients: [wallet('c0', { op: 'pay' })] }),
     async run(t, { observer }) {
@@ -141,7 +142,8 @@ export const scenarios: readonly BitcoinScenario[] = [
     async run(t, { observer }) {
       await t.clientsDone();
       const workOf = (id: string): number => totalWork(observer.nodes.get(id)!.bestChain());
-      // A comfortable lead ensures that the honest miners do not catch up during the publication.
+      // Wait until the secret chain is well ahead, so that the honest miners cannot catch up while
+      // it is being published.
       while (workOf('x0') < workOf('m0') + 500) await t.sleep(t.params.blockMs);
       await t.call('x0', 'publish', {});
       await t.sleep(2 * t.params.blockMs);

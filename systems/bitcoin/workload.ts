@@ -107,7 +107,7 @@ export const paymentWorkload: Workload<ClientLoad, Wallet> = {
       }
     });
   },
-  // The system's own checks replay the chains.
+  // No final read is needed, because Bitcoin's own checks replay the chains.
   audit: () => Promise.resolve(),
   // A fifth of the planned operations are cheats, which are not part of the history.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),

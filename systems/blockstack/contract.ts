@@ -6,7 +6,7 @@
 import type { Env } from '../../sim/index.ts';
 import type { Signed } from '../parts/signatures.ts';
 
-/** What a user asks for. */
+/** An operation on a name, before the user signs it. */
 export type Action =
   /** Reserves a name without revealing it. `commitment` is the result of `commitmentOf`. */
   | { readonly op: 'preorder'; readonly commitment: string }
@@ -92,7 +92,10 @@ export type MakeNameNode = (env: Env, config: NameNodeConfig) => NameNode;
 /** Fetches a level from a node that may lie. */
 export type FetchLevel = (height: number) => Promise<Level>;
 
-/** A client that trusts one consensus hash, and does not read the chain. */
+/**
+ * A client that does not download the chain. It verifies past operations against one consensus hash
+ * that it trusts.
+ */
 export interface ThinClient {
   /** Returns the operations of a level up to the trusted one, or undefined if the node lied. */
   operationsAt(

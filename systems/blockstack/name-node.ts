@@ -60,8 +60,8 @@ export class FollowingNode implements NameNode {
     const settled = blocks.filter((_, i) => this.rules.isSettled(blocks.length - 1 - i));
     if (this.isStopped || settled.length === 0) return;
     if (this.lastId !== undefined && settled.shift()!.id !== this.lastId) {
-      // Users may have acted on the names of the old branch, so the paper leaves the repair to
-      // people.
+      // Stop, because users may have relied on the names in the abandoned branch. The paper leaves
+      // this repair to human operators.
       this.isStopped = true;
       return this.config.onRewrite(this.height());
     }

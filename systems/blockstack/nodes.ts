@@ -37,7 +37,7 @@ export function serveMiner(
   });
 }
 
-/** What a name node tells a user about the progress of an operation. */
+/** A name node's reply to a user who asks whether an operation has taken effect. */
 export interface Progress {
   readonly height: number;
   readonly consensus: string;

@@ -25,7 +25,10 @@ export class BlockstackObserver {
   readonly stopped: Set<string> = new Set();
   /** The record that each name must end with, according to its owner's confirmed operations. */
   readonly expected: Map<string, NameRecord> = new Map();
-  /** True once a block with enough confirmations has been replaced. Most guarantees then end. */
+  /**
+   * True once a block that counted as confirmed has been replaced. Most guarantees no longer hold
+   * after that.
+   */
   isRewritten = false;
   private readonly t: Tester<{ readonly blockMs: number }, BlockstackLayers>;
   private readonly settledIds = new Map<number, string>();
@@ -67,7 +70,7 @@ export class BlockstackObserver {
   /** Notes the IDs of a chain that a miner has shown to a name node. */
   sawChain(ids: readonly string[]): void {
     const height = ids.length - CONFIRMATIONS;
-    // An ID covers all earlier blocks, so it is enough to go back to the first known height.
+    // A block's ID depends on all earlier blocks, so stop at the first block that is already known.
     for (let h = height; h >= 1; h--) {
       const known = this.settledIds.get(h);
       this.isRewritten ||= known !== undefined && known !== ids[h - 1];

@@ -1,10 +1,12 @@
 import { CONFIRMATIONS, CONSENSUS_BLOCKS, type NameRecord, PREORDER_BLOCKS } from './contract.ts';
 
-/** The decisions of name nodes and thin clients. Known bugs replace them. */
+/**
+ * The protocol rules of name nodes and thin clients. Tests override one of them to inject a bug.
+ */
 export interface BlockstackRules {
   /** Returns true if a block with this many blocks after it may be processed. */
   isSettled(blocksAfter: number): boolean;
-  /** Returns what a preorder's commitment hashes. */
+  /** Returns the data that is hashed to form a preorder's commitment. */
   committedTo(name: string, salt: string, owner: string): readonly string[];
   /** Returns true if a preorder of this age, in blocks, allows a registration. */
   isPreordered(age: number | undefined): boolean;
@@ -14,9 +16,12 @@ export interface BlockstackRules {
   mayChange(record: NameRecord, user: string): boolean;
   /** Returns true if a consensus hash of this age is recent. An unknown hash has no age. */
   isRecent(age: number | undefined): boolean;
-  /** Returns what a consensus hash covers. */
+  /** Returns the data that is hashed to form a consensus hash. */
   consensusOver(operationsHash: string, previous: readonly string[]): unknown;
-  /** Returns i, so that a thin client at this distance from its target jumps 2^i levels back. */
+  /**
+   * Returns the exponent i of a thin client's next jump, which goes 2^i levels back. `distance` is
+   * the number of levels to its target.
+   */
   jump(distance: number): number;
   /** Returns true if the hash of the fetched operations is the one that the level commits to. */
   matchesOperations(actualHash: string, operationsHash: string): boolean;

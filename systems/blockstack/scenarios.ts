@@ -20,7 +20,7 @@ const finish: BlockstackScenario['run'] = (_, cluster) => cluster.healAndFinish(
 const finishAfterAttempts: BlockstackScenario['run'] = async (t, cluster) => {
   const height = (): number => cluster.observer.nodes.get('n0')!.height();
   await t.inTime(t.params.convergeMs, t.clientsDone());
-  // The last transaction needs its ten confirmations too.
+  // Wait until the last transaction has expired or has ten confirmations.
   const [settled, untilMs] = [
     height() + CONSENSUS_BLOCKS + 10,
     t.world.now() + t.params.convergeMs,

@@ -60,7 +60,8 @@ export class VirtualChain {
     const ageOf = (then: number | undefined): number | undefined =>
       then === undefined ? then : height - then;
     if (!config.verify(operation)) return `${by} did not sign the ${action.op}`;
-    // This ties an operation to one branch, and lets its signer know when it can no longer happen.
+    // Requiring a recent consensus hash ties an operation to one branch. It also makes the
+    // operation expire, so that its signer knows when it can no longer take effect.
     if (!rules.isRecent(ageOf(this.heights.get(action.consensus)))) {
       return `the ${action.op} of ${by} has an old or unknown consensus hash`;
     }

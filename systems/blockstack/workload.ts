@@ -104,8 +104,8 @@ export const nameWorkload: Workload<ClientLoad, User> = {
       }
     });
   },
-  // The system's own checks read the name nodes.
+  // No final read is needed, because Blockstack's own checks inspect the name nodes.
   audit: () => Promise.resolve(),
-  // A deep rewrite of the chain stops the name nodes, and with them the users.
+  // Require little activity, because a deep fork stops the name nodes, and the users then stop too.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
 };

@@ -56,7 +56,10 @@ export class Auditor implements Browser {
     env.spawn('audit', () => this.run());
   }
 
-  /** The SCT is enough for now. The log's promise is checked once the merge delay has passed. */
+  /**
+   * Accepts a certificate on the strength of its SCT. The log's promise to include it is checked
+   * once the merge delay has passed.
+   */
   accept(certificate: Certificate, sct: Sct): boolean {
     if (!this.config.verifySct(sct) || sct.content.leaf !== leafOf(certificate)) return false;
     this.remember(sct);
@@ -132,7 +135,7 @@ export class Auditor implements Browser {
     this.env.show({ size: head.content.size, root: head.content.root.slice(0, 4) });
   }
 
-  /** Requires an inclusion proof once the own head is later than the SCT's deadline. */
+  /** Requires an inclusion proof once this auditor's tree head is later than the SCT's deadline. */
   private async checkInclusion(sct: Sct): Promise<void> {
     const { state, rules, config } = this;
     const { head } = state;

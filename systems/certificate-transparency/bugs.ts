@@ -21,7 +21,9 @@ class ImpatientBrowser extends Auditor {
   }
 }
 
-/** Compares a peer's head with the own one only if both have the same size. */
+/**
+ * A buggy auditor that compares a peer's tree head with its own only if both have the same size.
+ */
 const gossipOfEqualSizes: Partial<CtLayers> = {
   makeCtBrowser: (...args) =>
     new (class extends Auditor {

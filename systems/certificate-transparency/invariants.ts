@@ -2,7 +2,7 @@ import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts
 import { Signatures } from '../parts/signatures.ts';
 import type { CtParams } from './workload.ts';
 
-/** The events of Faultlab's own wrappers. An implementation causes them through its `config`. */
+/** The events that Faultlab records when an implementation calls the functions in its `config`. */
 export type CtEvent =
   | { readonly type: 'lied' }
   | { readonly type: 'accused'; readonly reason: string }

@@ -87,7 +87,8 @@ export class Log {
   /** Returns the read-only RPCs. An honest log gives every reader the same entries. */
   protected interfaceFor(_reader: string): CtLog {
     const { entries, rules, durable } = this;
-    // A head over entries that a crash could lose would later contradict the log's other heads.
+    // Sign only entries that are on disk. If a crash lost a signed entry, later tree heads would
+    // contradict this one.
     return this.interfaceOver(entries, rules.signableSize(durable, entries.certificates.length));
   }
 

@@ -71,7 +71,8 @@ export class LyingLog extends Log {
     if (lie === 'stall') this.stallsUntilMs = this.env.monotonic() + STALL_MS;
     if (lie === 'split' || lie === 'twin') this.secret = new Entries(certificates, this.rules);
     if (lie === 'replace' || lie === 'stall') {
-      // With one more entry, the new head does not contradict an old one of the same size.
+      // Add one more entry, so that the new tree head does not have the same size as an old one,
+      // which would expose the lie at once.
       const padding = { name: 'example.org', key: 'owner', serial: 'padding' };
       this.entries = new Entries([...certificates.map(disguised), padding], this.rules);
     }

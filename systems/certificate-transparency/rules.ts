@@ -1,6 +1,6 @@
 import { balancedSplit, type RootPair, type Split } from './merkle.ts';
 
-/** The decisions of the log and its auditors. Known bugs replace them. */
+/** The protocol rules of the log and its auditors. Tests override one of them to inject a bug. */
 export interface CtRules {
   /** The shape of the tree. */
   readonly split: Split;

@@ -141,7 +141,8 @@ export const scenarios: readonly CtScenario[] = [
   scripted(
     'replace',
     'the log overwrites a certificate after the victim has checked its inclusion',
-    // The old tree has six entries. The proof would omit its root if that were a power of two.
+    // Make the old tree six entries long. If its size were a power of two, the proof would omit its
+    // root.
     ['forge', 'forge', 'forge', 'wait', 'replace'],
     [OTHERS_AWAY],
   ),

@@ -111,7 +111,7 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
       }
     });
   },
-  // The monitor is this system's audit.
+  // No final read is needed, because the monitor already reads the whole log.
   audit: () => Promise.resolve(),
   minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
 };

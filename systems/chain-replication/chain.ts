@@ -35,7 +35,10 @@ interface StateCopy extends HistoryPrefix {
   readonly replies: readonly (readonly [client: string, reply: Reply])[];
 }
 
-/** The decisions of a server. Known bugs and the paper's weak variant replace them. */
+/**
+ * The protocol rules of a server. They are overridden to inject bugs, and to build the paper's weak
+ * variant.
+ */
 export interface ChainRules {
   /** Returns true if the server replies to queries (§3). */
   answersQueries(server: ChainServer): boolean;
@@ -75,7 +78,10 @@ export class ChainServer implements Participant {
   private readonly objects = new Map<string, string>();
   /** The last reply to each client, which makes repeated updates harmless (not in the paper). */
   private readonly replies = new Map<string, Reply>();
-  /** Once the history reaches this update, it includes everything that any tail replied to. */
+  /**
+   * The number of the update that this server needs before it may reply. From that update on, its
+   * history includes everything that any tail has replied to.
+   */
   private readyAt = Infinity;
 
   constructor(member: Member, { report }: ChainServerConfig, rules: ChainRules) {
@@ -123,7 +129,10 @@ export class ChainServer implements Participant {
     this.append({ client, reply: { number, value: before }, key, value: before + text });
   }
 
-  /** The first copy may not have reached the tail yet, so the reply must come from there too. */
+  /**
+   * Handles a retransmitted update. The original may not have reached the tail yet, so this reply
+   * must also come from the tail.
+   */
   protected onRepeatedUpdate(client: string, reply: Reply): void {
     this.append({ client, reply, key: undefined, value: '' });
   }
@@ -185,7 +194,10 @@ export class ChainServer implements Participant {
 
   // --- §3.1: failures and new servers -----------------------------------------------------------
 
-  /** Takes the server's place in a new chain. `sent` retransmits to a new successor by itself. */
+  /**
+   * Adopts this server's position in a new chain. `sent` retransmits to a new successor
+   * automatically.
+   */
   adopt({ epoch, members }: View, before: View): void {
     const { name, place } = this.member;
     this.isHead = place === 0;
@@ -230,7 +242,10 @@ export class ChainServer implements Participant {
     member.tell(member.successor, 'yours', history);
   }
 
-  /** Installs the predecessor's state, which it sends if its `Sent` does not reach back enough. */
+  /**
+   * Installs a copy of the predecessor's state. The predecessor sends one if its `Sent` list no
+   * longer has all the updates that this server lacks.
+   */
   private onCopy({ sn, objects, replies }: StateCopy): void {
     if (this.isReady || sn <= this.sn) return;
     this.received.delivered = sn;

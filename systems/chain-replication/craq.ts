@@ -39,7 +39,8 @@ export class CraqServer extends ChainServer {
   private readAt(key: string, sn: number): string {
     const dirty = this.dirtyVersions(key);
     const version = dirty.findLast((update) => update.sn <= sn)?.value;
-    // An update's reply holds the previous value, so the first dirty update holds the clean one.
+    // An update's reply holds the key's previous value, so the first dirty update has the last
+    // committed value.
     return version ?? dirty[0]?.reply.value ?? this.read(key);
   }
 }

@@ -15,7 +15,8 @@ interface ReportedHistory {
 }
 
 /**
- * The chain as the invariants and scenarios see it. It reads nothing but the contract's members.
+ * Observes the chain for the invariants and scenarios. It uses only what the contract defines, so
+ * it works with any implementation.
  */
 export class ChainObserver extends GroupWatch<Participant> {
   private readonly histories = new Map<Member, ReportedHistory>();
@@ -38,7 +39,10 @@ export class ChainObserver extends GroupWatch<Participant> {
   }
 }
 
-/** Stands for the effect of an update that a server received as part of a copy. */
+/**
+ * A placeholder for the effect of an update that a server received in a state copy, and did not
+ * apply itself.
+ */
 const COPIED = 'copied';
 
 function describeEffect({ key, value }: ChainEvent & { type: 'applied' }): string {

@@ -1,6 +1,9 @@
 import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** A chain of three servers. Its one planned operation teaches c0 where the tail is. */
+/**
+ * A chain of three servers. The plan has one operation, from which client c0 learns which server is
+ * the tail.
+ */
 const run: RunSpec = {
   scenario: 'chain/quiet',
   seed: '1',

@@ -6,7 +6,9 @@ import { CraqServer } from './craq.ts';
 
 /** The replaceable parts of chain replication. */
 export interface ChainLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeChainServer: (
     member: Member,
     config: ChainServerConfig,

@@ -64,7 +64,8 @@ export const chainReplication: Pack = defineSystem({
     middle: (_, { observer }) => observer.expendable(1),
     tail: (_, { observer }) => observer.expendable(-1),
   },
-  // The selectors spare the last server that has the state, so chaos can crash several servers.
+  // Chaos may crash several servers, because the fault selectors never pick the last one that has
+  // the state.
   chaos: (stream, params) => ({
     disks: ['perfect'],
     servers: fleet('s', params.servers),

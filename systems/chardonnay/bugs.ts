@@ -4,7 +4,7 @@ import type { ChardonnayLayers } from './layers.ts';
 import type { RangeRecord } from './range.ts';
 import { RangeServer } from './server.ts';
 
-/** The client of CD1. */
+/** The client with the known bug CD1: it reads the epoch before it holds its locks. */
 export class EarlyEpochClient extends ChardonnayClient {
   protected override lockAndReadEpoch(
     attempt: Attempt,

@@ -101,7 +101,10 @@ export class ChardonnayClient implements DatabaseClient {
     this.lockAndReadEpoch(attempt, keys, (epoch) => this.prepare(attempt, epoch));
   }
 
-  /** Reads the epoch while all locks are held, so a later owner of a lock has no earlier epoch. */
+  /**
+   * Acquires the locks and then reads the epoch. This order ensures that a transaction which gets
+   * one of the locks later cannot have an earlier epoch.
+   */
   protected lockAndReadEpoch(
     attempt: Attempt,
     keys: readonly string[],

@@ -7,7 +7,10 @@ export interface LockRequest {
   readonly mode: LockMode;
 }
 
-/** The lease holder that granted the lock and the key's value, or `LOST` if `tx` has ended. */
+/**
+ * The reply to a lock request: the lease holder that granted the lock, and the key's value. It is
+ * `LOST` if the transaction has ended.
+ */
 export type LockReply = { readonly holder: string; readonly value: number } | 'LOST';
 
 /** The part of a transaction that a range logs when it prepares. */

@@ -15,7 +15,10 @@ interface Snapshot {
   readonly values: readonly number[];
 }
 
-/** The system as the checks see it. It reads only events, the store and the contract's members. */
+/**
+ * Observes the system for the checks. It uses only reported events, the transaction store and what
+ * the contract defines, so it works with any implementation.
+ */
 export class ChardonnayObserver {
   readonly layout: Layout;
   /** The latest incarnation of each replica. */

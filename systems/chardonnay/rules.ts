@@ -1,6 +1,6 @@
 import { type LoggedLease, mayGrantLease } from '../parts/leader-lease.ts';
 
-/** The decisions of the protocol, which known bugs replace. */
+/** The protocol rules. Tests override one of them to inject a bug. */
 export interface ChardonnayRules {
   /** Returns true if `holder` may get the lease, after it has read `epoch` from the service. */
   acceptsLease(current: LoggedLease, holder: string, epoch: number): boolean;
@@ -15,7 +15,7 @@ export interface ChardonnayRules {
   waitsFor(epoch: number | undefined, snapshotEpoch: number): boolean;
   /** Returns the keys in the order in which a transaction locks them. */
   order(keys: readonly string[]): string[];
-  /** Returns the epoch that must have started before a snapshot of `epoch` can be read. */
+  /** Returns the epoch that must have started before a snapshot of `epoch` is safe to read. */
   settledBy(epoch: number): number;
 }
 

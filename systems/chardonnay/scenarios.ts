@@ -138,7 +138,8 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'chardonnay/impatient',
     description: "lock requests are so slow that a transaction's earlier locks time out",
-    // The faults select the reference implementation's messages by name.
+    // Not graded, because the faults select messages by the names that the reference implementation
+    // uses.
     isGraded: false,
     defaults: { replicas: 1, clients: 8, keys: 4, thinkMs: 5, giveUpMs: 50 },
     atLeast: { operations: 110, aborts: 20, commits: 50 },

@@ -21,7 +21,10 @@ export class RangeServer implements RangeReplica {
   private readonly lease: LeaderLease;
   private isLeader = false;
   private locks = new LockTable();
-  /** The transactions that have requested locks. The value is the epoch once they prepare. */
+  /**
+   * The transactions that have requested locks here. Each maps to its epoch, or to undefined until
+   * it has prepared.
+   */
   private readonly epochs = new Map<string, number | undefined>();
   /** The transactions that have ended here. Their delayed requests must not lock anything. */
   private readonly ended = new Set<string>();
@@ -39,7 +42,8 @@ export class RangeServer implements RangeReplica {
     this.range.onChange = onChange;
     this.service = serveMachine(env, config.replicas, this.range);
     this.onChange();
-    // The other replicas reply with undefined, which makes the client try the next one.
+    // A replica without the lease replies with undefined, which makes the client try the next
+    // replica.
     env.serve({
       lock: (request: LockRequest) => (this.isLeader ? this.onLock(request) : undefined),
       prepare: (request: PrepareRequest) => (this.isLeader ? this.onPrepare(request) : undefined),
@@ -119,7 +123,8 @@ export class RangeServer implements RangeReplica {
     const [reply, holder] = [new LaterReply<LockReply>(), this.lease.name];
     if (!this.epochs.has(tx)) this.epochs.set(tx, undefined);
     this.locks.claim(tx, key, mode, () => {
-      // The timeout starts with the grant. Otherwise a long queue would never get shorter.
+      // Start the timeout when the lock is granted. If it started with the request, waiting
+      // transactions would time out and retry, and a long queue would never get shorter.
       this.env.setTimer(this.config.giveUpMs, () => this.releaseUnlessPrepared(tx));
       this.load(key, () => reply.answer({ holder, value: this.range.read(key) }));
     });

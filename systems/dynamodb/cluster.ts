@@ -59,9 +59,15 @@ export class TableObserver {
   private readonly t: Pick<Tester<unknown, unknown>, 'count' | 'reveal'>;
   private readonly partitions = new Map<string, DynamoPartition>();
   private readonly ledgers = new Map<string, Ledger>();
-  /** The IDs of writes and the places of reads, in the order in which they took effect. */
+  /**
+   * The serial order: write transactions by ID and read transactions by their reported `place`, in
+   * the order in which they took effect.
+   */
   private readonly order = new Set<string>();
-  /** The client operation to which each reported place belongs, or undefined if it was rejected. */
+  /**
+   * Maps each read's reported `place` to its client operation, or to undefined if the read was
+   * rejected.
+   */
   private readonly reads = new Map<string, string | undefined>();
   private isOrderComplete = true;
 
@@ -100,7 +106,8 @@ export class TableObserver {
     };
     return (steps) =>
       new Promise((resolve) => {
-        // The witness numbers a client's operations without its single gets.
+        // Name the operation as the serial-order check expects. That check does not count single
+        // gets.
         const name = `${env.id}.${isGet(steps) ? started : started++}`;
         const done = (values: readonly (number | null)[], place?: string): void => {
           if (place !== undefined && this.reads.has(place)) this.reads.set(place, name);

@@ -52,7 +52,10 @@ export interface DynamoPartition {
   restore(snapshot: string): void;
   /** Returns the ID of the prepared transaction on each key that has one. */
   pending(): ReadonlyMap<string, string>;
-  /** Optional. Returns a summary that never changes afterwards. It enables two more checks. */
+  /**
+   * Returns a summary of the current state, which must not be modified afterwards. The method is
+   * optional. If it exists, Faultlab runs two more checks.
+   */
   summary?(): PartitionSummary;
 }
 
@@ -64,7 +67,10 @@ export interface PartitionConfig {
 /** Creates an empty partition. It is called again after each crash, followed by `restore`. */
 export type MakeDynamoPartition = (config: PartitionConfig) => DynamoPartition;
 
-/** A read transaction is between its two rounds. `place` is a name that no other read has. */
+/**
+ * Reports that a read transaction is between its two rounds, which is its position in the serial
+ * order. `place` is a unique name for this read.
+ */
 export interface ReadingEvent {
   readonly type: 'reading';
   readonly place: string;

@@ -16,7 +16,7 @@ import type {
   Vote,
 } from './messages.ts';
 
-/** The decisions that the paper states. A known bug may replace one of them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const coordinatorRules = {
   /** Records a decision in the ledger, and then sends the ledger's version to partitions (§3.3). */
   decide: (
@@ -24,7 +24,7 @@ export const coordinatorRules = {
     record: (done: (entry: Entry) => void) => void,
     notify: (entry: Entry) => void,
   ): void => record(notify),
-  /** Returns true if no item was pending in, or changed between, the rounds of a read (§3.4). */
+  /** Returns true if a read transaction's two rounds saw no pending item and no change (§3.4). */
   isUnchanged: (first: readonly Found[], second: readonly Found[]): boolean =>
     [...first, ...second].every(({ isPending }) => !isPending) &&
     first.every(({ lsn }, i) => lsn === second[i]!.lsn),

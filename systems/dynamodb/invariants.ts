@@ -76,7 +76,8 @@ export function capacityCheck(
   routers: number,
 ): (nowMs: number) => Problem | undefined {
   const burst = perSecond + routers * TOKEN_BATCH;
-  // The window with the largest excess starts when the requests last fell behind the capacity.
+  // Track the start of the window with the largest excess. It is the last time at which the number
+  // of requests was below the capacity.
   let fromMs = 0;
   let count = 0;
   return (nowMs) => {

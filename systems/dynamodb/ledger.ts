@@ -10,7 +10,7 @@ export interface LedgerEvent {
   readonly state: Outcome;
 }
 
-/** The name of a probe. */
+/** The name of the probe for a coordinator that resumes a transaction from the ledger. */
 export const TAKEN_ON = 'a coordinator went on with what was open for long';
 
 /**

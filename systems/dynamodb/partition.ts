@@ -21,7 +21,7 @@ export interface PartitionState extends PartitionSummary {
   readonly pending: Readonly<Record<string, PrepareRequest>>;
 }
 
-/** The decisions that the paper states. A known bug may replace one of them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const partitionRules = {
   /** Returns true if a transaction is later than an item's last write (§3.2). */
   isInOrder: (ts: number, last: number): boolean => ts > last,

@@ -105,7 +105,10 @@ const contention: TableScenario = {
   },
 };
 
-/** A deleted item has no `lsn` of its own, so reads rely on that of the partition's last delete. */
+/**
+ * Deletes and recreates items. A deleted item has no log sequence number, so reads must use the
+ * number of the partition's last delete.
+ */
 const comeAndGo: TableScenario = {
   name: 'dynamodb/come-and-go',
   description: 'a writer deletes one item and creates another, and no reader may miss both',
@@ -140,7 +143,10 @@ const comeAndGo: TableScenario = {
   },
 };
 
-/** Rejecting a request is always safe, so no other check finds a table that rejects too much. */
+/**
+ * Checks that a transaction without conflicts succeeds. Rejecting a request is always safe, so no
+ * other check finds a table that rejects too much.
+ */
 const alone: TableScenario = {
   name: 'dynamodb/alone',
   description: 'a single client uses the table without faults, so nothing may be rejected',

@@ -22,7 +22,7 @@ export interface StorageConfig {
   readonly admits?: (() => boolean) | undefined;
 }
 
-/** The name of a probe. */
+/** The name of the probe for a request that finds its item pending. */
 export const FOUND_PENDING = 'somebody asked for an item that was pending for long';
 
 export function servePartition(env: Env, partition: DynamoPartition, config: StorageConfig): void {

@@ -8,7 +8,7 @@ import { REMOVED } from './server.ts';
 export class Application {
   private readonly env: Env;
   private readonly layout: Layout;
-  /** The machine on which it runs, followed by those to which it would move. */
+  /** The machine on which the application runs, followed by its fallback machines in order. */
   private machines: readonly string[];
   private number = 0;
 

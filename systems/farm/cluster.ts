@@ -50,7 +50,10 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
   observer.membership = serveMembership(env, group, layout.machines, makeManager);
 }
 
-/** Starts a machine. One that has lost its memory in a crash only turns its applications away. */
+/**
+ * Starts a machine. After a crash it has lost its memory, so it only rejects its applications'
+ * requests.
+ */
 export function startMachine(env: Env, { layers, observer, report }: Context): void {
   if (env.incarnation > 1) return env.serve({ transact: () => REMOVED });
   const { rules, makeFarmCoordinator } = layers;

@@ -68,7 +68,10 @@ export const primary: SelectReplicas = (replicas) => replicas.slice(0, 1);
 export const backups: SelectReplicas = (replicas) => replicas.slice(1);
 export const allReplicas: SelectReplicas = (replicas) => replicas;
 
-/** A coordinator has told the application of a commit, or has given up an attempt. */
+/**
+ * An event that a coordinator reports: it has notified the application of a commit, or abandoned an
+ * attempt.
+ */
 export interface FarmEvent {
   readonly type: 'outcome';
   readonly tx: string;

@@ -160,7 +160,10 @@ export class Coordinator implements FarmCoordinator {
     this.validate(attempt, () => this.commitBackups(attempt));
   }
 
-  /** Step 2: reads the objects that were only read again, and aborts if any has changed. */
+  /**
+   * Step 2: rereads the objects that the transaction read but did not write, and aborts if any of
+   * them has changed.
+   */
   protected validate(attempt: Attempt, done: () => void): void {
     const onlyRead = [...attempt.readSet].filter(([key]) => !attempt.writeSet.has(key));
     let missing = onlyRead.length;
@@ -198,7 +201,10 @@ export class Coordinator implements FarmCoordinator {
     });
   }
 
-  /** Replies while the lease is valid. Without it, even a read-only transaction may be stale. */
+  /**
+   * Replies to the application only while this machine holds its lease. Without the lease, even a
+   * read-only transaction may have seen stale data.
+   */
   private reply(attempt: Attempt): void {
     const { env, lease } = this.machine;
     const { request, tx, values } = attempt;

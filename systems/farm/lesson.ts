@@ -1,6 +1,9 @@
 import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
-/** `k1` is in r0 (s0, s1), and `k0` is in r1 (s2, s3). Application `cN` runs on machine `sN`. */
+/**
+ * Key `k1` is in region r0 (on s0 and s1), and `k0` is in r1 (on s2 and s3). Application `cN` runs
+ * on machine `sN`.
+ */
 const run: Lesson['run'] = {
   scenario: 'farm/quiet',
   seed: '1',

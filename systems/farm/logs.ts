@@ -36,8 +36,9 @@ export class Logs {
   private readonly unprocessed: [entry: Entry, from: string][] = [];
 
   /**
-   * @param lease acknowledgements count only while it is held. Otherwise the other machines may
-   * have removed this one, and their CPUs ignore what their network cards still acknowledge (§5.2)
+   * @param lease this machine's lease. Acknowledgements count only while it is held. Without it,
+   *   the other machines may have removed this one, and their CPUs then ignore records that their
+   *   network cards still acknowledge (§5.2)
    * @param onStored called when there may be a record for the CPU
    */
   constructor(

@@ -7,8 +7,9 @@ import type { Region } from './region.ts';
 import type { Server } from './server.ts';
 
 /**
- * The system as the checks see it. It reads the parts that Faultlab provides to every
- * implementation, and of the coordinator only its events and the contract's members.
+ * Observes the system for the checks. It reads the parts that Faultlab provides. From the
+ * coordinator it uses only reported events and what the contract defines, so it works with any
+ * implementation.
  */
 export class FarmObserver {
   readonly layout: Layout;
@@ -47,7 +48,10 @@ export class FarmObserver {
     return this.layout.regions.some((region) => this.liveReplicasOf(region).length === 0);
   }
 
-  /** Returns a region's live replica at a position, unless it is the last replica of any region. */
+  /**
+   * Returns the live replica at `position` in a region, for a fault to crash. Returns undefined if
+   * that machine is the last replica of any region.
+   */
   expendableReplica(region: string, position: number): string | undefined {
     const machine = this.liveReplicasOf(region)[position];
     const isNeeded = this.layout.regions.some((other) => {
@@ -95,7 +99,10 @@ export const allOrNothing: EventInvariant<FarmEvent, FarmObserver> = {
     },
 };
 
-/** Asserts that the audit succeeded, and that all transactions then end on equal replicas. */
+/**
+ * Asserts that the final reads succeeded, that all transactions then finish, and that the replicas
+ * of each region have the same objects.
+ */
 export async function expectRecovered(
   t: Pick<Tester<unknown, unknown>, 'history' | 'sleep' | 'expect' | 'expectInTime'>,
   observer: FarmObserver,

@@ -82,7 +82,10 @@ export class Recovery {
     else this.waiting.push([request, from]);
   }
 
-  /** Step 6: sends the region's vote, which is the strongest record that any replica has. */
+  /**
+   * Step 6: sends the region's vote, which is the most advanced record that any of its replicas
+   * has.
+   */
   private vote({ tx, coordinator, regions, region }: VoteRequest, to: string): void {
     const { known, truncated } = this.machine.regions.get(region)!;
     const vote = truncated.has(tx) ? 'truncated' : (known.get(tx)?.seen ?? 'unknown');

@@ -4,7 +4,9 @@ import { type FarmRules, farmRules } from './rules.ts';
 
 /** The replaceable parts of FaRM. */
 export interface FarmLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeFarmCoordinator: (machine: FarmMachine, rules: FarmRules) => FarmCoordinator;
   readonly rules: FarmRules;
 }

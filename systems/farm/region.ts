@@ -2,7 +2,10 @@
 import type { ObjectRead, WriteRecord } from './contract.ts';
 import { type FarmRules, PROGRESS, type Progress } from './rules.ts';
 
-/** A transaction that a replica has not truncated, with the strongest record that it has seen. */
+/**
+ * A transaction that a replica has not truncated, with the most advanced record that the replica
+ * has seen for it.
+ */
 interface KnownTransaction {
   readonly record: WriteRecord;
   readonly seen: Progress;
@@ -76,7 +79,10 @@ export class Region {
     return this.locks.get(key) ?? [];
   }
 
-  /** Stores a record, and keeps the strongest progress that its transaction has had. */
+  /**
+   * Stores a record. If the transaction is already known, the more advanced of the two states is
+   * kept.
+   */
   learn({ record, seen }: KnownTransaction): void {
     const { tx } = record;
     if (this.truncated.has(tx)) return;
@@ -124,7 +130,10 @@ export class Region {
     return { region, known: [...known.values()], truncated: [...truncated] };
   }
 
-  /** Merges another replica's state. A transaction that it has truncated has ended everywhere. */
+  /**
+   * Merges another replica's state into this one. A transaction that the other replica has
+   * truncated has ended everywhere.
+   */
   adopt({ known, truncated }: RegionState): void {
     for (const tx of truncated) this.truncate(tx);
     for (const one of known) this.learn(one);

@@ -7,7 +7,7 @@ export type Progress = (typeof PROGRESS)[number];
 /** A region's vote on a recovering transaction (§5.3, step 6). */
 export type Vote = Progress | 'truncated' | 'unknown';
 
-/** The decisions that the paper states. Known bugs replace them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export interface FarmRules {
   /** Returns true if an object that was only read is still valid (§4, step 2). */
   isValid(before: ObjectRead, now: ObjectRead): boolean;

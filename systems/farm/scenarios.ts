@@ -30,7 +30,10 @@ export const crashPoints: readonly string[] = [
   'primary:opened',
 ];
 
-/** Runs the final audit and the checks of recovery. Unlike in chaos, a lost region is no excuse. */
+/**
+ * Runs the final reads and the checks of recovery. The chaos scenario tolerates a region that has
+ * lost all replicas, but here that is a failure.
+ */
 const run: NonNullable<FarmScenario['run']> = async (t, cluster) => {
   await cluster.audit();
   await expectRecovered(t, cluster.observer);
@@ -75,7 +78,8 @@ function planFailures(stream: DrawStream, params: Params): Plan {
     const extraMs: [number, number] = [0, random.pick([50, 500])];
     return { id: type, kind: 'delay', atMs: 0, untilMs: 1500, types: [type], extraMs };
   });
-  // Machines learn of a configuration at different times, but none loses its lease through that.
+  // Machines learn of a new configuration at different times. The delay is too short to make any of
+  // them lose its lease.
   const extraMs: [number, number] = [0, params.leaseMs / 2];
   delays.push({ id: 'news', kind: 'delay', atMs: 0, types: ['ask.reply'], extraMs });
   // A recovering primary may crash before its backups have received its state.
@@ -89,7 +93,8 @@ function planFailures(stream: DrawStream, params: Params): Plan {
   const crashes = victims.map((node): FaultAction => {
     const crash = { id: `crash ${node}`, atMs: nextMs, node };
     const [point, isAtPoint] = [random.pick(crashPoints), random.chance(1, 2)];
-    // The next crash is simultaneous, before the detection, during the recovery, or after it.
+    // The next crash happens at the same time, before this one is detected, during the recovery, or
+    // after the recovery.
     nextMs += random.pick([0, 20, 150, 300]);
     if (!isAtPoint) return { ...crash, kind: 'crash' };
     return { ...crash, kind: 'crash-point', point, downMs: 600 };
@@ -98,7 +103,10 @@ function planFailures(stream: DrawStream, params: Params): Plan {
   return { clients, faults: [...delays, ...slowCpus, ...crashes] };
 }
 
-/** Crashes replicas while slow links keep the records of a commit from some of the survivors. */
+/**
+ * Crashes replicas while slow links delay a commit's records, so that only some survivors have
+ * them.
+ */
 function planHalfKnown(stream: DrawStream, params: Params): Plan {
   const random = stream('failures');
   const layout = layoutOf(params);
@@ -129,7 +137,8 @@ function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
   const layout = layoutOf(params);
   const primary = initialReplicasOf(layout, layout.regionOf('k0'))[0]!;
   const random = stream('cut');
-  // After its one long pause, the application returns when the others have already reconfigured.
+  // The application pauses once, for so long that the other machines have reconfigured when it
+  // resumes.
   const pauseAt = driftPpm === 0 ? random.below(120) : Infinity;
   const reads = Array.from({ length: 300 }, (_, i) => {
     return { op: 'read', steps: [{ key: 'k0' }], thinkMs: i === pauseAt ? 700 : 5 };
@@ -212,7 +221,8 @@ export const scenarios: readonly FarmScenario[] = [
     name: 'farm/slow-clock',
     description: "a cut-off primary's clock runs at half speed, so it overestimates its lease",
     expect: 'violation',
-    // The lease is long enough for the others to write before the slow clock ends it.
+    // Use a long lease, so that the other machines have time to write before the lease expires on
+    // the cut-off machine's slow clock.
     defaults: { leaseMs: 800 },
     plan: (stream, params) => planCutOff(stream, params, -500_000),
     run,

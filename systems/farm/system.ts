@@ -83,7 +83,8 @@ export const farm: Pack = defineSystem({
     'primary of r1': (_, { observer }) => observer.expendableReplica('r1', 0),
     'backup of r1': (_, { observer }) => observer.expendableReplica('r1', 1),
   },
-  // The selectors spare the last replica of each region, so chaos can crash several machines.
+  // Chaos may crash several machines, because the fault selectors never pick a region's last
+  // replica.
   chaos: (_, params) => ({
     profiles: ['lan', 'madsim'],
     disks: ['perfect'],

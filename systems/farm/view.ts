@@ -58,7 +58,8 @@ function readRegions({ params, messages }: ClusterState<Shown>): ShardOwners {
 }
 
 /**
- * The records of a commit, each with whether it needs the receiver's CPU before it can continue.
+ * The records of a commit. Each says whether the commit must wait for the receiver's CPU to process
+ * it.
  */
 const COMMIT_STEPS = {
   LOCK: true,

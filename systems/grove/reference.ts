@@ -6,7 +6,9 @@ import { type GroveRules, groveRules } from './rules.ts';
 
 /** The replaceable parts of Grove's store. */
 export interface GroveLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeGroveReplica: (env: Env, config: ReplicaConfig, rules: GroveRules) => unknown;
   readonly rules: GroveRules;
   /** Chooses the replica to which a client sends a read. */

@@ -216,7 +216,10 @@ export class Replica {
     return this.store.state;
   }
 
-  /** A commit needs every replica, so the epoch can commit nothing beyond a sealed one's state. */
+  /**
+   * Stops accepting operations in this epoch. A commit needs every replica, so the epoch can no
+   * longer commit anything that this replica lacks.
+   */
   protected seal(): void {
     this.isSealed = true;
     this.config.report({ type: 'stopped', epoch: this.epoch });

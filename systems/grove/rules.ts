@@ -1,7 +1,10 @@
 import type { Interval } from '../../sim/index.ts';
 import type { Version } from './store.ts';
 
-/** The decisions of the replicas and the configuration service. Known bugs replace them. */
+/**
+ * The protocol rules of the replicas and the configuration service. Tests override one of them to
+ * inject a bug.
+ */
 export interface GroveRules {
   /** Returns the index of the operation that must be committed before a read may reply. */
   readsAfter(version: Version): number;

@@ -57,7 +57,8 @@ const changes: GroveScenario = {
     });
     return {
       disk: 'lossy',
-      // A client that only reads keeps using old servers, because no write of its own fails.
+      // A client that only reads keeps using the old servers, because only a failed write would
+      // make it look up the new ones.
       clients: groveWorkload.drawClients(stream, params, { hasReader: true }),
       faults: [
         { id: 'twice', kind: 'duplicate', atMs: 0, ppm: 500_000, laterMs: [1, 200] },
@@ -72,7 +73,8 @@ const changes: GroveScenario = {
 function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: number) {
   const clients = drawClients(stream, params.clients, (random, i) => {
     if (i === 0) return drawTexts(random, ['get'], { keys: 1, operations: 500, thinkMs: 5 });
-    // No write is in progress during the cut, because the replica's reads would wait for it.
+    // Make sure that no write is in progress at the cut. The replica's reads would otherwise block
+    // on it.
     const [first, ...others] = drawTexts(random, ['append'], { ...params, keys: 1 });
     return [{ ...first!, thinkMs: 400 }, ...others];
   });

@@ -76,8 +76,8 @@ export class Connection {
 
   /**
    * Handles an acknowledgement.
-   * @returns false if the other end has restarted. A duplicate of the first segment has then opened
-   *   a new connection there, which lacks the segments that were acknowledged earlier
+   * @returns false if the other end has restarted. In that case, a duplicate of the first segment
+   *   has opened a new connection there, which lacks the segments that were acknowledged earlier
    */
   acknowledge({ sn, life }: Acknowledgement): boolean {
     this.peerIncarnation ??= life;
@@ -116,7 +116,8 @@ export class Connections {
     env.receive({
       segment: (segment: Segment, from) => {
         const { connection: id, sn } = segment;
-        // An unknown connection with a later segment has been closed, or was lost in a crash.
+        // Only the first segment opens a connection. A later segment of an unknown connection
+        // belongs to one that was closed, or lost in a crash.
         if (!this.open.has(id) && sn === 1 && accept !== undefined) {
           this.add(
             id,

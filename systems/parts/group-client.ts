@@ -37,9 +37,13 @@ export interface Texts {
   append(key: string, text: string): Promise<string>;
 }
 
-/** A request may pass several members, so clients wait longer than members do. */
+/**
+ * A request may pass through several members, so a client's timeout is this many times a member's.
+ */
 const TIMEOUT_FACTOR = 3;
-/** More requests than any incarnation of a client makes. */
+/**
+ * The size of each incarnation's range of request numbers. No incarnation makes this many requests.
+ */
 const REQUESTS = 1_000_000_000;
 
 /**

@@ -52,13 +52,16 @@ export class LeaderLease {
 
   /**
    * The name under which this replica requests the lease. It changes with every restart and
-   * resignation. A replica that has lost its memory must therefore wait for its own old lease.
+   * resignation, so a replica that has lost its memory must wait until its own old lease has
+   * expired.
    */
   get name(): string {
     return this.currentName;
   }
 
-  /** Returns true if the log, as far as this replica has applied it, names it as the holder. */
+  /**
+   * Returns true if this replica holds the lease, according to the log entries that it has applied.
+   */
   isHeld(): boolean {
     return this.host.logged().holder === this.currentName;
   }

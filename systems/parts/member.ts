@@ -73,7 +73,8 @@ export class Member {
   tell<Message extends InEpoch>(node: string | undefined, type: string, message: Message): void {
     if (node === undefined) return;
     const { epoch } = this.view;
-    // Only a retransmission can be from an earlier epoch. Copying every message would be slow.
+    // Copy the message to update its epoch only if necessary, because copying is slow. Only a
+    // retransmission can have an earlier epoch.
     this.env.send(node, type, message.epoch === epoch ? message : { ...message, epoch });
   }
 
@@ -127,7 +128,8 @@ export function participate<P extends Participant>(
       member.follow(view);
       participant.adopt(view, before);
     } else if (before.epoch > 0 || view.newcomer === undefined) {
-      // If no other node is joining, this one was removed before it learned that it had joined.
+      // The view has no newcomer, so this node must have joined and been removed before it learned
+      // of either.
       member.follow(NO_VIEW);
       member = enrol();
       participant = make(member);

@@ -130,7 +130,10 @@ export class Membership extends JsonMachine<State> {
     return newcomer === undefined ? members : [...members, newcomer];
   }
 
-  /** Assumes that every member has just been granted a lease, which is the safe guess. */
+  /**
+   * Treats every member as if it had just renewed its lease. This is safe when the true times are
+   * unknown.
+   */
   private hearAll(): void {
     for (const member of this.all()) this.heardAt.set(member, this.now());
   }

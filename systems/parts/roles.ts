@@ -9,8 +9,9 @@ export interface GroupWatchOptions {
 }
 
 /**
- * A scenario's view of a group with changing membership. Invariants use it to find a member's
- * neighbours, and selectors use it to crash members without destroying the last copy of the state.
+ * Observes a group with changing membership for a scenario. Invariants use it to find a member's
+ * neighbours, and fault selectors use it to crash members without destroying the last copy of the
+ * state.
  */
 export class GroupWatch<P extends Participant> {
   readonly group: Group;

@@ -25,7 +25,7 @@ export function isMajority(count: number, servers: number): boolean {
   return count > servers / 2;
 }
 
-/** The decisions that the paper states. A known bug may replace one of them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const consensusRules = {
   /** Phase 1(b): returns true if the acceptor may promise to accept no proposal below `n`. */
   promises: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) > 0,

@@ -96,7 +96,8 @@ export const duel: Figure = {
       name: 'two proposers',
       set: { proposers: 2 },
       tolerance: 0,
-      // Only these waits are always longer than the 30 ms in which the loser learns the value.
+      // Only these points are checked. Shorter waits can end within the 30 ms
+      // that the losing proposer needs to learn the value.
       judged: [80, 160],
       points: [2, 5, 10, 20, 40, 80, 160].map((waitMs) => [waitMs, 2] as const),
     },

@@ -50,8 +50,9 @@ export class PaxosObserver {
 const keyOf = (seq: number, n: ProposalNumber): string => `${seq} ${n.join('.')}`;
 
 /**
- * Condition P2c. Some majority that has promised `n` has accepted nothing, or its highest-numbered
- * accepted proposal has the proposed value. This finds a bug before a second value is chosen.
+ * Checks condition P2c for each proposal `n`. There must be a majority that has promised `n`, and
+ * that either has accepted nothing or whose highest-numbered accepted proposal has the same value.
+ * This finds a bug before a second value is chosen.
  */
 const safeProposals: Invariant = {
   name: 'a majority allows each proposal',
@@ -89,7 +90,10 @@ function isAllowed(
   });
 }
 
-/** Condition P2. It also fills {@link PaxosObserver.chosen}. */
+/**
+ * Checks condition P2: only one value is chosen per instance. It also fills
+ * {@link PaxosObserver.chosen}.
+ */
 const oneValueChosen: Invariant = {
   name: 'one value is chosen',
   needs: ['accepted'],
@@ -133,7 +137,7 @@ const onlyChosenLearned: Invariant = {
     },
 };
 
-/** Condition P1a. A promise binds its acceptor across restarts too (§2.5). */
+/** Checks condition P1a: an acceptor keeps its promises, even across restarts (§2.5). */
 function promisesBind(name: string, type: 'promised' | 'accepted'): Invariant {
   return {
     name,

@@ -5,7 +5,9 @@ import { Store, type StoreConfig } from './store.ts';
 
 /** The replaceable parts of Paxos. */
 export interface PaxosLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makePaxosPeer: (env: Env, config: PaxosConfig, rules: PaxosRules) => PaxosPeer;
   readonly rules: PaxosRules;
   readonly makeStore: (env: Env, config: StoreConfig) => Store;

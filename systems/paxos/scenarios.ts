@@ -109,7 +109,8 @@ export const scenarios: readonly PaxosScenario[] = [
     atLeast: { operations: 20 },
     async run(t, cluster) {
       await cluster.healAndFinish(0);
-      // Every server now proposes again, so its `done` value can travel on its own requests.
+      // Make every server propose again, because a server's `done` value only travels with its own
+      // messages.
       await readAtEveryServer(t, 'second reader');
       await t.sleep(FORGET_MS);
       for (const [id, peer] of cluster.observer.peers) {

@@ -41,7 +41,10 @@ function formatValue(value: unknown): string {
   return `${client}: ${text === undefined ? 'get' : 'append to'} ${key}`;
 }
 
-/** Returns one colour per client, whose number a formatted value starts with. Colour 0 is grey. */
+/**
+ * Returns the colour of the client that proposed a value. A formatted value starts with the
+ * client's number. Colour 0 is skipped because it is grey.
+ */
 const colorOf = (value: string): number => 1 + Number(/\d+/.exec(value)?.[0] ?? 0);
 
 /** Returns the highest instance for which any server has reported an event. */

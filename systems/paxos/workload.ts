@@ -71,7 +71,7 @@ export const proposalWorkload: Workload<ClientLoad, Proposer> = {
       }
     });
   },
-  // `readAtEveryServer` reads the final state, from each server separately.
+  // No final read is needed here, because `readAtEveryServer` reads the state from each server.
   audit: async () => {},
   minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
 };
@@ -93,7 +93,8 @@ export async function readAtEveryServer(
       proposalWorkload.addClient(t, { ...reader, intents: proposals }, connect);
     }
   }
-  // A proposer may just have started its longest wait, and a server may have missed every instance.
+  // Allow plenty of time. A proposer may just have started its longest wait, and a server may have
+  // missed every instance.
   const ms = Math.max(2000, 100 * waitMs);
   await t.expectDone('every server learns what was chosen', ms, t.clientsDone(), () => ({
     message: `a server has not caught up ${ms} ms after the clients finished`,

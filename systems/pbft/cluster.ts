@@ -1,4 +1,7 @@
-/** The setup of a run: the keys, the liars, and the creation of replicas and clients. */
+/**
+ * Sets up a run: the signing keys, the Byzantine replicas ("liars"), the correct replicas and the
+ * clients.
+ */
 import { z } from 'zod';
 import { type EventSource, fleet, type Report, type Tester } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
@@ -45,7 +48,10 @@ export class PbftObserver {
     );
   }
 
-  /** Starts a replica. The events of a liar are discarded, because they prove nothing. */
+  /**
+   * Starts a replica. Events that a Byzantine replica reports are discarded, because they prove
+   * nothing.
+   */
   startReplica(env: Env, { makePbftReplica, rules }: PbftLayers, report: Report<PbftEvent>): void {
     const { group } = this;
     const { timeoutMs, repeatMs } = this.t.params;

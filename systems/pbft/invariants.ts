@@ -99,8 +99,9 @@ const oneDigestProposed: Invariant = {
 };
 
 /**
- * Returns an invariant for the end of a phase. A quorum of 2f + 1 includes f + 1 correct replicas,
- * so that many must have completed the previous phase. Only one digest may complete this one.
+ * Returns an invariant that checks a replica which completes a phase. A quorum of 2f + 1 includes f
+ * + 1 correct replicas, so at least f + 1 must have completed the previous phase. Also, only one
+ * digest may complete this phase.
  */
 function phaseInvariant(
   name: string,

@@ -46,7 +46,7 @@ export function lying(env: Env, lies: readonly Lie[], group: Group, sign: Sign):
     receive,
     send: (to: string, type: string, message: unknown) =>
       sendAll(to, replaced(type, message) ?? [[type, message]]),
-    // The views keep showing the node as a liar.
+    // Ignore the replica's own display fields, so that the viewer keeps showing it as Byzantine.
     show: () => {},
   });
 }
@@ -59,7 +59,7 @@ class Liar {
   private readonly requests: Signed<messages.Request>[] = [];
   /** The pre-prepares that the liar has received. */
   private readonly received: Proposal[] = [];
-  /** The liar's second pre-prepare for each view and number. */
+  /** The conflicting pre-prepare that the liar has invented for each view and sequence number. */
   private readonly proposals = new Map<string, Proposal>();
   private readonly viewChanges: Signed<messages.ViewChange>[] = [];
   /** The liar's messages that start each view. All replicas get the same ones. */
@@ -74,7 +74,10 @@ class Liar {
     this.proofs = new Proofs(group, pbftRules);
   }
 
-  /** Signs a message twice in the liar's name, and adds forgeries in the names of `others`. */
+  /**
+   * Returns a message signed twice by the liar, plus forged copies that claim to come from
+   * `others`.
+   */
   private inNamesOf<T>(others: readonly string[], type: string, content: T): Signed<T>[] {
     const own = this.sign(type, content);
     return [own, this.sign(type, content), ...others.map((by) => ({ ...own, by }))];
@@ -92,7 +95,9 @@ class Liar {
 
   // --- two-faced --------------------------------------------------------------------------------
 
-  /** Gives one number to two requests. A receiver gets either pre-prepare, or both. */
+  /**
+   * Assigns one sequence number to two requests. A receiver gets one of the pre-prepares, or both.
+   */
   prePrepare(message: unknown): readonly Outgoing[] {
     const honest = message as Proposal;
     const { view, n, digest } = honest.content;
@@ -115,7 +120,10 @@ class Liar {
     return { view, n, digest: random.pick([right, right, other ?? right]), request };
   }
 
-  /** Votes for whatever the sender voted for, and sometimes sends pre-prepares out of turn. */
+  /**
+   * Sends each replica a vote that matches that replica's own, and sometimes sends pre-prepares
+   * although the liar is not the primary.
+   */
   agree(type: string, message: unknown, from: string): readonly Outgoing[] {
     const { random } = this.env;
     if (type === 'request') return this.invent(message as Signed<messages.Request>);

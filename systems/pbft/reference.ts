@@ -5,7 +5,10 @@ import { type PbftRules, pbftRules } from './rules.ts';
 
 /** The replaceable parts of PBFT. */
 export interface PbftLayers {
-  /** The contract's export. Only the reference implementation and the client use `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation and the client
+   * use `rules`.
+   */
   readonly makePbftReplica: (env: Env, config: PbftConfig, rules: PbftRules) => object;
   readonly rules: PbftRules;
 }

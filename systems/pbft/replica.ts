@@ -267,7 +267,8 @@ export class Replica {
     if (rules.count(later) > group.f) {
       return this.startViewChange(Math.min(...later.map(({ content }) => content.view)));
     }
-    // A replica in a later view also counts, because its view change for this one may be lost.
+    // Also count replicas that have moved on to a later view, because their view change for this
+    // view may have been lost.
     if (!isChanging || rules.count(all) <= 2 * group.f) return;
     this.timer.start();
     const others = all.filter(({ by, content }) => by !== this.env.id && content.view === view);

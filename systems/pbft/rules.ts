@@ -1,6 +1,6 @@
 import type { Signed } from '../parts/signatures.ts';
 
-/** The decisions that the paper states. A known bug may replace one of them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const pbftRules = {
   /** Returns the number of different senders. A replica that repeats itself counts once. */
   count: (messages: readonly Signed<unknown>[]): number =>

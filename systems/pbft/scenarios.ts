@@ -22,7 +22,10 @@ function pbft(scenario: PbftScenario): PbftScenario {
   return { atLeast: { operations: 75 }, run: healToLan, ...scenario };
 }
 
-/** Draws liars, each with some of `lies`. Shrinking removes a lie like any other intent. */
+/**
+ * Draws the Byzantine replicas, each with some of `lies`. A lie is stored as a planned operation,
+ * so shrinking can remove it.
+ */
 export function drawLiars(
   stream: DrawStream,
   { f }: GroupParams,
@@ -107,7 +110,10 @@ const behind = pbft({
   }),
 });
 
-/** A replica crashes at each point, on a random one of its first this many visits. */
+/**
+ * The crash points. For each one, a replica crashes on a random one of its first N visits, where N
+ * is the value given here.
+ */
 const POINTS = {
   'replica:before-save': 40,
   'replica:before-view': 3,
@@ -119,7 +125,8 @@ const POINTS = {
 const crashPoints = pbft({
   name: 'pbft/crash-points',
   description: 'replicas crash at the named crash points, and recover from their disks',
-  // Naming crash points is optional, and without them too few crashes happen.
+  // Not graded, because an implementation need not name its crash points, and too few crashes
+  // happen without them.
   isGraded: false,
   atLeast: { operations: 75, crashes: 5 },
   plan(stream, params) {

@@ -4,7 +4,10 @@ import type { Reply, Request } from './messages.ts';
 
 interface State {
   readonly texts: Record<string, string>;
-  /** The last reply to each client. It is replicated, because all replicas must repeat the same. */
+  /**
+   * The last reply to each client. It is part of the replicated state, because all replicas must
+   * give the same reply to a repeated request.
+   */
   readonly replies: Record<string, Omit<Reply, 'view'>>;
 }
 

@@ -1,4 +1,4 @@
-/** What a replica offers to its extensions, and what a node offers to its replicas. */
+/** The interfaces between a node and its replicas, and between a replica and its extensions. */
 import type { Input } from '../../raft/core/input.ts';
 import type { State } from '../../raft/core/state.ts';
 import type { Env } from '../../sim/index.ts';
@@ -6,7 +6,7 @@ import type { Entry, LoggedConfiguration } from './configuration.ts';
 import type { Outcome, RaftNodeConfig } from './contract.ts';
 import type { ExtensionRules } from './rules.ts';
 
-/** What the replicas of one node share. */
+/** The state and functions that all replicas of one node share. */
 export interface NodeContext {
   readonly env: Env;
   readonly config: RaftNodeConfig;
@@ -17,7 +17,7 @@ export interface NodeContext {
   requestRound(group: number): void;
 }
 
-/** One group's replica, as its elections and its leadership see it. */
+/** The interface of one group's replica that the code for elections and leadership uses. */
 export interface ReplicaContext {
   readonly node: NodeContext;
   readonly id: string;

@@ -11,7 +11,10 @@ export class Elections {
   private readonly restartedAt: number;
   private heardLeaderAt = -Infinity;
   private timerStartedAt = 0;
-  /** The length of the current timeout. It is drawn only once the shortest one has passed. */
+  /**
+   * The length of the current election timeout. It is drawn lazily, once the minimum timeout has
+   * passed.
+   */
   private timeoutMs: number | undefined;
   /** The servers that have granted the current pre-vote. Undefined if none is in progress. */
   private preVotes: Set<string> | undefined;
@@ -69,7 +72,8 @@ export class Elections {
     for (const voter of configuration.voters.filter((one) => one !== id)) {
       node.call(voter, 'PreVote', args, (reply: RequestVoteReply) => {
         if (reply.voteGranted) count(voter);
-        // Otherwise the only server with a complete log could be stuck in too low a term.
+        // Adopt the higher term of a rejection. Otherwise the only server with a complete log could
+        // be stuck in too low a term.
         else if (node.rules.adoptsTermOfRejection()) this.replica.observeTerm(reply.term);
       });
     }

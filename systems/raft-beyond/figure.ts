@@ -3,7 +3,7 @@ import type { Figure, Tester } from '../../harness/index.ts';
 import type { RaftScenario } from './scenarios.ts';
 import { makeAdministrator, makeClient, type RaftParams } from './workload.ts';
 
-/** All groups have elected their leaders and committed their first entries by then. */
+/** The time by which all groups have elected their leaders and committed their first entries. */
 const SETTLED_MS = 1000;
 
 /** Counts the messages of idle groups for one second. */

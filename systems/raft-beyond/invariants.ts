@@ -59,7 +59,10 @@ const electionSafety: RaftInvariant = {
   },
 };
 
-/** An index and a term identify an entry, so the terms of applied entries must agree. */
+/**
+ * Checks that all nodes apply the same entries. An index and a term identify an entry, so it is
+ * enough to compare the terms.
+ */
 const stateMachineSafety: RaftInvariant = {
   name: 'State Machine Safety',
   needs: ['applied'],

@@ -83,7 +83,8 @@ class LabService implements Service {
   restore(_index: number, counted: string): void {
     const [commands, snapshot] = JSON.parse(counted) as CountedSnapshot;
     this.logIndexes.clear();
-    // The snapshot may add only empty entries, and the service must not get an index twice.
+    // Skip a snapshot that adds only empty entries, because the service must not get an index
+    // twice.
     if (commands === this.commands) return;
     this.commands = commands;
     const term = this.replica.state.log.snapshotTerm;

@@ -10,11 +10,14 @@ const MAX_ROUNDS = 10;
 interface Change {
   readonly server: string;
   readonly done: (outcome: Outcome) => void;
-  /** Set while a learner is catching up. Each round ends at the log's end as of its start. */
+  /**
+   * Set while a learner is catching up. A round ends when the learner has all entries that the log
+   * had at the start of the round.
+   */
   round?: { readonly number: number; readonly lastIndex: number; readonly startedAt: number };
 }
 
-/** What the changes need to know about the leader. */
+/** The leader's state that membership changes depend on. */
 interface LeaderState {
   readonly transfer: { readonly isInProgress: boolean };
   isReachable(server: string, nowMs: number): boolean;
@@ -85,7 +88,9 @@ export class MembershipChanges {
     if (!configuration.voters.includes(replica.id)) replica.stepDown();
   }
 
-  /** The next leader may still commit the change, so its outcome is unknown. */
+  /**
+   * Ends the pending change with an unknown outcome, because the next leader may still commit it.
+   */
   end(): void {
     this.finish({ status: 'retry' });
   }
@@ -109,7 +114,10 @@ export class MembershipChanges {
     change.round = { number, lastIndex: state.log.lastIndex, startedAt: node.env.monotonic() };
   }
 
-  /** A round that is shorter than an election timeout shows that the learner can keep up. */
+  /**
+   * Advances a learner's catch-up. The learner is ready once a round takes less than an election
+   * timeout.
+   */
   private continueCatchUp(change: Change): void {
     const { server, round } = change;
     const { env, config } = this.replica.node;

@@ -5,7 +5,9 @@ import { type ExtensionRules, extensionRules } from './rules.ts';
 
 /** The replaceable parts of production Raft. */
 export interface RaftNodeLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeRaftNode: (env: Env, config: RaftNodeConfig, rules: ExtensionRules) => RaftNode;
   readonly rules: ExtensionRules;
 }

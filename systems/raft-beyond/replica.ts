@@ -109,7 +109,8 @@ export class Replica implements ReplicaContext {
 
   observeTerm(term: number): void {
     if (term <= this.state.currentTerm) return;
-    // The core adopts the term of any reply. This one has no other effect.
+    // Feed the core a dummy reply. The core adopts the term of any reply, and this one has no other
+    // effect.
     const args = { term: 0, candidateId: this.state.me, lastLogIndex: 0, lastLogTerm: 0 };
     const reply = { term, voteGranted: false };
     this.step({ type: 'Reply', method: 'RequestVote', from: this.state.me, args, reply });
@@ -189,7 +190,10 @@ export class Replica implements ReplicaContext {
     for (const { index, read } of this.waitingReads.splice(0)) this.afterApplied(index, read);
   }
 
-  /** The core addresses every node. Only voters get vote requests, and only members get the log. */
+  /**
+   * Sends a request of the core, which addresses every node. Vote requests go only to voters, and
+   * log entries only to members.
+   */
   private send({ to: index, method, args }: Request): void {
     const { node, group, configuration, elections } = this;
     const to = node.config.nodes[index]!;

@@ -1,6 +1,9 @@
 import type { Configuration } from './contract.ts';
 
-/** The decisions that the extensions add to those of the lab's Raft. Known bugs replace them. */
+/**
+ * The protocol rules that the extensions add to those of the lab's Raft. Tests override one of them
+ * to inject a bug.
+ */
 export interface ExtensionRules {
   /**
    * Returns true if a leader may append a configuration (§4.1). Without an entry of its own term, a
@@ -22,7 +25,10 @@ export interface ExtensionRules {
   ignoresCandidates(sinceLeaderMs: number, sinceRestartMs: number, electionMs: number): boolean;
   /** Returns true if a leader may use its lease. `TimeoutNow` overrides the followers' promises. */
   mayUseLease(hasSentTimeoutNow: boolean): boolean;
-  /** Returns the commit index for a heartbeat, which has no consistency check to protect it. */
+  /**
+   * Returns the commit index to send in a heartbeat. Heartbeats have no consistency check, so it
+   * must not exceed what the follower is known to have.
+   */
   heartbeatCommitIndex(commitIndex: number, matchIndex: number): number;
   /**
    * Returns true if a leader stays in office. It must hear from a majority (check-quorum, §6.2).

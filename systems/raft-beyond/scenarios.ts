@@ -329,7 +329,7 @@ const slowClock: RaftScenario = {
     "the clocks drift by 50% instead of 10%, so a cut-off leader's lease reads are stale",
   expect: 'violation',
   defaults: { ...THREE_NODES, reads: 'lease', electionMs: 1000 },
-  // Let the run continue until a client sees the stale value.
+  // Disable the invariants, so that the run continues until a client sees the stale value.
   invariants: [],
   plan: (stream) => ({
     profile: 'steady',

@@ -11,7 +11,10 @@ interface Attempt {
 
 /** The transfers of one leader. During a transfer, the leader appends nothing to its log. */
 export class Transfer {
-  /** Stays true for the whole term, because the message may arrive after the transfer is over. */
+  /**
+   * True once `TimeoutNow` has been sent. It stays true for the whole term, because the message may
+   * arrive after the transfer is over.
+   */
   hasSentTimeoutNow = false;
   private readonly replica: ReplicaContext;
   private attempt: Attempt | undefined;
@@ -54,7 +57,10 @@ export class Transfer {
     this.finish(rejected(`${this.attempt.target} did not take over within ${electionMs} ms`));
   }
 
-  /** The old leader does not know who won. The caller finds out by repeating the request. */
+  /**
+   * Ends the transfer when this replica stops leading. It does not know who won, so the caller
+   * finds out by repeating the request.
+   */
   end(): void {
     this.finish({ status: 'retry' });
   }

@@ -65,7 +65,7 @@ class Router {
     const { env, timeoutMs } = this;
     const startedMs = env.monotonic();
     const outcome = (await env.call(node, method, args, { timeoutMs })) as Outcome | undefined;
-    // A quick "retry" says nothing about how long a served request takes.
+    // Do not adapt the timeout to a `retry` reply, which is much faster than a served request.
     if (outcome?.status === 'retry') return outcome;
     const nextMs = Math.ceil(2 * (env.monotonic() - startedMs));
     this.timeoutMs = Math.min(TIMEOUT_MS.max, Math.max(TIMEOUT_MS.min, nextMs));

@@ -40,7 +40,7 @@ export class Coordinator {
     if (this.replyIfDecided(tid, reply)) return reply;
     const transaction = this.transactions.get(tid);
     if (transaction === undefined) {
-      // It has no locks here, so it can never commit.
+      // The transaction has no locks here, so it can never commit.
       this.abort(tid, [reply]);
       return reply;
     }

@@ -71,7 +71,8 @@ export const figure5: Figure = {
       name: 'leader-hard',
       set: {},
       tolerance: [0.14, 0.1],
-      // The other two points are interpolated. The README explains why they lie 0.4 s too high.
+      // Only these points are compared with the paper. The other two are interpolated, and the
+      // README explains why they lie 0.4 s too high.
       judged: [0, 50],
       points: [
         [0, 10],

@@ -35,11 +35,13 @@ export class Leader {
     const isFirst = ticket === undefined;
     const transaction = this.transactions.get(tid) ?? (isFirst ? this.start(tid, age) : undefined);
     if (transaction === undefined || (!isFirst && ticket !== transaction.ticket)) return 'ABORTED';
-    // This is a delayed copy. It would see the transaction's own writes during the commit wait.
+    // A read after the commit request is a delayed copy. Reject it, because it would see the
+    // transaction's own writes during the commit wait.
     if (transaction.request !== undefined) return 'ABORTED';
     const reply = new LaterReply<ReadReply>();
     this.transactions.lock(transaction, key, 'shared', () => {
-      // The writer of this version held its lock until the end of its commit wait.
+      // The version is safe to return, because its writer held the lock until the end of its commit
+      // wait.
       const [ts, value] = tablet.read(key);
       env.show({ seen: ts });
       config.report({ type: 'returned', ts });

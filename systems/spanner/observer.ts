@@ -18,7 +18,10 @@ export interface RevealedCommit {
   readonly tsMs: number;
 }
 
-/** The system as the checks see it. It reads only events, clients and the contract's members. */
+/**
+ * Observes the system for the checks. It uses only reported events, the clients and what the
+ * contract defines, so it works with any implementation.
+ */
 export class SpannerObserver {
   readonly universe: Universe;
   readonly clients: SpannerClient[] = [];
@@ -55,8 +58,9 @@ export class SpannerObserver {
   }
 
   onReturn(client: string, number: number, ts: number, isReadOnly: boolean): void {
-    // A read's timestamp may lie in the future, but the read precedes all later transactions. The
-    // 0.5 orders it after a write with the same timestamp.
+    // A read's timestamp may lie in the future, but the read must precede all transactions that
+    // start later, so cap it at the current time. Adding 0.5 orders it after a write with the same
+    // timestamp.
     const at = isReadOnly ? Math.min(ts, this.nowUs()) + 0.5 : ts;
     this.returned.push({ client, number, at });
   }
@@ -84,8 +88,8 @@ export class SpannerObserver {
   }
 
   /**
-   * Returns all transactions with their timestamps. A transaction that has not returned may have
-   * committed, so the result is undefined if there is one and no outcomes were reported.
+   * Returns all transactions with their timestamps. Returns undefined if a transaction has not
+   * returned and no outcomes were reported, because it is then unknown whether that one committed.
    */
   timestampOrder(): Witnessed[] | undefined {
     const isPending = this.t.history.lines.some(({ status }) => status !== 'ok');

@@ -5,7 +5,9 @@ import { type SpannerRules, spannerRules } from './rules.ts';
 
 /** The replaceable parts of Spanner. */
 export interface SpannerLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeSpannerReplica: (
     env: Env,
     config: SpannerReplicaConfig,

@@ -106,7 +106,8 @@ export class Replica implements SpannerReplica, ReplicaParts {
       if (tablet.safeTime < ts && this.leader?.log.tryPromise(ts) !== true) return false;
       const versions = keys.map((key) => tablet.read(key, ts));
       const newest = Math.max(...versions.map(([written]) => written));
-      // Unlike in the paper, replicas apply a commit during its commit wait, so they wait too.
+      // Unlike in the paper, replicas apply a commit before its commit wait is over. A read must
+      // therefore wait as well.
       rules.commitWait(tt, newest, () => {
         env.show({ seen: newest });
         config.report({ type: 'returned', ts: newest });

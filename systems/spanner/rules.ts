@@ -3,7 +3,7 @@ import { mayGrantLease } from '../parts/leader-lease.ts';
 import type { HeldLocks, LeaseInterval, PreparedTransaction } from './log-records.ts';
 import type { TrueTime } from './true-time.ts';
 
-/** The decisions that the paper states. Known bugs replace them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export interface SpannerRules {
   /** Returns true if a lease may follow the current one. Leases must be disjoint (§4.1.1). */
   acceptsLease(current: LeaseInterval, next: LeaseInterval): boolean;

@@ -104,7 +104,8 @@ export const scenarios: readonly SpannerScenario[] = [
     },
     async run(t, { observer }) {
       await t.clientsDone();
-      // Only the first transaction of each other client can be older than the long one.
+      // The long transaction can be aborted only by older ones, and only the first transaction of
+      // each other client can be older.
       const { retries } = observer.clients[0]!;
       t.expectInTime('younger ones do not abort the oldest', retries <= SHORT_CLIENTS, () => ({
         message: `a transaction aborted ${retries} times, but only ${SHORT_CLIENTS} were older`,
@@ -204,7 +205,8 @@ export const scenarios: readonly SpannerScenario[] = [
     description: "a leader's clock errs by more than its bound, so reads miss completed writes",
     expect: 'violation',
     plan(stream, params) {
-      // Each transaction uses one group, because a participant would raise the timestamp.
+      // Each transaction uses only one group. In a two-phase commit, another participant would
+      // raise the timestamp and hide the clock error.
       const clients = drawClients(stream, params.clients, (random) =>
         Array.from({ length: 100 }, () => {
           const key = random.pick(accounts(params.keys));

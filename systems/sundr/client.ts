@@ -27,13 +27,14 @@ export interface Versions {
   readonly highest: number;
 }
 
-/** The client's decisions. Known bugs replace them. */
+/** The client's protocol rules. Tests override one of them to inject a bug. */
 export interface SundrRules {
   /** Returns true if the user's own entry in the list is one that an honest server could have. */
   isOwnEntryCurrent(number: number, versions: Versions): boolean;
   /**
-   * Returns the number of the user's next structure. The paper adds one to the own entry. If a
-   * commit was lost, that would sign two structures with the same number.
+   * Returns the version number of the user's next version structure. The paper adds one to the
+   * user's entry in the list. If a commit was lost, that would sign two structures with the same
+   * number.
    */
   nextNumber(ownEntry: number, versions: Versions): number;
   /** Returns true if the vectors of the list and the new one describe a single history. */
@@ -125,7 +126,8 @@ export class Client implements SundrClient {
     if (!rules.isOneHistory(vectors, next)) {
       throw new ServerMisbehaved('the version vectors are not totally ordered');
     }
-    // The list settles the pending structure. If that is missing, it must never appear later.
+    // The list shows whether the pending structure was committed. If it is missing now, it must
+    // never appear later.
     this.versions = { committed: own, highest: versions.highest };
     return next;
   }

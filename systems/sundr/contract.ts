@@ -60,7 +60,7 @@ export class ServerMisbehaved extends Error {
 export interface SundrClient {
   /** Returns the content of a user's file, or `''` if the file does not exist. */
   fetch(owner: string, name: string): Promise<string>;
-  /** Replaces the content of one of the own user's files. */
+  /** Replaces the content of one of this user's files. */
   modify(name: string, content: string): Promise<void>;
 }
 

@@ -23,7 +23,8 @@ export const box: SundrScenario<BoxParams> = {
       .default(false)
       .describe("the server shows the victim the box's later writes"),
   },
-  // The figure must show what a bug does to the time, so the run has to continue.
+  // Disable the invariants, so that a run with a bug continues and the figure shows the bug's
+  // effect.
   invariants: [],
   plan: () => ({ profile: 'steady', clients: [] }),
   async run(t) {

@@ -20,7 +20,10 @@ interface Attempt {
   readonly seen: bigint;
   /** The attempts whose structures the server had received when it made this grant. */
   readonly earlier: bigint;
-  /** `seen`, plus the user's own completed operations and everything that those could know. */
+  /**
+   * The attempts in `seen`, plus the user's own completed operations and all attempts that those
+   * knew of.
+   */
   readonly known: bigint;
   isSigned: boolean;
 }
@@ -90,8 +93,9 @@ export class SundrObserver {
 type SundrInvariant = EventInvariant<SundrEvent, SundrObserver>;
 
 /**
- * If a completed operation knows of two others, the later of those must have seen the earlier one.
- * Otherwise the server has hidden an operation, and then joined the two histories unnoticed.
+ * Checks fork consistency. If a completed operation knows of two others, the later of those must
+ * have seen the earlier one. Otherwise the server has hidden an operation, and then joined the two
+ * histories unnoticed.
  */
 const forkConsistency: SundrInvariant = {
   name: 'fork consistency',

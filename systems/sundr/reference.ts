@@ -4,7 +4,9 @@ import type { SundrClient, SundrClientConfig } from './contract.ts';
 
 /** The replaceable parts of SUNDR. */
 export interface SundrLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeSundrClient: (env: Env, config: SundrClientConfig, rules: SundrRules) => SundrClient;
   readonly rules: SundrRules;
 }

@@ -50,7 +50,8 @@ export class Server {
       lock: (_: object, user) => this.lock(user),
       commit: ({ lock, structure }: { lock: number; structure: VersionStructure }, user) => {
         config.report({ type: 'received', lock, structure });
-        // A late commit must not replace what a later holder of the lock has been shown.
+        // Reject a commit whose lock has expired. It must not replace what a later holder has been
+        // shown.
         if (lock !== this.state.lock || this.holder?.user !== user) return false;
         this.holder = undefined;
         return this.install(user, structure);

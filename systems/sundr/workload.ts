@@ -92,7 +92,7 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
     this.addClient(t, { id: 'auditor', settings: {}, intents }, connect);
     await t.clientsDone();
   },
-  // An operation whose machine crashes has no result.
+  // Require fewer operations than are planned, because one whose machine crashes has no result.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
 };
 

@@ -44,7 +44,10 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
   testFiguresBreak(pack, slow);
 }
 
-/** Tests that each figure has a curve that matches with the correct code, but not with its bug. */
+/**
+ * Tests that each figure has a curve that matches the paper with the correct code, but not with the
+ * figure's known bug.
+ */
 export function testFiguresBreak(pack: Pack, slow: readonly string[] = []): void {
   const figures = (pack.figures ?? []).filter(({ name }) => !slow.includes(name));
   test.each(figures.map((figure) => [figure.name, figure.brokenBy, figure] as const))(

@@ -11,7 +11,7 @@ import type { CommitCoordinatorConfig, Outcome, TransactionRequest } from './con
 import type { DoRequest, StepResult } from './messages.ts';
 import { type CommitRecord, Outcomes } from './outcomes.ts';
 
-/** The decisions of a coordinator, which known bugs replace. */
+/** The protocol rules of a coordinator. Tests override one of them to inject a bug. */
 export interface CoordinatorRules {
   /** Orders the two actions of a commit: storing the record, and announcing the outcome. */
   decide(store: (done: () => void) => void, announce: () => void): void;
@@ -222,7 +222,8 @@ export class Coordinator {
 
   private onOutcomeQuery(tid: string): Outcome | undefined {
     const startedIn = Number(tid.split('.')[1]);
-    // A deposed coordinator knows nothing about the transactions of its successors.
+    // Do not reply if this node is not the coordinator, or the transaction started in a later term.
+    // A deposed coordinator knows nothing about its successors' transactions.
     if (this.term === 0 || startedIn > this.term) return undefined;
     return this.outcomes.hasRecord(tid) ? 'COMMITTED' : this.rules.presume(this.running.has(tid));
   }

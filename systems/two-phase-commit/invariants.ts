@@ -16,7 +16,10 @@ import type { CommitEvent, CommitWorker, Outcome } from './contract.ts';
 /** A prepared worker counts as blocked if it waits this many ms for the outcome. */
 const BLOCKED_MS = 100;
 
-/** The system as the checks see it. It reads only events and the members of the contract. */
+/**
+ * Observes the system for the checks. It uses only reported events and what the contract defines,
+ * so it works with any implementation.
+ */
 export class CommitObserver {
   /** The first outcome that was reported for each attempt, and the node that reported it. */
   readonly outcomes: Map<string, { readonly outcome: Outcome; readonly node: string }> = new Map();

@@ -57,7 +57,8 @@ export class Outcomes extends JsonMachine<OutcomeState> {
 
   protected decide({ life, record }: CommitCommand): boolean | null {
     if (this.hasRecord(record.tid)) return true;
-    // The coordinator of a later term may already have told a worker that the transaction aborted.
+    // Reject a commit from an earlier term. The new coordinator may already have told a worker that
+    // the transaction aborted.
     if (life !== this.state.life) return false;
     this.store(record);
     return true;

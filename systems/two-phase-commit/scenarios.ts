@@ -43,7 +43,7 @@ const plain: readonly CommitScenario[] = [
       { name: 'a message was lost', within: 5, seen: seen.lost },
     ],
   },
-  // A held link soon blocks every client, so more clients are needed to exercise it.
+  // Use more clients, because a link that holds back its messages soon blocks each of them.
   { name: '2pc/near-timeouts', defaults: { clients: 8, operations: 60 } },
   {
     name: '2pc/crash-points',
@@ -145,7 +145,7 @@ const plain: readonly CommitScenario[] = [
   {
     name: '2pc/acknowledgements',
     description: 'coordinators stop sending COMMIT once the workers have acknowledged it',
-    // The check depends on the name of the reference implementation's message.
+    // Not graded, because the check depends on a message name of the reference implementation.
     isGraded: false,
     defaults: { operations: 5 },
     async run(t, cluster) {

@@ -28,7 +28,8 @@ export const twoPhaseCommit: Pack = defineSystem({
     coordinators: z.int().min(1).max(10).default(2).describe('number of coordinators'),
     replicas: z.int().min(1).max(7).default(1).describe('nodes per coordinator; several run Raft'),
   },
-  // On a slow network, a hundred transactions take turns on the most contended account.
+  // Allow a long time, because on a slow network a hundred transactions queue for the most
+  // contended account.
   defaults: { convergeMs: 120_000 },
   sizes: ['workers', 'coordinators', 'replicas'],
   layers: commitLayers,

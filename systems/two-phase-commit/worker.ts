@@ -20,7 +20,7 @@ interface PreparedRecord extends TransactionInfo {
 
 type LogRecord = PreparedRecord | { readonly is: Outcome; readonly tid: string };
 
-/** The decisions of a worker, which known bugs replace. */
+/** The protocol rules of a worker. Tests override one of them to inject a bug. */
 export interface WorkerRules {
   /** Returns true if a transaction may wait for these conflicting ones. Otherwise it aborts. */
   mayWait(age: Age, conflicting: readonly Age[]): boolean;
@@ -102,7 +102,7 @@ export class Worker implements CommitWorker {
     if (sub === undefined || (ticket ?? sub.ticket) !== sub.ticket) return 'ABORTED';
     const earlierReply = sub.replies.get(k);
     if (earlierReply !== undefined) return earlierReply;
-    // All steps precede the vote, so this is a delayed copy from before a crash.
+    // A worker votes only after all steps, so this request is a delayed copy from before a crash.
     if (sub.isPrepared) return 'ABORTED';
     const mode = step.add === undefined ? 'shared' : 'exclusive';
     const ages = this.locks.conflicts(tid, step.key, mode).map((other) => this.ageOf(other));
@@ -195,7 +195,8 @@ export class Worker implements CommitWorker {
   protected onCommit(tid: string): LaterReply | 'DONE' {
     const sub = this.active.get(tid);
     if (sub?.isPrepared !== true) {
-      // The transaction has already committed here. A delayed request may have restarted it.
+      // The transaction has already committed here. If a delayed request has started it again,
+      // discard that copy.
       if (sub !== undefined) this.end(sub, 'ABORTED');
       return 'DONE';
     }

@@ -35,7 +35,10 @@ export class Backup implements Devices {
     this.context.sendToPeer('received', { sn: this.channel.delivered });
   }
 
-  /** Replays for one time slice. The guest never passes the last entry, since one may follow. */
+  /**
+   * Replays for one time slice. The guest never runs past the last received entry, because the next
+   * entry may be an interrupt at any later step.
+   */
   runSlice(): void {
     const { guest, config } = this.context;
     for (let steps = 0; steps < config.replaySteps && this.log.length > 0;) {

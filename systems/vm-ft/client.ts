@@ -41,7 +41,10 @@ interface Operation {
   readonly value?: string;
 }
 
-/** A string with a token. The first reply may reveal any token, and later ones must repeat it. */
+/**
+ * Models a string that is labelled with a random token. The first reply may contain any token, and
+ * all later replies must contain the same one.
+ */
 const tokenModel: Model<{ token: string; text: string }, Operation, { value: string }> = {
   name: 'texts with tokens',
   partitionKey: ({ key }) => key,

@@ -142,7 +142,10 @@ export class Host implements FtHost {
 
   // --- §2.3: the peer is silent -----------------------------------------------------------------
 
-  /** Both hosts may be running and each suspect the other. The shared disk lets only one win. */
+  /**
+   * Tries to go live. Both hosts may be running and suspect each other, so they do a test-and-set
+   * on the shared disk, which only one can win.
+   */
   private competeToGoLive(): void {
     const { env, backup } = this;
     if (backup !== undefined) env.point('backup:before-test-and-set');

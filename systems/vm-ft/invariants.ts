@@ -102,7 +102,10 @@ const outputRule: HostInvariant = {
   },
 };
 
-/** The invariants except the Output Rule. Without it, a bug runs on until a client sees it. */
+/**
+ * All invariants except the Output Rule. Without that one, a run with a bug continues until a
+ * client sees the effect.
+ */
 export const stateInvariants: readonly HostInvariant[] = [sameState, boundedBuffer, oneLiveHost];
 
 export const invariants: readonly HostInvariant[] = [...stateInvariants, outputRule];

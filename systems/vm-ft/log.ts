@@ -16,7 +16,7 @@ export interface Entry {
   readonly data?: unknown;
 }
 
-/** The decisions that the paper states. Known bugs replace them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export interface HostRules {
   /** The Output Rule (§2.2). Returns true if the output with entry `sn` may be released. */
   mayLeave(sn: number, acknowledged: number): boolean;
@@ -32,7 +32,7 @@ export const hostRules: HostRules = {
   mayGoLive: (hasWon) => hasWon,
 };
 
-/** What a host gives to its current role. */
+/** The state and functions that a host provides to its primary or backup role. */
 export interface RoleContext {
   readonly env: Env;
   readonly config: HostConfig;

@@ -53,7 +53,7 @@ export class Primary implements Devices {
     this.releaseOutputs();
   }
 
-  /** Stops for good, because the backup has gone live. */
+  /** Stops permanently, because the backup has gone live. */
   halt(): void {
     this.channel?.close();
     this.isHalted = true;
@@ -135,7 +135,10 @@ export class Primary implements Devices {
     this.holdOutput(() => this.writeToDisk(block, content));
   }
 
-  /** The output's own entry makes the backup replay up to the output before it can go live. */
+  /**
+   * Logs an entry for an output, and holds the output until the backup acknowledges it. That entry
+   * makes the backup replay up to the output before it can go live.
+   */
   private holdOutput(release: () => void): void {
     this.log('output', undefined);
     this.held.push({ sn: this.logged, ic: this.context.guest.ic, release });

@@ -5,7 +5,9 @@ import { type HostRules, hostRules } from './log.ts';
 
 /** The replaceable parts of VMware FT. */
 export interface HostLayers {
-  /** The contract's export. Only the reference implementation uses `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   */
   readonly makeFtHost: (env: Env, config: HostConfig, rules: HostRules) => FtHost;
   readonly rules: HostRules;
 }

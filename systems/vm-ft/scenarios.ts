@@ -85,7 +85,7 @@ const takeover: HostScenario = {
 const backupFails: HostScenario = {
   name: 'vm-ft/backup-fails',
   description: 'the backup is cut off, and crashes at the test-and-set',
-  // Which host reaches the disk first depends on the timing of the implementation.
+  // Not graded, because which host reaches the disk first depends on the implementation's timing.
   isGraded: false,
   atLeast: { operations: 110, crashes: 1 },
   plan(stream) {

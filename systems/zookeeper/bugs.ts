@@ -18,7 +18,10 @@ class LocalSyncServer extends Server {
   }
 }
 
-/** Puts a sync before each read. Its fractional ID keeps the order, and marks it as hidden. */
+/**
+ * A server that inserts a sync before each read. The sync gets a fractional request ID, which keeps
+ * the requests in order and shows that the client must not see its reply.
+ */
 class SyncingServer extends Server {
   override onRequest(connection: ClientConnection, request: Request): void {
     if (isRead(request)) super.onRequest(connection, { id: request.id - 0.5, op: 'sync' });

@@ -100,7 +100,8 @@ export const throughput: Scenario = defineScenario({
       const zk = new ZooKeeper(env, [ids[Number(env.id.slice(1)) % servers]!], FOREVER_MS);
       let deck: boolean[] = [];
       const next = (): void => {
-        // An exact share of reads per 100 requests gives a stable mean with fewer requests.
+        // Draw from a shuffled deck with an exact share of reads per 100 requests. This gives a
+        // stable mean with fewer requests.
         if (deck.length === 0) {
           deck = env.random.shuffle(Array.from({ length: 100 }, (_, i) => i < reads));
         }
@@ -125,7 +126,10 @@ export const throughput: Scenario = defineScenario({
   },
 });
 
-/** The costs are fitted to both ends of each curve, so only the points in between are a test. */
+/**
+ * Figure 5 of the paper. The CPU costs are fitted to both ends of each curve, so only the points in
+ * between test the model.
+ */
 export const figure5: Figure = {
   name: '5',
   title: 'Throughput of a saturated ensemble, by the share of reads',

@@ -5,7 +5,10 @@ import { childrenOf } from './messages.ts';
 import type { AppliedEvent, Replica } from './replica.ts';
 import { childrenIn, type Nodes, parentOf } from './tree.ts';
 
-/** Returns the watches that a change must trigger. It compares states, and trusts no outcome. */
+/**
+ * Returns the watches that a change must trigger. It compares the two states instead of trusting
+ * the outcome that the tree reported.
+ */
 function differences(before: Nodes, after: Nodes): string[] {
   return Object.keys({ ...before, ...after }).flatMap((path) => {
     const [old, current] = [before[path], after[path]];

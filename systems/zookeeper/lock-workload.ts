@@ -94,7 +94,8 @@ export class LockingClient implements TextClerk {
     const queue = observer.newestChildren(LOCK);
     const own = queue.filter((path) => path.startsWith(`${LOCK}/${this.name}-`));
     t.expect('a client has one place in line', own.length <= 1, () => own.join(' and '));
-    // The client may already have lost the lock again, but it must not have got it out of turn.
+    // Check only that no earlier client is still in the queue. This client may already have lost
+    // the lock again, which is legal.
     const ahead = queue.filter((path) => path.slice(-10) < held.path.slice(-10));
     const isFirst = ahead.length === 0 || !queue.includes(held.path);
     t.expect('a lock goes to the first in line', isFirst, () => {

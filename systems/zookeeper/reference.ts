@@ -5,7 +5,10 @@ import { type TreeRules, treeRules } from './tree.ts';
 
 /** The replaceable parts of ZooKeeper. */
 export interface ZooKeeperLayers {
-  /** The contract's export. Only the reference implementation and the tree use `rules`. */
+  /**
+   * The function that an implementation exports. Only the reference implementation and the tree use
+   * `rules`.
+   */
   readonly makeZooKeeperServer: (
     env: Env,
     config: ZooKeeperConfig,

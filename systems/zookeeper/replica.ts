@@ -55,7 +55,9 @@ export class Replica implements StateMachine {
     return this.log.isLeader();
   }
 
-  /** Accepts a connection from a client, or from a server that takes this one for the leader. */
+  /**
+   * Accepts a connection from a client, or from a server that believes this one to be the leader.
+   */
   private accept(link: () => Connection): Receiver {
     let client: ClientConnection | undefined;
     return {

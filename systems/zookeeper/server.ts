@@ -15,7 +15,7 @@ import {
 } from './messages.ts';
 import type { Entry, Origin, Outcome, Write } from './tree.ts';
 
-/** The decisions that the paper states. A known bug may replace one of them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const serverRules = {
   /** Returns true if the server has applied everything that a connecting client has seen (§4.4). */
   mayConnect: (seen: number, applied: number): boolean => applied >= seen,
@@ -136,7 +136,8 @@ export class Server implements ZooKeeperServer {
       client.session = session ?? 0;
       this.replyToOldest(client, { zxid, session, error: isValid ? undefined : 'session expired' });
     } else if (!isValid) {
-      // `connect` accepted the session from a stale tree.
+      // The session is no longer valid. `connect` accepted it only because this server's tree was
+      // stale.
       this.disconnect(client);
     }
   }

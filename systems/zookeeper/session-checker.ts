@@ -103,7 +103,10 @@ class SessionChecker implements ClientListener {
     t.reveal('seen', client, () => zxid);
   }
 
-  /** Each write passes the leader, so a session cannot expire soon after one. */
+  /**
+   * Checks that a session did not expire too early. Each write passes through the leader, so a
+   * session cannot expire soon after one.
+   */
   private checkExpiry({ op }: Request, { error }: Reply, sentMs: number): void {
     const { t, client } = this;
     if (error === 'session expired') {

@@ -20,7 +20,8 @@ export const zookeeper: Pack = defineSystem({
   file: 'systems/zookeeper/system.ts',
   title: 'ZooKeeper',
   params: {
-    // A single server would not run Raft, and would reply before an entry is on its disk.
+    // At least two servers are needed. A single one would not run Raft, and would reply before an
+    // entry is on its disk.
     servers: z.int().min(2).max(9).default(3).describe('number of servers'),
     sessionMs: settableMs(600, 1200, "the time after which a silent client's session ends"),
   },

@@ -84,7 +84,7 @@ export interface Outcome {
   readonly childrenChanged: readonly string[];
 }
 
-/** The decisions that the paper states. A known bug may replace one of them. */
+/** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const treeRules = {
   /**
    * Returns true if all earlier writes on the connection were applied: FIFO client order (§2.3).

@@ -125,7 +125,8 @@ export function outcomeJson(
   };
   const described = (index: number): object => describe(history[index]!);
   const lineAt = (index: number): number => lineOf(levels!.operations[index]!);
-  // These fields explain the verdict, so a weaker level replaces the evidence for linearizability.
+  // Report evidence for the level that was requested. If that level is weaker than linearizability,
+  // a violation of linearizability does not explain the verdict.
   const isLinearizability = requested === 'linearizable';
   const violation = isLinearizability || isTransactional(model) ? result.violation : undefined;
   const minimal = isLinearizability ? outcome.minimal : undefined;

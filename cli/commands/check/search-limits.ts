@@ -20,7 +20,10 @@ export class SearchLimits {
     this.timeoutMs = timeout === undefined ? undefined : parseTimeout(timeout);
   }
 
-  /** Returns the limits for a phase that starts now. All phases share the timeout. */
+  /**
+   * Returns the step and time limits for a phase of the check that starts now. The timeout covers
+   * all phases together.
+   */
   remaining(): LevelLimits {
     const { maxSteps, timeoutMs } = this;
     return {

@@ -62,7 +62,8 @@ function twoSubjects(args: readonly [string, string], options: DiffOptions): [Di
     seed === undefined ? { ...rest, ...code } : { ...rest, ...code, seed };
   const isMixed = isStored(args[0]) !== isStored(args[1]);
   return args.map((what) =>
-    // A plan already holds its settings, so options other than the code apply only to the scenario.
+    // A saved plan already contains its settings. When it is compared with a scenario, it gets only
+    // the options that select the code.
     side(what, isMixed && isStored(what) ? code : chosen, what),
   ) as [DiffSide, DiffSide];
 }

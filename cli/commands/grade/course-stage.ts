@@ -55,7 +55,7 @@ export async function* runCourseStage(
   }
 }
 
-/** Several solutions of a class fail the same test, so each has a folder of its own. */
+/** Give each solution its own folder, because several students may fail the same test. */
 function outputFolder({ name, quick }: GradeJob, test: CourseTest, seed: string): string {
   return savedRunFolder(test, seed, quick === undefined ? keptFolder(name) : undefined);
 }

@@ -20,8 +20,8 @@ const NOT_FOR_GO = [
   'shardkv/half-moved',
   'shardkv/ctrler-crash',
   'shardkv/dead-destination',
-  // This one demands agreement of all servers while it holds one follower's messages back. A
-  // correct Raft fails if that follower keeps winning the elections.
+  // This scenario requires all servers to agree while it delays one follower's messages. A correct
+  // Raft fails it if that follower keeps winning the elections.
   'raft/late-replies',
 ];
 
@@ -35,12 +35,13 @@ const IN_MEMORY: Readonly<Record<string, string>> = {
 const FIRST_EDITION: Readonly<Record<string, Edition>> = {
   TestJobCount: 2021,
   TestEarlyExit: 2021,
-  // Faultlab emulates a versioned put with appends for older editions, so their snapshots grow.
+  // Editions before 2025 have no versioned put. Faultlab emulates it with appends, which makes
+  // snapshots grow, so the size limit does not apply to those editions.
   'kvraft/snapshot-size': 2025,
-  // These two were optional challenges.
+  // Before 2025, these two tests were optional challenges.
   'shardkv/delete-basic': 2025,
   'shardkv/progress-join': 2025,
-  // Groups used to fetch their shards, so no controller could fail in the middle of a move.
+  // Before 2025, groups fetched their own shards, so no controller could fail during a move.
   'shardkv/recover-ctrler': 2025,
   'shardkv/missed-changes': 2025,
   TestReliableNested: 2026,
@@ -48,8 +49,8 @@ const FIRST_EDITION: Readonly<Record<string, Edition>> = {
 
 /** The last edition to which a scenario applies, if it does not apply to the current one. */
 const LAST_EDITION: Readonly<Record<string, Edition>> = {
-  // The tester now derives a group's server names from its gid, and the skeleton's clerk caches
-  // its group clerks by gid.
+  // Since 2025, a gid cannot be reused with other servers: the tester derives server names from the
+  // gid, and the skeleton's clerk caches its group clerks by gid.
   'shardkv/gid-again': 2024,
 };
 
@@ -72,7 +73,7 @@ export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): 
 function firstEditionOf(test: GradedTest): Edition {
   // In 2020, snapshots belonged to the key/value lab and had no fixed interface.
   if (test.part === '3D') return 2021;
-  // Part 5C tests concurrent controllers.
+  // Part 5C tests concurrent controllers, which the labs have had only since 2025.
   if (test.part === '5C' && !isShardChaos(test)) return 2025;
   // The lock and the replicated state machine were added to the labs in 2025.
   const isNewLayer = test.isOfficial && /^(lock|rsm)\//.test(test.scenario);

@@ -123,7 +123,8 @@ function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   const scenarios = scenariosForGo(gradedTests(packs, parts, code.exported), edition);
   const official = scenarios.filter(({ isOfficial }) => isOfficial);
   const lab1Ports = official.filter(({ lab }) => lab === 1);
-  // Results use one set of names. They are the edition's own if the course's files can run.
+  // All results use the same lab and part names: the edition's names if the course's test files can
+  // run, and otherwise the current ones.
   const usesEditionNames = runnable.length > 0;
   const named = (tests: readonly GradedTest[]): readonly GradedTest[] =>
     usesEditionNames ? tests.map((test) => withEditionNames(test, edition)) : tests;
@@ -171,9 +172,9 @@ function isRequired({ name, isStarted, isStudentTest }: CourseTest): boolean {
 }
 
 /**
- * Returns true if the course's files can test every started package of a lab. Otherwise the ports
- * run for the whole lab.
- * @param lab the lab's current number
+ * Returns true if the course's test files can test every package of a lab that the student has
+ * started. If not, Faultlab's ports of the tests are used for the whole lab.
+ * @param lab the lab's number in the current edition
  */
 function coversLab(suite: TestSuite, lab: number): boolean {
   const { module, tests } = suite;

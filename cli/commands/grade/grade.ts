@@ -42,7 +42,10 @@ const DEFAULT_COUNT = '10';
 /** The graded code may print this many bytes. A grade has too many runs to show more. */
 const MAX_PRINTED_BYTES = 100_000;
 
-/** The number of different failures that are shrunk for one solution, and for each of a class. */
+/**
+ * The maximum number of distinct failures to shrink: for a single solution, and per solution when
+ * grading a class.
+ */
 const MAX_SHRUNK = { one: 5, class: 2 } as const;
 
 /** Grades one or more solutions, and returns the exit code. */

@@ -30,13 +30,19 @@ export interface GradeJob {
 }
 
 export interface QuickOptions {
-  /** The failures that `--only-failed` repeats. If there are any, no other official test runs. */
+  /**
+   * The stored failures that `--only-failed` runs again. If there are any, no other official test
+   * runs.
+   */
   readonly repeated: readonly StoredFailure[];
 }
 
 /** Receives the progress of a grade. */
 export interface GradeListener {
-  /** @param notes which code and which tests run, and what is left out */
+  /**
+   * Called once before the first test.
+   * @param notes sentences that say which code and tests run, and what is left out
+   */
   begin?(tests: readonly GradedTest[], code: CodeInfo, notes: readonly string[]): void;
   row?(row: GradeRow): void;
   /** Called with a description of each step that starts. */

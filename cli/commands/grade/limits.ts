@@ -1,6 +1,9 @@
 /** Rules that stop a grade from spending time on code that has clearly failed. */
 
-/** After this many failures, a test gets no more seeds, and a quick grade leaves the part. */
+/**
+ * After this many failures, a test runs no more seeds, and a quick grade skips the rest of the
+ * part.
+ */
 export const MAX_FAILURES = 3;
 
 /** The reason for which a quick grade does not run the remaining tests of a part. */

@@ -23,7 +23,9 @@ const COSTLY_EVENTS = 5_000_000;
 /** After this many costly runs, no more runs are started. */
 const MAX_COSTLY_RUNS = 2;
 
-/** A grade has about this many runs per seed, which decides how many workers are worth starting. */
+/**
+ * The approximate number of runs per seed in a grade. It is used to choose the number of workers.
+ */
 const RUNS_PER_SEED = 40;
 
 /** A quick grade divides this much real time, in ms, among the additional scenarios. */
@@ -138,7 +140,8 @@ export class ScenarioRunner {
     this.listener.progress?.(test.name);
     let outcome = await this.runner.run(spec);
     if (wasKilled(outcome) && isMachineBusy()) {
-      // A run may have been killed because of the load. Only code that is killed twice has failed.
+      // A busy machine can cause a run to be killed. Count the code as failed only if it is killed
+      // twice.
       this.costlyRuns = costlyRuns;
       outcome = await this.runner.run(spec);
     }
@@ -202,7 +205,8 @@ export class ScenarioRunner {
     const runs = await this.runner.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
-    // A full grade prints the hint and saves a shrunk run at its end.
+    // Only a quick grade needs more here. A full grade prints the hint and saves a shrunk run at
+    // its end.
     if (this.job.quick === undefined) return diagnose(report);
     const hint = hintFor(failure);
     const folder = runFolder(runs.info.name, seed);

@@ -17,7 +17,7 @@ export function storedFailures(solution: string): readonly StoredFailure[] {
   try {
     return format.parse(JSON.parse(readFileSync(join(folderOf(solution), 'failed.json'), 'utf8')));
   } catch {
-    // Without the list, every test runs, so nothing is missed.
+    // If the file cannot be read, every test runs again, so no failure is missed.
     return [];
   }
 }

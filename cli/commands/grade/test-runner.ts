@@ -16,13 +16,18 @@ export interface TestSpec {
   readonly scenario: string;
   readonly options: TargetOptions;
   readonly range: SeedRange;
-  /** The number of workers that share the seeds. Only a runner's first test decides it. */
+  /**
+   * The number of workers that share the seeds. Only the value of a runner's first test is used.
+   */
   readonly workers: number;
   /** True for a test of the course, which counts as failed only by the course's own rules. */
   readonly isOfficial: boolean;
   /** True to save the runs and their failures as `sweep` does. All seeds then run. */
   readonly isSaved?: boolean;
-  /** The `performance.now()` time after which only the first seed starts. Default: no limit. */
+  /**
+   * After this `performance.now()` time, no more seeds start. The first seed always runs. Default:
+   * no limit.
+   */
   readonly untilMs?: number | undefined;
   /** Returns true if the remaining seeds should not run. Default: all seeds run. */
   isDecided?(results: readonly RunResult[]): boolean;
@@ -139,7 +144,8 @@ async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promi
       const before = earlier.get(seed);
       const result = mustRun(seed) ? (await fresh.next()).value : before;
       if (result === undefined) break;
-      // If the rules make no difference, the strict result has the shorter command to repeat it.
+      // If both sets of rules give the same failure, keep the strict result, because the command
+      // that repeats it is shorter.
       results.push(before !== undefined && before.signature === result.signature ? before : result);
       if (result !== before) test.onResult(result, options, results.length);
       if (isDecided()) break;
@@ -147,7 +153,8 @@ async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promi
   } finally {
     await fresh.return();
   }
-  // A test with a time limit may run too few seeds to hit its probes.
+  // Require probes only without a time limit, because the test may otherwise run too few seeds to
+  // reach them.
   const probes = untilMs === undefined ? info.probes : [];
   const demands = strict?.demands ?? { probes, atLeast: {} };
   const summary = summarise(info.name, results, demands.probes, false, demands.atLeast);

@@ -10,7 +10,10 @@ export interface MatrixChoice {
   readonly lab?: string | undefined;
   /** Scenarios to try instead of each bug's own scenarios. */
   readonly scenarios?: readonly string[] | undefined;
-  /** True to run only with checks of internal state, false to run only without. Default: both. */
+  /**
+   * True to run only with checks of internal state, or false for only black-box checks. Default:
+   * both.
+   */
   readonly view?: boolean | undefined;
   /** Number of passes over the official tests, which may be 0. */
   readonly passes: number;
@@ -37,7 +40,9 @@ export interface OfficialCell {
   readonly tests: readonly OfficialTarget[];
 }
 
-/** An official test with the `view` setting to run it with. */
+/**
+ * An official test, and the value of its `view` parameter, which enables checks of internal state.
+ */
 export interface OfficialTarget {
   readonly test: string;
   /** Null if the test has no `view` parameter. */

@@ -41,7 +41,8 @@ export async function hunt(
   for (let open = searches; open.length > 0; open = open.filter(({ isOver }) => !isOver)) {
     if ((await trial.ready()) === undefined) return undefined;
     for (const search of open) if (!(await runUntilFailure(trial, search, most))) return undefined;
-    // Check for false alarms only after all ranges, because it makes the worker load other code.
+    // Verify that the code without the bug passes each failing seed. This is done after all ranges
+    // have been searched, because it makes the worker load other code.
     for (const search of open) {
       if (search.check === null) continue;
       const isClean = await trial.isClean(seedOf(search));

@@ -15,8 +15,8 @@ interface Place {
 }
 
 /**
- * Caches whether the correct code passes a seed. All workers share it, because many bugs are caught
- * by the same seeds.
+ * Caches whether the correct code passes a seed. All workers share the cache, because many bugs are
+ * caught by the same seeds.
  */
 export class BaselineCache {
   private readonly known = new Map<string, Promise<boolean | undefined>>();

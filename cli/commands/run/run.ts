@@ -85,7 +85,8 @@ function comparison(stored: ExpectedFailure, result: RunResult): string {
   if (isSameFailure(stored, result))
     return '   This is the same failure as when the regression was saved.';
   const { verdict, signature } = stored;
-  // The signature may differ only because another version worded it differently.
+  // The failure may be the same even if its signature differs, because another version of Faultlab
+  // may have worded it differently.
   if (verdict === result.verdict && signature.startsWith(`${result.check}: `)) {
     return `   The same check fails as when the regression was saved (${signature}).`;
   }

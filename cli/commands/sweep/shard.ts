@@ -24,7 +24,7 @@ const SYSTEMS: readonly {
 ];
 
 /**
- * Parses `2/8`, `auto` or `auto/8`.
+ * Parses the value of `--shard`: `2/8`, `auto` or `auto/8`.
  * @throws UsageError if the shard is invalid or cannot be determined from the environment
  */
 export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): Shard {

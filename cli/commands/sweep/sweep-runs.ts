@@ -74,7 +74,7 @@ export async function sweep(
   const { untilMs = Infinity, bail = Infinity } = job;
   const { seeds } = job;
   const count = seeds?.length ?? seedCount(part.range);
-  // Do not require probes or minimum activity of a few selected seeds.
+  // When only selected seeds run, do not require the sweep to reach its probes or minimum activity.
   const demands = seeds === undefined ? header : { ...header, probes: [], atLeast: {} };
   const progress = new SweepProgress(demands, reporter, count);
   const startedMs = performance.now();
@@ -142,7 +142,7 @@ export async function* sweepEach(
       runs = await Runs.next(runs, scenario, options, interrupted, jobs);
       await sweeps.opened?.(runs);
       const job = sweeps.job(scenario);
-      // A scenario that needs only one run belongs to the first shard.
+      // A scenario that needs only one run is run by the first shard, and skipped by the others.
       if (runs.info.once && (job.shard?.index ?? 1) > 1) {
         process.stderr.write(`Skipping ${runs.info.name}: it runs only once, in the first shard\n`);
         continue;

@@ -28,9 +28,12 @@ interface Epoch {
   readonly readers: number[];
   /** The appends that built the longest value, in order. */
   readonly appends: number[];
-  /** For each length, the number of appends that produce that length, or NONE if none do. */
+  /**
+   * For each prefix length of `longest`, how many appends built that prefix. NONE if the prefix
+   * ends in the middle of a value.
+   */
   appendsAt: Int32Array;
-  /** The append that reports having extended the longest value, if any. */
+  /** The append whose result shows that it was applied to `longest`, if there is one. */
   last: number;
 }
 
@@ -44,7 +47,7 @@ export class AppendedText extends BlockObject<TextEffect> {
   private readonly epochs = new Map<number, Epoch>();
   /** For each operation that observed a string, the epoch of that string. */
   private readonly epochOf: (Epoch | undefined)[];
-  /** For each block, the put that starts it. */
+  /** For each block, the index of the put that is its first operation. */
   private readonly putOf: number[] = [NONE];
 
   constructor(part: Part<unknown, unknown>, effects: readonly TextEffect[]) {
@@ -159,7 +162,8 @@ export class AppendedText extends BlockObject<TextEffect> {
       length === text.length || this.appended.finder.longestAt(text, length) !== NONE;
     let under = goesOn(0) ? NONE : undefined;
     const longest = finder.longestAt(text, 0);
-    // With only one candidate, its timing is checked later, when the blocks are placed.
+    // If only one put fits, accept it now. Its timing is checked later, when the blocks are
+    // ordered.
     const inDoubt = longest !== NONE && (under === NONE || finder.nextShorter(longest) !== NONE);
     const { callAt, returnAt } = this.part.timeline;
     const call = callAt[reader]!;

@@ -8,13 +8,16 @@ export const SEVERAL = -2;
 export interface Source {
   readonly operation: number;
   readonly text: string;
-  /** Position of the operation's call in the timeline. */
+  /** Position of the operation's call in the `Timeline`. */
   readonly from: number;
   /** Position after which the operation cannot be the source of a read. Always after `from`. */
   readonly until: number;
 }
 
-/** The sources of one string in call order, with the running maximum of their `until`. */
+/**
+ * The operations that put or appended the same string, in call order. Each position also has the
+ * largest `until` of the operations up to it.
+ */
 interface SameText {
   readonly sources: readonly Source[];
   readonly latest: readonly number[];
@@ -45,7 +48,9 @@ export class Sources {
     return this.byText[text]!.sources.map(({ operation }) => operation);
   }
 
-  /** Returns the string's source if it has exactly one, and otherwise {@link SEVERAL}. */
+  /**
+   * Returns the operation that put or appended a string, or {@link SEVERAL} if more than one did.
+   */
   single(text: number): number {
     const { sources } = this.byText[text]!;
     return sources.length === 1 ? sources[0]!.operation : SEVERAL;

@@ -26,13 +26,18 @@ export interface Window {
 export class Windows {
   private readonly timeline: Timeline;
   private readonly readers: readonly Reader[];
-  /** For each reader, the operation that returns first among it and all longer readers. */
+  /**
+   * For each reader, the earliest-returning one among that reader and those that saw longer
+   * strings.
+   */
   private readonly returnsFirst: Int32Array;
   private next: number = 0;
   /** The latest-called operation that must take effect before the next append. */
   private calledLast: number;
 
-  /** @param readers - sorted by the length that they observed */
+  /**
+   * @param readers - the operations that observed the string, sorted by the length that they saw
+   */
   constructor(timeline: Timeline, put: number, readers: readonly Reader[]) {
     this.timeline = timeline;
     this.readers = readers;

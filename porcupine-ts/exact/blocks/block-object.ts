@@ -7,7 +7,10 @@ import { type BlockPhrases, explainConflict } from './explain-conflict.ts';
 import { explainLostAppend } from './lost-append.ts';
 import { placeBlocks } from './place-blocks.ts';
 
-/** Why block placement is skipped: the part is already illegal, or the algorithm does not apply. */
+/**
+ * The reason to stop before ordering the blocks: either evidence that the operations are not
+ * linearizable, or `not applicable` if this algorithm cannot decide them.
+ */
 export type Problem = Evidence | 'not applicable';
 
 /**
@@ -31,7 +34,10 @@ export abstract class BlockObject<E> implements BlockPhrases {
   abstract describeInvariant(block: number): string;
   protected abstract textOf(effect: E): OperationText;
 
-  /** Places the blocks and returns the decision, unless filling them already found a `problem`. */
+  /**
+   * Orders the blocks and returns the verdict. If `problem` is set, it determines the result
+   * instead.
+   */
   decide(problem: Problem | undefined): Decision | undefined {
     if (problem === 'not applicable') return undefined;
     if (problem !== undefined) return { verdict: 'illegal', ...problem };

@@ -6,12 +6,12 @@ export const NONE = -1;
 /** The block of the initial state. It may contain no operations. */
 export const INITIAL_BLOCK = 0;
 
-/** The operation observed or produced exactly the state at its rank. */
+/** The operation observed or produced exactly the state that belongs to its rank in the block. */
 export const EXACTLY = 0;
-/** The operation only shows that the state had been reached. Only valid with a single block. */
+/** The operation observed the state of its rank or a later one. Only valid with a single block. */
 export const REACHED = 1;
 /**
- * The operation only shows that the state had not been left yet. Only valid with a single block.
+ * The operation observed the state of its rank or an earlier one. Only valid with a single block.
  */
 export const NOT_LEFT = 2;
 

@@ -51,7 +51,10 @@ function explainOrder(
   };
 }
 
-/** Returns the violation kind for two operations whose real-time order contradicts their ranks. */
+/**
+ * Returns the violation kind for two operations that ran in the opposite order to the one that
+ * their results require.
+ */
 function orderKind(earlierChanges: boolean, laterChanges: boolean): string {
   if (earlierChanges) return laterChanges ? 'effects out of order' : 'effect seen before its cause';
   return laterChanges ? 'old state read after a change' : 'old state read after a newer one';
@@ -85,7 +88,8 @@ function explainInside(
   const { wording } = phrases;
   const opened = zones.calledLast[other]!;
   const closed = zones.returnsFirst[other]!;
-  // Prefer naming one operation that lies wholly inside, which is clearer than two that overlap.
+  // If one operation lies wholly inside the interval, name only that one. This is easier to follow
+  // than two operations that each overlap the interval.
   const alone =
     returnAt[opened]! < zones.lastCall(held)
       ? opened

@@ -11,9 +11,11 @@ export type Conflict =
       readonly earlier: number;
       readonly later: number;
     }
-  /** The forward zones of two blocks overlap. */
+  /** Two blocks must each hold their state for an interval (a forward zone), and these overlap. */
   | { readonly kind: 'overlap'; readonly held: number; readonly other: number }
-  /** Block `other` must take effect inside the forward zone of block `held`. */
+  /**
+   * Block `other` must take effect during the interval in which block `held` must hold its state.
+   */
   | { readonly kind: 'inside'; readonly held: number; readonly other: number };
 
 /** The result of placing blocks: a linearization or a conflict. */
@@ -57,7 +59,10 @@ export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
   return { order: orderOf(timeline, blocks, { chains, zones, gaps, turns }) };
 }
 
-/** Computes each operation's earliest gap within its own block, or finds a rank conflict. */
+/**
+ * Computes the earliest time (gap) at which each operation can take effect, given the lower ranks
+ * of its block. Returns a conflict if an operation returned before one of a lower rank was called.
+ */
 function actInRankOrder(
   { callAt, returnAt }: Timeline,
   { of, ranks, tells }: Blocks,
@@ -67,7 +72,10 @@ function actInRankOrder(
   let conflict: Extract<Conflict, { kind: 'order' }> | undefined;
   let block = NONE;
   let rank = NONE;
-  /** The latest-called operation among the lower ranks. `latest` includes the current rank too. */
+  /**
+   * `below` is the latest-called operation of the lower ranks. `latest` also covers the current
+   * rank.
+   */
   let below = NONE;
   let latest = NONE;
   for (const operation of chains) {
@@ -95,7 +103,10 @@ function actInRankOrder(
   return conflict;
 }
 
-/** The non-empty blocks in linearization order, and the gap chosen for each backward block. */
+/**
+ * The non-empty blocks in linearization order, and the time (gap) chosen for each block whose
+ * operations can all take effect at one instant.
+ */
 interface Turns {
   readonly blocks: Int32Array;
   readonly gaps: Int32Array;
@@ -117,7 +128,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // Within one gap, the end of a forward block comes before any backward block.
+      // If a forward block ends in the same gap in which a backward block takes effect, the forward
+      // block comes first. See `placeBlocks` for these terms.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -126,7 +138,10 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
   return { blocks: Int32Array.from(sorted, (key) => key % count), gaps };
 }
 
-/** Returns, for each gap, the block whose forward zone covers it, or a conflict if two overlap. */
+/**
+ * Returns, for each gap of the timeline, the block that must hold its state during that gap.
+ * Returns a conflict if two blocks need the same gap.
+ */
 function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   const starts = new Int32Array(gapCount + 1).fill(NONE);
   for (let block = 0; block < zones.count; block++) {

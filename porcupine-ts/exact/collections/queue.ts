@@ -104,7 +104,8 @@ class QueueHistory {
     }
     // A pending enqueue whose element was never dequeued can be omitted.
     this.items = items.filter((item) => item.dequeue !== NONE || returnAt[item.enqueue] !== NEVER);
-    // The element that must enter first is the most urgent one for a pending dequeue to remove.
+    // Pending dequeues must remove some of the remaining elements. Start with the element that must
+    // have been enqueued first.
     const left = this.items
       .filter((item) => item.dequeue === NONE)
       .sort((a, b) => a.enterUntil - b.enterUntil);
@@ -113,10 +114,16 @@ class QueueHistory {
     return undefined;
   }
 
-  /** Finds a gap for each dequeue of null. Returns evidence if the queue is never empty for one. */
+  /**
+   * Finds a time at which each dequeue that returned null can have seen an empty queue. Returns
+   * evidence if the queue was never empty during one of them.
+   */
   placeEmptyDequeues(): Evidence | undefined {
     const { entries, callAt, returnAt, byReturn } = this.part.timeline;
-    /** For each gap, the item that stays longest among those that must have entered before it. */
+    /**
+     * For each gap of the timeline, the item that leaves last among those that must already be
+     * enqueued.
+     */
     const occupant: (Item | undefined)[] = Array.from(entries, () => undefined);
     const later = (a: Item | undefined, b: Item | undefined): Item | undefined =>
       (b?.leaveFrom ?? -1) > (a?.leaveFrom ?? -1) ? b : a;

@@ -22,11 +22,15 @@ export interface Lifetime {
   /** The operations, except reads of the whole set, that found the element present or absent. */
   readonly present: number[];
   readonly absent: number[];
-  /** `guess` if the add or remove may be another operation, `none` if it has several lifetimes. */
+  /**
+   * How reliable `add` and `remove` are. `exact`: they are the only candidates. `guess`: another
+   * operation may have made the change instead. `none`: the element was added or removed several
+   * times, so one lifetime cannot describe it.
+   */
   certainty: 'exact' | 'guess' | 'none';
 }
 
-/** The operations on an element before they are interpreted. */
+/** The raw operations on one element, from which its {@link Lifetime} is derived. */
 interface Changes {
   readonly lifetime: Lifetime;
   /** The adds and removes that may have changed the set, in call order. */

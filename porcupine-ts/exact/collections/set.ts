@@ -36,7 +36,8 @@ export function decideSet<I, O>(
     const decision = new SetConstraints(part, effects, lifetimes).decide();
     if (decision?.verdict === 'ok' || exact.length === lifetimes.length) return decision;
   }
-  // A violation is certain if it remains without the elements that needed a guess.
+  // A wrong guess of an element's add or remove can cause a false violation. Check again without
+  // the guessed elements: a violation that remains is certain.
   const decision = new SetConstraints(part, effects, exact).decide();
   return decision?.verdict === 'illegal' ? decision : undefined;
 }
@@ -48,7 +49,7 @@ class SetConstraints {
   private readonly lifetimes: readonly Lifetime[];
   private readonly graph: DependencyGraph;
   private readonly versions = new Versions();
-  /** The key in `versions` of each element that needs one. */
+  /** For each element that is tracked as a key of `versions`, the number of that key. */
   private readonly keyOf = new Map<Lifetime, number>();
   /** The first constraint that cannot hold, whatever the other operations did. */
   private evidence: Evidence | undefined;
@@ -136,8 +137,9 @@ class SetConstraints {
     } else if (returnAt[add]! < callAt[operation]!) {
       this.requireOrder(lifetime, remove, operation, 'element missing');
     } else {
-      // The operation may come before the add or after the remove. As a write of a key that the add
-      // writes and the remove reads, it cannot come between them.
+      // The operation must come before the add or after the remove. To express this, use a key that
+      // the add writes and the remove reads, and let the operation write that key too. The solver
+      // never places a write between another write and its read.
       const { versions, keyOf } = this;
       if (!keyOf.has(lifetime)) {
         keyOf.set(lifetime, versions.addKey());
@@ -147,7 +149,10 @@ class SetConstraints {
     }
   }
 
-  /** @param kind - the kind of violation if `second` returned before `first` was called */
+  /**
+   * Requires `first` to take effect before `second`.
+   * @param kind - the kind of violation if `second` returned before `first` was called
+   */
   private requireOrder(
     { value, add }: Lifetime,
     first: number,

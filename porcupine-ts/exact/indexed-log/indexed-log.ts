@@ -21,7 +21,10 @@ export class IndexedLog extends BlockObject<LogEffect> {
   private readonly firstIndex: number;
   /** Number of entries that must exist. */
   private length: number = 0;
-  /** For each one-based index, an operation that reveals its value. `claimed` has its append. */
+  /**
+   * For each one-based index, an operation that reveals the entry's value. `claimed` holds the
+   * append that wrote the entry.
+   */
   private revealedBy: Int32Array = new Int32Array(0);
   private claimed: Int32Array = new Int32Array(0);
   private values: unknown[] = [];

@@ -39,7 +39,7 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
       );
     });
   }
-  // Add the operations that constrain the stuck version itself.
+  // Also list the operations that constrain the last version that could be created.
   for (const put of version > 0 ? bindingRefusals(table, sweep, version - 1) : []) name(put, whole);
   name(bounds.earliestBy[version + 1]!, whole);
   name(bounds.latestBy[version + 1]!, whole);
@@ -73,8 +73,8 @@ function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefine
 }
 
 /**
- * For each possible creation time of a version, returns the first-returning rejected put called
- * after it.
+ * Returns the rejected puts that limit how long a version can have lasted. For each possible
+ * creation time, this is the earliest-returning rejected put that was called after it.
  */
 function bindingRefusals(
   { part, claims, firstPut, puts }: VersionTable,

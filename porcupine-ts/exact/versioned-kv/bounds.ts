@@ -10,11 +10,17 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
  * ignored where they only imply that one of two conditions holds.
  */
 export interface Bounds {
-  /** The earliest gap for T_v, or {@link NEVER} if no put can have created v. */
+  /**
+   * For each version, the earliest time (gap) of its creation, or {@link NEVER} if no put can have
+   * created it.
+   */
   readonly earliest: Int32Array;
   /** The operation whose call sets `earliest`: a get of a lower version, or a possible creator. */
   readonly earliestBy: Int32Array;
-  /** The latest gap for T_v, or {@link NEVER} if nothing shows that v existed. */
+  /**
+   * For each version, the latest time (gap) of its creation, or {@link NEVER} if nothing shows that
+   * it existed.
+   */
   readonly latest: Int32Array;
   /**
    * The operation whose return sets `latest`. It observed or wrote version v or higher, or is the

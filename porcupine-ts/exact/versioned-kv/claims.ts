@@ -37,7 +37,10 @@ export const MAY_WRITE: Claim = 6;
 /** An operation whose result is wrong in every state. */
 export const IMPOSSIBLE: Claim = 7;
 
-/** Marks a version that the key cannot reach, because it is invalid or there are too few puts. */
+/**
+ * Stands for a version that the key cannot have reached, because the number is invalid or the
+ * history has too few puts.
+ */
 export const UNREACHABLE: number = -1;
 /** Marks a value that may belong to more than one version. */
 const AMBIGUOUS = -2;

@@ -2,21 +2,23 @@ import { NEVER } from '../../history/timeline.ts';
 import { Intervals } from './intervals.ts';
 import type { Spans } from './spans.ts';
 
-/** The position before the first gap. Version 0 exists from there on. */
+/** A time before the first call of the history. Version 0 exists from this time on. */
 export const START: number = -1;
 
 /**
- * The constraints on the lifetime of version v of a key, which lasts from the gap T_v in which it
- * was created to the gap T_{v+1} in which the next version was.
+ * The constraints on the lifetime of version v of a key. The lifetime lasts from T_v, the time at
+ * which v was created, to T_{v+1}. Times are gaps: the intervals between consecutive calls and
+ * returns (see `Timeline`).
  */
 export interface VersionSummary {
   /**
-   * Upper bound on T_v: the earliest final gap of a get that observed v. `NEVER` if there is none.
+   * The time by which v must have been created: just before the first return of a get that observed
+   * v. `NEVER` if there is no such get.
    */
   readonly seenBy: number;
   /**
-   * Lower bound on T_{v+1}: the latest call of a get that observed v or, for version 0, of a put
-   * that returned ErrNoKey. `START` if there is none.
+   * The time until which v must have lasted: the latest call of a get that observed v or, for
+   * version 0, of a put that returned ErrNoKey. `START` if there is none.
    */
   readonly keptUntil: number;
   /**
@@ -56,14 +58,16 @@ export interface VersionSummary {
 export class Frontier {
   /** The current version, v. */
   version: number = 0;
-  /** The feasible gaps for T_v. Never empty. */
+  /** The times (gaps) at which the current version can have been created. Never empty. */
   gaps: Intervals = new Intervals();
   /**
-   * Scratch space: for each rejected put, the earliest final gap among it and those called later.
+   * Scratch space: for each rejected put, the earliest deadline of that put and all puts called
+   * later.
    */
   private readonly firstLastFrom: number[] = [];
   /**
-   * Scratch space: the gaps for T_{v+1} allowed by the rejected puts, by the writers, and by both.
+   * Scratch space for the possible creation times of the next version: those that the rejected puts
+   * allow, those that the writers allow, and their intersection.
    */
   private readonly allowed: Intervals = new Intervals();
   private readonly writable: Intervals = new Intervals();
@@ -74,8 +78,9 @@ export class Frontier {
   }
 
   /**
-   * Returns the earliest T_v for which v can be the final version, or undefined if it cannot be. If
-   * it can, and no operation requires a later version, the history is linearizable.
+   * Returns the earliest creation time at which the current version can be the final one, or
+   * undefined if it cannot be final. If it can, and no operation requires a later version, the
+   * history is linearizable.
    */
   restingGap({ seenBy, leftBy, refusals }: VersionSummary): number | undefined {
     if (leftBy !== NEVER) return undefined;

@@ -219,7 +219,9 @@ function untilPhrase(version: number, until: ClaimedOperation | undefined): stri
   return `${clientOf(until)} ${put} version ${version + 1} ${call}`;
 }
 
-/** The fallback explanation, which lists the constraints that leave no time for a transition. */
+/**
+ * The fallback explanation. It lists the constraints that leave no time to create the next version.
+ */
 export function noPlaceReason(key: string, version: number, bounds: readonly string[]): Reason {
   return {
     kind: 'no place for a transition',

@@ -4,27 +4,35 @@ import { Intervals } from './intervals.ts';
 import { Spans } from './spans.ts';
 import { addRefusals, addWriters, type VersionTable } from './version-table.ts';
 
-/** The result of sweeping through a key's versions. */
+/** The result of checking a key's versions one by one, in ascending order. */
 export interface Sweep {
   /** True if all required versions could be placed, so that the history is linearizable. */
   readonly complete: boolean;
   /** The last version that could be created. */
   readonly version: number;
-  /** The feasible creation gaps of each version reached, before a consistent choice is made. */
+  /** For each version reached, all times at which it can have been created. One is chosen later. */
   readonly frontiers: Frontiers;
-  /** The gap in which the last version was created. Only valid if `complete` is true. */
+  /** The `Timeline` gap in which the last version was created. Only valid if `complete` is true. */
   readonly restingGap: number;
 }
 
-/** The frontiers of all versions, concatenated. */
+/**
+ * The frontiers of all versions in flat arrays. A version's frontier is the set of times (gaps of
+ * the `Timeline`) at which it can have been created.
+ */
 export interface Frontiers {
-  /** The gaps of version v are the intervals `first[v]` to `first[v + 1] - 1`. */
+  /**
+   * The frontier of version v consists of the intervals at indices `first[v]` to `first[v + 1] -
+   * 1`.
+   */
   readonly first: number[];
   readonly lows: number[];
   readonly highs: number[];
 }
 
-/** A reusable {@link VersionSummary} that is loaded from the table for one version at a time. */
+/**
+ * A {@link VersionSummary} that is refilled from the table for each version, to avoid allocations.
+ */
 export class Summary implements VersionSummary {
   seenBy: number = NEVER;
   keptUntil: number = START;
@@ -44,7 +52,8 @@ export class Summary implements VersionSummary {
 }
 
 /**
- * Advances the frontier version by version, until it reaches a valid final version or gets stuck.
+ * Computes when each version can have been created, in ascending order. Stops at a version that can
+ * be the final one, or when the next version cannot have been created at any time.
  */
 export function sweepVersions(table: VersionTable): Sweep {
   const frontier = new Frontier();

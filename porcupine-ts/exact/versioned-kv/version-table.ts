@@ -133,7 +133,8 @@ function groupPuts(
   }
   for (let row = 2; row < firstPut.length; row++) firstPut[row]! += firstPut[row - 1]!;
   const puts = new Int32Array(count);
-  // Filling advances each start to the next row's start, which is why the counts are offset by two.
+  // The counts are offset by two, because this loop advances each row's start index until it equals
+  // the next row's start.
   for (const entry of entries) {
     if (entry < operationCount && isGrouped(entry)) puts[firstPut[version[entry]! + 1]!++] = entry;
   }

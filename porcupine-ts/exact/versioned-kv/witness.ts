@@ -6,7 +6,7 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
 /** When each version was created, and by which put. */
 interface Creations {
-  /** The creation gap of each version, starting with version 0. */
+  /** For each version from 0, the `Timeline` gap in which it was created. */
   readonly gap: Int32Array;
   /** The put that created each version, or {@link NONE} for version 0. */
   readonly put: Int32Array;
@@ -14,7 +14,7 @@ interface Creations {
 
 /** The position of each operation in the linearization. */
 interface Places {
-  /** For each operation, a gap in which its result is valid. */
+  /** For each operation, a `Timeline` gap in which it can take effect with its recorded result. */
   readonly gap: Int32Array;
   /**
    * The sort rank: 2v for the put that created version v, 2v + 1 for other operations that took
@@ -44,8 +44,8 @@ export function linearize(table: VersionTable, sweep: Sweep): Int32Array {
 }
 
 /**
- * Works backwards from the last version, choosing the earliest creation gap consistent with the
- * next.
+ * Chooses a creation time for each version. It works backwards from the last version, and takes the
+ * earliest time that is consistent with the choice for the following version.
  */
 function chooseCreations(table: VersionTable, sweep: Sweep): Creations {
   const { callAt, returnAt } = table.part.timeline;
@@ -79,7 +79,7 @@ function firstGapFrom({ first, lows, highs }: Frontiers, version: number, bound:
   return Math.max(lows[index]!, bound);
 }
 
-/** Returns, for each gap, the latest version created at or before it. */
+/** Returns, for each gap of the timeline, the latest version created in or before that gap. */
 function versionsByGap(creationGap: Int32Array, gaps: number): Int32Array {
   const versionAt = new Int32Array(gaps);
   let version = 0;
@@ -108,7 +108,7 @@ function placeOperations(table: VersionTable, creations: Creations, gaps: number
   return { gap, rank };
 }
 
-/** Returns the earliest gap in which an operation's result is valid. */
+/** Returns the earliest gap of the timeline in which an operation can have produced its result. */
 function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operation: number): number {
   const call = part.timeline.callAt[operation]!;
   const claim = claims.claim[operation]!;

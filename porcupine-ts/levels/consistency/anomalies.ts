@@ -53,7 +53,7 @@ export function cycleAnomaly(
   return { level, kind, reason, operations, cycle };
 }
 
-/** Creates the anomaly of an operation that read, or replaced, a value that nobody wrote. */
+/** Creates the anomaly of an operation that read, or replaced, a value that was never written. */
 export function unwrittenValueAnomaly(readsFrom: ReadsFrom, read: number): ConsistencyAnomaly {
   const reason = `${describe(readsFrom, read)} depends on a value that no successful write stored`;
   return { level: 'causal', kind: 'unwritten value', reason, operations: [read], cycle: [] };

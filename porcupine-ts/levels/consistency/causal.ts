@@ -72,7 +72,8 @@ function checkListRead(
       .filter((each) => !present.has(each) && reachability.precedes(each, read));
     return missedWriteAnomaly(readsFrom, read, missed);
   }
-  // The elements so far that precede no other element so far. There is at most one per chain.
+  // The latest of the elements read so far: those that causally precede no other one. Each chain of
+  // the causal order has at most one.
   let latest: number[] = [];
   for (const source of sources) {
     const overtaker = latest.find((each) => reachability.precedes(source, each));

@@ -39,7 +39,10 @@ export interface Interpretation {
   effectOf(operation: Operation<unknown, unknown>): Effect;
 }
 
-/** The supported models, by `step` function, so that a renamed or keyed copy is supported too. */
+/**
+ * The supported models. The key is the model's `step` function, so that a copy with another name,
+ * or one made by `byKey`, is found too.
+ */
 const INTERPRETATIONS = new Map<unknown, Interpretation>([
   [registerModel.step, { isList: false, effectOf: registerEffect }],
   [casRegisterModel.step, { isList: false, effectOf: registerEffect }],

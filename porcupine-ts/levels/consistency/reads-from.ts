@@ -17,7 +17,10 @@ export interface KeyHistory {
   readonly writersOf: Map<Value, number[]>;
   /** The versioned puts that may have replaced each version. */
   readonly putsAt: Map<number, number[]>;
-  /** True if the key has a result that {@link ReadsFrom.sources} does not fully describe. */
+  /**
+   * True if the reads-from relation cannot express all results on this key, so that the search must
+   * also run the model on it.
+   */
   needsSimulation: boolean;
 }
 
@@ -123,7 +126,10 @@ export class ReadsFrom {
     else this.setSources(index, sources);
   }
 
-  /** @param isKnown - 1 for the puts that returned OK or that a get read */
+  /**
+   * Finds the put that created the version which the versioned put at `index` replaced.
+   * @param isKnown - for each operation, 1 if it is a put that returned OK or whose value was read
+   */
   private resolveVersion(index: number, isKnown: Uint8Array): void {
     const { replacesVersion } = this.effects[index]!;
     if (replacesVersion === undefined) return;

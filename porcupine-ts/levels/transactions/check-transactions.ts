@@ -47,7 +47,10 @@ export interface TransactionOptions extends LevelLimits {
  */
 const MAX_GENERAL_SEARCH = 10_000;
 
-/** The delays, in calls and returns, after which a commit is first assumed to be visible to all. */
+/**
+ * The delays to try, in timeline positions. The search first assumes that each commit is visible to
+ * all transactions after such a delay, which makes it much smaller.
+ */
 const DELAYS = [0, 32, 256, 2048];
 
 /**

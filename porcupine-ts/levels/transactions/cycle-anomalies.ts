@@ -49,7 +49,8 @@ export function findCycleAnomalies(
   return (
     cycles
       .filter((cycle) => cycle !== undefined)
-      // Two read-write edges on one version are a lost update, which is reported under that name.
+      // Skip a cycle of two read-write edges on one version, because it is reported as a lost
+      // update.
       .filter(
         (cycle) =>
           !cycle.every(({ kind, label }) => kind === readWrite && label === cycle[0]!.label),

@@ -20,7 +20,8 @@ export function buildDependencyGraph(
     };
     if (writer !== NONE) {
       connect(writer, readers, Edge.writeRead);
-      // A register's updaters already have a write-read edge, which is the stronger evidence.
+      // A transaction that read a register's version and then overwrote it already has a write-read
+      // edge. That edge is stronger evidence, so no write-write edge is added.
       if (isList || successors !== updaters) connect(writer, successors, Edge.writeWrite);
     }
     if (readers.length <= 1 || successors.length <= 1) {
@@ -32,8 +33,9 @@ export function buildDependencyGraph(
     const isSuccessor = new Set(successors);
     let direct = 0;
     for (const reader of readers) {
-      // The relay would connect a successor to itself, so a successor needs direct edges. Two such
-      // readers already form a cycle, which makes the edges of further ones unnecessary.
+      // Readers normally reach the later writers through one shared relay node. A reader that is
+      // itself a later writer would then depend on itself, so it gets direct edges instead. Two
+      // such readers already form a cycle, so any further ones need no edges.
       if (!isSuccessor.has(reader)) graph.addEdge(reader, relay, Edge.readWrite, label);
       else if (direct++ < 2) connect(reader, successors, Edge.readWrite);
     }
@@ -59,7 +61,7 @@ export function splitTransactions(graph: DependencyGraph): DependencyGraph {
   const nodeOf = (node: number, isCommit: boolean): number =>
     graph.isRelay(node) ? node + operationCount : 2 * node + Number(isCommit);
   for (let edge = 0; edge < edgeCount; edge++) {
-    // Of the relay edges, only those that continue a read-write edge have a label.
+    // An edge out of a relay node has a label only if it continues a read-write edge.
     const isReadWrite =
       kind[edge] === Edge.readWrite || (kind[edge] === Edge.relay && label[edge] !== NONE);
     split.addEdge(

@@ -32,7 +32,7 @@ export interface Version {
 export interface KeyVersions {
   /** The versions whose order is known, starting with the initial one. */
   readonly ordered: readonly Version[];
-  /** The committed versions that follow those in an unknown order. */
+  /** The other committed versions. They come after all of `ordered`, in an unknown order. */
   readonly unordered: readonly Version[];
 }
 

@@ -36,7 +36,7 @@ interface Proof {
   readonly operation: KvOperation;
 }
 
-/** A frontier step that must be redone once the value of the new version is known. */
+/** An advance to the next version that must be redone once the value of that version is known. */
 interface Tentative {
   readonly gapsBefore: Intervals;
   readonly step: Step;
@@ -72,15 +72,15 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   /** Proofs of increasingly high versions, in return order. */
   private readonly proofs = new Queue<Proof>();
   private highestProven = 0;
-  /** The operation that proved version `top`, and so closed the previous version. */
+  /** The operation that proved that the highest known version (`top`) existed. */
   private passedBy: KvOperation | undefined;
   /** The latest-called operation that observed a version below `top`. */
   private keptBy: KvOperation | undefined;
-  /** The last gap in which `top` can have been created. */
+  /** The latest time (gap) at which the highest known version (`top`) can have been created. */
   private lastCreation = START;
   /** The earliest rejected put at `top` that proves that `top + 1` existed. */
   private forced: KvOperation | undefined;
-  /** Set while `top` could have one of several values. */
+  /** Set while the value of the highest known version (`top`) is still ambiguous. */
   private tentative: Tentative | undefined;
   private readonly spans: SummarySpans = { writers: new Spans(), refusals: new Spans() };
 
@@ -286,7 +286,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.arrive(step);
   }
 
-  /** Redoes the step to `top`, now that its value is known. */
+  /** Repeats the advance to version `top`, now that its value is known. */
   private takeAgain({ gapsBefore, step }: Tentative): boolean {
     const { frontier } = this;
     const { value, valueFrom } = this.records.get(this.top)!;
@@ -339,7 +339,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private nextCreationFrom(): number {
     const record = this.records.get(this.top);
     const kept = Math.max(this.frontier.gaps.lows[0]!, record?.lastSeen?.call ?? START);
-    // The creator is a recorded put, a call in progress, or a future call.
+    // The next version is created by a put that is already recorded, is in progress, or has not
+    // been called yet.
     let writer = this.calls.first()?.call ?? this.now;
     for (const put of record?.writersOf(undefined) ?? []) writer = Math.min(writer, put.call);
     return Math.max(kept, writer);

@@ -129,8 +129,8 @@ export function explainBlockedStep(step: Step): KvEvidence {
 }
 
 /**
- * Explains an operation that proves the next version before another shows that it did not exist
- * yet.
+ * Explains two operations in the wrong order: one proves that the next version existed, and a later
+ * one shows that it did not exist yet.
  */
 function wrongOrder(early: KvOperation, { keptBy, writers }: Step): KvEvidence | undefined {
   if (keptBy !== undefined && keptBy.call > early.return!) return explainStale(keptBy, early);

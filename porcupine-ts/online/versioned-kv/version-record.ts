@@ -50,7 +50,9 @@ export class VersionRecord {
     }
   }
 
-  /** The last gap in which v can have been created, according to the gets that observed it. */
+  /**
+   * The latest time (gap) at which v can have been created, according to the gets that observed it.
+   */
   get seenBy(): number {
     return this.firstSeen === undefined ? NEVER : lastGap(this.firstSeen);
   }
@@ -82,7 +84,7 @@ export class VersionRecord {
 /** Reusable storage for the lists in a summary. */
 export type SummarySpans = Pick<VersionSummary, 'writers' | 'refusals'>;
 
-/** Returns the last gap in which an operation can have taken effect. */
+/** Returns the latest time (gap) at which an operation can have taken effect. */
 export function lastGap({ return: end }: KvOperation): number {
   return end === undefined ? NEVER : end - 1;
 }

@@ -12,7 +12,7 @@ import {
 import { rsmOf, rsmPorts, rsmRules, type RsmPorts, type RsmRules } from '../../../raft/index.ts';
 import type { Bug } from '../../../harness/define/define-pack.ts';
 
-/** The buggy layers, and the kind of extension point that was replaced (by default, a rule). */
+/** The layers that contain a bug, and whether it replaces a rule (the default) or another part. */
 interface Wrong extends Pick<Bug, 'seam'> {
   readonly layers: Partial<ReplicatedKvLayers>;
 }
@@ -22,13 +22,13 @@ export const withRsmRule = (rule: Partial<RsmRules>): Wrong => ({
   layers: { makeRsm: rsmOf({ rules: { ...rsmRules, ...rule }, ports: rsmPorts }) },
 });
 
-/** Returns the reference replicated state machine with one port replaced. */
+/** Returns the reference replicated state machine with one of its I/O functions replaced. */
 export const withRsmPort = (port: Partial<RsmPorts>): Wrong => ({
   seam: 'port',
   layers: { makeRsm: rsmOf({ rules: rsmRules, ports: { ...rsmPorts, ...port } }) },
 });
 
-/** Returns the reference server with one port replaced. */
+/** Returns the reference server with one of its I/O functions replaced. */
 export const withServerPort = (port: Partial<ReplicatedServerPorts>): Wrong => ({
   seam: 'port',
   layers: { makeReplicatedKvServer: replicatedKvServer({ ...replicatedServerPorts, ...port }) },
@@ -44,7 +44,7 @@ export const withClerkRule = (rule: Partial<ReplicatedClerkRules>): Wrong => ({
   },
 });
 
-/** Returns the reference clerk with one port replaced. */
+/** Returns the reference clerk with one of its I/O functions replaced. */
 export const withClerkPort = (port: Partial<ReplicatedClerkPorts>): Wrong => ({
   seam: 'port',
   layers: {

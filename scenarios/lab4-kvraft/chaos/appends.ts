@@ -11,7 +11,7 @@ import { throughTroubles } from '../fault-round.ts';
 /** The key to which all clients append. */
 const KEY = 'k';
 
-/** A client's intent: randomly append or read until the run is over. */
+/** A planned operation that makes a client append or read at random until the run is over. */
 const intent: z.ZodType<{ op: 'append-or-get'; thinkMs: number }> = z.strictObject({
   op: z.literal('append-or-get'),
   thinkMs: z.int().min(0),
@@ -98,7 +98,10 @@ async function appendOrGet(t: Judge, env: Env, clerk: KvClerk, appended: Appende
   }));
 }
 
-/** Retries until `token` is appended. It may appear without an OK only after an ErrMaybe. */
+/**
+ * Retries until `token` is appended. If the token appears although no put returned OK, one of the
+ * puts must have returned ErrMaybe.
+ */
 async function append(t: Judge, clerk: KvClerk, token: string): Promise<void> {
   let isMaybe = false;
   for (;;) {

@@ -77,8 +77,8 @@ export function addKvClients(t: Run, { ids }: KvReplicas): void {
 const AFTERWARDS_MS = 1000;
 
 /**
- * Returns the clients' stop condition. Their plans have enough operations for the fastest network,
- * so they stop by time.
+ * Returns a function that tells the clients when to stop. They stop at a fixed time, because their
+ * plans have enough operations to last even on the fastest network.
  */
 export function isOver({ params, world }: Tester<RunParams, unknown>): () => boolean {
   const { warmUpMs, chaosMs } = params;
@@ -89,8 +89,8 @@ export function isOver({ params, world }: Tester<RunParams, unknown>): () => boo
 export const leader: Selector<KvReplicas> = (_t, replicas) => replicas.knownLeader();
 
 /**
- * Interval between comparisons of the servers' states, in ms. After `LOOKS` of them, the keys are
- * read again.
+ * Interval between comparisons of the servers' states, in ms. If the states still differ after
+ * `LOOKS` comparisons, the keys are read again.
  */
 const LOOK_MS = 50;
 const LOOKS = 20;

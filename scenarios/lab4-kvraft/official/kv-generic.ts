@@ -41,7 +41,10 @@ const CLIENTS_MS = 1000;
  */
 const THINK_MS = 30;
 
-/** A client's intent: alternate puts and gets on one of `keys` random keys until the round ends. */
+/**
+ * A planned operation that alternates puts and gets on one of `keys` random keys until the round
+ * ends.
+ */
 const intent: z.ZodType<{ op: 'put-then-get'; keys: number; thinkMs: number }> = z.strictObject({
   op: z.literal('put-then-get'),
   keys: z.int().min(1),

@@ -4,7 +4,8 @@ import type { ScriptedTest, ScriptRun } from '../kv-scripted.ts';
 import { checkSizes } from './size-check.ts';
 
 /**
- * Number of puts in the speed tests. `PUT_MS`, a third of a heartbeat, limits their mean latency.
+ * Number of puts in the speed tests. Their mean latency must stay below `PUT_MS`, a third of a
+ * heartbeat interval.
  */
 const SPEED_PUTS = 1000;
 const PUT_MS = 100 / 3;

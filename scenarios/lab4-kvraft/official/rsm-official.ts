@@ -216,7 +216,7 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   t.count('requests given up', answers.length);
   await cluster.checkCounter(value, size);
   if (hasCourseRules(t.params)) return;
-  // If a `dec` had survived in some log, this request would commit it.
+  // This request commits all earlier entries, so it would reveal a `dec` that survived in some log.
   await expectInc(cluster, value + 1);
   await cluster.checkCounter(value + 1, size);
 }

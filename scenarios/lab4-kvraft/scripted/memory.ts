@@ -39,7 +39,7 @@ export const kvMemory: Scenario = defineScenario({
         const before = t.heapBytes();
         await put(clerk, round * PUTS);
         const after = t.heapBytes();
-        // The run must take the same course whether or not the heap can be measured.
+        // The run's events must be the same whether or not the heap can be measured.
         if (before === undefined || after === undefined) continue;
         t.probe('the heap was measured');
         least = Math.min(least, Math.max(0, (after - before) / PUTS));

@@ -28,7 +28,7 @@ export const withCtrlerRule = (rule: Partial<CtrlerRules>): Wrong => ({
   makeShardCtrler: shardCtrler({ ...ctrlerRules, ...rule }, ctrlerPorts),
 });
 
-/** Returns the reference controller with one port replaced. */
+/** Returns the reference controller with one of its functions for moving shards replaced. */
 export const withCtrlerPort = (port: Partial<CtrlerPorts>): Wrong => ({
   makeShardCtrler: shardCtrler(ctrlerRules, { ...ctrlerPorts, ...port }),
 });

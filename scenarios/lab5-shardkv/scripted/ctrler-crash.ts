@@ -13,7 +13,10 @@ export const DOOMED = 'doomed';
 
 /** Number of shards. Half move when the second group joins, and the rest when the first leaves. */
 const SHARDS = 4;
-/** Time by which the controller has crashed, if it ever does, in ms. `DOWN_MS` outlasts the run. */
+/**
+ * The time by which the controller has crashed, if it crashes at all, in ms. It never restarts,
+ * because `DOWN_MS` is longer than the run.
+ */
 const CRASHED_MS = 500;
 const DOWN_MS = 100_000;
 /** Approximate number of `Env` calls that the controller makes during its two changes. */

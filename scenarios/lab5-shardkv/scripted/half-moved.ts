@@ -17,7 +17,10 @@ const WINDOW_MS = 2000;
 /** Deadline for the change and all requests to finish after the dead group restarts, in ms. */
 const BACK_MS = 2000;
 
-/** Number of shards that the dead group blocks. `MOVING` others move in the same change. */
+/**
+ * Number of shards that cannot move because of the dead group. The same change also moves `MOVING`
+ * other shards.
+ */
 const STUCK = 2;
 const MOVING = 1;
 
@@ -82,7 +85,8 @@ async function changeWithout(
     const isStuck = from === dead || to === dead;
     const fate = isStuck ? 'is stuck' : from === to ? 'stays' : 'moves';
     t.count(`${isAnswered ? 'answered' : 'hung'}: ${fate}`);
-    // Blocked shards may be served until they are frozen. A later write would show up as lost.
+    // A blocked shard may still be served until it is frozen. A write accepted after the freeze
+    // would be reported as lost.
     const late = (): Problem => ({
       kind: `${key} of shard ${shard}, which ${fate}, has no answer after ${WINDOW_MS} ms`,
       message:

@@ -28,7 +28,9 @@ export const lostReply: ScriptedTest = {
     const moving = (await movesTo(run, ctrler, gid)).map(({ shard }) => shard);
     const key = keys.find((each) => moving.includes(shardOf(each, cluster.shards)))!;
 
-    /** Puts, drops the reply and moves the shard. The clerk must then return OK or ErrMaybe. */
+    /**
+     * Does a put, drops its reply and moves the shard. The clerk must then return OK or ErrMaybe.
+     */
     const loseReply = async (put: Put, move: () => Promise<unknown>): Promise<void> => {
       const { client, by, value, version } = put;
       const { ids: from } = cluster.group(by);

@@ -4,25 +4,29 @@ import { unpackTar } from 'modern-tar';
 import { fromBufferPromise } from 'yauzl';
 import { FileError } from '../../../../harness/files/file-error.ts';
 
-/** What an archive says that it holds. */
+/** A file, folder or link in an archive, as its header describes it. */
 export interface Entry {
-  /** With slashes, as the archive has it. */
+  /** The entry's path inside the archive, with forward slashes. */
   readonly name: string;
   readonly kind: 'file' | 'folder' | 'link' | 'other';
   /** Size of a file once it is unpacked, in bytes. */
   readonly bytes: number;
-  /** @throws Error if it is damaged, or larger than it says */
+  /**
+   * Reads the content of a file.
+   * @throws Error if the entry is damaged, or larger than its header states
+   */
   read(): Promise<Uint8Array>;
 }
 
-/** Formats by how their files begin. */
+/** The first bytes of a file, which identify its format. */
 const ZIP = 'PK';
 const GZIP = '\u001F\u008B';
 
 /**
- * What an archive holds, be it a `.zip`, a `.tar` or a `.tar.gz`, whatever it is called.
- * @param mostBytes an archive that unpacks to more is refused
- * @throws FileError if it is none of them, damaged, or too large
+ * Lists the entries of a `.zip`, `.tar` or `.tar.gz` archive. The format is detected from the
+ * content, not from the file's name.
+ * @param mostBytes the maximum unpacked size. A larger archive is rejected
+ * @throws FileError if the file has another format, is damaged, or is too large
  */
 export async function entriesOf(
   file: string,
@@ -42,17 +46,17 @@ export async function entriesOf(
   }
 }
 
-/** Kinds of files in Unix, in the upper bits of their mode. */
+/** The upper bits of a Unix file mode, which hold the file's type. */
 const FILE_KINDS = 0xf000;
 const LINK = 0xa000;
 
 async function zipEntries(bytes: Buffer): Promise<Entry[]> {
-  // Names stay as they are: Macs do not say that theirs are UTF-8, and the library would refuse
-  // those that lead out in its own words.
+  // Decode the names here and not in the library. Archives from macOS do not mark their names as
+  // UTF-8, and the library would reject a path that leaves the folder with a message of its own.
   const zip = await fromBufferPromise(bytes, { decodeStrings: false });
   const entries: Entry[] = [];
   for await (const entry of zip.eachEntry()) {
-    // Windows has written backslashes.
+    // Some Windows tools write paths with backslashes.
     const name = entry.fileNameRaw.toString('utf8').replaceAll('\\', '/');
     const isLink = ((entry.externalFileAttributes >>> 16) & FILE_KINDS) === LINK;
     entries.push({

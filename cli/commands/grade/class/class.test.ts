@@ -1,4 +1,6 @@
-/** What people hand in: the solution is found wherever it is, and nothing else is touched. */
+/**
+ * Tests how submissions are read: the solution is found at any depth, and no other file is touched.
+ */
 import {
   existsSync,
   mkdirSync,
@@ -27,7 +29,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const RAFT = 'export function makeRaft() {}\n';
 const LAYERS = ['makeRaft', 'makeKvServer', 'makeLock'];
 
-/** Files of a folder, each with its text; the folder is new. */
+/** Creates a new folder with the given files and their contents. */
 function folderOf(files: Readonly<Record<string, string>>): string {
   const place = mkdtempSync(join(folder, 'in-'));
   for (const [name, text] of Object.entries(files)) {

@@ -69,7 +69,8 @@ export async function* gradeClass(
     if (error !== undefined && MACHINE_ERRORS.some((pattern) => pattern.test(error)))
       return unjudged(name, error);
     if (names.length === 1 || !found.isInterrupted) return found;
-    // Tests that were not run would count as failed.
+    // Give no score to an interrupted grade, because the tests that did not run would count as
+    // failed.
     return {
       ...unjudged(name, 'interrupted'),
       isInterrupted: true,

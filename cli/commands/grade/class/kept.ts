@@ -38,7 +38,7 @@ export class KeptGrades {
     }
   }
 
-  /** @returns the path of the report */
+  /** Saves a submission's grade and report, and returns the path of the report. */
   keep(name: string, grade: Grade, report: readonly string[]): string {
     const folder = keptFolder(name, this.root);
     const file = join(folder, 'report.txt');

@@ -4,23 +4,28 @@ import { FileError } from '../../../../harness/files/file-error.ts';
 import { prepareFolder } from '../../../../report/store/node-output-folder.ts';
 import { entriesOf, type Entry } from './archive.ts';
 
-/** What an archive may unpack to: a solution has some hundred kB, its inputs some MB. */
+/**
+ * The maximum unpacked size of an archive. A solution has a few hundred kB, and its inputs a few
+ * MB.
+ */
 const MOST_BYTES = 256 * 2 ** 20;
 const MOST_FILES = 20_000;
 
-/** What comes along with a solution, and is none of it. */
+/**
+ * Matches the names of files and folders that often accompany a solution but are not part of it.
+ */
 const BESIDE =
   /^(?:\.git|\.faultlab|node_modules|__MACOSX|\.DS_Store|Thumbs\.db|desktop\.ini|\._.*)$/;
 
-/** Is a file or folder of this name no part of a solution? */
+/** Returns true if a file or folder with this name is not part of a solution. */
 export function isBeside(name: string): boolean {
   return BESIDE.test(name);
 }
 
 /**
- * Unpack what somebody has handed in, and take the place of what was unpacked before. Whatever
- * would reach out of the folder, or fill the disk, is refused before anything is written.
- * @throws FileError naming the archive, and why it is refused
+ * Unpacks a submitted archive into `folder`, replacing what was unpacked there before. An archive
+ * that would write outside the folder, or is too large, is rejected before anything is written.
+ * @throws FileError with the archive's name and the reason for the rejection
  */
 export async function unpack(archive: string, folder: string): Promise<void> {
   const refuse = (why: string): never => {
