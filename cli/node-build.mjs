@@ -13,7 +13,7 @@ const root = path.resolve(import.meta.dirname, '..');
 const [out = ''] = process.argv.slice(2);
 const folder = path.resolve(out, 'cli');
 
-/** The entry points for processes and threads. Each becomes a small file that loads the script. */
+/** The entry points for processes and threads. Each becomes a small file that loads the bundle. */
 const parts = {
   main: 'cli/start.ts',
   // Used by tests, which run many commands in one process.

@@ -23,7 +23,7 @@ function serversOf(gid: number): string[] {
   return [0, 1, 2].map((i) => `g${gid}.${i}`);
 }
 
-/** The objects that a test's node program uses. */
+/** The clerk, controller and other objects that a test's code can use inside a node. */
 interface Tools {
   readonly env: Env;
   readonly ctrler: ShardCtrler;

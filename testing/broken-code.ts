@@ -39,7 +39,10 @@ export interface BrokenCase<Layers extends object = object> extends BrokenCode<L
   readonly says?: RegExp;
 }
 
-/** The results of the first plan that fails. Both are undefined if no plan failed. */
+/**
+ * The results of the broken and of the correct code on the first plan that fails. Both are
+ * undefined if no plan failed.
+ */
 export interface FirstFailure {
   readonly broken: RunResult | undefined;
   readonly correct: RunResult | undefined;

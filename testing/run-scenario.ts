@@ -74,7 +74,8 @@ function implementationOf(layers: Layers | undefined): Implementation {
 
 function lineFor(scenario: Scenario, seed: string, options: RunScenarioOptions): string {
   const { code = {}, params = {}, faults } = options;
-  // The command line takes custom faults only from a file, so the saved plan must be used instead.
+  // Custom faults cannot be given as command-line options, so this run can only be reproduced from
+  // its saved plan.
   if (faults !== undefined && faults.length > 0) return '';
   const choices = {
     scenario: code.scenarioFile ?? scenario.name,

@@ -37,7 +37,7 @@ export class Candidates {
     this.build(timeline.entries);
   }
 
-  /** Returns the first completed candidate, or {@link NONE}. */
+  /** Returns the first completed operation that could be linearized next, or {@link NONE}. */
   firstReturned(): number {
     return this.callOrNone(this.next[this.returnedHead]!);
   }

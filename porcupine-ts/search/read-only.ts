@@ -33,8 +33,8 @@ export class ReadOnlyOperations {
   }
 
   /**
-   * Returns the return rank of the first read-only operation not yet linearized, or
-   * {@link NO_READ}.
+   * Returns the earliest-returning read-only operation that is not linearized yet, as its rank in
+   * return order. Returns {@link NO_READ} if there is none.
    */
   firstLeft(prefix: Prefix): number {
     const { byReturn, nextRank } = this;

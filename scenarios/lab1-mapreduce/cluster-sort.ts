@@ -46,7 +46,7 @@ type Run = Tester<Params, MapReduceLayers>;
 
 const MB = 1_000_000;
 const SECOND = 1000;
-/** A killed worker is restarted immediately (§5.5). */
+/** The delay before a killed worker restarts, in ms. It is short, as in the experiment of §5.5. */
 const RESTART_MS = 1000;
 const LIMIT_MS = 3_000_000;
 

@@ -63,8 +63,7 @@ function memoryScenario(
         let least = Infinity;
         for (let round = 0; round < t.params.rounds; round++) {
           const clerks = clerksOf(t.params.clerks);
-          // Measure again only if no round has passed yet. A measurement runs a full garbage
-          // collection, which takes as long as thousands of puts.
+          // Stop measuring once a round has passed, because a full garbage collection is slow.
           const isOpen = least > t.params.bytesPerClerk;
           const before = isOpen ? t.heapBytes() : undefined;
           version = await putOnceEach(t, guard, clerks, version);

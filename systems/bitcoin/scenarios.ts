@@ -113,7 +113,7 @@ export const scenarios: readonly BitcoinScenario[] = [
   mostWork,
   {
     name: 'bitcoin/more-power',
-    description: 'the miners are four times as fast, and the difficulty must restore the interval',
+    description: 'mining power quadruples, and the difficulty must restore the block interval',
     defaults: { power: 400, attackerPower: 0 },
     plan: () => ({ profile: 'steady', clients: [] }),
     async run(t, { observer }) {

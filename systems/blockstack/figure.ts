@@ -40,7 +40,7 @@ const walk = (
 
 export const jumps: BlockstackScenario = {
   name: 'blockstack/jumps',
-  description: 'counts the jumps of a thin client that goes back a number of blocks',
+  description: 'counts the skip-list jumps that a thin client needs to verify an old block',
   params: {
     distance: z.int().min(1).max(100_000).default(100).describe('number of blocks'),
   } as object,

@@ -16,7 +16,7 @@ import type { DecideRequest, Decision } from './contract.ts';
 import type { LockReply, LockRequest, PrepareRequest, SnapshotRequest } from './messages.ts';
 import type { EpochRequest } from './services.ts';
 
-/** The fields that the replicas and the epoch service show. */
+/** The fields that the replicas and the epoch service publish for the viewer. */
 interface Shown {
   readonly epoch: number;
   readonly role: 'leader' | 'replica';

@@ -98,7 +98,8 @@ function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: numbe
 const cutOff: GroveScenario = {
   name: 'grove/cut-off',
   description: 'a replica is cut off with a client, and must stop replying before it is replaced',
-  // The clock error is large enough for operations to complete within the uncertainty.
+  // Use a large clock error, so that whole operations fit into the time in which it is uncertain
+  // whether a lease has expired.
   defaults: { clockMs: 100, silenceMs: 5000, spares: 0 },
   layers: { asked: lastMember },
   isGraded: true,

@@ -16,7 +16,10 @@ interface Attempt {
   readonly bit: bigint;
   readonly user: string;
   readonly grant: Grant;
-  /** The attempts whose structures are in the grant's list, or in their lists, and so on. */
+  /**
+   * The attempts that this one has seen: those with a version structure in the list that it was
+   * granted, and recursively those that they had seen.
+   */
   readonly seen: bigint;
   /** The attempts whose structures the server had received when it made this grant. */
   readonly earlier: bigint;

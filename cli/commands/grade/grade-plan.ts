@@ -152,7 +152,10 @@ function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   };
 }
 
-/** Returns the labs and parts of a copy that `--lab` selects, by their current names. */
+/**
+ * Returns the labs and parts that `--lab` selects in one copy of the course's code. They are named
+ * as in the current edition.
+ */
 function selectedParts(job: GradeJob, { module, labs }: LabCopy): string[] {
   if (job.labs.length === 0) return labs.map(String);
   // Before 2024, "lab 2" can only mean Raft.

@@ -269,7 +269,8 @@ function linearize(items: readonly Item[]): number[] {
     if (enqueue !== NONE) steps.push({ operation: enqueue, gap: entered });
     if (dequeue !== NONE) steps.push({ operation: dequeue, gap: left });
   }
-  // The sort is stable, so the operations within one gap stay in the order of their items.
+  // The sort is stable, so operations that take effect at the same time stay in the order in which
+  // their elements pass through the queue.
   return steps.sort((a, b) => a.gap - b.gap).map(({ operation }) => operation);
 }
 
