@@ -126,6 +126,10 @@ export class Client implements SundrClient {
     if (!rules.isOneHistory(vectors, next)) {
       throw new ServerMisbehaved('the version vectors are not totally ordered');
     }
+    // The new number skips those of rejected commits, so the order does not reveal this lie.
+    if (vectors.some((vector) => (vector[env.id] ?? 0) > own)) {
+      throw new ServerMisbehaved(`another user has seen a later version of mine than ${own}`);
+    }
     // The list shows whether the pending structure was committed. If it is missing now, it must
     // never appear later.
     this.versions = { committed: own, highest: versions.highest };

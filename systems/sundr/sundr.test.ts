@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
+import type { Tester } from '../../harness/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import type { SundrClientConfig } from './contract.ts';
 import { sundrLayers, type SundrLayers } from './reference.ts';
 import { sundr } from './system.ts';
+import { makeApplication } from './workload.ts';
 
 testSystem(sundr);
 
@@ -23,4 +25,28 @@ test('a client rejects a structure with a damaged signature, and gives the reaso
   const { result } = await runScenario(scenarioOf('fork'), 1, { layers: { makeSundrClient } });
 
   expect(result.reason).toContain('u2 did not sign its entry');
+});
+
+test('a client detects that another user has seen its rejected commit', async () => {
+  const statuses: string[] = [];
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    await t.clientsDone();
+    t.addClient('c1', async (env) => {
+      const application = makeApplication(env);
+      await application.lie('swallow', 'u0');
+      statuses.push((await application.modify('u0', 'rejected')).status);
+      await application.fetch('u2', 'u0');
+      await application.lie('reveal', 'u0');
+      statuses.push((await application.fetch('u0', 'u0')).status);
+    });
+    await t.clientsDone();
+  };
+  // u0 crashes as it sends the commit, so it does not repeat the modification.
+  const point = 'client:sent-before-answer';
+  const faults = [
+    { id: 'crash', kind: 'crash-point', node: 'u0', point, atMs: 450, downMs: 10 },
+  ] as const;
+  await runScenario({ ...scenarioOf('alter'), run }, 1, { faults });
+
+  expect(statuses).toEqual(['unknown', 'alarm']);
 });

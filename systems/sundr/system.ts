@@ -80,7 +80,7 @@ export const sundr: Pack = defineSystem({
       questions: [
         'Which pairs of vectors must be compared, and which operations must be signed?',
         'Can your client ever sign two different structures with the same number?',
-        'Is every block compared with the hash under which it was requested?',
+        'Is every signature verified, and every block compared with its hash?',
       ],
     },
     {
