@@ -1,4 +1,76 @@
+import { expect, test } from 'vitest';
+import { runScenario } from '../../testing/index.ts';
+import { IdealHash } from '../parts/ideal-hash.ts';
+import { Signatures } from '../parts/signatures.ts';
 import { testSystem } from '../testing/system-tests.ts';
+import { type Action, FIRST_LEVEL, type Operation } from './contract.ts';
+import { blockstackLayers, type BlockstackLayers } from './reference.ts';
+import { blockstackRules } from './rules.ts';
 import { blockstack } from './system.ts';
+import { VirtualChain } from './virtual-chain.ts';
 
 testSystem(blockstack);
+
+const scenarioOf = (name: string) =>
+  blockstack.scenarios.find((one) => one.name === `blockstack/${name}`)!;
+
+const signatures = new Signatures();
+const sign = (by: string, action: Action): Operation =>
+  signatures.signer(by)('operation', { ...action, consensus: FIRST_LEVEL.consensus });
+const PREORDER: Action = { op: 'preorder', commitment: 'a.id,salt,alice' };
+const REGISTER: Action = { op: 'register', name: 'a.id', salt: 'salt' };
+
+/** Processes the blocks, and returns the record of `a.id`. */
+function recordAfter(...blocks: (readonly Operation[])[]) {
+  const hash = new IdealHash();
+  const chain = new VirtualChain(
+    {
+      hash: (content) => hash.of(content),
+      commitmentOf: (...parts) => parts.join(),
+      verify: (operation) => signatures.verify('operation', operation),
+    },
+    blockstackRules,
+  );
+  for (const block of blocks) chain.append(block);
+  return chain.names.at(-1)!.get('a.id');
+}
+
+test('a preorder in the same block does not allow a registration', () => {
+  expect(recordAfter([sign('alice', PREORDER), sign('alice', REGISTER)])).toBeUndefined();
+});
+
+test('a copy of a preorder does not block the registration', () => {
+  const record = recordAfter(
+    [sign('alice', PREORDER)],
+    [sign('eve', PREORDER), sign('alice', REGISTER)],
+  );
+
+  expect(record).toMatchObject({ owner: 'alice' });
+});
+
+test('a replayed update does not undo a later one', () => {
+  const update = (zoneHash: string) => sign('alice', { op: 'update', name: 'a.id', zoneHash });
+  const old = update('old');
+  const record = recordAfter(
+    [sign('alice', PREORDER)],
+    [sign('alice', REGISTER)],
+    [old],
+    [update('new')],
+    [old],
+  );
+
+  expect(record).toMatchObject({ zoneHash: 'new' });
+});
+
+test('a thin client that ignores the trusted hash is caught', async () => {
+  const makeThinClient: BlockstackLayers['makeThinClient'] = (config, rules) => ({
+    async operationsAt(target, { height }, fetchLevel) {
+      const { consensus } = await fetchLevel(height);
+      const client = blockstackLayers.makeThinClient(config, rules);
+      return await client.operationsAt(target, { height, consensus }, fetchLevel);
+    },
+  });
+  const { result } = await runScenario(scenarioOf('lying-node'), 1, { layers: { makeThinClient } });
+
+  expect(result.reason).toContain('accepted false operations');
+});

@@ -97,7 +97,7 @@ export type FetchLevel = (height: number) => Promise<Level>;
  * that it trusts.
  */
 export interface ThinClient {
-  /** Returns the operations of a level up to the trusted one, or undefined if the node lied. */
+  /** Returns the operations of a level from 1 to the trusted one, or undefined after a lie. */
   operationsAt(
     height: number,
     trusted: { readonly height: number; readonly consensus: string },

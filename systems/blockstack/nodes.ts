@@ -3,7 +3,14 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import type { Block, Transaction } from '../bitcoin/contract.ts';
 import { bitcoinRules } from '../bitcoin/ledger.ts';
 import { Node } from '../bitcoin/node.ts';
-import type { Level, Miner, NameNode, Operation } from './contract.ts';
+import {
+  FIRST_LEVEL,
+  type Level,
+  type Miner,
+  type NameNode,
+  type NameNodeConfig,
+  type Operation,
+} from './contract.ts';
 import type { BlockstackObserver } from './observer.ts';
 
 export const MINERS: readonly string[] = ['m0', 'm1', 'm2'];
@@ -90,12 +97,43 @@ export function serveNames(env: Env, node: NameNode, hash: (zone: string) => str
   });
 }
 
-/** How the relay falsifies a level: only its operations, or their hash too. */
-export type LevelLie = 'none' | 'operations' | 'hash';
+/**
+ * The ways in which the relay can falsify a level.
+ * - `operations`: it replaces the operations, but keeps the hashes.
+ * - `hash`: it also replaces the level's own hashes, so that they match the operations.
+ * - `history`: it also replaces all later levels, so that only the trusted hash reveals the lie.
+ */
+export const LEVEL_LIES = ['none', 'operations', 'hash', 'history'] as const;
+export type LevelLie = (typeof LEVEL_LIES)[number];
+
+/** Returns the level at `height` of an invented history whose only operations are at `target`. */
+function inventLevel(
+  height: number,
+  target: number,
+  operations: readonly Operation[],
+  hash: NameNodeConfig['hash'],
+): Level {
+  const levels = [FIRST_LEVEL];
+  for (let h = 1; h <= height; h++) {
+    const own = h === target ? operations : [];
+    const previous: string[] = [];
+    for (let back = 1; back <= h; back *= 2) previous.push(levels[h - back]!.consensus);
+    const operationsHash = hash(own);
+    levels.push({
+      operations: own,
+      operationsHash,
+      previous,
+      consensus: hash([operationsHash, previous]),
+    });
+  }
+  return levels[height]!;
+}
 
 /** Runs a relay that users may send their transactions through, and fetch levels from. */
 export function serveRelay(env: Env, observer: BlockstackObserver): void {
   let isCopying = false;
+  /** Signed only once, so that all levels of an invented history fit together. */
+  let falseOperations: readonly Operation[] | undefined;
   const submit = async (transaction: Transaction): Promise<true> => {
     while ((await env.call('m0', 'submit', transaction, { timeoutMs: 300 })) === undefined)
       await env.sleep(20);
@@ -134,13 +172,18 @@ export function serveRelay(env: Env, observer: BlockstackObserver): void {
     }) {
       const level = (await env.call(node, 'level', { height }, { timeoutMs: 300 })) as
         Level | undefined;
-      if (level === undefined || lie === 'none' || height !== target) return level;
-      const operations = [
+      if (level === undefined || lie === 'none') return level;
+      const { hash } = observer.cryptography;
+      falseOperations ??= [
         observer.transactionOf(env.id, { op: 'revoke', name: 'any.id' }, '').data,
       ];
-      const operationsHash =
-        lie === 'hash' ? observer.cryptography.hash(operations) : level.operationsHash;
-      return { ...level, operations, operationsHash };
+      const operations = falseOperations;
+      if (lie === 'history') return inventLevel(height, target, operations, hash);
+      if (height !== target) return level;
+      if (lie === 'operations') return { ...level, operations };
+      const operationsHash = hash(operations);
+      const consensus = hash([operationsHash, level.previous]);
+      return { ...level, operations, operationsHash, consensus };
     },
   });
 }

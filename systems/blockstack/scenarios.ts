@@ -2,6 +2,7 @@
 import type { ClientPlan, Intent, SystemScenario } from '../../harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { CONSENSUS_BLOCKS } from './contract.ts';
+import { LEVEL_LIES } from './nodes.ts';
 import type { BlockstackObserver } from './observer.ts';
 import type { BlockstackLayers } from './reference.ts';
 import type { BlockstackParams } from './workload.ts';
@@ -110,14 +111,10 @@ export const scenarios: readonly BlockstackScenario[] = [
   {
     name: 'blockstack/lying-node',
     description: 'a thin client fetches an old block from a node that lies about it',
-    atLeast: { 'detected lies': 2 },
+    atLeast: { 'detected lies': 3 },
     plan: () => ({
       clients: [
-        user(
-          'c0',
-          { op: 'register' },
-          ...['none', 'operations', 'hash'].map((lie) => ({ op: 'verify', lie })),
-        ),
+        user('c0', { op: 'register' }, ...LEVEL_LIES.map((lie) => ({ op: 'verify', lie }))),
       ],
     }),
     run: finish,

@@ -22,8 +22,10 @@ export class VirtualChain {
   readonly names: Names[] = [new Map()];
   /** The height of each consensus hash. */
   private readonly heights = new Map([[FIRST_LEVEL.consensus, 0]]);
-  /** The height of each unused preorder, by its commitment. */
+  /** The height of the latest preorder of each commitment, in the blocks before the current one. */
   private readonly preorders = new Map<string, number>();
+  /** The signatures of the operations that have taken effect. */
+  private readonly applied = new Set<number>();
   private readonly config: Cryptography;
   private readonly rules: BlockstackRules;
 
@@ -37,8 +39,17 @@ export class VirtualChain {
     const { levels, config, rules } = this;
     const height = levels.length;
     const names = new Map(this.names.at(-1));
-    const problems = all.map((operation) => this.apply(operation, height, names));
+    const problems = all.map((operation) => {
+      const problem = this.apply(operation, height, names);
+      if (problem === undefined) this.applied.add(operation.signature);
+      return problem;
+    });
     const operations = all.filter((_, i) => problems[i] === undefined);
+    // Preorders count from the next block on. Otherwise anyone could block a registration by
+    // repeating its commitment just before it.
+    for (const { content } of operations) {
+      if (content.op === 'preorder') this.preorders.set(content.commitment, height);
+    }
     const previous: string[] = [];
     for (let back = 1; back <= height; back *= 2) previous.push(levels[height - back]!.consensus);
     const operationsHash = config.hash(operations);
@@ -65,7 +76,9 @@ export class VirtualChain {
     if (!rules.isRecent(ageOf(this.heights.get(action.consensus)))) {
       return `the ${action.op} of ${by} has an old or unknown consensus hash`;
     }
-    if (action.op === 'preorder') return void preorders.set(action.commitment, height);
+    // Anyone can copy a signed operation into a new transaction, to undo a later update.
+    if (this.applied.has(operation.signature)) return `the ${action.op} of ${by} is a replay`;
+    if (action.op === 'preorder') return undefined;
     const { name } = action;
     const record = names.get(name);
     if (action.op === 'register') {
@@ -73,7 +86,6 @@ export class VirtualChain {
       if (!rules.isFree(record)) return `${name} is taken`;
       if (!rules.isPreordered(ageOf(preorders.get(commitment))))
         return `${by} has not preordered ${name}`;
-      preorders.delete(commitment);
       return void names.set(name, { owner: by, zoneHash: '', isRevoked: false });
     }
     if (record === undefined || !rules.mayChange(record, by)) return `${by} does not own ${name}`;

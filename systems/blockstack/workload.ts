@@ -7,7 +7,7 @@ import {
   type Workload,
   workFields,
 } from '../../harness/index.ts';
-import { MINERS, NAME_NODES } from './nodes.ts';
+import { LEVEL_LIES, MINERS, NAME_NODES } from './nodes.ts';
 import type { User } from './user.ts';
 
 export type BlockstackParams = SystemParams<{ readonly blockMs: number }, ClientLoad>;
@@ -39,7 +39,7 @@ const intentSchema = z.strictObject({
   name: z.string().optional(),
   node: z.enum(NAME_NODES).default('n0'),
   via: z.enum([...MINERS, 'x0']).default('m0'),
-  lie: z.enum(['none', 'operations', 'hash']).default('none'),
+  lie: z.enum(LEVEL_LIES).default('none'),
   thinkMs: z.number().min(0).max(3_600_000).default(0),
 });
 
