@@ -10,7 +10,13 @@ import {
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import { BitcoinObserver } from './checks.ts';
-import { type BitcoinConfig, type BitcoinNode, crashPoints, type Transaction } from './contract.ts';
+import {
+  type BitcoinConfig,
+  type BitcoinNode,
+  type Block,
+  crashPoints,
+  type Transaction,
+} from './contract.ts';
 import { DishonestMiner } from './dishonest-miner.ts';
 import { doubleSpend, race } from './figure.ts';
 import { longestChain } from './lesson.ts';
@@ -107,9 +113,15 @@ export const bitcoin: Pack = defineSystem({
   timeouts: ({ blockMs }) => ({ block: blockMs, twoBlocks: 2 * blockMs }),
   afterHealing: (_, { observer }) => observer.expectAgreement(),
   count(t, { observer }) {
-    const { length } = observer.chains()[0]!;
-    t.count('blocks', length);
-    t.count('abandoned blocks', observer.network.mined.size - length);
+    const chain = observer.chains()[0]!;
+    // The attacker's blocks may be invalid, so only those of honest miners show that a fork occurred.
+    const countHonest = (blocks: readonly Block[]): number =>
+      blocks.filter(({ miner }) => miner !== 'x0').length;
+    t.count('blocks', chain.length);
+    t.count(
+      'abandoned blocks',
+      countHonest([...observer.network.mined.values()]) - countHonest(chain),
+    );
   },
   scenarios,
   measurements: [race],
