@@ -61,9 +61,15 @@ export class Auditor implements Browser {
    * once the merge delay has passed.
    */
   accept(certificate: Certificate, sct: Sct): boolean {
-    if (!this.config.verifySct(sct) || sct.content.leaf !== leafOf(certificate)) return false;
+    if (!this.config.verifySct(sct)) return this.reject('the log did not sign its SCT');
+    if (sct.content.leaf !== leafOf(certificate)) return this.reject('its SCT is for another one');
     this.remember(sct);
     return true;
+  }
+
+  private reject(reason: string): false {
+    this.env.log(`rejected a certificate: ${reason}`);
+    return false;
   }
 
   private async run(): Promise<void> {
@@ -81,7 +87,10 @@ export class Auditor implements Browser {
    */
   protected async audit(): Promise<void> {
     const latest = await this.call('getHead', {});
-    if (latest !== undefined && this.config.verifyHead(latest)) await this.onHeadFromLog(latest);
+    if (latest !== undefined) {
+      if (this.config.verifyHead(latest)) await this.onHeadFromLog(latest);
+      else this.env.log('rejected a head: the log did not sign it');
+    }
     for (const [peer, heads] of [...this.gossiped]) {
       this.gossiped.delete(peer);
       for (const head of heads) await this.onHeadFromPeer(head);

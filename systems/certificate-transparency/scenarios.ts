@@ -152,6 +152,12 @@ export const scenarios: readonly CtScenario[] = [
     ['forge', 'forge', 'forge', 'wait', 'stall'],
     [OTHERS_AWAY],
   ),
+  scripted(
+    'truncate',
+    'the log cuts a certificate off its tree after the victim has checked its inclusion',
+    ['forge', 'wait', 'truncate'],
+    [OTHERS_AWAY],
+  ),
   {
     name: 'ct/slow-disk',
     description: 'the log crashes while certificates are on their way to its disk',
