@@ -9,7 +9,7 @@ interface Attempt {
   isSent: boolean;
 }
 
-/** The transfers of one leader. During a transfer, the leader appends nothing to its log. */
+/** The transfers of one leader. During a transfer, it accepts no writes and no new changes. */
 export class Transfer {
   /**
    * True once `TimeoutNow` has been sent. It stays true for the whole term, because the message may
