@@ -114,7 +114,7 @@ export const bitcoin: Pack = defineSystem({
   afterHealing: (_, { observer }) => observer.expectAgreement(),
   count(t, { observer }) {
     const chain = observer.chains()[0]!;
-    // The attacker's blocks may be invalid, so only those of honest miners show that a fork occurred.
+    // The attacker's blocks may be invalid, so only those of honest miners indicate a fork.
     const countHonest = (blocks: readonly Block[]): number =>
       blocks.filter(({ miner }) => miner !== 'x0').length;
     t.count('blocks', chain.length);

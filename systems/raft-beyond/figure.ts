@@ -147,7 +147,7 @@ export const costs: readonly RaftScenario[] = [
       const limit = 2 * 11 * nodes * (nodes - 1);
       const sent = counters.messages - before;
       t.expectWithin('groups share their heartbeats', sent <= limit, () => {
-        return `idle groups sent ${sent} messages in ten heartbeat intervals; the limit is ${limit}`;
+        return `idle groups sent ${sent} messages in 10 heartbeat intervals; the limit is ${limit}`;
       });
     },
   },

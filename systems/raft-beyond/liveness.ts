@@ -8,7 +8,8 @@ import type { RaftSettings } from './workload.ts';
 const SETTLE_TIMEOUTS = 20;
 
 function describeConfiguration({ voters, learners }: Configuration): string {
-  return `the voters [${voters.toSorted().join(', ')}] and learners [${learners.toSorted().join(', ')}]`;
+  const list = (servers: readonly string[]): string => servers.toSorted().join(', ');
+  return `the voters [${list(voters)}] and learners [${list(learners)}]`;
 }
 
 /**

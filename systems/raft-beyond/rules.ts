@@ -10,7 +10,7 @@ export interface ExtensionRules {
    * configuration from an earlier term could still be committed, and have a disjoint majority.
    */
   mayChange(isConfigurationCommitted: boolean, hasCommittedInTerm: boolean): boolean;
-  /** Returns true if a write from this index on removes the current configuration's entry (§4.1). */
+  /** Returns true if a write from this index on removes the latest configuration's entry (§4.1). */
   truncatesConfiguration(fromIndex: number, configurationIndex: number): boolean;
   /** Returns the configuration to store in a snapshot. The latest one may still be truncated. */
   snapshotConfiguration(atSnapshotIndex: Configuration, latest: Configuration): Configuration;
