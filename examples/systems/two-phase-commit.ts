@@ -140,7 +140,7 @@ class Worker implements CommitWorker {
     return true;
   }
 
-  /** Asks for the outcome until the attempt ends. Aborts an attempt that is not prepared in time. */
+  /** Asks for the outcome until the attempt ends, or aborts it if it is not prepared in time. */
   private watch(tid: string, branch: Branch): void {
     const { env, config } = this;
     const deadline = env.monotonic() + config.giveUpMs;
