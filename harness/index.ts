@@ -156,3 +156,14 @@ export {
   type TransactionState,
   transactionsText,
 } from './workload/crash-table.ts';
+export { satisfiesLevel } from './workload/causal-history.ts';
+export { operationsPanel, valueCell } from './workload/causal-panels.ts';
+export {
+  type CausalClerk,
+  type CausalOptions,
+  causalWorkload,
+  type ScriptedSession,
+  scriptedSessions,
+  type Site,
+} from './workload/causal-workload.ts';
+export { regionNames, steadyRegions } from './workload/regions.ts';

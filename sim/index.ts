@@ -112,3 +112,4 @@ export type { EventKindName, NoteKind, TraceRecord, TraceSink } from './trace/re
 export type { TraceColumns } from './trace/columns.ts';
 export { traceLevels, type TraceLevel } from './trace/level.ts';
 export { recordKinds, topicOf, topics, type Topic } from './trace/topic.ts';
+export { exponential } from './random/bits.ts';

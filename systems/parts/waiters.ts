@@ -1,0 +1,21 @@
+/** Callbacks that wait for conditions. This is a condition variable for synchronous nodes. */
+export class Waiters {
+  private readonly waiting: { isReady(): boolean; run(): void }[] = [];
+
+  /**
+   * Calls `run` now if `isReady` returns true, and otherwise in the first `recheck` that it does.
+   */
+  when(isReady: () => boolean, run: () => void): void {
+    if (isReady()) run();
+    else this.waiting.push({ isReady, run });
+  }
+
+  /** Runs the callbacks whose conditions hold, oldest first. A callback may call this method. */
+  recheck(): void {
+    for (;;) {
+      const index = this.waiting.findIndex((waiter) => waiter.isReady());
+      if (index < 0) return;
+      this.waiting.splice(index, 1)[0]!.run();
+    }
+  }
+}
