@@ -16,6 +16,9 @@ import { sundr } from '../systems/sundr/system.ts';
 import { certificateTransparency } from '../systems/certificate-transparency/system.ts';
 import { bitcoin } from '../systems/bitcoin/system.ts';
 import { blockstack } from '../systems/blockstack/system.ts';
+import { consistency } from '../systems/consistency/system.ts';
+import { cops } from '../systems/cops/system.ts';
+import { memcache } from '../systems/memcache/system.ts';
 import { lab1 } from './lab1-mapreduce/pack.ts';
 import { lab2 } from './lab2-kv/pack.ts';
 import { lab3 } from './lab3-raft/pack.ts';
@@ -44,6 +47,9 @@ export const packs: readonly Pack[] = [
   raftBeyond,
   blockstack,
   bitcoin,
+  consistency,
+  cops,
+  memcache,
   certificateTransparency,
   sundr,
 ];

@@ -1,0 +1,29 @@
+/** Your implementation of the replicated register. README.md describes the task. */
+import type { MakeRegisterClient, MakeRegisterReplica } from 'faultlab/systems/consistency';
+
+export const makeRegisterReplica: MakeRegisterReplica = (env, _config) => {
+  const values = new Map<string, string>();
+  // Your code here: this replica shares nothing with the others yet, whatever config.strength is.
+  env.serve({
+    read: ({ key }: { key: string }) => ({ value: values.get(key) ?? null }),
+    write({ key, value }: { key: string; value: string }) {
+      values.set(key, value);
+      return { value };
+    },
+  });
+  return values;
+};
+
+export const makeRegisterClient: MakeRegisterClient = (env, { replicas, repeatMs }) => {
+  // Your code here: number the requests, and remember what this session has seen.
+  const send = async (site: number, method: string, request: object): Promise<string | null> => {
+    for (;;) {
+      const reply = await env.call(replicas[site]!, method, request, { timeoutMs: repeatMs });
+      if (reply !== undefined) return (reply as { value: string | null }).value;
+    }
+  };
+  return {
+    read: (key, site) => send(site, 'read', { key }),
+    write: async (key, value, site) => void (await send(site, 'write', { key, value })),
+  };
+};

@@ -1,0 +1,99 @@
+/**
+ * The eventually consistent register, with the partial quorums of Bailis et al., §2.2. A client
+ * sends each operation to all replicas and waits for some of them. Anti-entropy repairs the rest.
+ */
+import type { Env } from '../../sim/index.ts';
+import type { RegisterClient, RegisterConfig } from './contract.ts';
+import { isNewer, Store, type Version } from './store.ts';
+
+/** A request or reply. A `store` request and a `fetched` reply carry a version. */
+export interface QuorumMessage {
+  readonly number: number;
+  readonly key?: string;
+  readonly version?: Version | undefined;
+}
+
+export class EventualReplica {
+  private readonly store: Store;
+
+  constructor(env: Env, { replicas, gossipMs }: RegisterConfig) {
+    const store = (this.store = new Store(env));
+    env.receive({
+      store({ number, version }: QuorumMessage, client) {
+        store.merge(version!);
+        env.send(client, 'stored', { number });
+      },
+      fetch({ number, key }: QuorumMessage, client) {
+        env.send(client, 'fetched', { number, version: store.versions.get(key!) });
+      },
+      gossip({ versions }: { versions: readonly Version[] }) {
+        for (const version of versions) store.merge(version);
+      },
+    });
+    const peers = replicas.filter((peer) => peer !== env.id);
+    const gossip = (round: number): void => {
+      const peer = peers[round % peers.length]!;
+      env.send(peer, 'gossip', { versions: this.versionsFor(peer) });
+      env.setTimer(gossipMs, () => gossip(round + 1));
+    };
+    env.setTimer(gossipMs, () => gossip(0));
+  }
+
+  /** Returns the versions to send to a peer. Any earlier message may have been lost, so all. */
+  protected versionsFor(_peer: string): Version[] {
+    return [...this.store.versions.values()];
+  }
+}
+
+export class QuorumClient implements RegisterClient {
+  protected readonly env: Env;
+  protected readonly config: RegisterConfig;
+  /** The Lamport clock. It is at least the time of every version that this client has seen. */
+  private clock = 0;
+  private number = 0;
+  private onReply: (reply: QuorumMessage, replica: string) => void = () => {};
+
+  constructor(env: Env, config: RegisterConfig) {
+    this.env = env;
+    this.config = config;
+    const receive = (reply: QuorumMessage, replica: string): void => {
+      if (reply.number === this.number) this.onReply(reply, replica);
+    };
+    env.receive({ stored: receive, fetched: receive });
+  }
+
+  async read(key: string): Promise<string | null> {
+    let newest: Version | undefined;
+    for (const { version } of await this.askAll('fetch', { key }, this.config.readQuorum)) {
+      if (version !== undefined && isNewer(version, newest)) newest = version;
+    }
+    this.clock = Math.max(this.clock, newest?.time ?? 0);
+    return newest?.value ?? null;
+  }
+
+  async write(key: string, value: string): Promise<void> {
+    const version = { key, value, time: ++this.clock, writer: this.env.id };
+    await this.askAll('store', { version }, this.config.writeQuorum);
+  }
+
+  /** Sends a request to all replicas until `quorum` of them have replied. Returns the replies. */
+  protected askAll(type: string, request: object, quorum: number): Promise<QuorumMessage[]> {
+    const { env, config } = this;
+    const number = ++this.number;
+    const replies = new Map<string, QuorumMessage>();
+    return new Promise((resolve) => {
+      const send = (): void => {
+        for (const replica of config.replicas) {
+          if (!replies.has(replica)) env.send(replica, type, { ...request, number });
+        }
+        const retry = env.setTimer(config.repeatMs, send);
+        this.onReply = (reply, replica) => {
+          if (replies.set(replica, reply).size < quorum) return;
+          retry.cancel();
+          resolve([...replies.values()]);
+        };
+      };
+      send();
+    });
+  }
+}

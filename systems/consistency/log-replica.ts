@@ -1,0 +1,77 @@
+/**
+ * The linearizable and the sequential register. The first replica orders operations in one log,
+ * which all replicas apply. The two levels differ only in whether reads go through that log.
+ */
+import type { Env } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import type { Numbered } from '../parts/stream.ts';
+import { Waiters } from '../parts/waiters.ts';
+import { connectReplicas } from './broadcast.ts';
+import type { RegisterConfig } from './contract.ts';
+import { atMostOnce, type SessionReply, type SessionRequest } from './session.ts';
+import { Store } from './store.ts';
+
+type Entry = Numbered & Pick<SessionRequest, 'client' | 'key' | 'value'>;
+type Respond = (reply: SessionReply) => void;
+
+export class LogReplica {
+  private readonly env: Env;
+  private readonly config: RegisterConfig;
+  private readonly store: Store;
+  private readonly waiters = new Waiters();
+  private readonly broadcast: (entry: Entry) => void;
+  /** The index of the last log entry that this replica has applied. */
+  private applied = 0;
+
+  constructor(env: Env, config: RegisterConfig) {
+    this.env = env;
+    this.config = config;
+    this.store = new Store(env);
+    this.broadcast = connectReplicas<Entry>(env, config, (entry) => this.apply(entry));
+    env.serve({
+      read: atMostOnce<SessionReply>((request, respond) => this.read(request, respond)),
+      write: atMostOnce<SessionReply>((request, respond) => {
+        this.order(request, (index) => this.respondAt(index, request, respond));
+      }),
+      order: atMostOnce<number>((request, respond) => respond(this.append(request))),
+    });
+  }
+
+  protected read(request: SessionRequest, respond: Respond): void {
+    if (this.config.strength === 'sequential') {
+      // The local state may be stale, but it must not be older than what the client has seen.
+      this.respondAt(request.token[0] ?? 0, request, respond);
+    } else {
+      // The read's log entry follows every write that completed before the read started.
+      this.order(request, (index) => this.respondAt(index, request, respond));
+    }
+  }
+
+  /** Adds an operation to the log, and passes its index to `done`. */
+  protected order(request: SessionRequest, done: (index: number) => void): void {
+    const sequencer = this.config.replicas[0]!;
+    if (this.env.id === sequencer) done(this.append(request));
+    else retryUntilReply(this.env, [sequencer], 'order', request, done, this.config);
+  }
+
+  /** Replies with the key's value once this replica has applied the log up to `index`. */
+  protected respondAt(index: number, { key }: SessionRequest, respond: Respond): void {
+    this.waiters.when(
+      () => this.applied >= index,
+      () => respond({ value: this.store.valueOf(key), token: [this.applied] }),
+    );
+  }
+
+  private append({ client, key, value }: SessionRequest): number {
+    const entry = { sn: this.applied + 1, client, key, value };
+    this.broadcast(entry);
+    this.apply(entry);
+    return entry.sn;
+  }
+
+  private apply({ sn, client, key, value }: Entry): void {
+    this.applied = sn;
+    if (value !== undefined) this.store.replace({ key, value, time: sn, writer: client });
+    this.waiters.recheck();
+  }
+}

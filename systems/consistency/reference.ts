@@ -1,0 +1,27 @@
+import { CausalReplica } from './causal-replica.ts';
+import type { MakeRegisterClient, MakeRegisterReplica, Strength } from './contract.ts';
+import { EventualReplica, QuorumClient } from './eventual.ts';
+import { LogReplica } from './log-replica.ts';
+import { SessionClient } from './session.ts';
+
+/** The replaceable parts of the register. */
+export interface RegisterLayers {
+  readonly makeRegisterReplica: MakeRegisterReplica;
+  readonly makeRegisterClient: MakeRegisterClient;
+}
+
+/** The class of a replica. */
+export type ReplicaClass = new (...args: Parameters<MakeRegisterReplica>) => object;
+
+const replicaClasses: Readonly<Record<Strength, ReplicaClass>> = {
+  linearizable: LogReplica,
+  sequential: LogReplica,
+  causal: CausalReplica,
+  eventual: EventualReplica,
+};
+
+export const registerLayers: RegisterLayers = {
+  makeRegisterReplica: (env, config) => new replicaClasses[config.strength](env, config),
+  makeRegisterClient: (env, config) =>
+    config.strength === 'eventual' ? new QuorumClient(env, config) : new SessionClient(env, config),
+};

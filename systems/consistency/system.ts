@@ -1,0 +1,105 @@
+import { z } from 'zod';
+import {
+  causalWorkload,
+  defineSystem,
+  fleet,
+  type Pack,
+  regionNames,
+  satisfiesLevel,
+  settableMs,
+} from '../../harness/index.ts';
+import { bugs } from './bugs.ts';
+import type { RegisterConfig, Strength } from './contract.ts';
+import { figure4, staleness } from './figure.ts';
+import { fourLevels } from './lesson.ts';
+import { registerLayers } from './reference.ts';
+import { type RegisterParams, scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+
+const REPLICAS = fleet('s', regionNames.length);
+const REPEAT_MS = 300;
+const STRENGTHS = ['linearizable', 'sequential', 'causal', 'eventual'] as const;
+/** The level that the history must satisfy. The eventual register promises only convergence. */
+const LEVELS = {
+  linearizable: 'linearizable',
+  sequential: 'sequential',
+  causal: 'causal+',
+  eventual: undefined,
+} as const;
+
+function quorum(description: string): z.ZodDefault<z.ZodInt> {
+  const rule = `a quorum must have between 1 and all ${REPLICAS.length} replicas`;
+  return z.int().min(1, rule).max(REPLICAS.length, rule).default(1).describe(description);
+}
+
+function configOf({ strength, readQuorum, writeQuorum, gossipMs }: RegisterParams): RegisterConfig {
+  return { strength, replicas: REPLICAS, readQuorum, writeQuorum, gossipMs, repeatMs: REPEAT_MS };
+}
+
+export const consistency: Pack = defineSystem({
+  name: 'consistency',
+  file: 'systems/consistency/system.ts',
+  title: 'Consistency levels',
+  params: {
+    strength: z.enum(STRENGTHS).default('causal').describe('the guarantee that the register gives'),
+    checkedAs: z
+      .enum(['promised', ...STRENGTHS])
+      .default('promised')
+      .describe("the guarantee to check, if it is not the register's own"),
+    readQuorum: quorum('number of replies that an eventual read waits for (R)'),
+    writeQuorum: quorum('number of acknowledgements that an eventual write waits for (W)'),
+    gossipMs: settableMs(10, 100, 'time between two rounds of anti-entropy'),
+  },
+  defaults: { keys: 3, operations: 30 },
+  layers: registerLayers,
+  contract: { makeRegisterReplica: [], makeRegisterClient: ['read', 'write'] },
+  workload: causalWorkload({
+    sites: () => regionNames.map((region, i) => ({ name: REPLICAS[i]!, region })),
+    canMove: true,
+    checks: [
+      satisfiesLevel(({ strength, checkedAs }) => {
+        return LEVELS[(checkedAs === 'promised' ? strength : checkedAs) as Strength];
+      }),
+    ],
+  }),
+  observer(t) {
+    const { strength, readQuorum, writeQuorum, gossipMs } = t.params;
+    if (strength !== 'eventual' && readQuorum + writeQuorum > 2) {
+      t.refuse(
+        `readQuorum and writeQuorum apply only to the eventual register, not to ${strength}`,
+      );
+    }
+    if (gossipMs > 2000) {
+      t.refuse(`gossipMs: ${gossipMs} is more than 2000, but replicas must converge within 10 s`);
+    }
+    return undefined;
+  },
+  roles: {
+    replica: {
+      nodes: () => REPLICAS,
+      start: (env, { layers, params }) => void layers.makeRegisterReplica(env, configOf(params)),
+      options: (id) => ({ labels: { region: regionNames[REPLICAS.indexOf(id)]! } }),
+      crashes: 'never',
+      isSynchronous: true,
+    },
+  },
+  client: (env, { layers, params }) => layers.makeRegisterClient(env, configOf(params)),
+  timeouts: () => ({ repeat: REPEAT_MS }),
+  world: { profile: 'wan' },
+  chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'], disks: ['perfect'] }),
+  scenarios,
+  measurements: [staleness],
+  bugs,
+  hints: [
+    {
+      checks: ['operations are local'],
+      guarantee: 'the causal and the eventual register work in a region that is cut off',
+      source: "the system's handout",
+      tests: [],
+      questions: ['Does an operation wait for a message from another region?'],
+    },
+  ],
+  figures: [figure4],
+  lessons: [fourLevels],
+  views,
+});

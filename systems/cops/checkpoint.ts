@@ -1,0 +1,52 @@
+import type { Env } from '../../sim/index.ts';
+
+/** The time between two announcements of a server, in ms. */
+const ANNOUNCE_MS = 100;
+
+/** A server's periodic message to all others. */
+export interface Announcement {
+  /** The lowest version that the server has yet to replicate, or that it may still assign. */
+  readonly oldestPending: number;
+  /** The server's Lamport time. Without it, an idle server would hold the checkpoint back. */
+  readonly time: number;
+}
+
+/** The server that takes part in the checkpoint. */
+export interface CheckpointHost {
+  announce(): Announcement;
+  advanceClock(time: number): void;
+}
+
+/**
+ * The global checkpoint of §5.1: a version below which every write is committed in all datacenters.
+ * It is the minimum of the oldest pending versions of all servers.
+ */
+export class Checkpoint {
+  /** The checkpoint of `delayMs` ago. No get transaction needs dependencies below it. */
+  stableBelow: number = 0;
+
+  constructor(env: Env, servers: readonly string[], delayMs: number, host: CheckpointHost) {
+    const pending = new Map(servers.map((server) => [server, 0]));
+    let checkpoint = 0;
+    const record = ({ oldestPending, time }: Announcement, server: string): void => {
+      host.advanceClock(time);
+      pending.set(server, Math.max(oldestPending, pending.get(server)!));
+      const lowest = Math.min(...pending.values());
+      if (lowest === checkpoint) return;
+      checkpoint = lowest;
+      env.setTimer(delayMs, () => {
+        this.stableBelow = Math.max(this.stableBelow, lowest);
+      });
+    };
+    const announce = (): void => {
+      const announcement = host.announce();
+      for (const server of servers) {
+        if (server === env.id) record(announcement, server);
+        else env.send(server, 'checkpoint', announcement);
+      }
+      env.setTimer(ANNOUNCE_MS, announce);
+    };
+    env.receive({ checkpoint: record });
+    env.setTimer(ANNOUNCE_MS, announce);
+  }
+}

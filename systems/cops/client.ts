@@ -1,0 +1,112 @@
+/** The client library: the context (§4.3) and get transactions (§4.6). */
+import type { Env } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import { type CopsClient, type CopsConfig, serverOf } from './contract.ts';
+import type { Dependency, GetReply, PutReply, Write } from './messages.ts';
+
+/** A transaction uses only this part of `transTimeMs`, which leaves a margin for clock drift. */
+const USABLE_TRANS_TIME = 0.9;
+
+export class ClientLibrary implements CopsClient {
+  private readonly env: Env;
+  private readonly config: CopsConfig;
+  /**
+   * The last put, and the versions read since. Two versions of one key are both kept, because the
+   * higher one may be concurrent with the lower one, and then does not imply its dependencies.
+   */
+  private nearest: Dependency[] = [];
+  /** COPS-GT only: the highest version of each key in this client's causal past. */
+  private readonly all = new Map<string, number>();
+  private stableBelow = 0;
+  private puts = 0;
+
+  constructor(env: Env, config: CopsConfig) {
+    this.env = env;
+    this.config = config;
+  }
+
+  async get(key: string): Promise<string | null> {
+    return this.observe(await this.getByVersion(key));
+  }
+
+  async put(key: string, value: string): Promise<void> {
+    for (const [one, version] of this.all) if (version < this.stableBelow) this.all.delete(one);
+    const all = [...this.all].map(([one, version]) => ({ key: one, version }));
+    const request = {
+      client: this.env.id,
+      number: ++this.puts,
+      key,
+      value,
+      nearest: this.nearest,
+      all,
+    };
+    const { version } = await this.send<PutReply>('put_after', request);
+    this.nearest = [{ key, version }];
+    this.dependOn(this.nearest);
+  }
+
+  async getTransaction(keys: readonly string[]): Promise<(string | null)[]> {
+    for (;;) {
+      const deadlineMs = this.env.monotonic() + USABLE_TRANS_TIME * this.config.transTimeMs;
+      const first = await Promise.all(keys.map((key) => this.getByVersion(key)));
+      const dependencies = first.flatMap((write) => write?.all ?? []);
+      let isComplete = true;
+      const second = keys.map(async (key, i) => {
+        const versions = dependencies.filter((one) => one.key === key).map((one) => one.version);
+        const needed = Math.max(0, ...versions);
+        if (needed <= (first[i]?.version ?? 0)) return first[i] ?? null;
+        const write = await this.getMissing(key, needed);
+        isComplete &&= write !== null;
+        return write;
+      });
+      const writes = await Promise.all(second);
+      // After the deadline, servers may have discarded versions, and writers their dependencies.
+      if (isComplete && this.env.monotonic() < deadlineMs)
+        return writes.map((one) => this.observe(one));
+      this.env.probe('a get transaction restarted');
+    }
+  }
+
+  /**
+   * The second round of a get transaction. It asks for exactly the version that is needed, because
+   * a newer one could have dependencies that the first round did not satisfy.
+   */
+  protected getMissing(key: string, version: number): Promise<Write | null> {
+    this.env.probe('a get transaction needed a second round');
+    return this.getByVersion(key, version);
+  }
+
+  protected async getByVersion(key: string, version?: number): Promise<Write | null> {
+    return (await this.send<GetReply>('get_by_version', { key, version })).write;
+  }
+
+  /** Adds a version that was read to the context, and returns its value. */
+  protected observe(write: Write | null): string | null {
+    if (write === null) return null;
+    const { key, version, value, all } = write;
+    if (!this.nearest.some((one) => one.version === version)) this.nearest.push({ key, version });
+    this.dependOn([{ key, version }, ...all]);
+    return value;
+  }
+
+  private dependOn(dependencies: readonly Dependency[]): void {
+    if (!this.config.hasTransactions) return;
+    for (const { key, version } of dependencies) {
+      this.all.set(key, Math.max(version, this.all.get(key) ?? 0));
+    }
+  }
+
+  private send<Reply extends GetReply | PutReply>(
+    method: string,
+    request: { readonly key: string; readonly version?: number | undefined },
+  ): Promise<Reply> {
+    const { env, config } = this;
+    return new Promise((resolve) => {
+      const onReply = (reply: Reply): void => {
+        this.stableBelow = Math.max(this.stableBelow, reply.stableBelow);
+        resolve(reply);
+      };
+      retryUntilReply(env, [serverOf(config, request.key)], method, request, onReply, config);
+    });
+  }
+}

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import type { Scenario } from '../../harness/index.ts';
+import { runScenario } from '../../testing/index.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import { cops } from './system.ts';
+
+const accessList: Scenario = cops.scenarios.find(({ name }) => name === 'cops/access-list')!;
+
+testSystem(cops);
+
+test.each([
+  ['fetches the exact version that it lacks', 5000, ['friends', 'private']],
+  ['starts again if it takes longer than transTimeMs', 1000, ['everyone', 'cleaned']],
+])('a get transaction %s', async (_, transTimeMs, values) => {
+  const { result, history } = await runScenario(accessList, 1, { params: { transTimeMs } });
+
+  expect(result.verdict).toBe('pass');
+  expect(history.find(({ client }) => client === 'c1')?.output).toEqual({ values });
+});
+
+test.each([
+  [{ datacenters: 1 }, 'needs 2 or 3 datacenters'],
+  [{ datacenters: 4 }, 'needs 2 or 3 datacenters'],
+  [{ transTimeMs: 10 }, 'too short for two rounds'],
+  [{ transactions: false }, 'allow only single reads'],
+])('the settings %j are rejected', async (params, message) => {
+  await expect(runScenario(accessList, 1, { params })).rejects.toThrow(message);
+});

@@ -1,0 +1,14 @@
+import { ClientLibrary } from './client.ts';
+import type { MakeCopsClient, MakeCopsServer } from './contract.ts';
+import { CopsServer } from './server.ts';
+
+/** The replaceable parts of COPS. */
+export interface CopsLayers {
+  readonly makeCopsServer: MakeCopsServer;
+  readonly makeCopsClient: MakeCopsClient;
+}
+
+export const copsLayers: CopsLayers = {
+  makeCopsServer: (env, config) => new CopsServer(env, config),
+  makeCopsClient: (env, config) => new ClientLibrary(env, config),
+};

@@ -1,0 +1,101 @@
+import { z } from 'zod';
+import {
+  causalWorkload,
+  defineSystem,
+  type Pack,
+  regionNames,
+  settableMs,
+} from '../../harness/index.ts';
+import { bugs } from './bugs.ts';
+import { type CopsConfig, crashPoints } from './contract.ts';
+import { dependencies, dependencyFigure } from './figure.ts';
+import { photoAndAlbum } from './lesson.ts';
+import { copsLayers } from './reference.ts';
+import { type CopsParams, datacentersOf, scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+
+const REPEAT_MS = 300;
+const DATACENTERS_RULE = 'COPS needs 2 or 3 datacenters, because the network has 3 regions';
+
+function configOf(params: CopsParams, region: string | undefined): CopsConfig {
+  return {
+    datacenters: datacentersOf(params),
+    datacenter: regionNames.indexOf(region!),
+    hasTransactions: params.transactions,
+    transTimeMs: params.transTimeMs,
+    repeatMs: REPEAT_MS,
+  };
+}
+
+export const cops: Pack = defineSystem({
+  name: 'cops',
+  file: 'systems/cops/system.ts',
+  title: 'COPS and COPS-GT',
+  params: {
+    datacenters: z
+      .int()
+      .min(2, DATACENTERS_RULE)
+      .max(3, DATACENTERS_RULE)
+      .default(3)
+      .describe('number of datacenters'),
+    servers: z.int().min(1).max(8).default(2).describe('number of servers per datacenter'),
+    transactions: z.boolean().default(true).describe('run COPS-GT, which has get transactions'),
+    transTimeMs: settableMs(1, 5000, 'longest attempt of a get transaction'),
+  },
+  defaults: { keys: 4, operations: 30 },
+  sizes: ['servers', 'datacenters'],
+  layers: copsLayers,
+  contract: { makeCopsServer: [], makeCopsClient: ['get', 'put', 'getTransaction'] },
+  workload: causalWorkload<CopsParams>({
+    sites: ({ datacenters }) =>
+      regionNames.slice(0, datacenters).map((name) => ({ name, region: name })),
+    hasSnapshots: ({ transactions }) => transactions,
+  }),
+  observer(t) {
+    const { transTimeMs } = t.params;
+    if (transTimeMs < REPEAT_MS) {
+      t.refuse(
+        `transTimeMs: ${transTimeMs} is too short for two ` +
+          `rounds of gets; use at least ${REPEAT_MS}`,
+      );
+    }
+    return undefined;
+  },
+  roles: {
+    server: {
+      nodes: (params) => datacentersOf(params).flat(),
+      start(env, { layers, params }) {
+        layers.makeCopsServer(env, configOf(params, env.labels['region']));
+      },
+      options: (id) => ({ labels: { region: id.slice(0, 2) } }),
+      crashPoints,
+      isSynchronous: true,
+    },
+  },
+  client(env, { layers, params }) {
+    const client = layers.makeCopsClient(env, configOf(params, env.labels['region']));
+    return {
+      read: (key) => client.get(key),
+      write: (key, value) => client.put(key, value),
+      snapshot: (keys) => client.getTransaction(keys),
+    };
+  },
+  timeouts: () => ({ repeat: REPEAT_MS }),
+  world: { profile: 'wan' },
+  chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),
+  scenarios,
+  measurements: [dependencies],
+  bugs,
+  hints: [
+    {
+      checks: ['operations are local'],
+      guarantee: 'a datacenter that is cut off continues to serve all operations',
+      source: 'COPS §2',
+      tests: [],
+      questions: ['Does a put or a get wait for a message from another datacenter?'],
+    },
+  ],
+  figures: [dependencyFigure],
+  lessons: [photoAndAlbum],
+  views,
+});

@@ -1,0 +1,111 @@
+import {
+  type ClusterView,
+  clusterView,
+  type DataCell,
+  type MessagesView,
+  type NodeState,
+  operationsPanel,
+  type PackView,
+  regionNames,
+  valueCell,
+} from '../../harness/index.ts';
+import type { Numbered } from '../parts/stream.ts';
+import type { Dependency, GetReply, GetRequest } from './messages.ts';
+
+interface KeyValue {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** The fields that a server shows. */
+interface ShownServer {
+  /** The last write that became visible. */
+  readonly stored: KeyValue;
+  /** The keys of the replicated writes that are waiting for their dependencies. */
+  readonly held: readonly string[];
+}
+
+const datacenterOf = (id: string): string => id.slice(0, 2).toUpperCase();
+
+/** Returns a cell for each key of a datacenter, with its visible value and any held write. */
+function cellsOf(servers: readonly NodeState<ShownServer>[]): Map<string, DataCell> {
+  const values = new Map<string, string>();
+  for (const { changed } of servers.flatMap(({ updates }) => updates)) {
+    if (changed.stored !== undefined) values.set(changed.stored.key, changed.stored.value);
+  }
+  const cells = new Map([...values].map(([key, value]) => [key, valueCell(value)]));
+  for (const key of servers.flatMap(({ fields }) => fields.held ?? [])) {
+    cells.set(key, { text: `${values.get(key) ?? 'empty'} (new one held)`, tone: 'warn' });
+  }
+  return cells;
+}
+
+const datacenters: ClusterView = clusterView<ShownServer>({
+  layout: 'regions',
+  groupOf: datacenterOf,
+  background: ['checkpoint', 'ack'],
+  isHidden: (id) => id.startsWith('auditor'),
+  node({ isClient, fields: { held = [] } }) {
+    if (isClient) return {};
+    return held.length > 0 ? { role: `holds ${held[0]}`, tone: 'warn' } : { role: 'server' };
+  },
+  narrate({ id, fields: { stored, held = [] } }, before) {
+    if (stored !== undefined && stored.value !== before.stored?.value) {
+      return `${id} commits ${stored.key} = "${stored.value}".`;
+    }
+    return held.length > 0
+      ? `${id} holds ${held[0]} until its dependencies are committed.`
+      : undefined;
+  },
+  playground: {
+    scenario: 'cops/album',
+    seed: '1',
+    params: { chaosMs: 5000 },
+    edits: { withoutFaults: true },
+  },
+  requests: ['US', 'EU'].flatMap((name, site) => [
+    { label: `Put photo in ${name}`, intent: { op: 'write', key: 'photo', site } },
+    { label: `Get both in ${name}`, intent: { op: 'snapshot', keys: ['album', 'photo'], site } },
+  ]),
+  panels: [
+    {
+      kind: 'table',
+      title: 'Visible values',
+      read({ servers }) {
+        const regions = regionNames.filter((name) => servers.some(({ id }) => id.startsWith(name)));
+        const cells = regions.map((name) =>
+          cellsOf(servers.filter(({ id }) => id.startsWith(name))),
+        );
+        const keys = [...new Set(cells.flatMap((one) => [...one.keys()]))].slice(0, 8);
+        return {
+          columns: ['key', ...regions.map(datacenterOf)],
+          rows: keys.map((key) => {
+            return {
+              id: key,
+              cells: cells.map((one) => one.get(key) ?? valueCell(null)),
+            };
+          }),
+        };
+      },
+    },
+    operationsPanel(),
+  ],
+});
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    put_after: ({ key }: Dependency) => `put ${key}`,
+    'put_after.reply': () => 'committed',
+    get_by_version: ({ key, version }: GetRequest) =>
+      `get ${key}${version === undefined ? '' : ` v${version}`}`,
+    'get_by_version.reply': ({ write }: GetReply) => write?.value ?? 'empty',
+    replicate: ({ key }: Dependency) => `replicate ${key}`,
+    dep_check: ({ key }: Dependency) => `have ${key}?`,
+    'dep_check.reply': () => 'yes',
+    ack: ({ sn }: Numbered) => `ack ${sn}`,
+    checkpoint: () => 'checkpoint',
+  },
+};
+
+export const views: readonly PackView[] = [datacenters, messageLabels];

@@ -1,0 +1,130 @@
+import type { Bug } from '../../harness/index.ts';
+import { CacheServer } from './cache-server.ts';
+import type { LogEntry, Region } from './contract.ts';
+import { InvalidationDaemon } from './daemon.ts';
+import type { MemcacheLayers } from './reference.ts';
+import { LookAsideWebServer } from './web-server.ts';
+
+/** A cache that accepts every set, like memcached without leases. */
+export class TokenIgnoringCache extends CacheServer {
+  protected override isValid(): boolean {
+    return true;
+  }
+}
+
+class TokenKeepingCache extends CacheServer {
+  protected override delete(key: string): void {
+    const token = this.tokens.get(key);
+    super.delete(key);
+    if (token !== undefined) this.tokens.set(key, token);
+  }
+}
+
+class NoHoldOffCache extends CacheServer {
+  protected override isHeldOff(): boolean {
+    return false;
+  }
+}
+
+class UnlimitedTokenCache extends CacheServer {
+  protected override mayIssueToken(): boolean {
+    return true;
+  }
+}
+
+class GlobalDaemon extends InvalidationDaemon {
+  protected override clusters(): Region['clusters'] {
+    const { region, regions } = this.config;
+    return region === 0 ? regions.flatMap(({ clusters }) => clusters) : [];
+  }
+}
+
+class EarlySavingDaemon extends InvalidationDaemon {
+  protected override process(
+    entries: readonly LogEntry[],
+    position: number,
+    done: () => void,
+  ): void {
+    this.save(position);
+    this.invalidate(entries, done);
+  }
+}
+
+class UnmarkedWebServer extends LookAsideWebServer {
+  protected override setMarker(): Promise<void> {
+    return Promise.resolve();
+  }
+}
+
+const NOT_FOREVER = 'no cache keeps an old value forever';
+
+export const bugs: readonly Bug<MemcacheLayers>[] = [
+  {
+    id: 'MC1',
+    title: 'A set is accepted without a valid token',
+    guarantee: NOT_FOREVER,
+    lesson: "A slow reader can set an old value after the write's last delete. Nothing removes it.",
+    scenarios: ['memcache/stale-set'],
+    seam: 'contract',
+    layers: { makeCacheServer: (...args) => new TokenIgnoringCache(...args) },
+  },
+  {
+    id: 'MC2',
+    title: 'A delete leaves the token valid',
+    guarantee: NOT_FOREVER,
+    lesson: 'A delete of a key that is not cached still matters, because a set may be in flight.',
+    scenarios: ['memcache/stale-set'],
+    seam: 'contract',
+    layers: { makeCacheServer: (...args) => new TokenKeepingCache(...args) },
+  },
+  {
+    id: 'MC3',
+    title: "The master region's daemon sends the deletes of all regions",
+    guarantee: NOT_FOREVER,
+    lesson: 'If a delete overtakes replication, the next miss caches the old value of the replica.',
+    scenarios: ['memcache/lagging-replica'],
+    seam: 'contract',
+    layers: { makeInvalidationDaemon: (...args) => new GlobalDaemon(...args) },
+  },
+  {
+    id: 'MC4',
+    title: 'The daemon saves its position before the deletes are confirmed',
+    guarantee: NOT_FOREVER,
+    lesson: 'Repeating a delete is harmless, but skipping one after a crash is permanent.',
+    scenarios: ['memcache/daemon-crash'],
+    seam: 'contract',
+    layers: { makeInvalidationDaemon: (...args) => new EarlySavingDaemon(...args) },
+  },
+  {
+    id: 'MC5',
+    title: 'A write outside the master region sets no marker',
+    guarantee: 'a web server reads its own writes',
+    lesson:
+      'The write goes to the master, but the next miss reads a replica that does not have it.',
+    scenarios: ['memcache/lagging-replica', 'memcache/chaos'],
+    seam: 'contract',
+    layers: { makeWebServer: (...args) => new UnmarkedWebServer(...args) },
+  },
+  {
+    id: 'MC6',
+    title: "A cold cluster stores a warm cluster's value right after a delete",
+    guarantee: NOT_FOREVER,
+    lesson:
+      'The warm cluster may get its delete later, so the cold cluster can copy the old value.',
+    scenarios: ['memcache/cold-cluster'],
+    seam: 'contract',
+    layers: { makeCacheServer: (...args) => new NoHoldOffCache(...args) },
+  },
+  {
+    id: 'MC7',
+    title: 'Every miss gets a new token',
+    guarantee: 'concurrent misses of one key cause one database read',
+    lesson:
+      'All readers of a hot key then query the database. Each token also voids the previous one, ' +
+      'so under constant load no set succeeds.',
+    scenarios: ['memcache/herd'],
+    seam: 'contract',
+    class: 'performance',
+    layers: { makeCacheServer: (...args) => new UnlimitedTokenCache(...args) },
+  },
+];

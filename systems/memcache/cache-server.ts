@@ -1,0 +1,117 @@
+/** A memcached server with leases (§3.2.1) and the hold-off of cold clusters (§4.3). */
+import type { Env } from '../../sim/index.ts';
+import type { MemcacheConfig } from './contract.ts';
+
+/** A cached value. A null value records that the database has no such key. */
+export interface Item {
+  readonly key: string;
+  readonly value: string | null;
+}
+
+export interface SetRequest extends Item {
+  readonly token: string;
+}
+
+export type GetReply =
+  | { readonly status: 'hit'; readonly value: string | null }
+  | { readonly status: 'miss'; readonly token: string }
+  /** Another web server has a recent token, and will probably set the key soon. */
+  | { readonly status: 'wait' };
+
+export class CacheServer {
+  /** The valid token of each key. */
+  protected readonly tokens: Map<string, string> = new Map();
+  private readonly env: Env;
+  private readonly config: MemcacheConfig;
+  private readonly values = new Map<string, string | null>();
+  private readonly issuedAtMs = new Map<string, number>();
+  private readonly deletedAtMs = new Map<string, number>();
+  /** A restart erases the times of deletes, so it counts as a delete of every key. */
+  private readonly restartedAtMs: number;
+  private issued = 0;
+
+  constructor(env: Env, config: MemcacheConfig) {
+    this.env = env;
+    this.config = config;
+    this.restartedAtMs = env.incarnation > 1 ? env.monotonic() : -Infinity;
+    env.serve({
+      get: ({ key }: Item) => this.get(key),
+      peek: ({ key }: Item) => this.lookUp(key) ?? { status: 'wait' },
+      set: (request: SetRequest) => this.set(request),
+      add: (item: Item) => this.add(item),
+      delete: ({ key }: Item) => {
+        this.delete(key);
+        this.show(key);
+        return true;
+      },
+    });
+  }
+
+  /** Returns true if no delete or newer token has invalidated this token. */
+  protected isValid({ key, token }: SetRequest): boolean {
+    return this.tokens.get(key) === token;
+  }
+
+  /**
+   * Limits the rate of tokens, so that a hot key does not send a thundering herd to the database.
+   */
+  protected mayIssueToken(key: string): boolean {
+    const sinceMs = this.env.monotonic() - (this.issuedAtMs.get(key) ?? -Infinity);
+    return sinceMs >= this.config.tokenIntervalMs;
+  }
+
+  /** Returns true if the warm cluster may not have received the key's last delete yet. */
+  protected isHeldOff(key: string): boolean {
+    const deletedAtMs = this.deletedAtMs.get(key) ?? this.restartedAtMs;
+    return this.env.monotonic() - deletedAtMs < this.config.holdOffMs;
+  }
+
+  protected delete(key: string): void {
+    this.values.delete(key);
+    this.tokens.delete(key);
+    this.deletedAtMs.set(key, this.env.monotonic());
+  }
+
+  private lookUp(key: string): GetReply | undefined {
+    const value = this.values.get(key);
+    return value === undefined ? undefined : { status: 'hit', value };
+  }
+
+  private get(key: string): GetReply {
+    const hit = this.lookUp(key);
+    if (hit !== undefined) return hit;
+    if (!this.mayIssueToken(key)) return { status: 'wait' };
+    // A set can arrive after a restart, so tokens must differ between incarnations.
+    const token = `${this.env.incarnation}.${++this.issued}`;
+    this.tokens.set(key, token);
+    this.issuedAtMs.set(key, this.env.monotonic());
+    this.show(key);
+    return { status: 'miss', token };
+  }
+
+  private set(request: SetRequest): boolean {
+    if (!this.isValid(request)) return false;
+    this.tokens.delete(request.key);
+    this.store(request);
+    return true;
+  }
+
+  private add(item: Item): boolean {
+    if (this.values.has(item.key) || this.isHeldOff(item.key)) return false;
+    this.store(item);
+    return true;
+  }
+
+  private store({ key, value }: Item): void {
+    this.values.set(key, value);
+    this.show(key);
+  }
+
+  private show(key: string): void {
+    const { incarnation } = this.env;
+    const [isCached, value] = [this.values.has(key), this.values.get(key) ?? null];
+    this.env.show({
+      item: { key, isCached, value, token: this.tokens.get(key) ?? null, incarnation },
+    });
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * @module The contract of Memcache. An implementation exports `makeCacheServer`, `makeWebServer`
+ *   and `makeInvalidationDaemon`. Faultlab provides the databases, the marker servers and the
+ *   gutter. `faultlab init memcache FOLDER` writes a skeleton and a handout.
+ */
+import type { Env } from '../../sim/index.ts';
+
+/** The node names of one region. */
+export interface Region {
+  readonly database: string;
+  /** The server that stores remote markers (§5). Undefined in the master region. */
+  readonly markerServer: string | undefined;
+  /** The spare cache that stands in for a server that does not reply (§3.3). */
+  readonly gutter: string;
+  /** The cache servers of each frontend cluster; see {@link cacheOf}. */
+  readonly clusters: readonly (readonly string[])[];
+}
+
+/** The settings of a node. */
+export interface MemcacheConfig {
+  /** All regions. The first has the master database. */
+  readonly regions: readonly Region[];
+  /** The index of this node's region. */
+  readonly region: number;
+  /** A cache server issues at most one lease token per key in this many ms (§3.2.1). */
+  readonly tokenIntervalMs: number;
+  /** For this many ms after a delete, a cache server rejects values from a warm cluster (§4.3). */
+  readonly holdOffMs: number;
+  /** The time after which a request has failed or should be sent again, in ms. */
+  readonly repeatMs: number;
+}
+
+export interface WebServerConfig extends MemcacheConfig {
+  /** The index of the web server's cluster within its region. */
+  readonly cluster: number;
+  /** If the cluster is cold, the index of the warm cluster to ask after a miss (§4.3). */
+  readonly warmCluster: number | undefined;
+}
+
+/** A committed write in a database's log. The replicas have the same log as the master. */
+export interface LogEntry {
+  /** The writer's unique ID for this write. The master commits each ID only once. */
+  readonly id: string;
+  readonly key: string;
+  readonly value: string;
+}
+
+export interface ReadResult {
+  /** Null if the key has not been written. */
+  readonly value: string | null;
+  readonly source: 'cache' | 'database' | 'gutter' | 'warm cluster';
+}
+
+/** The client of the caches and databases. It has one operation in progress at a time. */
+export interface WebServer {
+  read(key: string): Promise<ReadResult>;
+  /** Commits a write. The result says whether the cluster's cache confirmed the key's deletion. */
+  write(key: string, value: string): Promise<{ readonly isDeleteConfirmed: boolean }>;
+}
+
+/** Starts a cache server with empty memory. It is called again after each crash. */
+export type MakeCacheServer = (env: Env, config: MemcacheConfig) => object;
+
+/** Creates a web server. Web servers do not crash. */
+export type MakeWebServer = (env: Env, config: WebServerConfig) => WebServer;
+
+/** Starts a region's invalidation daemon (mcsqueal, §4.1). It is called again after each crash. */
+export type MakeInvalidationDaemon = (env: Env, config: MemcacheConfig) => object;
+
+/** Returns the server of a cluster that caches a key. */
+export function cacheOf(cluster: readonly string[], key: string): string {
+  let sum = 0;
+  for (let i = 0; i < key.length; i++) sum += key.charCodeAt(i);
+  return cluster[sum % cluster.length]!;
+}
+
+/** The names that a daemon may pass to `env.point`, so that scenarios can crash it there. */
+export const crashPoints: readonly string[] = ['daemon:after-one-cluster', 'daemon:before-save'];

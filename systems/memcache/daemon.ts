@@ -1,0 +1,70 @@
+/**
+ * The invalidation daemon, mcsqueal (§4.1). It follows the log of its own region's database, so a
+ * delete never arrives before the write that a reader would fetch after it (§5).
+ */
+import type { Env } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import { cacheOf, type LogEntry, type MemcacheConfig, type Region } from './contract.ts';
+
+const POSITION_FILE = 'position';
+
+export class InvalidationDaemon {
+  protected readonly config: MemcacheConfig;
+  private readonly env: Env;
+  private readonly region: Region;
+
+  constructor(env: Env, config: MemcacheConfig) {
+    this.env = env;
+    this.config = config;
+    this.region = config.regions[config.region]!;
+    this.follow(Number(env.disk.read(POSITION_FILE) ?? 0));
+  }
+
+  /** Returns the clusters that this daemon invalidates. */
+  protected clusters(): Region['clusters'] {
+    return this.region.clusters;
+  }
+
+  /** Invalidates the entries, and only then saves the position after them. */
+  protected process(entries: readonly LogEntry[], position: number, done: () => void): void {
+    this.invalidate(entries, () => {
+      this.env.point('daemon:before-save');
+      this.save(position);
+      done();
+    });
+  }
+
+  /** Deletes the keys and removes their markers. Calls `done` when all of that is confirmed. */
+  protected invalidate(entries: readonly LogEntry[], done: () => void): void {
+    const { env, config } = this;
+    let unconfirmed = 0;
+    const send = (node: string, method: string, request: object): void => {
+      unconfirmed++;
+      const onReply = (): void => {
+        if (--unconfirmed === 0) done();
+      };
+      retryUntilReply(env, [node], method, request, onReply, config);
+    };
+    const keys = new Set(entries.map(({ key }) => key));
+    for (const cluster of this.clusters()) {
+      for (const key of keys) send(cacheOf(cluster, key), 'delete', { key });
+      env.point('daemon:after-one-cluster');
+    }
+    const { markerServer } = this.region;
+    if (markerServer === undefined) return;
+    for (const { key, id } of entries) send(markerServer, 'unmark', { key, id });
+  }
+
+  protected save(position: number): void {
+    this.env.disk.save(POSITION_FILE, String(position));
+  }
+
+  private follow(after: number): void {
+    const onEntries = (entries: readonly LogEntry[]): void => {
+      const position = after + entries.length;
+      if (entries.length === 0) this.follow(after);
+      else this.process(entries, position, () => this.follow(position));
+    };
+    retryUntilReply(this.env, [this.region.database], 'tail', { after }, onEntries, this.config);
+  }
+}

@@ -1,0 +1,60 @@
+/** The nodes of a run, and their settings. */
+import {
+  type ClientLoad,
+  fleet,
+  regionNames,
+  type Site,
+  type SystemParams,
+} from '../../harness/index.ts';
+import type { MemcacheConfig, Region, WebServerConfig } from './contract.ts';
+
+export type MemcacheParams = SystemParams<
+  {
+    readonly regions: number;
+    readonly clusters: number;
+    readonly caches: number;
+    readonly tokenIntervalMs: number;
+    readonly holdOffMs: number;
+    readonly coldCluster: boolean;
+  },
+  ClientLoad
+>;
+
+export const REPEAT_MS = 300;
+
+/** Returns the regions. The caches of the first are `us-a0`, `us-a1`, ..., then `us-b0`, ... */
+export function regionsOf({ regions, clusters, caches }: MemcacheParams): Region[] {
+  return regionNames.slice(0, regions).map((name, i) => ({
+    database: `${name}-db`,
+    markerServer: i === 0 ? undefined : `${name}-marker`,
+    gutter: `${name}-gutter`,
+    clusters: clusterNames(name, clusters).map((cluster) => fleet(cluster, caches)),
+  }));
+}
+
+/** Returns one site per cluster, and a last one at which the audit reads the master database. */
+export function sitesOf({ regions, clusters }: MemcacheParams): Site[] {
+  const sites = regionNames
+    .slice(0, regions)
+    .flatMap((region) => clusterNames(region, clusters).map((name) => ({ name, region })));
+  return [...sites, { name: 'the master database', region: regionNames[0]!, isAuditOnly: true }];
+}
+
+export function configOf(params: MemcacheParams, regionName: string | undefined): MemcacheConfig {
+  const { tokenIntervalMs, holdOffMs } = params;
+  const region = regionNames.indexOf(regionName!);
+  return { regions: regionsOf(params), region, tokenIntervalMs, holdOffMs, repeatMs: REPEAT_MS };
+}
+
+/** Returns the settings of a site's web servers. Only the second site can be cold. */
+export function webConfigOf(params: MemcacheParams, site: number): WebServerConfig {
+  return {
+    ...configOf(params, sitesOf(params)[site]!.region),
+    cluster: site % params.clusters,
+    warmCluster: params.coldCluster && site === 1 ? 0 : undefined,
+  };
+}
+
+function clusterNames(region: string, count: number): string[] {
+  return ['a', 'b', 'c', 'd'].slice(0, count).map((letter) => `${region}-${letter}`);
+}

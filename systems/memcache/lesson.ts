@@ -1,0 +1,116 @@
+import type { Challenge, Lesson, RunSpec } from '../../harness/index.ts';
+
+const run: RunSpec = { scenario: 'memcache/stale-set', seed: '1' };
+
+const challenge: Challenge = {
+  title: 'Make the cache wrong forever',
+  text:
+    'This cache accepts every set. c1 misses the key at 50 ms, and c0 overwrites it at 100 ms. ' +
+    'Leave the old value in the cache permanently.',
+  run: { ...run, edits: { withoutFaults: true } },
+  bug: 'MC1',
+  goal: { reason: 'Ann' },
+  maxMoves: 2,
+  startMs: 45,
+  hints: [
+    'The set of c1 must arrive after the deletes that follow the write.',
+    "Delay the database's reply to c1, or the set that c1 sends.",
+  ],
+  diff: {
+    file: 'systems/memcache/cache-server.ts',
+    correct: 'return this.tokens.get(key) === token;',
+    buggy: 'return true;',
+  },
+  solution: [{ do: 'delay', from: 'us-db', to: 'c1', type: 'select.reply', n: 0 }],
+  debrief:
+    'Both deletes found nothing to remove, and then the old value arrived. Only another write ' +
+    'would remove it. With leases, a delete voids the token, so the late set is rejected.',
+};
+
+export const staleForever: Lesson = {
+  name: 'stale-forever',
+  title: 'How a cache becomes wrong forever',
+  source: 'Scaling Memcache at Facebook §3.2.1, §5',
+  text:
+    'Web servers fill the cache after a miss, and delete the key after a write. A value that is ' +
+    'stale for a moment is acceptable. This lesson shows two races that make it stale forever.',
+  run,
+  steps: [
+    {
+      act: 'Race a slow reader against a write, without leases',
+      change: { specimen: 'MC1' },
+      ask: {
+        question:
+          'c1 fetches "Ann" slowly. Meanwhile c0 writes "Bob" and ' +
+          'deletes the key. What is cached in the end?',
+        options: ['Nothing', 'Ann', 'Bob'],
+        answer: 'Ann',
+      },
+      windowMs: [45, 260],
+      say:
+        'The set of c1 arrives after the deletes. No further ' +
+        'delete is coming, so the cache keeps "Ann".',
+      highlight: [
+        { message: 'set', from: 'c1' },
+        { panel: 'Copies', ids: ['us-a0'], note: 'stale until the next write' },
+      ],
+      reason: 'Ann',
+    },
+    {
+      act: 'Check the lease',
+      ask: {
+        question: 'The miss gave c1 a lease token. What does the cache do with the late set?',
+        options: ['It stores the value', 'It rejects the set'],
+        answer: 'It rejects the set',
+      },
+      windowMs: [45, 260],
+      say:
+        'The delete voided the token, so the cache rejects the ' +
+        'set. The next reader misses and fetches "Bob".',
+      highlight: [
+        { message: 'set.reply', to: 'c1' },
+        { panel: 'Copies', ids: ['us-a0'] },
+      ],
+    },
+    {
+      act: 'Let the master region delete keys in Europe',
+      change: { scenario: 'memcache/lagging-replica', specimen: 'MC3' },
+      ask: {
+        question:
+          'The delete reaches Europe before the write does, and then c1 misses. Do leases help?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
+      windowMs: [95, 800],
+      say:
+        'c1 got its token after the delete, so its set was valid. ' +
+        'But it had read the old value from the replica.',
+      highlight: [
+        {
+          panel: 'Copies',
+          ids: ['eu-db', 'eu-a0'],
+          note: 'the replica has the new name, but the cache does not',
+        },
+      ],
+      reason: 'name',
+    },
+    {
+      act: "Send the deletes from each region's own log",
+      change: { scenario: 'memcache/lagging-replica' },
+      ask: {
+        question: 'c1 caches the old value again. How long does it stay?',
+        options: ['Forever', 'Until the replica has the write'],
+        answer: 'Until the replica has the write',
+      },
+      windowMs: [290, 800],
+      say:
+        "Europe's daemon deletes the key when the write appears in the " +
+        "replica's log. Every later miss reads the new value.",
+      highlight: [
+        { message: 'delete', from: 'eu-daemon', to: 'eu-a0' },
+        { panel: 'Copies', ids: ['eu-db', 'eu-a0'] },
+      ],
+    },
+  ],
+  challenge,
+};

@@ -1,0 +1,99 @@
+/** Compares what the web servers read with the log of the master database. */
+import type { CausalClerk, Tester } from '../../harness/index.ts';
+import type { LogEntry, ReadResult, WebServer, WebServerConfig } from './contract.ts';
+import type { DatabaseListener } from './database.ts';
+
+export const OWN_WRITES_CHECK = 'a web server reads its own writes';
+export const COMMITTED_CHECK = 'values are committed in the database';
+
+interface Commit {
+  readonly index: number;
+  readonly value: string;
+  readonly atMs: number;
+}
+
+/** A web server's last write of a key whose delete was confirmed. */
+interface OwnWrite {
+  readonly commit: Commit;
+  /** The number of restarts of the region's marker server before the write started. */
+  readonly markerRestarts: number;
+}
+
+export class MemcacheObserver implements DatabaseListener {
+  selects: number = 0;
+  /** The longest time by which a read started after its value had been overwritten, in ms. */
+  longestStalenessMs: number = 0;
+  /** The number of restarts of each region's marker server, by the region's index. */
+  readonly markerRestarts: number[] = [];
+  private readonly t: Tester<unknown, unknown>;
+  private readonly commits = new Map<string, Commit[]>();
+  private logLength = 0;
+
+  constructor(t: Tester<unknown, unknown>) {
+    this.t = t;
+  }
+
+  onEntry({ key, value }: LogEntry, index: number): void {
+    if (index <= this.logLength) return;
+    this.logLength = index;
+    const commit = { index, value, atMs: this.t.world.now() };
+    this.commits.set(key, [...(this.commits.get(key) ?? []), commit]);
+  }
+
+  onSelect(): void {
+    this.selects++;
+  }
+
+  /** Returns a clerk that calls a web server, checks its results and counts its stale reads. */
+  watch(id: string, server: WebServer, { region, warmCluster }: WebServerConfig): CausalClerk {
+    const { t } = this;
+    const ownWrites = new Map<string, OwnWrite>();
+    const restarts = (): number => this.markerRestarts[region] ?? 0;
+    return {
+      read: async (key) => {
+        const startMs = t.world.now();
+        const result = await server.read(key);
+        const { value, source } = result;
+        const index = value === null ? 0 : (this.commitOf(id, key, value)?.index ?? Infinity);
+        if (!id.startsWith('auditor')) this.countRead(key, index, result, startMs);
+        const own = ownWrites.get(key);
+        const isPromised = source !== 'gutter' && warmCluster === undefined;
+        if (own === undefined || !isPromised || own.markerRestarts !== restarts()) return value;
+        t.expect(OWN_WRITES_CHECK, index >= own.commit.index, () => ({
+          message:
+            `${id} wrote ${key} = "${own.commit.value}", and then read the older ` +
+            `value ${JSON.stringify(value)} from the ${source}`,
+          kind: 'own write missed',
+        }));
+        return value;
+      },
+      write: async (key, value) => {
+        const markerRestarts = restarts();
+        const { isDeleteConfirmed } = await server.write(key, value);
+        const commit = this.commitOf(id, key, value);
+        if (!isDeleteConfirmed || commit === undefined) return;
+        t.count('confirmed deletes');
+        ownWrites.set(key, { commit, markerRestarts });
+      },
+    };
+  }
+
+  private commitOf(id: string, key: string, value: string): Commit | undefined {
+    const commit = this.commits.get(key)?.findLast((one) => one.value === value);
+    this.t.expect(COMMITTED_CHECK, commit !== undefined, () => ({
+      message:
+        `an operation of ${id} returned with ${key} = ${JSON.stringify(value)}, ` +
+        'which the master database has not committed',
+      kind: 'not committed',
+    }));
+    return commit;
+  }
+
+  private countRead(key: string, index: number, { source }: ReadResult, startMs: number): void {
+    this.t.count(`reads from the ${source}`);
+    const next = this.commits.get(key)?.find((commit) => commit.index > index);
+    if (next === undefined || next.atMs >= startMs) return;
+    this.t.count('stale reads');
+    this.longestStalenessMs = Math.max(this.longestStalenessMs, startMs - next.atMs);
+  }
+}

@@ -1,0 +1,27 @@
+import { CacheServer } from './cache-server.ts';
+import type {
+  LogEntry,
+  MakeCacheServer,
+  MakeInvalidationDaemon,
+  MakeWebServer,
+} from './contract.ts';
+import { InvalidationDaemon } from './daemon.ts';
+import { LookAsideWebServer } from './web-server.ts';
+
+/** The replaceable parts of Memcache. */
+export interface MemcacheLayers {
+  readonly makeCacheServer: MakeCacheServer;
+  readonly makeWebServer: MakeWebServer;
+  readonly makeInvalidationDaemon: MakeInvalidationDaemon;
+  /**
+   * Returns the remote marker of a write. The paper has one per key, and this code one per write.
+   */
+  readonly markerOf: (write: LogEntry) => string;
+}
+
+export const memcacheLayers: MemcacheLayers = {
+  makeCacheServer: (env, config) => new CacheServer(env, config),
+  makeWebServer: (env, config) => new LookAsideWebServer(env, config),
+  makeInvalidationDaemon: (env, config) => new InvalidationDaemon(env, config),
+  markerOf: ({ id }) => id,
+};

@@ -1,0 +1,170 @@
+/** The scenarios that Memcache has in addition to the standard ones. */
+import {
+  expectPrompt,
+  type Intent,
+  type ScriptedSession,
+  scriptedSessions,
+  steadyRegions,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import { type MemcacheParams, REPEAT_MS } from './deployment.ts';
+import type { MemcacheObserver } from './observer.ts';
+import type { MemcacheLayers } from './reference.ts';
+
+type MemcacheScenario = SystemScenario<MemcacheParams, MemcacheLayers, MemcacheObserver>;
+
+/** The sites, with two clusters per region. */
+const [US_A, US_B, EU_A] = [0, 1, 2];
+const HERD = 12;
+
+const read = (atMs: number, key = 'name'): Intent => ({ op: 'read', key, atMs });
+const write = (value: string, atMs: number, key = 'name'): Intent => ({
+  op: 'write',
+  key,
+  value,
+  atMs,
+});
+
+function slowLink(from: string, to: string, ms: number, atMs = 0): FaultAction {
+  return { id: `slow ${from}>${to}`, kind: 'delay', from, to, atMs, extraMs: [ms, ms] };
+}
+
+/** Returns the parts of a scenario with fixed operations and faults. */
+function scripted(
+  faults: FaultAction[],
+  ...sessions: ScriptedSession[]
+): Pick<MemcacheScenario, 'plan' | 'run'> {
+  return {
+    plan: () => ({ ...steadyRegions, clients: scriptedSessions(...sessions), faults }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  };
+}
+
+/** A cold web server writes a key and reads it, while the warm cluster's delete is late. */
+function coldRead(
+  lateMs: number,
+  readAtMs: number,
+): Pick<MemcacheScenario, 'plan' | 'run' | 'defaults'> {
+  return {
+    defaults: { regions: 1, coldCluster: true, chaosMs: lateMs + 1000 },
+    ...scripted(
+      [slowLink('us-daemon', 'us-a0', lateMs, 50)],
+      [US_A, write('Ann', 10), read(30)],
+      [US_B, write('Bob', 100), read(readAtMs)],
+    ),
+  };
+}
+
+export const scenarios: readonly MemcacheScenario[] = [
+  {
+    name: 'memcache/quiet',
+    description: 'web servers read and write without faults; counts the hits and the stale reads',
+    atLeast: { 'reads from the cache': 1, 'confirmed deletes': 20 },
+    plan: () => steadyRegions,
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'memcache/stale-set',
+    description: 'a slow reader sets the value that it fetched before a write',
+    defaults: { regions: 1, clusters: 1 },
+    ...scripted(
+      [slowLink('us-db', 'c1', 200)],
+      [US_A, write('Ann', 10), write('Bob', 100), read(400)],
+      [US_A, read(50)],
+    ),
+  },
+  {
+    name: 'memcache/herd',
+    description: 'many web servers miss one key at once, and only one may query the database',
+    defaults: { regions: 1, clusters: 1 },
+    ...scripted([], ...Array.from({ length: HERD }, () => [US_A, read(10), read(500)] as const)),
+    async run(t, { observer }) {
+      await t.clientsDone();
+      t.expectWithin('one miss fills the cache', observer.selects <= 1, () => ({
+        message: `${HERD} web servers read one key, and caused ${observer.selects} database reads`,
+        kind: 'thundering herd',
+      }));
+    },
+  },
+  {
+    name: 'memcache/lagging-replica',
+    description: 'web servers in Europe read while their database is 500 ms behind the master',
+    ...scripted(
+      [slowLink('us-db', 'eu-db', 500)],
+      [US_A, write('Ann', 100)],
+      [EU_A, read(300)],
+      [EU_A, write('Paris', 100, 'city'), read(0, 'city')],
+    ),
+  },
+  {
+    name: 'memcache/one-marker',
+    description: 'with one marker per key, as in the paper, the first of two writes removes it',
+    expect: 'violation',
+    layers: { markerOf: ({ key }) => key },
+    ...scripted(
+      [slowLink('us-db', 'eu-db', 500)],
+      [EU_A, write('Ann', 100)],
+      [EU_A, write('Bob', 400), read(900)],
+    ),
+  },
+  {
+    name: 'memcache/daemon-crash',
+    description: 'the daemon crashes after it has sent a delete to only one cluster',
+    defaults: { regions: 1 },
+    ...scripted(
+      [
+        {
+          id: 'crash',
+          kind: 'crash-point',
+          node: 'us-daemon',
+          point: 'daemon:after-one-cluster',
+          nth: 1,
+          atMs: 0,
+          downMs: 100,
+        },
+      ],
+      [US_A, write('Ann', 100)],
+      [US_B, read(10)],
+    ),
+  },
+  {
+    name: 'memcache/cold-cluster',
+    description: 'a cold cluster asks a warm one, whose delete is late by less than the hold-off',
+    ...coldRead(500, 200),
+  },
+  {
+    name: 'memcache/late-delete',
+    description:
+      "the warm cluster's delete is later than the hold-off, so an old value stays forever",
+    expect: 'violation',
+    ...coldRead(2800, 2300),
+  },
+  {
+    name: 'memcache/warm-up',
+    description: 'a cold cluster fills itself from a warm one, while web servers write at random',
+    defaults: { regions: 1, coldCluster: true, holdOffMs: 100, keys: 12, operations: 60 },
+    atLeast: { 'reads from the warm cluster': 1 },
+    plan: () => ({ ...steadyRegions, faults: [slowLink('us-daemon', 'us-a0', 50)] }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'memcache/gutter',
+    description: 'a cache server is down, and reads continue through the gutter',
+    defaults: { regions: 1, clusters: 1, chaosMs: 4000 },
+    atLeast: { 'reads from the gutter': 1 },
+    plan: () => ({
+      ...steadyRegions,
+      faults: [{ id: 'down', kind: 'crash', node: 'us-a0', atMs: 50 }],
+    }),
+    async run(t, cluster) {
+      await t.sleep(t.params.chaosMs);
+      expectPrompt(
+        t,
+        'operations continue without a cache server',
+        3 * REPEAT_MS + t.params.tokenIntervalMs,
+      );
+      await cluster.healAndFinish();
+    },
+  },
+];

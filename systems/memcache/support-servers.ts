@@ -1,0 +1,46 @@
+/** The gutter (§3.3) and the marker server (§5). Faultlab provides both. They use only memory. */
+import type { Env } from '../../sim/index.ts';
+import type { Item } from './cache-server.ts';
+import type { LogEntry } from './contract.ts';
+
+/** The lifetime of a gutter entry, in ms. The paper says only that entries expire quickly. */
+const GUTTER_TTL_MS = 2000;
+
+/** Serves a cache that receives no deletes. Only expiry limits how stale its entries are. */
+export function serveGutter(env: Env): void {
+  const items = new Map<string, { value: string | null; expiresAtMs: number }>();
+  env.serve({
+    gutter_get({ key }: Item) {
+      const item = items.get(key);
+      return item !== undefined && env.monotonic() < item.expiresAtMs ? { value: item.value } : {};
+    },
+    gutter_set({ key, value }: Item) {
+      items.set(key, { value, expiresAtMs: env.monotonic() + GUTTER_TTL_MS });
+      return true;
+    },
+  });
+}
+
+/**
+ * Serves the remote markers. A key is marked while the local replica lacks a write from this
+ * region.
+ * @param markerOf returns the marker that a write sets and removes
+ */
+export function serveMarkers(env: Env, markerOf: (write: LogEntry) => string): void {
+  const markers = new Map<string, Set<string>>();
+  /** The writes that the replica has. A late copy of their `mark` request must have no effect. */
+  const replicated = new Set<string>();
+  env.serve({
+    mark(write: LogEntry) {
+      if (replicated.has(write.id)) return true;
+      markers.set(write.key, (markers.get(write.key) ?? new Set<string>()).add(markerOf(write)));
+      return true;
+    },
+    unmark(write: LogEntry) {
+      replicated.add(write.id);
+      markers.get(write.key)?.delete(markerOf(write));
+      return true;
+    },
+    is_marked: ({ key }: LogEntry) => (markers.get(key)?.size ?? 0) > 0,
+  });
+}

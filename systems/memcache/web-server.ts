@@ -1,0 +1,111 @@
+/** The web server's side of the look-aside cache (§2, §3.2.1, §3.3, §4.3 and §5). */
+import type { Env } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import type { GetReply, Item } from './cache-server.ts';
+import {
+  cacheOf,
+  type ReadResult,
+  type Region,
+  type WebServer,
+  type WebServerConfig,
+} from './contract.ts';
+
+/** The first pause of a reader that was told to wait, in ms. It doubles with each attempt. */
+const FIRST_WAIT_MS = 5;
+
+export class LookAsideWebServer implements WebServer {
+  private readonly env: Env;
+  private readonly config: WebServerConfig;
+  private readonly region: Region;
+  private readonly master: string;
+  private writes = 0;
+
+  constructor(env: Env, config: WebServerConfig) {
+    this.env = env;
+    this.config = config;
+    this.region = config.regions[config.region]!;
+    this.master = config.regions[0]!.database;
+  }
+
+  async read(key: string): Promise<ReadResult> {
+    const longestWaitMs = Math.max(FIRST_WAIT_MS, this.config.tokenIntervalMs / 4);
+    for (let waitMs = FIRST_WAIT_MS; ; waitMs = Math.min(2 * waitMs, longestWaitMs)) {
+      const reply = await this.callOnce<GetReply>(this.cacheIn(this.config.cluster, key), 'get', {
+        key,
+      });
+      if (reply === undefined) return await this.readThroughGutter(key);
+      if (reply.status === 'hit') return { value: reply.value, source: 'cache' };
+      if (reply.status === 'miss') return await this.fill(key, reply.token);
+      await this.env.sleep(waitMs);
+    }
+  }
+
+  async write(key: string, value: string): Promise<{ isDeleteConfirmed: boolean }> {
+    const id = `${this.env.id}.${++this.writes}`;
+    await this.setMarker(key, id);
+    await this.call(this.master, 'commit', { id, key, value });
+    // The daemon deletes the key everywhere later. This delete lets the writer read its own write.
+    const reply = await this.callOnce(this.cacheIn(this.config.cluster, key), 'delete', { key });
+    return { isDeleteConfirmed: reply !== undefined };
+  }
+
+  /** Records that the local replica lacks a write, until the region's daemon has seen it (§5). */
+  protected async setMarker(key: string, id: string): Promise<void> {
+    const { markerServer } = this.region;
+    if (markerServer !== undefined) await this.call(markerServer, 'mark', { key, id });
+  }
+
+  /** Handles a miss. The token must be older than the database read, so that a delete voids it. */
+  private async fill(key: string, token: string): Promise<ReadResult> {
+    const { cluster, warmCluster } = this.config;
+    const cache = this.cacheIn(cluster, key);
+    if (warmCluster !== undefined) {
+      const warm = await this.callOnce<GetReply>(this.cacheIn(warmCluster, key), 'peek', { key });
+      if (warm?.status === 'hit') {
+        const isAdded = await this.callOnce<boolean>(cache, 'add', { key, value: warm.value });
+        if (isAdded === true) return { value: warm.value, source: 'warm cluster' };
+      }
+    }
+    const value = await this.select(key);
+    await this.callOnce(cache, 'set', { key, value, token });
+    return { value, source: 'database' };
+  }
+
+  private async readThroughGutter(key: string): Promise<ReadResult> {
+    const { gutter } = this.region;
+    const reply = await this.callOnce<Partial<Item>>(gutter, 'gutter_get', { key });
+    if (reply?.value !== undefined) return { value: reply.value, source: 'gutter' };
+    const value = await this.select(key);
+    if (reply !== undefined) await this.callOnce(gutter, 'gutter_set', { key, value });
+    return { value, source: 'database' };
+  }
+
+  /** Reads the local database, or the master if the key has a marker or that is unknown. */
+  private async select(key: string): Promise<string | null> {
+    const { markerServer, database } = this.region;
+    const isLocal =
+      markerServer === undefined ||
+      (await this.callOnce(markerServer, 'is_marked', { key })) === false;
+    return (await this.call<Item>(isLocal ? database : this.master, 'select', { key })).value;
+  }
+
+  private cacheIn(cluster: number, key: string): string {
+    return cacheOf(this.region.clusters[cluster]!, key);
+  }
+
+  /** Sends a request once. Returns undefined if it fails. */
+  private async callOnce<Reply>(
+    node: string,
+    method: string,
+    request: object,
+  ): Promise<Reply | undefined> {
+    const options = { timeoutMs: this.config.repeatMs };
+    return (await this.env.call(node, method, request, options)) as Reply | undefined;
+  }
+
+  private call<Reply>(node: string, method: string, request: object): Promise<Reply> {
+    return new Promise((resolve) => {
+      retryUntilReply<Reply>(this.env, [node], method, request, resolve, this.config);
+    });
+  }
+}
