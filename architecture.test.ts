@@ -40,7 +40,7 @@ const folders: Readonly<Record<string, Folder>> = {
   report: { imports: ['sim', 'porcupine-ts', 'harness'], tests: ['scenarios', 'testing'] },
   testing: { imports: ['sim', 'porcupine-ts', 'harness', 'report'], tests: ['scenarios'] },
   systems: {
-    imports: ['sim', 'raft', 'porcupine-ts', 'harness'],
+    imports: ['sim', 'raft', 'mapreduce', 'porcupine-ts', 'harness'],
     tests: ['scenarios', 'testing', 'report'],
   },
   go: { imports: [...labs, 'harness'], tests: ['scenarios'] },

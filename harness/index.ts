@@ -111,6 +111,13 @@ export type {
   SystemEvent,
 } from './system/events.ts';
 export { bankWorkload, drawBankClients, transfer } from './workload/bank-workload.ts';
+export {
+  type FileInput,
+  type FileResult,
+  recordsAreAtTheirOffsets,
+  recordsAreUnique,
+} from './workload/file-checks.ts';
+export { type FileClient, fileWorkload } from './workload/file-workload.ts';
 export { stringWorkload } from './workload/string-workload.ts';
 export {
   type ClientLoad,

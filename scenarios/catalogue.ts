@@ -1,5 +1,6 @@
 import type { Pack } from '../harness/define/pack.ts';
 import { chainReplication } from '../systems/chain-replication/system.ts';
+import { gfs } from '../systems/gfs/system.ts';
 import { grove } from '../systems/grove/system.ts';
 import { chardonnay } from '../systems/chardonnay/system.ts';
 import { farm } from '../systems/farm/system.ts';
@@ -50,6 +51,7 @@ export const packs: readonly Pack[] = [
   consistency,
   cops,
   memcache,
+  gfs,
   certificateTransparency,
   sundr,
 ];

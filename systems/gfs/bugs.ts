@@ -1,0 +1,130 @@
+import type { Bug } from '../../harness/index.ts';
+import { Chunkserver, type Mutation } from './chunkserver.ts';
+import { GfsClient } from './client.ts';
+import type { GfsReply } from './contract.ts';
+import { type Chunk, type LogRecord, Master } from './master.ts';
+import type { GfsLayers } from './reference.ts';
+
+class FixedVersionMaster extends Master {
+  protected override nextVersion(chunk: Chunk): number {
+    return chunk.version || chunk.tried + 1;
+  }
+}
+
+class UnflushedMaster extends Master {
+  protected override async commit(record: LogRecord): Promise<void> {
+    if (record.type !== 'name') return await super.commit(record);
+    this.log.write(record);
+    this.apply(record);
+  }
+}
+
+class AnyVersionServer extends Chunkserver {
+  protected override onApply(mutation: Mutation): GfsReply {
+    const replica = this.store.load(mutation.chunk);
+    if (replica === undefined || mutation.serial <= replica.serial) return super.onApply(mutation);
+    return { ok: this.apply(replica, mutation) };
+  }
+}
+
+class EagerServer extends Chunkserver {
+  protected override async forward(
+    mutation: Mutation,
+    secondaries: readonly string[],
+  ): Promise<boolean> {
+    await super.forward(mutation, secondaries);
+    return true;
+  }
+}
+
+class OwnOffsetServer extends Chunkserver {
+  protected override onApply(mutation: Mutation): GfsReply {
+    const end = this.store.load(mutation.chunk)?.blocks.length ?? 0;
+    return super.onApply(
+      mutation.isAppend && mutation.size > 0 ? { ...mutation, offset: end } : mutation,
+    );
+  }
+}
+
+class AnySerialServer extends Chunkserver {
+  protected override onApply(mutation: Mutation): GfsReply {
+    const replica = this.store.load(mutation.chunk);
+    return { ok: replica?.version === mutation.version && this.apply(replica, mutation) };
+  }
+}
+
+class FanOutClient extends GfsClient {
+  protected override push(
+    dataId: string,
+    blocks: readonly string[],
+    replicas: readonly string[],
+  ): Promise<GfsReply>[] {
+    return replicas.flatMap((replica) => super.push(dataId, blocks, [replica]));
+  }
+}
+
+const ON_ALL_REPLICAS = 'an acknowledged record is at its offset on every current replica';
+
+export const bugs: readonly Bug<GfsLayers>[] = [
+  {
+    id: 'GF1',
+    title: 'A new lease keeps the chunk version',
+    guarantee: ON_ALL_REPLICAS,
+    lesson: 'Only the version tells the master that a returning replica has missed mutations.',
+    scenarios: ['gfs/stale-replica'],
+    layers: { makeGfsMaster: (...args) => new FixedVersionMaster(...args) },
+  },
+  {
+    id: 'GF2',
+    title: 'A secondary ignores the version of a mutation',
+    guarantee: 'all replicas apply mutations in the same order',
+    lesson:
+      'A primary can pause after it has checked its lease. Its mutation ' +
+      'then arrives after those of the next primary.',
+    scenarios: ['gfs/slow-primary'],
+    layers: { makeGfsChunkserver: (...args) => new AnyVersionServer(...args) },
+  },
+  {
+    id: 'GF3',
+    title: 'The primary reports success although a secondary did not confirm',
+    guarantee: ON_ALL_REPLICAS,
+    lesson: 'Clients read from any one replica, so every current replica needs the record.',
+    scenarios: ['gfs/failed-append'],
+    layers: { makeGfsChunkserver: (...args) => new EagerServer(...args) },
+  },
+  {
+    id: 'GF4',
+    title: 'The master replies before its log is flushed',
+    guarantee: 'a created file survives a crash of the master',
+    lesson: 'The operation log is the only durable record of the namespace.',
+    scenarios: ['gfs/replace-servers'],
+    layers: { makeGfsMaster: (...args) => new UnflushedMaster(...args) },
+  },
+  {
+    id: 'GF5',
+    title: 'A secondary appends at the end of its own replica',
+    guarantee: ON_ALL_REPLICAS,
+    lesson:
+      'After a failed append, the replicas have different ' +
+      "lengths. All must use the primary's offset.",
+    scenarios: ['gfs/failed-append'],
+    layers: { makeGfsChunkserver: (...args) => new OwnOffsetServer(...args) },
+  },
+  {
+    id: 'GF6',
+    title: 'A secondary applies a mutation with an old serial number',
+    guarantee: 'all replicas apply mutations in the same order',
+    lesson: 'A late copy of a message brings overwritten data back on one replica.',
+    scenarios: ['gfs/late-duplicates'],
+    layers: { makeGfsChunkserver: (...args) => new AnySerialServer(...args) },
+  },
+  {
+    id: 'GF7',
+    title: 'The client sends the data to each replica itself',
+    guarantee: "a write crosses the client's network card once",
+    lesson: 'Three copies take three times as long. In a chain, each machine sends the data once.',
+    class: 'performance',
+    scenarios: ['gfs/pipeline'],
+    layers: { makeGfsClient: (...args) => new FanOutClient(...args) },
+  },
+];

@@ -1,0 +1,193 @@
+import type { Env } from '../../sim/index.ts';
+import { oneAtATime } from '../parts/call.ts';
+import { Lease } from '../parts/lease.ts';
+import type {
+  ChunkVersion,
+  GfsChunkserverConfig,
+  GfsEvent,
+  GfsReply,
+  MutateRequest,
+  Push,
+} from './contract.ts';
+import { type Replica, ReplicaStore, writeAt } from './replica-store.ts';
+import { FAILED, type Rpc, rpcOf } from './rpc.ts';
+
+/** A mutation in the primary's order (§3.1, step 5). Padding is a mutation of size 0. */
+export interface Mutation extends ChunkVersion {
+  readonly serial: number;
+  readonly offset: number;
+  readonly dataId: string;
+  readonly size: number;
+  readonly isAppend: boolean;
+}
+
+/** The state of a primary for one version of a chunk. */
+interface Primary {
+  lease: Lease;
+  readonly enqueue: ReturnType<typeof oneAtATime>;
+  secondaries: readonly string[];
+}
+
+/** A chunkserver. It is the primary of the chunks for which it holds a lease. */
+export class Chunkserver {
+  protected readonly env: Env;
+  protected readonly config: GfsChunkserverConfig;
+  protected readonly store: ReplicaStore;
+  protected readonly rpc: Rpc;
+  /** Pushed data, by data ID. */
+  private readonly buffers = new Map<string, string[]>();
+  /** The result of each request, so that a retransmitted request is not executed again. */
+  private readonly results = new Map<string, Promise<GfsReply>>();
+  private readonly primaries = new Map<string, Primary>();
+
+  constructor(env: Env, config: GfsChunkserverConfig) {
+    this.env = env;
+    this.config = config;
+    this.store = new ReplicaStore(env);
+    this.rpc = rpcOf(env, config);
+    env.serve({
+      version: (request: ChunkVersion & { current: number }) => this.onVersion(request),
+      copy: (request: ChunkVersion & { source: string }) => this.onCopy(request),
+      read: (request: ChunkVersion & { offset: number; size: number }, from) =>
+        this.onRead(request, from),
+      push: (push: Push) => this.onPush(push),
+      mutate: (request: MutateRequest) => this.onMutate(request),
+      apply: (mutation: Mutation) => this.onApply(mutation),
+    });
+    env.receive({ data: () => {} });
+    this.sendHeartbeat();
+  }
+
+  private sendHeartbeat(): void {
+    this.env.send(this.config.master, 'heartbeat', this.store.versions);
+    this.env.setTimer(this.config.retryMs, () => this.sendHeartbeat());
+  }
+
+  /** Records a new version, unless this replica is stale (§4.5). A new chunk has version 0. */
+  private onVersion({ chunk, version, current }: ChunkVersion & { current: number }): GfsReply {
+    const { version: own = 0, blocks = [] } = this.store.load(chunk) ?? {};
+    if (own < current || own > version) return FAILED;
+    if (own < version) this.save(chunk, { version, blocks, serial: 0, attempts: {} });
+    return { ok: true };
+  }
+
+  /** Copies a chunk from another chunkserver (§4.3). */
+  private async onCopy({
+    chunk,
+    version,
+    source,
+  }: ChunkVersion & { source: string }): Promise<GfsReply> {
+    const request = { chunk, version, offset: 0, size: this.config.chunkBlocks };
+    const { blocks } = await this.rpc(source, 'read', request);
+    if (blocks === undefined) return FAILED;
+    if ((this.store.load(chunk)?.version ?? 0) < version) {
+      this.save(chunk, { version, blocks, serial: 0, attempts: {} });
+    }
+    return { ok: true };
+  }
+
+  private onRead(
+    { chunk, version, offset, size }: ChunkVersion & { offset: number; size: number },
+    from: string,
+  ): GfsReply {
+    const replica = this.store.load(chunk);
+    if (replica === undefined || replica.version < version) return FAILED;
+    const blocks = replica.blocks.slice(offset, offset + size);
+    // A reply has no simulated size, so this message occupies the network cards in its place.
+    const bytes = blocks.length * this.config.blockBytes;
+    if (bytes > 0) this.env.send(from, 'data', {}, { bytes });
+    return { ok: true, blocks };
+  }
+
+  /** Buffers a block and forwards it at once, so that the transfers overlap (§3.2). */
+  private async onPush({ dataId, part, block, rest: [next, ...rest] }: Push): Promise<GfsReply> {
+    const buffer = this.buffers.get(dataId) ?? [];
+    buffer[part] = block;
+    this.buffers.set(dataId, buffer);
+    return next === undefined
+      ? { ok: true }
+      : await this.rpc(next, 'push', { dataId, part, block, rest }, 1);
+  }
+
+  private onMutate(request: MutateRequest): Promise<GfsReply> {
+    const dataId = `${request.client}#${request.attempt}`;
+    const key = `${request.chunk} ${request.version}`;
+    const primary = this.primaries.get(key) ?? {
+      lease: new Lease(this.env, this.config.leaseMs),
+      enqueue: oneAtATime(),
+      secondaries: [],
+    };
+    this.primaries.set(key, primary);
+    const result =
+      this.results.get(dataId) ?? primary.enqueue(() => this.mutate(request, dataId, primary));
+    this.results.set(dataId, result);
+    return result;
+  }
+
+  /** Orders a write (§3.1) or a record append (§3.3), and applies it to all replicas. */
+  private async mutate(
+    request: MutateRequest,
+    dataId: string,
+    primary: Primary,
+  ): Promise<GfsReply> {
+    const { chunk, version, client, attempt } = request;
+    const { master, chunkBlocks } = this.config;
+    if (!primary.lease.isHeld) {
+      const sentAt = this.env.monotonic();
+      const { secondaries } = await this.rpc(master, 'lease', { chunk, version });
+      if (secondaries === undefined) return FAILED;
+      primary.lease.granted(sentAt);
+      primary.secondaries = secondaries;
+    }
+    const replica = this.store.load(chunk);
+    if (replica?.version !== version || !primary.lease.isHeld) return FAILED;
+    // An attempt that the client has given up must not overwrite the client's later writes.
+    if (attempt <= (replica.attempts[client] ?? 0)) return FAILED;
+    const isAppend = request.offset === undefined;
+    const start = request.offset ?? replica.blocks.length;
+    const isFull = start + request.size > chunkBlocks;
+    const [offset, size] = isFull ? [chunkBlocks, 0] : [start, request.size];
+    const mutation = { chunk, version, serial: replica.serial + 1, offset, dataId, size, isAppend };
+    const attempts = { ...replica.attempts, [client]: attempt };
+    if (!this.apply({ ...replica, attempts }, mutation)) return FAILED;
+    this.env.point('primary:before-forward');
+    if (await this.forward(mutation, primary.secondaries)) return { ok: true, offset, isFull };
+    // Give the lease back, so that the master can continue without the unreachable secondary.
+    primary.lease = new Lease(this.env, this.config.leaseMs);
+    await this.rpc(master, 'release', { chunk, version });
+    return FAILED;
+  }
+
+  /** Resolves with true if all secondaries have applied the mutation. */
+  protected async forward(mutation: Mutation, secondaries: readonly string[]): Promise<boolean> {
+    const replies = await Promise.all(secondaries.map((id) => this.rpc(id, 'apply', mutation)));
+    return replies.every(({ ok }) => ok);
+  }
+
+  protected onApply(mutation: Mutation): GfsReply {
+    const replica = this.store.load(mutation.chunk);
+    if (replica?.version !== mutation.version || mutation.serial < replica.serial) return FAILED;
+    if (mutation.serial > replica.serial && !this.apply(replica, mutation)) return FAILED;
+    this.env.point('secondary:before-confirm');
+    return { ok: true };
+  }
+
+  /** Writes a mutation's data at its offset. Returns false if a restart has lost the data. */
+  protected apply(
+    replica: Replica,
+    { chunk, version, serial, offset, dataId, size }: Mutation,
+  ): boolean {
+    const data = Object.values(this.buffers.get(dataId) ?? []).slice(0, size);
+    if (data.length < size) return false;
+    const blocks = writeAt(replica.blocks, offset, data);
+    this.save(chunk, { ...replica, serial, blocks }, { version, serial });
+    return true;
+  }
+
+  protected save(chunk: string, replica: Replica, mutation?: GfsEvent['mutation']): void {
+    this.store.save(chunk, replica);
+    const { version, blocks } = replica;
+    this.config.report({ type: 'stored', chunk, version, blocks, mutation });
+    this.env.show({ version });
+  }
+}

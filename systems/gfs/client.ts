@@ -1,0 +1,180 @@
+import type { Env } from '../../sim/index.ts';
+import { callWithRetries } from '../parts/call.ts';
+import type { GfsReply, GfsSettings } from './contract.ts';
+import type { LocateRequest, Location } from './master.ts';
+import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
+
+/** The result of a call. A call that returns an error has changed nothing. */
+export interface GfsResult {
+  readonly error?: 'invalid-path' | 'invalid-range' | 'not-found' | 'exists' | undefined;
+  readonly offset?: number | undefined;
+  readonly blocks?: readonly string[] | undefined;
+}
+
+const MAX_CHUNKS = 4096;
+
+/** The client library (§2.4). It retries until a call succeeds. Use it for one call at a time. */
+export class GfsClient {
+  protected readonly env: Env;
+  protected readonly settings: GfsSettings;
+  protected readonly rpc: Rpc;
+  private readonly name: string;
+  private requests = 0;
+  /** The location of the last successful mutation, which is reused until a mutation fails. */
+  private cached: { readonly path: string; readonly location: Location } | undefined;
+
+  constructor(env: Env, settings: GfsSettings) {
+    this.env = env;
+    this.settings = settings;
+    // A primary needs time to give up on a secondary, so the client waits for longer than that.
+    this.rpc = rpcOf(env, settings, ATTEMPTS + 2);
+    this.name = `${env.id}/${env.incarnation}`;
+    env.receive({ data: () => {} });
+  }
+
+  async create(path: string): Promise<GfsResult> {
+    return this.validate(path) ?? (await this.changeName({ path }));
+  }
+
+  async rename(path: string, to: string): Promise<GfsResult> {
+    return this.validate(path) ?? this.validate(to) ?? (await this.changeName({ path, to }));
+  }
+
+  async stat(path: string): Promise<GfsResult> {
+    return this.validate(path) ?? { error: (await this.locate({ path })).error };
+  }
+
+  /**
+   * Appends a record at least once, and returns the offset at which all replicas have it (§3.3).
+   */
+  async append(path: string, blocks: readonly string[]): Promise<GfsResult> {
+    const { chunkBlocks } = this.settings;
+    const invalid = this.validate(path, 0, blocks.length, chunkBlocks / 4);
+    if (invalid !== undefined) return invalid;
+    for (let index: number | undefined; ;) {
+      const { location, reply } = await this.mutate(path, index, blocks);
+      if (location.error !== undefined) return { error: location.error };
+      if (reply.isFull !== true) return { offset: location.index * chunkBlocks + reply.offset! };
+      index = location.index + 1;
+    }
+  }
+
+  /** Writes at an offset. Each chunk is a separate mutation, so writes can interleave (§3.1). */
+  async write(path: string, offset: number, blocks: readonly string[]): Promise<GfsResult> {
+    const { chunkBlocks } = this.settings;
+    const invalid = this.validate(path, offset, blocks.length);
+    if (invalid !== undefined) return invalid;
+    for (let done = 0; done < blocks.length;) {
+      const start = (offset + done) % chunkBlocks;
+      const part = blocks.slice(done, done + chunkBlocks - start);
+      const { location } = await this.mutate(
+        path,
+        Math.floor((offset + done) / chunkBlocks),
+        part,
+        start,
+      );
+      if (location.error !== undefined) return { error: location.error };
+      done += part.length;
+    }
+    return {};
+  }
+
+  /**
+   * Reads up to `size` blocks. The result is shorter at the end of the file.
+   * @param replica the replica to try first. Default: a random one
+   */
+  async read(path: string, offset: number, size: number, replica?: number): Promise<GfsResult> {
+    const { chunkBlocks, retryMs } = this.settings;
+    const invalid = this.validate(path, offset, size);
+    if (invalid !== undefined) return invalid;
+    const blocks: string[] = [];
+    let choice = replica ?? this.env.random.below(6);
+    while (blocks.length < size) {
+      const index = Math.floor((offset + blocks.length) / chunkBlocks);
+      const start = (offset + blocks.length) % chunkBlocks;
+      const wanted = Math.min(size - blocks.length, chunkBlocks - start);
+      const { chunk, version, replicas, chunks, error } = await this.locate({ path, index });
+      if (error !== undefined) return { error };
+      const server = replicas[choice % replicas.length];
+      const request = { chunk, version, offset: start, size: wanted };
+      const reply = server === undefined ? FAILED : await this.rpc(server, 'read', request);
+      if (!reply.ok && version > 0) {
+        choice++;
+        await this.env.sleep(retryMs / 4);
+        continue;
+      }
+      const found = reply.blocks ?? [];
+      if (index + 1 >= chunks) return { blocks: [...blocks, ...found] };
+      blocks.push(...Array.from({ length: wanted }, (_, i) => found[i] ?? ''));
+    }
+    return { blocks };
+  }
+
+  readAll(path: string, replica?: number): Promise<GfsResult> {
+    return this.read(path, 0, MAX_CHUNKS * this.settings.chunkBlocks, replica);
+  }
+
+  /** Repeats steps 1 to 7 of §3.1 until the mutation succeeds on all replicas. */
+  private async mutate(
+    path: string,
+    index: number | undefined,
+    blocks: readonly string[],
+    offset?: number,
+  ): Promise<{ location: Location; reply: GfsReply }> {
+    for (;;) {
+      const { cached, name: client } = this;
+      const isCached =
+        cached?.path === path && (index ?? cached.location.index) === cached.location.index;
+      const location = isCached
+        ? cached.location
+        : await this.locate({ path, index, isMutation: true });
+      if (location.error !== undefined) return { location, reply: FAILED };
+      const { chunk, version, replicas } = location;
+      const attempt = ++this.requests;
+      const pushed = await Promise.all(this.push(`${client}#${attempt}`, blocks, replicas));
+      const request = { chunk, version, client, attempt, size: blocks.length, offset };
+      const reply = pushed.every(({ ok }) => ok)
+        ? await this.rpc(replicas[0]!, 'mutate', request)
+        : FAILED;
+      this.cached = reply.ok ? { path, location } : undefined;
+      if (reply.ok) return { location, reply };
+      if (!isCached) await this.env.sleep(this.settings.retryMs / 2);
+    }
+  }
+
+  /** Sends each block to the first replica, which passes it along the chain (§3.2). */
+  protected push(
+    dataId: string,
+    blocks: readonly string[],
+    [first, ...rest]: readonly string[],
+  ): Promise<GfsReply>[] {
+    return blocks.map((block, part) => this.rpc(first!, 'push', { dataId, part, block, rest }, 1));
+  }
+
+  protected locate(request: LocateRequest): Promise<Location> {
+    return this.askMaster('locate', request);
+  }
+
+  private changeName(names: { path: string; to?: string }): Promise<GfsResult> {
+    this.cached = undefined;
+    return this.askMaster('name', { client: this.name, number: ++this.requests, ...names });
+  }
+
+  protected async askMaster<Reply>(method: string, request: object): Promise<Reply> {
+    const { master, retryMs } = this.settings;
+    return (await callWithRetries<Reply>(this.env, master, method, request, { retryMs }))!;
+  }
+
+  /** Returns the error for an invalid path or range, or undefined if both are valid. */
+  protected validate(
+    path: string,
+    offset = 0,
+    size = 1,
+    maxSize: number = Infinity,
+  ): GfsResult | undefined {
+    if (!/^(\/(?!\.\.?(\/|$))[^/]+)+$/.test(path)) return { error: 'invalid-path' };
+    const isInteger = Number.isInteger(offset) && Number.isInteger(size);
+    const fits = size <= maxSize && offset + size <= MAX_CHUNKS * this.settings.chunkBlocks;
+    return isInteger && offset >= 0 && size >= 1 && fits ? undefined : { error: 'invalid-range' };
+  }
+}

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { defineScenario } from '../../harness/index.ts';
+import { runScenario } from '../../testing/index.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import { gfsLayers, settingsOf } from './reference.ts';
+import { classifyRegions } from './regions.ts';
+import { gfs } from './system.ts';
+
+testSystem(gfs, { seeds: 1 });
+
+test('regions are classified as in Table 1', () => {
+  const replicas = [
+    ['a', 'b', 'c', '', 'e'],
+    ['a', 'b', 'x', ''],
+  ];
+
+  expect(classifyRegions(replicas, (block) => block === 'b')).toEqual([
+    'defined',
+    'consistent',
+    'inconsistent',
+    'inconsistent',
+    'inconsistent',
+  ]);
+});
+
+test('invalid paths, offsets and sizes return an error and change nothing', async () => {
+  const settings = settingsOf({ leaseMs: 400 });
+  const results: unknown[] = [];
+  const scenario = defineScenario({
+    name: 'gfs/bad-input',
+    description: 'a client makes invalid calls',
+    setup(t) {
+      t.addNode('master', (env) => void gfsLayers.makeGfsMaster(env, settings));
+      t.addClient('c0', async (env) => {
+        const client = gfsLayers.makeGfsClient(env, settings);
+        await client.create('/f');
+        for (const path of ['f', '/a//b', '/a/..', '/f'])
+          results.push((await client.create(path)).error);
+        for (const offset of [-1, 0.5, 1e9])
+          results.push((await client.write('/f', offset, ['x'])).error);
+        results.push((await client.append('/f', ['x', 'y', 'z'])).error);
+        results.push((await client.append('/g', ['x'])).error, (await client.readAll('/f')).blocks);
+      });
+    },
+  });
+
+  await runScenario(scenario, 1);
+
+  expect(results).toEqual([
+    ...Array<string>(3).fill('invalid-path'),
+    'exists',
+    ...Array<string>(4).fill('invalid-range'),
+    'not-found',
+    [],
+  ]);
+});

@@ -1,0 +1,119 @@
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
+
+const APPEND = { op: 'append', path: '/log0', thinkMs: 0 };
+const PANEL = 'Replicas of the file';
+
+/** Three chunkservers, and a file to which c0 appends the first record. */
+const run: RunSpec = {
+  scenario: 'gfs/quiet',
+  seed: '1',
+  params: { chunkservers: 3, chaosMs: 3000 },
+  edits: { clients: [{ id: 'c0', settings: {}, intents: [APPEND] }] },
+};
+
+const append = (atMs: number): Move => ({ do: 'request', intent: APPEND, atMs });
+const write = (offset: number, size: number, atMs: number): Move => ({
+  do: 'request',
+  intent: { op: 'write', path: '/data0', offset, size, thinkMs: 0 },
+  atMs,
+});
+
+const challenge: Challenge = {
+  title: 'Read a replica that misses a record',
+  text:
+    'This master does not increase the chunk version when it grants a lease. Make a ' +
+    'client read the file and miss a record whose append has succeeded.',
+  run,
+  bug: 'GF1',
+  goal: { check: 'records are at their offsets' },
+  maxMoves: 4,
+  startMs: 100,
+  hints: [
+    'A chunkserver that was down during an append still has the current version.',
+    'Crash s2 and append a record. When the append has succeeded, ' +
+      'restart s2 and read the third replica.',
+  ],
+  diff: {
+    file: 'systems/gfs/master.ts',
+    correct: 'return chunk.tried + 1;',
+    buggy: 'return chunk.version || chunk.tried + 1;',
+  },
+  solution: [
+    { do: 'crash', node: 's2', atMs: 100 },
+    append(110),
+    { do: 'restart', node: 's2', atMs: 1000 },
+    { do: 'request', intent: { op: 'read', path: '/log0', replica: 2, thinkMs: 0 }, atMs: 1050 },
+  ],
+  debrief:
+    's2 reported the same version as the other replicas, ' +
+    'so the master sent a reader to it. With a ' +
+    'new version for each lease, the master would have known that s2 was stale.',
+};
+
+export const tableOne: Lesson = {
+  name: 'file-regions',
+  title: 'What a file contains after concurrent and failed mutations',
+  source: 'GFS §2.7, §3.1, §3.3',
+  text:
+    'GFS does not keep its replicas identical. A region is consistent ' +
+    'if all replicas have the same data, and defined ' +
+    'if it also holds one mutation in its entirety. This lesson produces each case of Table 1.',
+  run,
+  steps: [
+    {
+      act: 'Append two records at once',
+      change: { moves: [append(100), append(100)] },
+      ask: {
+        question: 'c1 and c2 append to the same file at the same time. What happens?',
+        options: ['One record overwrites the other', 'Each record gets its own offset'],
+        answer: 'Each record gets its own offset',
+      },
+      windowMs: [99, 115],
+      say:
+        'The primary, s0, chooses the offsets, and the secondaries write ' +
+        'each record exactly there. Both regions are defined.',
+      highlight: [{ node: 's0', note: 'chooses the offsets' }, { panel: PANEL }],
+    },
+    {
+      act: 'Make an append fail on one replica',
+      change: {
+        moves: [
+          { do: 'partition', sides: [['s0'], ['s2']], atMs: 90 },
+          append(100),
+          { do: 'heal', atMs: 470 },
+        ],
+      },
+      ask: {
+        question:
+          's0 cannot reach s2, so the append of c1 fails, and c1 retries. How ' +
+          'many copies of the record does s0 have in the end?',
+        options: ['One', 'Two'],
+        answer: 'Two',
+      },
+      windowMs: [99, 560],
+      say:
+        'GFS does not undo the failed attempt. s0 and s1 keep it, ' +
+        'and s2 has padding there, so that region ' +
+        'is inconsistent. The retry is defined. Readers must skip padding and duplicates.',
+      highlight: [{ panel: PANEL, indexes: [2], note: 'the failed attempt' }],
+    },
+    {
+      act: 'Write to overlapping regions at once',
+      change: { moves: [write(5, 5, 100), write(6, 2, 101)] },
+      ask: {
+        question:
+          'c1 and c2 write overlapping regions of another file, and ' +
+          'both succeed. What do the replicas contain?',
+        options: ['Different data', 'The same mixture of both writes', 'Only one of the writes'],
+        answer: 'The same mixture of both writes',
+      },
+      windowMs: [99, 135],
+      say:
+        'All replicas apply the mutations in the order of the ' +
+        'primary, so the region is consistent. ' +
+        'It is not defined, because it contains only fragments of the write of c1.',
+      highlight: [{ panel: PANEL, indexes: [6, 7, 8, 9, 10], note: 'consistent, but not defined' }],
+    },
+  ],
+  challenge,
+};

@@ -1,0 +1,263 @@
+import type { Env } from '../../sim/index.ts';
+import { oneAtATime } from '../parts/call.ts';
+import { isOver } from '../parts/lease.ts';
+import { WriteAheadLog } from '../parts/write-ahead-log.ts';
+import type { ChunkVersion, GfsReply, GfsSettings } from './contract.ts';
+import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
+
+/** The number of replicas per chunk (§2.3). */
+const REPLICAS = 3;
+
+/** Creates `path`, or renames it to `to`. A retransmitted request has the same `number`. */
+export interface NameRequest {
+  readonly client: string;
+  readonly number: number;
+  readonly path: string;
+  readonly to?: string | undefined;
+}
+
+/** A record of the operation log (§2.6.3). A version is `tried` before it becomes `current`. */
+export type LogRecord =
+  | ({ readonly type: 'name' } & NameRequest)
+  | ({ readonly type: 'tried' | 'current' } & ChunkVersion);
+
+/** Asks for a chunk of a file. If `index` is undefined, it asks for the last chunk. */
+export interface LocateRequest {
+  readonly path: string;
+  readonly index?: number | undefined;
+  readonly isMutation?: boolean | undefined;
+}
+
+/** The replicas of a chunk, with the primary first. Version 0 means that the chunk has no data. */
+export interface Location extends ChunkVersion {
+  readonly index: number;
+  /** The number of chunks in the file. */
+  readonly chunks: number;
+  readonly replicas: readonly string[];
+  readonly error?: 'not-found' | undefined;
+}
+
+/** The master's state for one chunk. Only `tried` and `version` are logged. */
+export interface Chunk {
+  readonly handle: string;
+  tried: number;
+  version: number;
+  /** The version that each chunkserver is known to have. */
+  readonly holders: Map<string, number>;
+  lease?: { readonly replicas: readonly string[]; grantedAt: number } | undefined;
+  /** Set while the version is being changed. */
+  change?: Promise<void> | undefined;
+}
+
+/** The master: the namespace, chunk versions, leases and re-replication. */
+export class Master {
+  protected readonly env: Env;
+  protected readonly settings: GfsSettings;
+  protected readonly log: WriteAheadLog<LogRecord>;
+  private readonly rpc: Rpc;
+  /** The number of each file, by path. Chunk handles contain it, so a rename keeps them. */
+  private readonly files = new Map<string, number>();
+  private readonly chunkCounts = new Map<number, number>();
+  private readonly chunks = new Map<string, Chunk>();
+  private readonly lastReplies = new Map<string, { number: number; error: string | undefined }>();
+  private readonly heardAt = new Map<string, number>();
+  /** An earlier incarnation may have granted a lease just before this time. */
+  private readonly restartedAt: number;
+
+  constructor(env: Env, settings: GfsSettings) {
+    this.env = env;
+    this.settings = settings;
+    this.rpc = rpcOf(env, settings);
+    this.log = new WriteAheadLog(env);
+    for (const record of this.log.found) this.apply(record);
+    this.restartedAt = this.chunks.size > 0 ? env.monotonic() : -Infinity;
+    const enqueue = oneAtATime();
+    env.serve({
+      name: (request: NameRequest) => enqueue(() => this.onName(request)),
+      locate: (request: LocateRequest, from) => this.onLocate(request, from),
+      lease: (request: ChunkVersion, from) => this.onLease(request, from),
+      release: ({ chunk, version }: ChunkVersion) => {
+        if (this.chunkOf(chunk).version === version) this.chunkOf(chunk).lease = undefined;
+        return { ok: true };
+      },
+    });
+    env.receive({
+      heartbeat: (versions: Record<string, number>, from) => this.onHeartbeat(versions, from),
+    });
+    this.repair();
+  }
+
+  /** Flushes a record to the log. Its effect becomes visible only afterwards (§2.6.3). */
+  protected async commit(record: LogRecord): Promise<void> {
+    this.env.point('master:before-log');
+    await new Promise<void>((resolve) => this.log.force(record, resolve));
+    this.apply(record);
+  }
+
+  protected apply(record: LogRecord): void {
+    if (record.type === 'name') {
+      this.lastReplies.set(record.client, {
+        number: record.number,
+        error: this.changeName(record),
+      });
+      return;
+    }
+    const chunk = this.chunkOf(record.chunk);
+    if (record.type === 'tried') chunk.tried = record.version;
+    else chunk.version = record.version;
+    const [file, index] = record.chunk.split('.').map(Number) as [number, number];
+    this.chunkCounts.set(file, Math.max(this.chunkCounts.get(file) ?? 0, index + 1));
+  }
+
+  private changeName({ path, to }: NameRequest): string | undefined {
+    const { files } = this;
+    if (to !== undefined && !files.has(path)) return 'not-found';
+    if (files.has(to ?? path)) return 'exists';
+    files.set(to ?? path, files.get(path) ?? files.size + 1);
+    if (to !== undefined) files.delete(path);
+    return undefined;
+  }
+
+  private async onName(request: NameRequest): Promise<{ error: string | undefined }> {
+    const isNew = request.number > (this.lastReplies.get(request.client)?.number ?? 0);
+    if (isNew) await this.commit({ type: 'name', ...request });
+    return { error: this.lastReplies.get(request.client)!.error };
+  }
+
+  /** Returns a chunk's location, or undefined if the client must ask again. */
+  private async onLocate(
+    request: LocateRequest,
+    from: string,
+  ): Promise<Partial<Location> | undefined> {
+    const file = this.files.get(request.path);
+    if (file === undefined) return { error: 'not-found' };
+    const chunks = this.chunkCounts.get(file) ?? 0;
+    const index = request.index ?? Math.max(0, chunks - 1);
+    const chunk = this.chunkOf(`${file}.${index}`);
+    const replicas =
+      request.isMutation === true
+        ? await this.replicasToMutate(chunk, from)
+        : this.currentReplicas(chunk);
+    return replicas && { chunk: chunk.handle, version: chunk.version, index, chunks, replicas };
+  }
+
+  /** Returns the replicas under the chunk's lease, which it grants if necessary (§3.1). */
+  protected async replicasToMutate(
+    chunk: Chunk,
+    _client: string,
+  ): Promise<readonly string[] | undefined> {
+    if (!this.isLeased(chunk)) await this.changeVersion(chunk);
+    return chunk.lease?.replicas;
+  }
+
+  /** Extends a lease, unless the chunk needs a new replica, which requires a new version. */
+  private onLease({ chunk: handle, version }: ChunkVersion, from: string): GfsReply {
+    const chunk = this.chunkOf(handle);
+    const { lease } = chunk;
+    if (chunk.version !== version || lease?.replicas[0] !== from) return FAILED;
+    const isFirstTerm = this.env.monotonic() < lease.grantedAt + this.settings.leaseMs;
+    if (!isFirstTerm && this.needsRepair(chunk)) return FAILED;
+    lease.grantedAt = this.env.monotonic();
+    return { ok: true, secondaries: lease.replicas.slice(1) };
+  }
+
+  private isLeased({ lease }: Chunk): boolean {
+    return !isOver(
+      this.settings.leaseMs,
+      lease?.grantedAt ?? this.restartedAt,
+      this.env.monotonic(),
+    );
+  }
+
+  /** Starts a new version with a new lease, or waits for the change that is in progress. */
+  protected async changeVersion(chunk: Chunk): Promise<void> {
+    chunk.lease = undefined;
+    chunk.change ??= this.agreeOnVersion(chunk);
+    const { change } = chunk;
+    await change;
+    if (chunk.change === change) chunk.change = undefined;
+  }
+
+  /**
+   * Has the current replicas record a new version, and copies the chunk if too few are left (§4.3,
+   * §4.5). A replica that does not confirm may still have recorded the version, so the others then
+   * move on to yet another version. The silent replica is thereby certain to be stale.
+   */
+  private async agreeOnVersion(chunk: Chunk): Promise<void> {
+    const { handle, version: current } = chunk;
+    const spares = this.env.random.shuffle(this.spareServers(chunk));
+    let replicas = current === 0 ? spares.splice(0, REPLICAS) : this.currentReplicas(chunk);
+    let added = spares.slice(0, Math.max(0, REPLICAS - replicas.length));
+    while (replicas.length > 0) {
+      const next = { chunk: handle, version: this.nextVersion(chunk) };
+      await this.commit({ type: 'tried', ...next });
+      const kept = await this.confirming(replicas, 'version', { ...next, current });
+      this.env.point('master:after-version');
+      const isConfirmed = kept.length === replicas.length;
+      const copied = isConfirmed
+        ? await this.confirming(added, 'copy', { ...next, source: kept[0] })
+        : [];
+      replicas = [...kept, ...copied].toSorted();
+      if (isConfirmed && copied.length === added.length) {
+        await this.commit({ type: 'current', ...next });
+        for (const id of replicas) chunk.holders.set(id, next.version);
+        chunk.lease = { replicas, grantedAt: this.env.monotonic() };
+        return this.env.show({ primary: replicas[0], version: next.version, chunk: handle });
+      }
+      if (isConfirmed) added = [];
+    }
+  }
+
+  protected nextVersion(chunk: Chunk): number {
+    return chunk.tried + 1;
+  }
+
+  /** Sends a request to several chunkservers, and returns those that confirm it. */
+  private async confirming(servers: string[], method: string, request: object): Promise<string[]> {
+    const replies = await Promise.all(servers.map((id) => this.rpc(id, method, request)));
+    return servers.filter((_, i) => replies[i]!.ok);
+  }
+
+  /** Learns the locations of chunks, which the master does not log (§2.6.2). */
+  private onHeartbeat(versions: Readonly<Record<string, number>>, from: string): void {
+    this.heardAt.set(from, this.env.monotonic());
+    for (const { handle, holders } of this.chunks.values())
+      holders.set(from, versions[handle] ?? 0);
+  }
+
+  /** Re-replicates the chunks that have too few replicas and no lease (§4.3). */
+  private repair(): void {
+    for (const chunk of this.chunks.values()) {
+      if (this.isLeased(chunk) || chunk.change !== undefined || !this.needsRepair(chunk)) continue;
+      this.env.spawn('repair', async () => {
+        if (!this.isLeased(chunk)) await this.changeVersion(chunk);
+      });
+    }
+    this.env.setTimer(this.settings.leaseMs, () => this.repair());
+  }
+
+  private needsRepair(chunk: Chunk): boolean {
+    const count = this.currentReplicas(chunk).length;
+    return count > 0 && count < REPLICAS && this.spareServers(chunk).length > 0;
+  }
+
+  private currentReplicas({ holders, version }: Chunk): string[] {
+    return this.liveServers().filter((id) => version > 0 && (holders.get(id) ?? 0) >= version);
+  }
+
+  private spareServers(chunk: Chunk): string[] {
+    const current = this.currentReplicas(chunk);
+    return this.liveServers().filter((id) => !current.includes(id));
+  }
+
+  private liveServers(): string[] {
+    const since = this.env.monotonic() - ATTEMPTS * this.settings.retryMs;
+    return [...this.heardAt].flatMap(([id, at]) => (at >= since ? [id] : [])).toSorted();
+  }
+
+  private chunkOf(handle: string): Chunk {
+    const chunk = this.chunks.get(handle) ?? { handle, tried: 0, version: 0, holders: new Map() };
+    this.chunks.set(handle, chunk);
+    return chunk;
+  }
+}

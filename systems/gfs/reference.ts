@@ -1,0 +1,30 @@
+import type { Env } from '../../sim/index.ts';
+import { Chunkserver } from './chunkserver.ts';
+import { GfsClient } from './client.ts';
+import type { GfsSettings, MakeGfsChunkserver } from './contract.ts';
+import { DataNode, HdfsClient, NameNode } from './hdfs.ts';
+import { Master } from './master.ts';
+
+/** The replaceable parts of GFS. Only the chunkserver belongs to the contract. */
+export interface GfsLayers {
+  readonly makeGfsChunkserver: MakeGfsChunkserver;
+  readonly makeGfsMaster: (env: Env, settings: GfsSettings) => Master;
+  readonly makeGfsClient: (env: Env, settings: GfsSettings) => GfsClient;
+}
+
+export const gfsLayers: GfsLayers = {
+  makeGfsChunkserver: (env, config) => new Chunkserver(env, config),
+  makeGfsMaster: (env, settings) => new Master(env, settings),
+  makeGfsClient: (env, settings) => new GfsClient(env, settings),
+};
+
+export const hdfsLayers: GfsLayers = {
+  makeGfsChunkserver: (env, config) => new DataNode(env, config),
+  makeGfsMaster: (env, settings) => new NameNode(env, settings),
+  makeGfsClient: (env, settings) => new HdfsClient(env, settings),
+};
+
+/** Returns the settings of a small cluster, in which chunks fill up after a few records. */
+export function settingsOf({ leaseMs }: { readonly leaseMs: number }): GfsSettings {
+  return { master: 'master', chunkBlocks: 8, blockBytes: 0, leaseMs, retryMs: 60 };
+}

@@ -1,0 +1,152 @@
+/** The scenarios that GFS has in addition to the standard ones. */
+import {
+  chaosProbes,
+  type ClientLoad,
+  expectPrompt,
+  fileWorkload,
+  fleet,
+  recordsAreAtTheirOffsets,
+  recordsAreUnique,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { GfsEvent } from './contract.ts';
+import type { GfsObserver } from './invariants.ts';
+import { type GfsLayers, hdfsLayers, settingsOf } from './reference.ts';
+
+type GfsParams = SystemParams<
+  { readonly chunkservers: number; readonly leaseMs: number },
+  ClientLoad
+>;
+type GfsScenario = SystemScenario<GfsParams, GfsLayers, GfsObserver, GfsEvent>;
+
+const appendsOnly: GfsScenario['clientSide'] = {
+  workload: fileWorkload(['append', 'append', 'read']),
+  client: (env, { layers, params }) => layers.makeGfsClient(env, settingsOf(params)),
+};
+
+/** With three chunkservers, each has a replica of every chunk, and s0 is the first primary. */
+const onThreeServers = { defaults: { chunkservers: 3 }, clientSide: appendsOnly };
+
+export const scenarios: readonly GfsScenario[] = [
+  {
+    name: 'gfs/chaos',
+    atLeast: { 'under faults': 5, 'chunk versions': 4 },
+    probes: [
+      ...chaosProbes,
+      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+    ],
+  },
+  {
+    name: 'hdfs/chaos',
+    basedOn: 'gfs/chaos',
+    description: 'random faults, with HDFS: one writer at a time, and each record exactly once',
+    defaults: { clients: 3, operations: 6, leaseMs: 1500, convergeMs: 120_000 },
+    layers: hdfsLayers,
+    clientSide: appendsOnly,
+    checks: [...fileWorkload().checks, recordsAreUnique],
+  },
+  {
+    name: 'gfs/quiet',
+    description: 'clients append, write and read without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'gfs/failed-append',
+    description:
+      'the primary cannot reach one secondary for a while, so appends fail and are retried',
+    ...onThreeServers,
+    plan: () => ({
+      profile: 'steady',
+      faults: [{ id: 'cut', kind: 'cut', from: 's0', to: 's2', atMs: 0, untilMs: 500 }],
+    }),
+  },
+  {
+    name: 'gfs/stale-replica',
+    description: 'a chunkserver misses mutations, and returns with its old replicas',
+    ...onThreeServers,
+    plan: () => ({ faults: [{ id: 'away', kind: 'crash', node: 's2', atMs: 40, untilMs: 1000 }] }),
+  },
+  {
+    name: 'gfs/slow-primary',
+    description: "a primary's mutations reach a secondary after its lease has expired",
+    ...onThreeServers,
+    plan: () => ({
+      faults: [
+        {
+          id: 'late',
+          kind: 'delay',
+          from: 's0',
+          to: 's2',
+          extraMs: [300, 700],
+          atMs: 30,
+          untilMs: 1000,
+        },
+      ],
+    }),
+  },
+  {
+    name: 'gfs/one-left',
+    description: 'two of three chunkservers crash permanently, and appends must resume soon',
+    ...onThreeServers,
+    atLeast: { crashes: 2 },
+    plan(stream, { chunkservers }) {
+      const [, ...node] = stream('survivor').shuffle(fleet('s', chunkservers));
+      return { faults: [{ id: 'all but one', kind: 'crash', node, atMs: 150 }] };
+    },
+    async run(t, cluster) {
+      await cluster.audit();
+      expectPrompt(t, 'appends continue with one replica', 2 * t.params.leaseMs + 2000);
+    },
+  },
+  {
+    name: 'gfs/re-replication',
+    description: 'chunkservers lose their disks one by one, and the master restores the replicas',
+    atLeast: { crashes: 4 },
+    plan: (_, { chunkservers, leaseMs }) => ({
+      faults: fleet('s', chunkservers).map((node, i) => {
+        const atMs = 200 + i * (4 * leaseMs + 1000);
+        return { id: `wipe ${node}`, kind: 'crash', wipe: true, node, atMs, untilMs: atMs + 50 };
+      }),
+    }),
+    run: (t, cluster) =>
+      cluster.healAndFinish(t.params.chunkservers * (4 * t.params.leaseMs + 1000)),
+  },
+  {
+    name: 'gfs/bit-rot',
+    description: "one chunkserver's disk flips bits, which the checksums must detect",
+    defaults: { chunkservers: 3 },
+    isGraded: false,
+    probes: [{ name: 'a checksum did not match', within: 5 }],
+    plan: () => ({ faults: [{ id: 'rot', kind: 'bit-rot', node: 's1', ppm: 200_000, atMs: 50 }] }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'gfs/exactly-once',
+    basedOn: 'gfs/failed-append',
+    description: 'demands each record exactly once, which record append does not promise',
+    expect: 'violation',
+    checks: [recordsAreAtTheirOffsets, recordsAreUnique],
+  },
+  {
+    name: 'gfs/all-replicas-lost',
+    description: 'all replicas lose their disks at once, so reads can never finish',
+    ...onThreeServers,
+    expect: 'violation',
+    plan: (_, { chunkservers }) => ({
+      faults: [
+        {
+          id: 'wipe',
+          kind: 'crash',
+          wipe: true,
+          node: fleet('s', chunkservers),
+          atMs: 200,
+          untilMs: 250,
+        },
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+];

@@ -1,0 +1,80 @@
+import { z } from 'zod';
+import {
+  defineSystem,
+  fileWorkload,
+  fleet,
+  type Pack,
+  refuseLong,
+  settableMs,
+} from '../../harness/index.ts';
+import { bugs } from './bugs.ts';
+import { crashPoints } from './contract.ts';
+import { figure3, measurements } from './figure.ts';
+import { GfsObserver, mutationsAreOrdered } from './invariants.ts';
+import { tableOne } from './lesson.ts';
+import { mapReduceOnGfs } from './mapreduce.ts';
+import { gfsLayers, settingsOf } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+
+export const gfs: Pack = defineSystem({
+  name: 'gfs',
+  file: 'systems/gfs/system.ts',
+  title: 'GFS and HDFS',
+  params: {
+    chunkservers: z.int().min(1).max(20).default(4).describe('number of chunkservers'),
+    leaseMs: settableMs(200, 400, "length of a primary's lease"),
+  },
+  defaults: { clients: 3, operations: 15, convergeMs: 60_000 },
+  sizes: ['chunkservers'],
+  layers: gfsLayers,
+  contract: { makeGfsChunkserver: [] },
+  workload: fileWorkload(),
+  observer(t) {
+    refuseLong(t, 'leaseMs');
+    return new GfsObserver(t);
+  },
+  invariants: [mutationsAreOrdered],
+  roles: {
+    master: {
+      nodes: () => ['master'],
+      start: (env, { layers, params }) => void layers.makeGfsMaster(env, settingsOf(params)),
+      crashPoints: ['master:before-log', 'master:after-version'],
+    },
+    chunkserver: {
+      nodes: ({ chunkservers }) => fleet('s', chunkservers),
+      start: (env, { layers, params, report }) =>
+        void layers.makeGfsChunkserver(env, { ...settingsOf(params), report }),
+      crashPoints,
+    },
+  },
+  client: (env, { layers, params }) => layers.makeGfsClient(env, settingsOf(params)),
+  timeouts: ({ leaseMs }) => ({ lease: leaseMs, unreachable: 360 }),
+  scenarios,
+  measurements: [...measurements, mapReduceOnGfs],
+  bugs,
+  hints: [
+    {
+      checks: [mutationsAreOrdered.name],
+      guarantee: 'a replica applies only mutations of its own version, in serial number order',
+      source: 'GFS §3.1, §4.5',
+      tests: [],
+      questions: [
+        'What does a secondary do with a message from an earlier primary?',
+        'Does the last serial number survive a restart?',
+      ],
+    },
+    {
+      checks: ['appends continue with one replica'],
+      guarantee: 'mutations resume soon after a chunkserver has failed',
+      source: 'GFS §3.1',
+      tests: [],
+      questions: [
+        'Does the primary give up on a secondary that does not reply, and release its lease?',
+      ],
+    },
+  ],
+  figures: [figure3],
+  lessons: [tableOne],
+  views,
+});

@@ -1,0 +1,165 @@
+import {
+  type ClusterState,
+  clusterView,
+  type FileInput,
+  type LogCell,
+  type LogRow,
+  type MessagesView,
+  type PackView,
+} from '../../harness/index.ts';
+import type { ChunkVersion, GfsEvent, GfsReply } from './contract.ts';
+import type { Location } from './master.ts';
+import { classifyRegions } from './regions.ts';
+import { settingsOf } from './reference.ts';
+
+interface Shown {
+  readonly version: number;
+  readonly primary: string;
+  readonly chunk: string;
+}
+
+const { chunkBlocks } = settingsOf({ leaseMs: 0 });
+const REGION_CELLS = {
+  defined: { text: 'D', tone: 'good' },
+  consistent: { text: 'C', tone: 'warn' },
+  inconsistent: { text: 'I', tone: 'bad' },
+} as const;
+
+/** Returns the blocks of the writes that overlapped another write in both time and offsets. */
+function mingledBlocks({ operations, nowMs }: ClusterState<Shown>): Set<string> {
+  const writes = operations
+    .map(({ input, fromMs, untilMs = nowMs }) => ({
+      ...(input as Required<FileInput>),
+      fromMs,
+      untilMs,
+    }))
+    .filter(({ op }) => op === 'write');
+  type Write = (typeof writes)[number];
+  const reaches = (a: Write, b: Write): boolean =>
+    a.fromMs <= b.untilMs && a.offset! < b.offset! + b.blocks!.length;
+  const mingled = writes.filter((a) =>
+    writes.some((b) => a !== b && reaches(a, b) && reaches(b, a)),
+  );
+  return new Set(mingled.flatMap(({ blocks }) => blocks!));
+}
+
+/** Returns one row per replica of the file that changed last, and a row of region states. */
+function rowsOf(state: ClusterState<Shown>): LogRow[] {
+  const events = state.node('').revealed<GfsEvent & { node: string }>('replicas');
+  const file = events.at(-1)?.chunk.split('.')[0];
+  const replicas = [
+    ...new Map(events.map((event) => [`${event.node} ${event.chunk}`, event])).values(),
+  ].filter(({ chunk }) => chunk.startsWith(`${file}.`));
+  const currentOf = (chunk: string): typeof replicas => {
+    const all = replicas.filter((one) => one.chunk === chunk);
+    return all.filter(({ version }) => all.every((other) => other.version <= version));
+  };
+  const startOf = (chunk: string): number => Number(chunk.split('.')[1]) * chunkBlocks;
+  const cellsOf = (replica: (typeof replicas)[number]): LogCell[] =>
+    replica.blocks.map((block, i) => ({
+      index: startOf(replica.chunk) + i + 1,
+      text: block.split(':')[0]!,
+      color: block === '' ? 0 : Number(/\d+/.exec(block)?.[0] ?? 0) + 1,
+      isFinal: currentOf(replica.chunk).includes(replica),
+      detail: `${block || 'padding'}, version ${replica.version}`,
+    }));
+  const mingled = mingledBlocks(state);
+  const regions = [...new Set(replicas.map(({ chunk }) => chunk))].flatMap((chunk) =>
+    classifyRegions(
+      currentOf(chunk).map(({ blocks }) => blocks),
+      (block) => mingled.has(block),
+    ).map((region, i) => ({
+      index: startOf(chunk) + i + 1,
+      ...REGION_CELLS[region],
+      isFinal: true,
+      detail: region,
+    })),
+  );
+  const servers = state.servers.filter(({ id }) => id !== 'master');
+  return [
+    ...servers.map(({ id }) => ({
+      id,
+      cells: replicas.filter(({ node }) => node === id).flatMap(cellsOf),
+    })),
+    { id: 'region', cells: regions },
+  ];
+}
+
+const cluster = clusterView<Shown>({
+  layout: 'groups',
+  groupOf: (id) => (id === 'master' ? undefined : 'Chunkservers'),
+  background: ['heartbeat'],
+  isHidden: (id) => id === 'auditor',
+  node({ id, isClient, fields: { version } }, state) {
+    if (isClient) return {};
+    if (id === 'master') return { role: 'master' };
+    const isPrimary = state.node('master').fields.primary === id;
+    return {
+      role: isPrimary ? 'primary' : 'chunkserver',
+      tone: isPrimary ? 'strong' : 'quiet',
+      detail: version === undefined ? undefined : `v${version}`,
+    };
+  },
+  narrate: ({ id, fields: { chunk, version, primary } }) =>
+    id === 'master' && chunk !== undefined
+      ? `The master makes ${primary} the primary of chunk ${chunk}, in version ${version}.`
+      : undefined,
+  playground: {
+    scenario: 'gfs/quiet',
+    seed: '1',
+    params: { chunkservers: 3, chaosMs: 5000 },
+    edits: {
+      clients: [{ id: 'c0', settings: {}, intents: [{ op: 'append', path: '/log0', thinkMs: 0 }] }],
+    },
+  },
+  requests: [
+    { label: 'Append a record', intent: { op: 'append', path: '/log0', thinkMs: 0 } },
+    {
+      label: 'Read the first replica',
+      intent: { op: 'read', path: '/log0', replica: 0, thinkMs: 0 },
+    },
+    {
+      label: 'Read the third replica',
+      intent: { op: 'read', path: '/log0', replica: 2, thinkMs: 0 },
+    },
+  ],
+  panels: [
+    {
+      kind: 'log',
+      title: 'Replicas of the file',
+      caption:
+        'box = block, named after its writer; grey = padding; dashed = ' +
+        'stale; D = defined, C = consistent, I = inconsistent',
+      read: (state) => ({ rows: rowsOf(state) }),
+    },
+  ],
+});
+
+const confirmation = ({ ok }: GfsReply): string => (ok ? 'ok' : 'failed');
+
+const labels: MessagesView = {
+  kind: 'messages',
+  words: {
+    name: ({ path, to }: { path: string; to?: string }) =>
+      `${to === undefined ? 'create' : 'rename'} ${path}`,
+    'name.reply': (reply?: { error?: string }) => reply?.error ?? 'ok',
+    locate: () => 'find chunk',
+    'locate.reply': (reply?: Partial<Location>) =>
+      reply?.error ?? reply?.replicas?.join(' ') ?? 'try again',
+    version: ({ version }: ChunkVersion) => `version ${version}`,
+    copy: ({ chunk }: ChunkVersion) => `copy chunk ${chunk}`,
+    push: () => 'data',
+    mutate: ({ offset }: GfsReply) => (offset === undefined ? 'append' : 'write'),
+    'mutate.reply': ({ ok, offset, isFull }: GfsReply) =>
+      isFull === true ? 'chunk is full' : ok ? `at offset ${offset}` : 'failed',
+    apply: ({ serial }: { serial: number }) => `mutation ${serial}`,
+    ...Object.fromEntries(
+      ['version', 'copy', 'push', 'apply', 'lease', 'release', 'read'].map((type) => [
+        `${type}.reply`,
+        confirmation,
+      ]),
+    ),
+  },
+};
+
+export const views: readonly PackView[] = [cluster, labels];
