@@ -1,4 +1,5 @@
 import type { Pack } from '../harness/define/pack.ts';
+import { aurora } from '../systems/aurora/system.ts';
 import { chainReplication } from '../systems/chain-replication/system.ts';
 import { gfs } from '../systems/gfs/system.ts';
 import { grove } from '../systems/grove/system.ts';
@@ -52,6 +53,7 @@ export const packs: readonly Pack[] = [
   cops,
   memcache,
   gfs,
+  aurora,
   certificateTransparency,
   sundr,
 ];

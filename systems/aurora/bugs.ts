@@ -1,0 +1,99 @@
+import type { Bug } from '../../harness/index.ts';
+import type { RedoRecord } from './contract.ts';
+import { Recovery } from './recovery.ts';
+import type { AuroraLayers } from './reference.ts';
+import { type LogStream, ReadReplica } from './replica.ts';
+import { type Change, StorageNode } from './storage.ts';
+import { Writer } from './writer.ts';
+
+class GapSkippingWriter extends Writer {
+  protected override completeCount(): number {
+    return this.inFlight.findLastIndex(({ acks }) => acks.size >= this.config.writeQuorum) + 1;
+  }
+}
+
+class UnflushedStorageNode extends StorageNode {
+  protected override persist(change: Change, done: () => void): void {
+    this.log.write(change, done);
+  }
+}
+
+class EagerReplica extends ReadReplica {
+  protected override apply({ records }: LogStream): void {
+    super.apply({ records, vdl: Infinity });
+  }
+}
+
+class IncompleteRecovery extends Recovery {
+  protected override complete(_records: readonly RedoRecord[], done: () => void): void {
+    done();
+  }
+}
+
+const DURABLE = 'an acknowledged commit survives every failure that leaves a read quorum';
+
+export const bugs: readonly Bug<AuroraLayers>[] = [
+  {
+    id: 'AU1',
+    title: 'Three acknowledgements are enough',
+    guarantee: DURABLE,
+    lesson:
+      'Recovery reads three of six nodes. It is certain to find a record only if four have it.',
+    scenarios: ['aurora/two-halves'],
+    layers: {
+      makeAuroraWriter: (env, config) =>
+        new Writer(env, { ...config, writeQuorum: config.writeQuorum - 1 }),
+    },
+  },
+  {
+    id: 'AU2',
+    title: 'The VCL is the highest record with four acknowledgements',
+    guarantee: DURABLE,
+    lesson: 'Recovery stops at the first gap in the log, and annuls every record above it.',
+    scenarios: ['aurora/gap'],
+    layers: { makeAuroraWriter: (env, config) => new GapSkippingWriter(env, config) },
+  },
+  {
+    id: 'AU3',
+    title: 'The writer serves reads without checking its lease',
+    guarantee: 'a read sees every transaction that committed before it started',
+    lesson:
+      'Epochs stop the writes of a replaced writer. Its reads come ' +
+      'from its cache, so only the lease stops them.',
+    scenarios: ['aurora/deposed-writer'],
+    layers: {
+      makeAuroraWriter: (env, config) => new Writer(env, { ...config, isLeaseHeld: () => true }),
+    },
+  },
+  {
+    id: 'AU4',
+    title: 'A storage node acknowledges a record before it is flushed',
+    guarantee: DURABLE,
+    lesson: 'Six copies in memory do not survive a power failure in all zones.',
+    scenarios: ['aurora/power-failure'],
+    layers: { makeStorageNode: (env, config) => new UnflushedStorageNode(env, config) },
+  },
+  {
+    id: 'AU5',
+    title: 'The replica applies records above the VDL',
+    guarantee: 'a replica shows only committed transactions',
+    lesson:
+      'Recovery may annul any record above the VDL. The replica ' +
+      'has then shown a value that never existed.',
+    scenarios: ['aurora/gap'],
+    layers: { makeReadReplica: (env, config) => new EagerReplica(env, config) },
+  },
+  {
+    id: 'AU6',
+    title: 'Recovery does not copy the records that it adopts',
+    guarantee: 'a transaction that one recovery has adopted survives the next',
+    lesson:
+      'Recovery may find a record on a single node. The record ' +
+      'is not durable until four nodes have it.',
+    scenarios: ['aurora/single-copy'],
+    layers: {
+      makeAuroraWriter: (env, config) =>
+        new Writer(env, config, new IncompleteRecovery(env, config)),
+    },
+  },
+];

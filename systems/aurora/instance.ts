@@ -1,0 +1,69 @@
+/** The control plane, and the part of a database instance that holds the writer's lease. */
+import { type Env, LaterReply } from '../../sim/index.ts';
+import { isOver, Lease } from '../parts/lease.ts';
+import type { AuroraRequest, AuroraWriter, AuroraWriterConfig } from './contract.ts';
+
+export const CONTROL = 'control';
+
+/** The current epoch, and the incarnation of a database instance that is its writer. */
+interface Grant {
+  readonly epoch: number;
+  readonly holder?: string;
+}
+
+/** Runs the control plane. It starts a new epoch only after the last writer's lease has expired. */
+export function serveControlPlane(env: Env, leaseMs: number): void {
+  let grant = env.disk.load<Grant>('grant', { epoch: 0 });
+  let grantedAt = grant.epoch === 0 ? -Infinity : env.monotonic();
+  env.serve({
+    lease({ holder }: { holder: string }): Grant {
+      if (holder !== grant.holder && isOver(leaseMs, grantedAt, env.monotonic())) {
+        grant = { epoch: grant.epoch + 1, holder };
+        env.disk.save('grant', JSON.stringify(grant));
+      }
+      if (holder === grant.holder) grantedAt = env.monotonic();
+      return grant;
+    },
+  });
+}
+
+/** Runs a database instance, which is a standby until the control plane makes it the writer. */
+export function serveInstance(
+  env: Env,
+  leaseMs: number,
+  makeWriter: (
+    config: Pick<AuroraWriterConfig, 'epoch' | 'isLeaseHeld' | 'isDeposed'>,
+  ) => AuroraWriter,
+): void {
+  const holder = `${env.id}/${env.incarnation}`;
+  let latest = 0;
+  let current: { writer: AuroraWriter; lease: Lease } | undefined;
+  const onGrant = ({ epoch, holder: owner }: Grant, sentAt: number): void => {
+    if (epoch > latest) {
+      latest = epoch;
+      const lease = new Lease(env, leaseMs);
+      const config = { epoch, isLeaseHeld: () => lease.isHeld, isDeposed: () => latest > epoch };
+      current = owner === holder ? { writer: makeWriter(config), lease } : undefined;
+      if (current === undefined) env.show({ role: 'standby' });
+    }
+    if (epoch === latest) current?.lease.granted(sentAt);
+  };
+  const renew = (): void => {
+    const sentAt = env.monotonic();
+    const onReply = (grant: unknown): void => {
+      if (grant !== undefined) onGrant(grant as Grant, sentAt);
+    };
+    env.request(CONTROL, 'lease', { holder }, onReply, { timeoutMs: leaseMs });
+    env.setTimer(leaseMs / 4, renew);
+  };
+  env.serve({
+    transact(request: AuroraRequest) {
+      if (current === undefined) return undefined;
+      const reply = new LaterReply();
+      current.writer.transact(request, (values) => reply.answer(values));
+      return reply;
+    },
+    log: ({ after }: { after: number }) => current?.writer.logAfter?.(after),
+  });
+  renew();
+}

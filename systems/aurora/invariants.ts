@@ -1,0 +1,51 @@
+import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts';
+import type { AuroraEvent } from './contract.ts';
+
+/** Passes the storage nodes' records to the view, and counts recoveries. */
+export class AuroraObserver {
+  private readonly t: Tester<unknown, unknown>;
+
+  constructor(t: Tester<unknown, unknown>) {
+    this.t = t;
+  }
+
+  onEvent(event: AuroraEvent, { node }: EventSource): void {
+    if (event.type === 'stored') this.t.reveal('segment', node, () => event.segment);
+    if (event.type === 'recovered') this.t.count('recoveries');
+  }
+}
+
+export const vdlNeverFalls: EventInvariant<AuroraEvent> = {
+  name: 'the VDL never falls',
+  needs: ['durable', 'recovered'],
+  start() {
+    const byEpoch = new Map<number, number>();
+    return (event, { node }) => {
+      if (event.type === 'durable') byEpoch.set(event.epoch, event.vdl);
+      if (event.type !== 'recovered') return undefined;
+      const higher = [...byEpoch].find(([epoch, vdl]) => epoch < event.epoch && vdl > event.vdl);
+      if (higher === undefined) return undefined;
+      const found = `${node} recovered only up to LSN ${event.vdl} in epoch ${event.epoch}`;
+      return {
+        kind: 'durable records were lost',
+        message: `${found}, but the VDL of epoch ${higher[0]} was ${higher[1]}`,
+      };
+    };
+  },
+};
+
+export const replicaFollowsVdl: EventInvariant<AuroraEvent> = {
+  name: 'the replica applies only durable records',
+  needs: ['durable', 'applied'],
+  start() {
+    let vdl = 0;
+    return (event, { node }) => {
+      if (event.type === 'durable') vdl = Math.max(vdl, event.vdl);
+      if (event.type !== 'applied' || event.lsn <= vdl) return undefined;
+      return {
+        kind: 'applied above the VDL',
+        message: `${node} applied LSN ${event.lsn}, but the VDL is only ${vdl}`,
+      };
+    };
+  },
+};

@@ -1,0 +1,65 @@
+import type { Env } from '../../sim/index.ts';
+import {
+  type AuroraEvent,
+  type AuroraRequest,
+  INITIAL_BALANCE,
+  type RedoRecord,
+} from './contract.ts';
+
+export interface ReplicaConfig {
+  readonly writers: readonly string[];
+  readonly retryMs: number;
+  readonly report: (event: AuroraEvent) => void;
+}
+
+/** A part of the writer's log, which may extend beyond the VDL. */
+export interface LogStream {
+  readonly records: readonly RedoRecord[];
+  readonly vdl: number;
+}
+
+/** A read replica (§4.2.4). It shows only whole mini-transactions, and never goes back. */
+export class ReadReplica {
+  private readonly env: Env;
+  private readonly config: ReplicaConfig;
+  private readonly pages = new Map<string, unknown>();
+  private applied = 0;
+  /** The highest LSN that any incarnation has applied. Reads wait until it is reached again. */
+  private shown: number;
+
+  constructor(env: Env, config: ReplicaConfig) {
+    this.env = env;
+    this.config = config;
+    this.shown = env.disk.load('shown', 0);
+    env.serve({
+      transact: ({ steps }: AuroraRequest) =>
+        this.applied < this.shown
+          ? undefined
+          : steps.map(({ key }) => this.pages.get(key) ?? INITIAL_BALANCE),
+    });
+    this.poll();
+  }
+
+  private poll(): void {
+    const { env, config } = this;
+    for (const writer of config.writers) {
+      env.request(writer, 'log', { after: this.applied }, (stream) => {
+        if (stream !== undefined) this.apply(stream as LogStream);
+      });
+    }
+    env.setTimer(2 * config.retryMs, () => this.poll());
+  }
+
+  /** Applies the records up to the VDL, which is always the end of a mini-transaction. */
+  protected apply({ records, vdl }: LogStream): void {
+    for (const { lsn, page, value } of records) {
+      if (lsn <= this.applied || lsn > vdl) continue;
+      this.pages.set(page, value);
+      this.applied = lsn;
+    }
+    if (this.applied <= this.shown) return;
+    this.shown = this.applied;
+    this.env.disk.save('shown', String(this.shown));
+    this.config.report({ type: 'applied', lsn: this.applied });
+  }
+}

@@ -1,0 +1,114 @@
+import { z } from 'zod';
+import {
+  bankWorkload,
+  defineSystem,
+  type Pack,
+  refuseLong,
+  settableMs,
+} from '../../harness/index.ts';
+import { bugs } from './bugs.ts';
+import { crashPoints } from './contract.ts';
+import { quorumFigure, quorums } from './figure.ts';
+import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
+import { AuroraObserver, replicaFollowsVdl, vdlNeverFalls } from './invariants.ts';
+import { zonePlusOne } from './lesson.ts';
+import {
+  auroraLayers,
+  makeClient,
+  peersOf,
+  REPLICAS,
+  RETRY_MS,
+  volumeOf,
+  WRITERS,
+  zoneOf,
+} from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+
+export const aurora: Pack = defineSystem({
+  name: 'aurora',
+  file: 'systems/aurora/system.ts',
+  title: 'Aurora',
+  params: {
+    groups: z
+      .int()
+      .min(1)
+      .max(4)
+      .default(2)
+      .describe('number of protection groups, of six nodes each'),
+    leaseMs: settableMs(100, 300, "length of the writer's lease"),
+  },
+  defaults: { clients: 3, operations: 20, thinkMs: 80 },
+  sizes: ['groups'],
+  layers: auroraLayers,
+  contract: { makeAuroraWriter: ['transact'] },
+  workload: bankWorkload(),
+  observer(t) {
+    refuseLong(t, 'leaseMs');
+    return new AuroraObserver(t);
+  },
+  invariants: [vdlNeverFalls, replicaFollowsVdl],
+  roles: {
+    control: {
+      nodes: () => [CONTROL],
+      start: (env, { params }) => serveControlPlane(env, params.leaseMs),
+      isSynchronous: true,
+    },
+    storage: {
+      nodes: ({ groups }) => volumeOf(groups).groups.flat(),
+      start(env, { layers, params, report }) {
+        layers.makeStorageNode(env, {
+          peers: peersOf(env.id, volumeOf(params.groups)),
+          retryMs: RETRY_MS,
+          report,
+        });
+      },
+      options: (id) => ({ labels: { zone: zoneOf(id) } }),
+      isSynchronous: true,
+    },
+    writer: {
+      nodes: () => WRITERS,
+      start: (env, { layers, params, report }) =>
+        serveInstance(env, params.leaseMs, (config) =>
+          layers.makeAuroraWriter(env, { ...volumeOf(params.groups), ...config, report }),
+        ),
+      crashPoints,
+      isSynchronous: true,
+    },
+    replica: {
+      nodes: () => REPLICAS,
+      start: (env, { layers, report }) =>
+        void layers.makeReadReplica(env, { writers: WRITERS, retryMs: RETRY_MS, report }),
+      isSynchronous: true,
+    },
+  },
+  client: (env) => makeClient(env),
+  timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRY_MS }),
+  // Most nodes are storage nodes, so faults at random nodes would rarely cause a recovery.
+  chaos: () => ({ aimed: [{ name: 'writer', node: { oneOf: WRITERS }, counts: [1, 2, 4] }] }),
+  scenarios,
+  measurements: [quorums],
+  bugs,
+  hints: [
+    {
+      checks: [vdlNeverFalls.name, replicaFollowsVdl.name],
+      guarantee: 'every record up to the VDL is on four nodes, so every recovery finds it',
+      source: 'Aurora §4.1, §4.3',
+      tests: [],
+      questions: [
+        'Can the VDL pass a record that has fewer than four acknowledgements?',
+        'On how many nodes is a record that recovery has just adopted?',
+      ],
+    },
+    {
+      checks: ['commits continue without one zone'],
+      guarantee: 'four nodes of each protection group are enough to recover and to commit',
+      source: 'Aurora §2.1',
+      tests: [],
+      questions: ['Does any step wait for all six nodes, or for one particular node?'],
+    },
+  ],
+  figures: [quorumFigure],
+  lessons: [zonePlusOne],
+  views,
+});

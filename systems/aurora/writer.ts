@@ -1,0 +1,194 @@
+import type { Env } from '../../sim/index.ts';
+import { retryUntilReply } from '../parts/retry.ts';
+import { partOf } from '../parts/transaction.ts';
+import {
+  type AuroraRequest,
+  type AuroraWriter,
+  type AuroraWriterConfig,
+  INITIAL_BALANCE,
+  type RedoRecord,
+} from './contract.ts';
+import { Recovery } from './recovery.ts';
+
+/** The page that stores a client's last transaction, so that a retry is not executed again. */
+interface Session {
+  readonly number: number;
+  readonly values: readonly number[];
+}
+
+type Reply = (values: readonly number[]) => void;
+
+/** The writer. It sends only redo records to storage, and never pages (§3.2). */
+export class Writer implements AuroraWriter {
+  protected readonly env: Env;
+  protected readonly config: AuroraWriterConfig;
+  /** The records above the VDL in LSN order, each with the nodes that have acknowledged it. */
+  protected readonly inFlight: { readonly record: RedoRecord; readonly acks: Set<string> }[] = [];
+  /** The buffer cache. `lsn` is the page's last change in this epoch, or 0. */
+  private readonly cache = new Map<string, { value: unknown; lsn: number }>();
+  /** The log, for the read replica. Undefined during recovery. */
+  private records: RedoRecord[] | undefined;
+  /** The last LSN of each protection group: now, and at the end of recovery. */
+  private readonly links = new Map<number, number>();
+  private readonly readPoints = new Map<number, number>();
+  private lastLsn = 0;
+  private vdl = 0;
+  private waiting: { readonly lsn: number; readonly reply: () => void }[] = [];
+
+  constructor(
+    env: Env,
+    config: AuroraWriterConfig,
+    recovery: Recovery = new Recovery(env, config),
+  ) {
+    this.env = env;
+    this.config = config;
+    env.show({ role: 'recovering', epoch: config.epoch });
+    recovery.run(({ records, vdl }) => {
+      this.records = [...records];
+      for (const { group, lsn } of records) {
+        this.links.set(group, lsn);
+        this.readPoints.set(group, lsn);
+      }
+      this.lastLsn = vdl;
+      env.show({ role: 'writer' });
+      this.setVdl(vdl);
+    });
+  }
+
+  transact(request: AuroraRequest, reply: Reply): void {
+    if (this.records === undefined) return;
+    const isReadOnly = request.steps.every(({ add }) => add === undefined);
+    const pages = new Set([
+      ...request.steps.map(({ key }) => key),
+      ...(isReadOnly ? [] : [sessionPage(request)]),
+    ]);
+    let missing = pages.size;
+    for (const page of pages) {
+      this.load(page, () => {
+        if (--missing > 0) return;
+        if (isReadOnly) this.read(request, reply);
+        else this.write(request, reply);
+      });
+    }
+  }
+
+  logAfter(after: number): { records: RedoRecord[]; vdl: number } | undefined {
+    return (
+      this.records && { records: this.records.filter(({ lsn }) => lsn > after), vdl: this.vdl }
+    );
+  }
+
+  /** Reads a page from a single storage node, without a quorum (§4.2.3). */
+  private load(page: string, done: () => void): void {
+    if (this.cache.has(page)) return done();
+    const { groups, retryMs, isDeposed } = this.config;
+    const group = partOf(page, groups.length);
+    // No page is evicted, so a page that is not cached has not changed since recovery.
+    const request = { page, at: this.readPoints.get(group) ?? 0 };
+    const onReply = ({ value }: { value?: unknown }): void => {
+      if (!this.cache.has(page)) this.cache.set(page, { value, lsn: 0 });
+      done();
+    };
+    retryUntilReply(this.env, groups[group]!, 'page', request, onReply, {
+      repeatMs: retryMs,
+      isOver: isDeposed,
+    });
+  }
+
+  /** Replies once the pages that were read are durable, if no other writer can exist by then. */
+  private read({ steps }: AuroraRequest, reply: Reply): void {
+    const values = steps.map(({ key }) => this.balanceOf(key));
+    this.whenDurable(Math.max(...steps.map(({ key }) => this.cache.get(key)!.lsn)), () => {
+      if (this.config.isLeaseHeld()) reply(values);
+    });
+  }
+
+  /** Executes a transaction as one mini-transaction, and replies when it is durable (§4.2.2). */
+  private write(request: AuroraRequest, reply: Reply): void {
+    const { number, steps } = request;
+    const page = sessionPage(request);
+    const session = (): Session | undefined => this.cache.get(page)!.value as Session | undefined;
+    if (number > (session()?.number ?? 0)) {
+      // The client retries, so a transaction beyond the allocation limit can be dropped (§4.2.1).
+      if (this.lastLsn + steps.length + 1 > this.vdl + this.config.lal) return;
+      const first = this.inFlight.length;
+      const values = steps.map(({ key, add }) => {
+        const balance = this.balanceOf(key);
+        if (add !== undefined) this.change(key, balance + add, false);
+        return balance;
+      });
+      this.change(page, { number, values }, true);
+      this.send(this.inFlight.slice(first));
+    }
+    const { number: latest, values } = session()!;
+    if (latest !== number) return;
+    this.whenDurable(this.cache.get(page)!.lsn, () => {
+      reply(values);
+      this.env.point('writer:after-answer');
+    });
+  }
+
+  private balanceOf(key: string): number {
+    return (this.cache.get(key)!.value as number | undefined) ?? INITIAL_BALANCE;
+  }
+
+  private change(page: string, value: unknown, isLast: boolean): void {
+    const group = partOf(page, this.config.groups.length);
+    const lsn = ++this.lastLsn;
+    const record = { lsn, link: this.links.get(group) ?? 0, group, page, value, isLast };
+    this.links.set(group, lsn);
+    this.cache.set(page, { value, lsn });
+    this.records!.push(record);
+    this.inFlight.push({ record, acks: new Set() });
+  }
+
+  /** Sends records to all nodes of their protection groups. Gossip reaches the last two (§4.1). */
+  private send(entries: Writer['inFlight']): void {
+    const { groups, epoch, retryMs, writeQuorum, isDeposed } = this.config;
+    for (const [group, nodes] of groups.entries()) {
+      const batch = entries.filter(({ record }) => record.group === group);
+      if (batch.length === 0) continue;
+      const request = { epoch, records: batch.map(({ record }) => record) };
+      const isOver = (): boolean => isDeposed() || batch[0]!.acks.size >= writeQuorum;
+      const onAck = (_: unknown, node: string): void => {
+        for (const { acks } of batch) acks.add(node);
+        this.advance();
+      };
+      for (const node of nodes)
+        retryUntilReply(this.env, [node], 'store', request, onAck, { repeatMs: retryMs, isOver });
+      this.env.point('writer:after-send');
+    }
+  }
+
+  /** Returns the number of records in flight up to the volume complete LSN (§4.1). */
+  protected completeCount(): number {
+    const gap = this.inFlight.findIndex(({ acks }) => acks.size < this.config.writeQuorum);
+    return gap < 0 ? this.inFlight.length : gap;
+  }
+
+  /** Moves the VDL to the highest consistency point that is not above the VCL (§4.1). */
+  private advance(): void {
+    const last = this.inFlight
+      .slice(0, this.completeCount())
+      .findLastIndex(({ record }) => record.isLast);
+    if (last >= 0) this.setVdl(this.inFlight.splice(0, last + 1).at(-1)!.record.lsn);
+  }
+
+  private setVdl(vdl: number): void {
+    this.vdl = vdl;
+    this.config.report({ type: 'durable', epoch: this.config.epoch, vdl });
+    this.env.show({ vdl });
+    const ready = this.waiting.filter(({ lsn }) => lsn <= vdl);
+    this.waiting = this.waiting.filter(({ lsn }) => lsn > vdl);
+    for (const { reply } of ready) reply();
+  }
+
+  private whenDurable(lsn: number, reply: () => void): void {
+    if (lsn <= this.vdl) reply();
+    else this.waiting.push({ lsn, reply });
+  }
+}
+
+function sessionPage({ client }: AuroraRequest): string {
+  return `session of ${client}`;
+}
