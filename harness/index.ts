@@ -118,6 +118,7 @@ export {
   recordsAreUnique,
 } from './workload/file-checks.ts';
 export { type FileClient, fileWorkload } from './workload/file-workload.ts';
+export { type DirectoryClient, directoryWorkload } from './workload/directory-workload.ts';
 export { stringWorkload } from './workload/string-workload.ts';
 export {
   type ClientLoad,

@@ -1,6 +1,7 @@
 import type { Pack } from '../harness/define/pack.ts';
 import { aurora } from '../systems/aurora/system.ts';
 import { chainReplication } from '../systems/chain-replication/system.ts';
+import { frangipani } from '../systems/frangipani/system.ts';
 import { gfs } from '../systems/gfs/system.ts';
 import { grove } from '../systems/grove/system.ts';
 import { chardonnay } from '../systems/chardonnay/system.ts';
@@ -53,6 +54,7 @@ export const packs: readonly Pack[] = [
   cops,
   memcache,
   gfs,
+  frangipani,
   aurora,
   certificateTransparency,
   sundr,

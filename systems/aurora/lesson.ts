@@ -109,7 +109,7 @@ export const zonePlusOne: Lesson = {
         options: ['Yes', 'No, because only one node has it'],
         answer: 'Yes',
       },
-      windowMs: [309, 780],
+      windowMs: [309, 760],
       say:
         'Any three nodes include one of the four that stored the ' +
         'commit. w1 gets the records from s3 and copies ' +
@@ -118,7 +118,7 @@ export const zonePlusOne: Lesson = {
         { node: 's3', note: 'in both quorums' },
         { node: 'w1', note: 'found LSN 104' },
       ],
-      shows: [{ node: 'w1', fields: { role: 'recovering', vdl: 104 }, byMs: 780 }],
+      shows: [{ node: 'w1', fields: { role: 'recovering', vdl: 104 }, byMs: 760 }],
     },
   ],
   challenge,

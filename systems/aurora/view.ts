@@ -36,7 +36,7 @@ function recordTable({ servers }: ClusterState<Shown>): DataTable {
     });
   const lsns = [...new Set(nodes.flatMap((node) => [...node.lsns]))]
     .toSorted((a, b) => a - b)
-    .slice(-4);
+    .slice(-3);
   const vdl = Math.max(
     0,
     ...servers.flatMap(({ updates }) => updates.map(({ fields }) => fields.vdl ?? 0)),

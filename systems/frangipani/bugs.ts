@@ -1,0 +1,116 @@
+import type { Bug } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { Cache, type Lock } from './cache.ts';
+import type { Block, Mount } from './contract.ts';
+import { LockService } from './lock-service.ts';
+import type { FrangipaniLayers } from './reference.ts';
+import { FileServer } from './server.ts';
+
+class EarlyReleaseCache extends Cache {
+  protected override async release(lock: Lock, keepsShared: boolean): Promise<void> {
+    const dirty = [...lock.dirty].map((name) => [name, lock.blocks.get(name)!] as const);
+    lock.dirty.clear();
+    await this.surrender(lock, keepsShared);
+    this.env.spawn('write back', async () => {
+      for (const [name, block] of dirty) await this.mount.writeBlock(name, block);
+    });
+  }
+}
+
+class LateLogCache extends Cache {
+  protected override async log(changes: Readonly<Record<string, Block>>): Promise<void> {
+    for (const [name, block] of Object.entries(changes)) {
+      await this.mount.writeBlock(name, block);
+      this.env.point('server:between-blocks');
+    }
+    await super.log(changes);
+  }
+}
+
+class StaleCache extends Cache {
+  protected override async surrender(lock: Lock, keepsShared: boolean): Promise<void> {
+    const kept = lock.held?.mode === 'shared' ? [...lock.blocks] : [];
+    await super.surrender(lock, keepsShared);
+    for (const [name, block] of kept) lock.blocks.set(name, block);
+  }
+}
+
+class BlindReplayServer extends FileServer {
+  protected override needsReplay(): boolean {
+    return true;
+  }
+}
+
+class NoRecheckServer extends FileServer {
+  protected override areUnchanged(): Promise<boolean> {
+    return Promise.resolve(true);
+  }
+}
+
+class NoReplayLockService extends LockService {
+  protected override onFenced(id: number): void {
+    this.endLease(id);
+  }
+}
+
+function withCache(Kind: typeof Cache): Partial<FrangipaniLayers> {
+  return {
+    makeFrangipaniServer: (env: Env, mount: Mount) =>
+      new FileServer(env, mount, new Kind(env, mount)),
+  };
+}
+
+const COHERENT = 'a server sees every change that another server has completed';
+
+export const bugs: readonly Bug<FrangipaniLayers>[] = [
+  {
+    id: 'FR1',
+    title: 'A server releases a lock before it has written the blocks',
+    guarantee: COHERENT,
+    lesson: 'The next holder reads the blocks from Petal as soon as it has the lock.',
+    scenarios: ['frangipani/chaos'],
+    layers: withCache(EarlyReleaseCache),
+  },
+  {
+    id: 'FR2',
+    title: 'A server writes blocks before their log record',
+    guarantee: 'a metadata operation takes effect completely or not at all',
+    lesson: 'After a crash between two blocks, no record says how to finish the operation.',
+    scenarios: ['frangipani/crash-at-point'],
+    layers: withCache(LateLogCache),
+  },
+  {
+    id: 'FR3',
+    title: 'Recovery ignores version numbers',
+    guarantee: "recovery never undoes another server's later change",
+    lesson:
+      'A log can contain changes that were completed long ago. Other ' +
+      'servers may have changed those blocks since.',
+    scenarios: ['frangipani/server-dies'],
+    layers: { makeFrangipaniServer: (env, mount) => new BlindReplayServer(env, mount) },
+  },
+  {
+    id: 'FR4',
+    title: 'The locks of an expired lease are freed without recovery',
+    guarantee: 'an acknowledged metadata operation survives the crash of its server',
+    lesson: 'The newest versions of the locked blocks may exist only in the log.',
+    scenarios: ['frangipani/server-dies'],
+    layers: { makeLockService: (env, config) => new NoReplayLockService(env, config) },
+  },
+  {
+    id: 'FR5',
+    title: 'An operation does not repeat its lookups once it has its locks',
+    guarantee: 'only one of two concurrent creations of a name succeeds',
+    lesson: 'Between the lookup and the locking, another server can change the directory.',
+    scenarios: ['frangipani/contention'],
+    layers: { makeFrangipaniServer: (env, mount) => new NoRecheckServer(env, mount) },
+  },
+  {
+    id: 'FR6',
+    title: 'A server keeps its cached blocks when it releases a shared lock',
+    guarantee: COHERENT,
+    lesson: 'A shared lock is revoked because another server is about to change the blocks.',
+    scenarios: ['frangipani/contention'],
+    layers: withCache(StaleCache),
+  },
+];

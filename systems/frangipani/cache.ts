@@ -1,0 +1,133 @@
+import type { Env } from '../../sim/index.ts';
+import { oneAtATime } from '../parts/call.ts';
+import type { Block, Inode, LockMode, Mount } from './contract.ts';
+
+/** A lock, and the cached blocks that it covers: an inode and the file's data (§5). */
+export interface Lock {
+  readonly inode: number;
+  /** Operations and revocations use the lock one at a time. */
+  readonly enqueue: ReturnType<typeof oneAtATime>;
+  readonly blocks: Map<string, Block>;
+  readonly dirty: Set<string>;
+  held?: { readonly grant: number; readonly mode: LockMode } | undefined;
+}
+
+/** A server's write-back cache. Locks keep it coherent, and the log makes it recoverable. */
+export class Cache {
+  protected readonly env: Env;
+  protected readonly mount: Mount;
+  private readonly locks = new Map<number, Lock>();
+  private sequence = 0;
+  private trimmed = 0;
+
+  constructor(env: Env, mount: Mount) {
+    this.env = env;
+    this.mount = mount;
+  }
+
+  /** Runs `work` with the locks of some inodes. It takes them in order, to avoid deadlock (§5). */
+  withLocks<T>(modes: ReadonlyMap<number, LockMode>, work: () => Promise<T>): Promise<T> {
+    const [first, ...rest] = [...modes].toSorted(([a], [b]) => a - b);
+    if (first === undefined) return work();
+    const [inode, mode] = first;
+    const lock = this.lockOf(inode);
+    return lock.enqueue(async () => {
+      if (lock.held?.mode === 'shared' && mode === 'exclusive') await this.release(lock, false);
+      lock.held ??= { grant: await this.mount.acquire(inode, mode), mode };
+      return await this.withLocks(new Map(rest), work);
+    });
+  }
+
+  /** Returns a block of an inode whose lock the caller holds. `i` is the inode, `d` the data. */
+  async read(kind: 'i' | 'd', inode: number): Promise<Block> {
+    const { blocks } = this.lockOf(inode);
+    const name = `${kind}${inode}`;
+    if (!blocks.has(name)) blocks.set(name, await this.mount.readBlock(name));
+    return blocks.get(name)!;
+  }
+
+  /** Changes some inodes atomically, with one log record. The blocks are written later (§4). */
+  async update(inodes: ReadonlyMap<number, Inode>): Promise<void> {
+    const changes: Record<string, Block> = {};
+    for (const [inode, content] of inodes) {
+      const block = { version: (await this.read('i', inode)).version + 1, content };
+      changes[`i${inode}`] = block;
+      this.put(inode, `i${inode}`, block);
+    }
+    await this.log(changes);
+    this.env.point('server:after-log');
+  }
+
+  protected async log(changes: Readonly<Record<string, Block>>): Promise<void> {
+    await this.mount.appendLog({ sequence: ++this.sequence, changes });
+  }
+
+  /** Replaces a file's data in the cache. Data is not logged, so it needs no version (§4). */
+  async writeData(inode: number, content: string, isSynced: boolean): Promise<void> {
+    this.put(inode, `d${inode}`, { version: 0, content });
+    if (isSynced) await this.flush(this.lockOf(inode));
+  }
+
+  /** Gives a lock back, or downgrades it if the other server only wants to read (§5). */
+  revoke(inode: number, grant: number, wanted: LockMode): Promise<void> {
+    const lock = this.lockOf(inode);
+    return lock.enqueue(async () => {
+      if (lock.held?.grant !== grant || (lock.held.mode === 'shared' && wanted === 'shared'))
+        return;
+      await this.release(lock, wanted === 'shared');
+    });
+  }
+
+  /** Writes all dirty blocks. Only then may the log space of their records be reused (§4). */
+  async sync(): Promise<void> {
+    const { sequence } = this;
+    await Promise.all([...this.locks.values()].map((lock) => lock.enqueue(() => this.flush(lock))));
+    if (sequence <= this.trimmed) return;
+    this.trimmed = sequence;
+    await this.mount.trimLog(sequence);
+  }
+
+  protected async release(lock: Lock, keepsShared: boolean): Promise<void> {
+    await this.flush(lock);
+    this.env.point('server:before-release');
+    await this.surrender(lock, keepsShared);
+  }
+
+  protected async surrender(lock: Lock, keepsShared: boolean): Promise<void> {
+    const { grant } = lock.held!;
+    lock.held = keepsShared ? { grant, mode: 'shared' } : undefined;
+    if (!keepsShared) lock.blocks.clear();
+    await this.mount.release(lock.inode, grant, keepsShared);
+  }
+
+  /** Writes the dirty blocks of a lock. New data also changes the inode, which is logged first. */
+  protected async flush({ inode, blocks, dirty }: Lock): Promise<void> {
+    const file = dirty.has(`d${inode}`)
+      ? ((await this.read('i', inode)).content as Inode)
+      : undefined;
+    if (file?.type === 'file')
+      await this.update(new Map([[inode, { ...file, writes: file.writes + 1 }]]));
+    for (const name of [...dirty]) {
+      await this.mount.writeBlock(name, blocks.get(name)!);
+      dirty.delete(name);
+      this.env.point('server:between-blocks');
+    }
+  }
+
+  private put(inode: number, name: string, block: Block): void {
+    const { blocks, dirty } = this.lockOf(inode);
+    blocks.set(name, block);
+    dirty.add(name);
+  }
+
+  private lockOf(inode: number): Lock {
+    const lock = this.locks.get(inode) ?? {
+      inode,
+      enqueue: oneAtATime(),
+      blocks: new Map(),
+      dirty: new Set(),
+    };
+    this.locks.set(inode, lock);
+    return lock;
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * @module The contract of Frangipani. An implementation exports `makeFrangipaniServer`. Faultlab
+ *   provides Petal, the lock service, the lease and the clients.
+ */
+import type { Env } from '../../sim/index.ts';
+
+/** The content of the block `i<number>`. A file's data is the string in the block `d<number>`. */
+export type Inode =
+  | { readonly type: 'directory'; readonly entries: Readonly<Record<string, number>> }
+  | { readonly type: 'file'; readonly writes: number }
+  | { readonly type: 'free' };
+
+/** The inode number of the root directory. */
+export const ROOT = 0;
+
+/** A block of the virtual disk. A block that was never written has version 0 and no content. */
+export interface Block {
+  readonly version: number;
+  readonly content?: Inode | string | undefined;
+}
+
+/** A log record (§4). It holds each metadata block that one operation changed. */
+export interface LogRecord {
+  readonly sequence: number;
+  readonly changes: Readonly<Record<string, Block>>;
+}
+
+export type LockMode = 'shared' | 'exclusive';
+
+/** A file system call. */
+export interface FileCall {
+  readonly op: 'mkdir' | 'create' | 'unlink' | 'rename' | 'list' | 'read' | 'write';
+  readonly path: string;
+  readonly to?: string | undefined;
+  readonly content?: string | undefined;
+  /** If true, a write returns only when its content is in Petal. */
+  readonly isSynced?: boolean | undefined;
+}
+
+/** The result of a call. A call that returns an error has changed nothing. */
+export interface FileReply {
+  readonly error?: 'ENOENT' | 'EEXIST' | 'ENOTDIR' | 'EISDIR' | 'EINVAL' | undefined;
+  /** A file's content, or a directory's sorted names with a space between them. */
+  readonly value?: string | undefined;
+}
+
+/**
+ * A file server's access to Petal and the lock service under one lease. Each method retries until
+ * it succeeds. Once the lease is lost, no promise resolves any more.
+ */
+export interface Mount {
+  /** The ID of the lease. It also identifies the server's log. */
+  readonly lease: number;
+  /** Waits for the lock of an inode, which the server must not hold. Returns the grant's ID. */
+  acquire(inode: number, mode: LockMode): Promise<number>;
+  /** Releases a lock, or downgrades it to shared. */
+  release(inode: number, grant: number, keepsShared: boolean): Promise<void>;
+  readBlock(name: string): Promise<Block>;
+  writeBlock(name: string, block: Block): Promise<void>;
+  appendLog(record: LogRecord): Promise<void>;
+  /** Removes the records up to a sequence number from this server's log. */
+  trimLog(sequence: number): Promise<void>;
+  /** Returns the log of a lease, ordered by sequence number. */
+  readLog(lease: number): Promise<readonly LogRecord[]>;
+}
+
+/** A file server. Its methods can be called while earlier calls are still in progress. */
+export interface FrangipaniServer {
+  execute(call: FileCall): Promise<FileReply>;
+  /** Asks for a lock back. It is repeated, and can arrive before the grant or after the release. */
+  revoke(inode: number, grant: number, wanted: LockMode): Promise<void>;
+  /** Replays the log of an expired lease. Its locks are released afterwards. */
+  recover(lease: number): Promise<void>;
+  /** Writes all dirty blocks and trims the log. It is called periodically. */
+  sync(): Promise<void>;
+}
+
+/** Creates a file server with an empty cache. It is called for each new lease. */
+export type MakeFrangipaniServer = (env: Env, mount: Mount) => FrangipaniServer;
+
+/** The names that a server may pass to `env.point`, so that scenarios can crash it there. */
+export const crashPoints: readonly string[] = [
+  'server:after-log',
+  'server:between-blocks',
+  'server:before-release',
+  'recovery:between-records',
+];

@@ -1,0 +1,87 @@
+import { z } from 'zod';
+import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import { LOCKS } from './lock-service.ts';
+import { makeClient, serveMachine } from './machine.ts';
+import { PETAL } from './petal.ts';
+import { frangipaniLayers } from './reference.ts';
+
+/** Nothing fails, so the lease has the paper's length and nothing is retransmitted. */
+const TIMING = { leaseMs: 30_000, retryMs: 1000 };
+const PIECE_BYTES = 65_536;
+const MEASURED_MS = 5000;
+/** A Petal access takes 9 ms, plus its data at 6 MB/s. Petal has many disks, so none queue. */
+const accessMs = (name: string | undefined): number =>
+  9 + (name?.startsWith('d') === true ? PIECE_BYTES / 6000 : 0);
+
+/** A server accepts data at 16 MB/s, the speed of its network card. */
+const hardware = {
+  name: 'frangipani-1997',
+  description: 'a network card of 16 MB/s each way',
+  cores: 1,
+  stepUs: 0,
+  diskBytesPerMs: Infinity,
+  diskAccessUs: 0,
+  nicOutBytesPerMs: 16_000,
+  nicInBytesPerMs: 16_000,
+};
+
+export const writeSharing: Scenario = defineScenario({
+  name: 'frangipani/write-sharing',
+  description: 'measures the MB/s of servers that all write 64 KB pieces of one file, as in §9.4',
+  once: true,
+  layers: frangipaniLayers,
+  params: z.object({ writers: z.int().min(1).max(20).default(2).describe('number of servers') }),
+  // This latency makes one writer reach the paper's 15 MB/s.
+  plan: () => ({ profile: 'steady', network: { latencyUs: [70, 70] } }),
+  setup(t) {
+    const progress = { pieces: 0 };
+    t.addNode(PETAL, (env) => void t.layers(env).makePetal(env, { report: () => {}, accessMs }));
+    t.addNode(
+      LOCKS,
+      (env) => void t.layers(env).makeLockService(env, { ...TIMING, report: () => {} }),
+    );
+    for (const [i, server] of fleet('s', t.params.writers).entries()) {
+      t.addNode(server, (env) => serveMachine(env, TIMING, t.layers(env).makeFrangipaniServer), {
+        hardware,
+      });
+      t.addNode(`c${i}`, async (env) => {
+        const call = makeClient(env, TIMING, PIECE_BYTES);
+        await env.sleep(100 * (i + 1));
+        await call(server, { op: i === 0 ? 'create' : 'read', path: '/shared' });
+        for (;;) {
+          const reply = await call(server, { op: 'write', path: '/shared', content: env.id });
+          if (reply !== undefined && reply.error === undefined) progress.pieces++;
+        }
+      });
+    }
+    return progress;
+  },
+  async run(t, progress) {
+    await t.sleep(100 * t.params.writers + 500);
+    progress.pieces = 0;
+    await t.sleep(MEASURED_MS);
+    t.count('MB/s', (progress.pieces * PIECE_BYTES) / (1000 * MEASURED_MS));
+  },
+});
+
+export const sharingFigure: Figure = {
+  name: 'write-sharing',
+  title: 'Total write rate of servers that share one file',
+  source:
+    'Thekkath, Mann and Lee, SOSP 1997, §9.4; the bound is a fifth of the 15 MB/s of one writer',
+  kind: 'bound',
+  brokenBy: 'FR1',
+  scenario: writeSharing.name,
+  measure: 'MB/s',
+  axes: { x: 'writers', y: 'MB/s' },
+  vary: 'writers',
+  runs: 1,
+  curves: [
+    {
+      name: 'all writers',
+      set: {},
+      tolerance: [1, 0],
+      points: [[1, 16], ...[2, 3, 4, 5, 6].map((x) => [x, 3] as const)],
+    },
+  ],
+};

@@ -1,0 +1,40 @@
+import { type Block, type Inode, type LogRecord, ROOT } from './contract.ts';
+
+/** Returns the path of every inode that is reachable from the root, with one entry per name. */
+export function walk(
+  blocks: ReadonlyMap<string, Block>,
+): (readonly [path: string, inode: number])[] {
+  const found: (readonly [string, number])[] = [['/', ROOT]];
+  const visited = new Set<number>();
+  for (const [path, inode] of found) {
+    const content = blocks.get(`i${inode}`)?.content as Inode | undefined;
+    if (content?.type !== 'directory' || visited.has(inode)) continue;
+    visited.add(inode);
+    for (const [name, child] of Object.entries(content.entries))
+      found.push([`${path === '/' ? '' : path}/${name}`, child]);
+  }
+  return found;
+}
+
+/** Replays the log records on a copy of the disk, and returns the inconsistencies of the result. */
+export function fsck(disk: ReadonlyMap<string, Block>, records: readonly LogRecord[]): string[] {
+  const blocks = new Map(disk);
+  for (const [name, block] of records.flatMap(({ changes }) => Object.entries(changes))) {
+    if ((blocks.get(name)?.version ?? 0) < block.version) blocks.set(name, block);
+  }
+  const isAllocated = (name: string): boolean =>
+    ((blocks.get(name)?.content as Inode | undefined)?.type ?? 'free') !== 'free';
+  const problems: string[] = [];
+  const paths = new Map<string, string>();
+  for (const [path, inode] of walk(blocks)) {
+    const other = paths.get(`i${inode}`);
+    if (!isAllocated(`i${inode}`)) problems.push(`${path} refers to the free inode ${inode}`);
+    else if (other !== undefined)
+      problems.push(`inode ${inode} has two names, ${other} and ${path}`);
+    paths.set(`i${inode}`, path);
+  }
+  const orphans = [...blocks.keys()].filter(
+    (name) => name.startsWith('i') && isAllocated(name) && !paths.has(name),
+  );
+  return [...problems, ...orphans.map((name) => `inode ${name.slice(1)} is in no directory`)];
+}

@@ -1,0 +1,92 @@
+import type { Check, Cluster, EventInvariant, Tester } from '../../harness/index.ts';
+import { fsck, walk } from './fsck.ts';
+import type { LockService } from './lock-service.ts';
+import type { FrangipaniEvent, Petal } from './petal.ts';
+
+/** The state of Petal and the lock service, for the view. */
+export interface Snapshot {
+  readonly paths: readonly { readonly path: string; readonly version: number }[];
+  readonly leases: readonly {
+    readonly server: string;
+    readonly state: string;
+    readonly locks: string;
+    readonly records: number;
+  }[];
+}
+
+/** Gives the checks and the view access to the two services, which Faultlab always provides. */
+export class FrangipaniObserver {
+  petal: Petal | undefined;
+  locks: LockService | undefined;
+  private readonly t: Tester<unknown, unknown>;
+
+  constructor(t: Tester<unknown, unknown>) {
+    this.t = t;
+  }
+
+  onEvent({ type }: FrangipaniEvent): void {
+    if (type === 'expired') this.t.count('expired leases');
+    if (type === 'recovered') this.t.count('recoveries');
+    const { petal, locks } = this;
+    if (petal !== undefined && locks !== undefined)
+      this.t.reveal('services', '', () => snapshotOf(petal, locks));
+  }
+}
+
+function snapshotOf({ blocks, logs }: Petal, { leases, holders }: LockService): Snapshot {
+  const paths = walk(blocks);
+  const nameOf = (inode: number): string => paths.find(([, one]) => one === inode)?.[0] ?? 'a file';
+  return {
+    paths: paths.map(([path, inode]) => ({ path, version: blocks.get(`i${inode}`)?.version ?? 0 })),
+    leases: leases.map(({ server, state }, id) => ({
+      server,
+      state,
+      locks: holders
+        .filter(({ lease }) => lease === id)
+        .map(({ inode, mode }) => `${nameOf(inode)} (${mode === 'shared' ? 'R' : 'W'})`)
+        .join(', '),
+      records: logs.get(id)?.length ?? 0,
+    })),
+  };
+}
+
+export const oneUncompletedChange: EventInvariant<FrangipaniEvent, FrangipaniObserver> = {
+  name: 'only one log has uncompleted changes of a block',
+  needs: ['logged'],
+  start: (observer) => (event) => {
+    if (event.type !== 'logged') return undefined;
+    const { blocks, logs } = observer.petal!;
+    const serverOf = (lease: number): string => observer.locks!.leases[lease]!.server;
+    for (const name of Object.keys(event.record.changes)) {
+      const stored = blocks.get(name)?.version ?? 0;
+      for (const [lease, records] of logs) {
+        if (
+          lease === event.lease ||
+          !records.some(({ changes }) => (changes[name]?.version ?? 0) > stored)
+        )
+          continue;
+        const logged = `${serverOf(event.lease)} logged a change of block ${name}`;
+        return {
+          kind: 'two uncompleted changes',
+          message: `${logged} before that of ${serverOf(lease)} had reached Petal`,
+        };
+      }
+    }
+    return undefined;
+  },
+};
+
+export const fsckIsClean: Check<Cluster<FrangipaniObserver>> = {
+  name: 'fsck',
+  description: 'after replaying all logs, every allocated inode has exactly one name',
+  judge(_, { observer: { petal } }) {
+    const problems = petal === undefined ? [] : fsck(petal.blocks, [...petal.logs.values()].flat());
+    if (problems.length === 0) return undefined;
+    return {
+      verdict: 'violation',
+      class: 'safety',
+      kind: 'inconsistent tree',
+      message: problems.join('; '),
+    };
+  },
+};

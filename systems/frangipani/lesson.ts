@@ -1,0 +1,115 @@
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
+
+const TREE = 'Directory tree in Petal';
+
+/** Two idle file servers. */
+const run: RunSpec = {
+  scenario: 'frangipani/quiet',
+  seed: '1',
+  params: { servers: 2, chaosMs: 3000 },
+  edits: {
+    clients: [
+      { id: 'c0', settings: {}, intents: [{ op: 'list', path: '/', server: 0, thinkMs: 0 }] },
+    ],
+  },
+};
+
+const call = (op: string, path: string, server: number, atMs: number): Move => ({
+  do: 'request',
+  intent: { op, path, server, thinkMs: 0 },
+  atMs,
+});
+const create = call('create', '/f0', 0, 100);
+
+const challenge: Challenge = {
+  title: 'Bring back a deleted file',
+  text:
+    'This recovery replays every log record, whatever the version of ' +
+    'the block. Make it restore a file that was unlinked.',
+  run,
+  bug: 'FR3',
+  goal: { check: 'linearizable' },
+  maxMoves: 4,
+  startMs: 100,
+  hints: [
+    'A record stays in the log for a while after its blocks have been written.',
+    'Create /f0 on s0, unlink it on s1, and list / on s0. Then crash s0.',
+  ],
+  diff: {
+    file: 'systems/frangipani/server.ts',
+    correct: 'return stored.version < logged.version;',
+    buggy: 'return true;',
+  },
+  solution: [
+    create,
+    call('unlink', '/f0', 1, 150),
+    call('list', '/', 0, 200),
+    { do: 'crash', node: 's0', atMs: 250 },
+  ],
+  debrief:
+    'The log of s0 still held the creation, and replaying it ' +
+    'overwrote the newer directory. The correct ' +
+    'recovery sees that the block in Petal has a higher version, and skips the change.',
+};
+
+export const cachesAndLogs: Lesson = {
+  name: 'caches-and-logs',
+  title: 'Coherent caches, and recovery by another server',
+  source: 'Frangipani §4, §5',
+  text:
+    'Frangipani servers share one virtual disk, and never talk ' +
+    'to each other. Each keeps its changes in a ' +
+    'cache. This lesson shows how the others still see those changes, even after a crash.',
+  run,
+  steps: [
+    {
+      act: 'Create a file on s0',
+      change: { moves: [create] },
+      ask: {
+        question: 's0 creates /f0 and replies. What has it written to Petal?',
+        options: ['Nothing', 'Only a log record', 'The directory and the inode'],
+        answer: 'Only a log record',
+      },
+      windowMs: [99, 120],
+      say:
+        's0 changes the directory in its cache, and keeps the exclusive lock. ' +
+        'Petal has the log record, but its directory is still empty.',
+      highlight: [{ message: 'log' }, { panel: TREE, note: 'no /f0 yet' }],
+    },
+    {
+      act: 'List the directory on s1',
+      change: { moves: [create, call('list', '/', 1, 150)] },
+      ask: {
+        question: 'Does s1 see /f0?',
+        options: ['Yes', 'Not until the next periodic sync'],
+        answer: 'Yes',
+      },
+      windowMs: [149, 165],
+      say:
+        's1 needs the lock of the directory, so the lock service revokes it. s0 writes the ' +
+        'directory to Petal before it downgrades the lock, and s1 reads it there.',
+      highlight: [{ message: 'revoke' }, { message: 'write' }, { panel: TREE, ids: ['/f0'] }],
+    },
+    {
+      act: 'Crash s0 first',
+      change: {
+        moves: [create, { do: 'crash', node: 's0', atMs: 140 }, call('list', '/', 1, 150)],
+      },
+      ask: {
+        question: 's0 crashes with the only copy of the new directory. What does s1 see?',
+        options: ['An empty directory, at once', '/f0, after a delay'],
+        answer: '/f0, after a delay',
+      },
+      windowMs: [139, 900],
+      say:
+        's1 waits until the lease of s0 has expired. It then replays the log of s0, which is ' +
+        'in Petal. Only after that does the lock service free the locks of s0.',
+      highlight: [
+        { node: 's1', note: 'replayed the log' },
+        { panel: TREE, ids: ['/f0'] },
+      ],
+      shows: [{ node: 's1', fields: { recovering: 0 }, byMs: 900 }],
+    },
+  ],
+  challenge,
+};

@@ -1,0 +1,86 @@
+import type { Env } from '../../sim/index.ts';
+import { type Block, type LogRecord, ROOT } from './contract.ts';
+
+export const PETAL = 'petal';
+
+/** A request to Petal. A retransmitted request has the same `id`. */
+export interface PetalRequest {
+  readonly lease: number;
+  readonly id: number;
+  readonly name: string;
+  readonly block: Block;
+  readonly record: LogRecord;
+  readonly sequence: number;
+  readonly log: number;
+}
+
+/** The steps of Petal and the lock service that the checks and the view observe. */
+export type FrangipaniEvent =
+  | { readonly type: 'logged'; readonly lease: number; readonly record: LogRecord }
+  | { readonly type: 'written' | 'locks' | 'expired' | 'recovered' };
+
+export interface PetalConfig {
+  readonly report: (event: FrangipaniEvent) => void;
+  /** Returns the time that an access takes, in ms. Default: no time. */
+  readonly accessMs?: ((name: string | undefined) => number) | undefined;
+}
+
+/** Petal, a virtual disk that never fails. It stores what it is sent, whatever the version. */
+export class Petal {
+  readonly blocks: Map<string, Block> = new Map([
+    [`i${ROOT}`, { version: 0, content: { type: 'directory', entries: {} } }],
+  ]);
+  /** The log of each lease, ordered by sequence number. */
+  readonly logs: Map<number, readonly LogRecord[]> = new Map();
+  private readonly fenced = new Set<number>();
+  private readonly executed = new Set<string>();
+
+  constructor(env: Env, { report, accessMs }: PetalConfig) {
+    const { blocks, logs } = this;
+    const access =
+      (work: (request: PetalRequest) => object | undefined) => async (request: PetalRequest) => {
+        if (accessMs !== undefined) await env.sleep(accessMs(request.name));
+        return work(request);
+      };
+    const change = (work: (request: PetalRequest) => void) =>
+      access((request) => {
+        if (this.rejects(request.lease)) return undefined;
+        const key = `${request.lease} ${request.id}`;
+        if (!this.executed.has(key)) work(request);
+        this.executed.add(key);
+        report({ type: 'written' });
+        return {};
+      });
+    env.serve({
+      read: access(({ name }) => blocks.get(name) ?? { version: 0 }),
+      'read-log': access(({ log }) => logs.get(log) ?? []),
+      write: change(({ name, block }) => blocks.set(name, block)),
+      log: change(({ lease, record }) => {
+        report({ type: 'logged', lease, record });
+        logs.set(
+          lease,
+          [...(logs.get(lease) ?? []), record].toSorted((a, b) => a.sequence - b.sequence),
+        );
+      }),
+      trim: change(({ lease, sequence }) =>
+        logs.set(
+          lease,
+          (logs.get(lease) ?? []).filter((one) => one.sequence > sequence),
+        ),
+      ),
+      fence: ({ lease }: PetalRequest) => {
+        this.fenced.add(lease);
+        return {};
+      },
+      'free-log': ({ lease }: PetalRequest) => {
+        logs.delete(lease);
+        return {};
+      },
+    });
+  }
+
+  /** Returns true for an expired lease. This is the remedy that §6 proposes for late writes. */
+  protected rejects(lease: number): boolean {
+    return this.fenced.has(lease);
+  }
+}

@@ -1,0 +1,18 @@
+import type { Env } from '../../sim/index.ts';
+import type { MakeFrangipaniServer } from './contract.ts';
+import { LockService, type LockServiceConfig } from './lock-service.ts';
+import { Petal, type PetalConfig } from './petal.ts';
+import { FileServer } from './server.ts';
+
+/** The replaceable parts of Frangipani. Only the file server belongs to the contract. */
+export interface FrangipaniLayers {
+  readonly makeFrangipaniServer: MakeFrangipaniServer;
+  readonly makeLockService: (env: Env, config: LockServiceConfig) => LockService;
+  readonly makePetal: (env: Env, config: PetalConfig) => Petal;
+}
+
+export const frangipaniLayers: FrangipaniLayers = {
+  makeFrangipaniServer: (env, mount) => new FileServer(env, mount),
+  makeLockService: (env, config) => new LockService(env, config),
+  makePetal: (env, config) => new Petal(env, config),
+};

@@ -1,0 +1,117 @@
+/** The scenarios that Frangipani has in addition to the standard ones. */
+import {
+  chaosProbes,
+  type ClientLoad,
+  type ClientPlan,
+  expectPrompt,
+  seen,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FrangipaniObserver } from './invariants.ts';
+import { LOCKS } from './lock-service.ts';
+import { type FrangipaniEvent, PETAL, Petal } from './petal.ts';
+import type { FrangipaniLayers } from './reference.ts';
+
+type FrangipaniParams = SystemParams<
+  { readonly servers: number; readonly leaseMs: number },
+  ClientLoad
+>;
+type FrangipaniScenario = SystemScenario<
+  FrangipaniParams,
+  FrangipaniLayers,
+  FrangipaniObserver,
+  FrangipaniEvent
+>;
+
+/** Petal as it was built, which does not check leases (§6). */
+class UnfencedPetal extends Petal {
+  protected override rejects(): boolean {
+    return false;
+  }
+}
+
+/** Returns a client that makes each call on the given server, with a pause of 100 ms after each. */
+function script(...calls: (readonly [server: number, op: string, path: string])[]): ClientPlan[] {
+  return [
+    {
+      id: 'c0',
+      settings: {},
+      intents: calls.map(([server, op, path]) => ({ server, op, path, thinkMs: 100 })),
+    },
+  ];
+}
+
+export const scenarios: readonly FrangipaniScenario[] = [
+  {
+    name: 'frangipani/chaos',
+    atLeast: { 'under faults': 5, recoveries: 1 },
+    probes: [
+      ...chaosProbes,
+      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+    ],
+  },
+  {
+    name: 'frangipani/quiet',
+    description: 'clients use the file system without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'frangipani/contention',
+    description: 'clients on all servers use the same few names without pauses',
+    defaults: { keys: 1, thinkMs: 0, operations: 40 },
+  },
+  {
+    name: 'frangipani/server-dies',
+    description:
+      'a server crashes with completed and uncompleted changes in its log, and another recovers it',
+    atLeast: { recoveries: 1 },
+    plan: () => ({
+      profile: 'steady',
+      clients: script(
+        [0, 'mkdir', '/d'],
+        [0, 'create', '/f0'],
+        [1, 'unlink', '/f0'],
+        [0, 'create', '/d/f1'],
+        [1, 'list', '/d'],
+        [2, 'list', '/'],
+      ),
+      faults: [{ id: 'crash', kind: 'crash', node: 's0', atMs: 420, untilMs: 1800 }],
+    }),
+    async run(t, cluster) {
+      await t.clientsDone();
+      expectPrompt(t, "a dead server's locks are freed", 2 * t.params.leaseMs + 200);
+      await cluster.healAndFinish();
+    },
+  },
+  {
+    name: 'frangipani/late-write',
+    description: "a server's write reaches Petal long after its lease has expired, and is rejected",
+    atLeast: { recoveries: 1 },
+    plan: () => ({
+      profile: 'steady',
+      clients: script([0, 'create', '/f0'], [1, 'create', '/f1']),
+      faults: [
+        {
+          id: 'late',
+          kind: 'delay',
+          from: 's0',
+          to: PETAL,
+          extraMs: [4000, 4000],
+          atMs: 120,
+          untilMs: 1000,
+        },
+        { id: 'cut', kind: 'cut', from: 's0', to: LOCKS, atMs: 120, untilMs: 3000 },
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(6000),
+  },
+  {
+    name: 'frangipani/unfenced',
+    basedOn: 'frangipani/late-write',
+    description: 'the late write corrupts the tree if Petal does not check leases, as §6 admits',
+    expect: 'violation',
+    layers: { makePetal: (env, config) => new UnfencedPetal(env, config) },
+  },
+];

@@ -1,0 +1,97 @@
+import { z } from 'zod';
+import {
+  defineSystem,
+  directoryWorkload,
+  fleet,
+  type Pack,
+  refuseLong,
+  settableMs,
+} from '../../harness/index.ts';
+import { bugs } from './bugs.ts';
+import { crashPoints } from './contract.ts';
+import { sharingFigure, writeSharing } from './figure.ts';
+import { FrangipaniObserver, fsckIsClean, oneUncompletedChange } from './invariants.ts';
+import { cachesAndLogs } from './lesson.ts';
+import { LOCKS } from './lock-service.ts';
+import { makeClient, serveMachine } from './machine.ts';
+import { PETAL } from './petal.ts';
+import { frangipaniLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
+import { views } from './view.ts';
+
+const retryMs = 50;
+
+export const frangipani: Pack = defineSystem({
+  name: 'frangipani',
+  file: 'systems/frangipani/system.ts',
+  title: 'Frangipani',
+  params: {
+    servers: z.int().min(1).max(20).default(3).describe('number of file servers'),
+    leaseMs: settableMs(400, 500, "length of a file server's lease"),
+  },
+  defaults: { clients: 3, operations: 15, thinkMs: 100, convergeMs: 60_000 },
+  sizes: ['servers'],
+  layers: frangipaniLayers,
+  contract: { makeFrangipaniServer: ['execute', 'revoke', 'recover', 'sync'] },
+  workload: directoryWorkload(({ activity }) => activity.has('expired leases')),
+  observer(t) {
+    refuseLong(t, 'leaseMs');
+    return new FrangipaniObserver(t);
+  },
+  invariants: [oneUncompletedChange],
+  checks: [fsckIsClean],
+  roles: {
+    petal: {
+      nodes: () => [PETAL],
+      start(env, { layers, observer, report }) {
+        observer.petal = layers.makePetal(env, { report });
+      },
+      crashes: 'never',
+    },
+    locks: {
+      nodes: () => [LOCKS],
+      start(env, { layers, observer, report, params: { leaseMs } }) {
+        observer.locks = layers.makeLockService(env, { leaseMs, retryMs, report });
+      },
+      crashes: 'never',
+      isSynchronous: true,
+    },
+    server: {
+      nodes: ({ servers }) => fleet('s', servers),
+      start: (env, { layers, params: { leaseMs } }) =>
+        serveMachine(env, { leaseMs, retryMs }, layers.makeFrangipaniServer),
+      crashPoints,
+    },
+  },
+  client(env, { index, params: { leaseMs, servers } }) {
+    const client = makeClient(env, { leaseMs, retryMs });
+    return (call, server = index) => client(`s${server % servers}`, call);
+  },
+  timeouts: ({ leaseMs }) => ({ lease: leaseMs, 'write margin': leaseMs / 3 }),
+  scenarios,
+  measurements: [writeSharing],
+  bugs,
+  hints: [
+    {
+      checks: [oneUncompletedChange.name, fsckIsClean.name],
+      guarantee: 'the blocks in Petal and the logs together always form a valid directory tree',
+      source: 'Frangipani §4, §5',
+      tests: [],
+      questions: [
+        'Is each operation a single log record, which reaches Petal before any of its blocks?',
+        'Are all dirty blocks of a lock written before it is ' +
+          'released, and before the log is trimmed?',
+      ],
+    },
+    {
+      checks: ["a dead server's locks are freed"],
+      guarantee: "other servers get a dead server's locks after its lease and one replay",
+      source: 'Frangipani §4',
+      tests: [],
+      questions: ['Does recover() wait for a lock that the dead server still holds?'],
+    },
+  ],
+  figures: [sharingFigure],
+  lessons: [cachesAndLogs],
+  views,
+});
