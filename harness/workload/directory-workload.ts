@@ -119,15 +119,11 @@ function addDirectoryClient(
       const call = planned.op === 'write' ? { ...planned, content: `${env.id}.${i}` } : planned;
       const isRead = call.op === 'list' || call.op === 'read';
       const unknown = isRead ? NO_EFFECT : NO_ANSWER;
-      let result: DirectoryResult | undefined;
-      do
-        result = await t.record(
-          env,
-          call,
-          () => client(call, server),
-          (one) => one ?? unknown,
-        );
-      while (isRead && result === undefined);
+      for (;;) {
+        const work = (): ReturnType<DirectoryClient> => client(call, server);
+        const result = await t.record(env, call, work, (one) => one ?? unknown);
+        if (result !== undefined || !isRead) break;
+      }
       await env.sleep(thinkMs);
     }
   });

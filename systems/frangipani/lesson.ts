@@ -25,10 +25,10 @@ const challenge: Challenge = {
   title: 'Bring back a deleted file',
   text:
     'This recovery replays every log record, whatever the version of ' +
-    'the block. Make it restore a file that was unlinked.',
+    'the block. Make it restore the directory entry of a file that was unlinked.',
   run,
   bug: 'FR3',
-  goal: { check: 'linearizable' },
+  goal: { check: 'fsck' },
   maxMoves: 4,
   startMs: 100,
   hints: [

@@ -29,7 +29,7 @@ export const frangipani: Pack = defineSystem({
     servers: z.int().min(1).max(20).default(3).describe('number of file servers'),
     leaseMs: settableMs(400, 500, "length of a file server's lease"),
   },
-  defaults: { clients: 3, operations: 15, thinkMs: 100, convergeMs: 60_000 },
+  defaults: { clients: 4, operations: 20, thinkMs: 100, chaosMs: 4000, convergeMs: 60_000 },
   sizes: ['servers'],
   layers: frangipaniLayers,
   contract: { makeFrangipaniServer: ['execute', 'revoke', 'recover', 'sync'] },

@@ -150,13 +150,13 @@ export class Master {
     return chunk.lease?.replicas;
   }
 
-  /** Extends a lease, unless the chunk needs a new replica, which requires a new version. */
+  /** Extends a lease. One that has run out is not renewed if the chunk needs a new replica. */
   private onLease({ chunk: handle, version }: ChunkVersion, from: string): GfsReply {
     const chunk = this.chunkOf(handle);
     const { lease } = chunk;
     if (chunk.version !== version || lease?.replicas[0] !== from) return FAILED;
-    const isFirstTerm = this.env.monotonic() < lease.grantedAt + this.settings.leaseMs;
-    if (!isFirstTerm && this.needsRepair(chunk)) return FAILED;
+    const isRunning = this.env.monotonic() < lease.grantedAt + this.settings.leaseMs;
+    if (!isRunning && this.needsRepair(chunk)) return FAILED;
     lease.grantedAt = this.env.monotonic();
     return { ok: true, secondaries: lease.replicas.slice(1) };
   }

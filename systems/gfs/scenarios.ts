@@ -94,7 +94,8 @@ export const scenarios: readonly GfsScenario[] = [
     atLeast: { crashes: 2 },
     plan(stream, { chunkservers }) {
       const [, ...node] = stream('survivor').shuffle(fleet('s', chunkservers));
-      return { faults: [{ id: 'all but one', kind: 'crash', node, atMs: 150 }] };
+      // On a steady network, the master knows all chunkservers before it places the first chunk.
+      return { profile: 'steady', faults: [{ id: 'all but one', kind: 'crash', node, atMs: 150 }] };
     },
     async run(t, cluster) {
       await cluster.audit();
