@@ -175,3 +175,14 @@ export {
   type Site,
 } from './workload/causal-workload.ts';
 export { regionNames, steadyRegions } from './workload/regions.ts';
+export {
+  type Job,
+  jobClient,
+  type JobLoad,
+  type JobOutcome,
+  type JobPrograms,
+  jobWorkload,
+  serveJobs,
+  type SubmitJob,
+} from './workload/job-workload.ts';
+export { callTask, taskGraphPanel, TaskMonitor, type TaskRun } from './workload/task-monitor.ts';

@@ -22,6 +22,9 @@ import { blockstack } from '../systems/blockstack/system.ts';
 import { consistency } from '../systems/consistency/system.ts';
 import { cops } from '../systems/cops/system.ts';
 import { memcache } from '../systems/memcache/system.ts';
+import { spark } from '../systems/spark/system.ts';
+import { ray } from '../systems/ray/system.ts';
+import { lambda } from '../systems/lambda/system.ts';
 import { lab1 } from './lab1-mapreduce/pack.ts';
 import { lab2 } from './lab2-kv/pack.ts';
 import { lab3 } from './lab3-raft/pack.ts';
@@ -45,6 +48,9 @@ export const packs: readonly Pack[] = [
   chardonnay,
   dynamodb,
   transactions,
+  spark,
+  ray,
+  lambda,
   zookeeper,
   grove,
   raftBeyond,

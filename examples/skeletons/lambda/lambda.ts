@@ -1,0 +1,15 @@
+/** Your implementation of Lambda's container loading. README.md describes the task. */
+import type { MakeLambdaPublisher, MakeLambdaWorker } from 'faultlab/systems/lambda';
+
+export const makeLambdaPublisher: MakeLambdaPublisher = (_env, _config) => ({
+  async publish(_image) {
+    // Your code here: seal the chunks, upload the missing ones, and save the manifest.
+  },
+});
+
+export const makeLambdaWorker: MakeLambdaWorker = (_env, _config) => ({
+  async open(_image) {
+    // Your code here: load the manifest, and return a device that reads chunks on demand.
+    return undefined;
+  },
+});

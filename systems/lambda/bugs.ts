@@ -1,0 +1,115 @@
+import type { Bug } from '../../harness/index.ts';
+import { Origin } from './origin.ts';
+import { Publisher, type SealedImage } from './publisher.ts';
+import type { LambdaLayers } from './reference.ts';
+import { Worker } from './worker.ts';
+import { FOUR_OF_FIVE, Zone } from './zone.ts';
+
+class TrustingWorker extends Worker {
+  protected override readLocal(name: string): string | undefined {
+    return this.env.disk.read(name) as string | undefined;
+  }
+}
+
+class RememberingPublisher extends Publisher {
+  private readonly uploaded = new Set<string>();
+
+  protected override async upload(
+    root: number,
+    sealed: SealedImage,
+    names: string[],
+  ): Promise<boolean> {
+    const unsent = names.filter((name) => !this.uploaded.has(name));
+    const isSaved = await super.upload(root, sealed, unsent);
+    if (isSaved) for (const name of unsent) this.uploaded.add(name);
+    return isSaved;
+  }
+}
+
+class WaitingZone extends Zone {
+  protected override isDecided(found: number, missing: number): boolean {
+    return found + missing === this.code.data + this.code.parity;
+  }
+}
+
+class AlarmIgnoringOrigin extends Origin {
+  protected override mayDelete(): boolean {
+    return true;
+  }
+}
+
+class ManifestFirstPublisher extends Publisher {
+  protected override async store(
+    root: number,
+    sealed: SealedImage,
+    missing: string[],
+  ): Promise<boolean> {
+    return (await this.saveManifest(root, sealed)) && (await this.upload(root, sealed, missing));
+  }
+}
+
+class TimestampingPublisher extends Publisher {
+  protected override keyOf(chunk: string): string {
+    return super.keyOf(`${this.env.now()} ${chunk}`);
+  }
+}
+
+export const bugs: readonly Bug<LambdaLayers>[] = [
+  {
+    id: 'LB1',
+    title: "Chunks from the worker's own cache are not verified",
+    guarantee: 'a read returns the published bytes or fails',
+    lesson: 'A disk can damage a chunk after it was verified. Decryption then returns garbage.',
+    scenarios: ['lambda/bad-disks'],
+    seam: 'contract',
+    layers: {
+      makeLambdaWorker: (env, config, makeZone) =>
+        new TrustingWorker(env, config, makeZone(env, config, FOUR_OF_FIVE)),
+    },
+  },
+  {
+    id: 'LB2',
+    title: 'A chunk in a retired root counts as uploaded',
+    guarantee: "a manifest's root has all of its chunks",
+    lesson: 'Only chunks that have a manifest are copied to the next root. The others are deleted.',
+    scenarios: ['lambda/root-change'],
+    seam: 'contract',
+    layers: { makeLambdaPublisher: (...args) => new RememberingPublisher(...args) },
+  },
+  {
+    id: 'LB3',
+    class: 'performance',
+    title: 'A read waits for all five stripes',
+    guarantee: 'one slow cache server delays no read',
+    lesson: 'The fifth stripe helps only if the read can finish without any one of the five.',
+    scenarios: ['lambda/slow-cache'],
+    layers: { makeZone: (...args) => new WaitingZone(...args) },
+  },
+  {
+    id: 'LB4',
+    title: 'An alarm does not stop the deletion of a root',
+    guarantee: 'a root that is still being read is not deleted',
+    lesson: 'A read of an expired root shows that something still depends on it.',
+    scenarios: ['lambda/late-reader'],
+    layers: { makeOrigin: (...args) => new AlarmIgnoringOrigin(...args) },
+  },
+  {
+    id: 'LB5',
+    title: 'The manifest is saved before the chunks',
+    guarantee: 'a function that has a manifest can read its whole image',
+    lesson: 'If the publisher crashes in between, the image exists but cannot be read.',
+    scenarios: ['lambda/chaos'],
+    seam: 'contract',
+    layers: { makeLambdaPublisher: (...args) => new ManifestFirstPublisher(...args) },
+  },
+  {
+    id: 'LB6',
+    class: 'performance',
+    title: 'The encrypted chunks depend on the time of publication',
+    guarantee: 'equal chunks are uploaded once per root',
+    lesson: 'Deduplication needs every step from a file to its ciphertext to be deterministic.',
+    scenarios: ['lambda/shared-base'],
+    seam: 'contract',
+    layers: { makeLambdaPublisher: (...args) => new TimestampingPublisher(...args) },
+  },
+];

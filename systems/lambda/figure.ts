@@ -1,0 +1,103 @@
+import { z } from 'zod';
+import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import { lambdaLayers } from './reference.ts';
+import { type Code, FOUR_OF_FIVE, serveStripes, type Zone } from './zone.ts';
+
+interface Scheme {
+  readonly code: Code;
+  /** Returns the probability that a read is late, if each reply is late with probability `p`. */
+  lateness(p: number): number;
+  /** The half-width of the 99.9% confidence interval, relative to the formula's value. */
+  readonly tolerance: number;
+}
+
+const fourOnTime = (p: number): number => (1 - p) * (1 - p) * (1 - p) * (1 - p);
+
+const SCHEMES = {
+  '4 of 5': {
+    code: FOUR_OF_FIVE,
+    lateness: (p) => 1 - fourOnTime(p) * (1 - p) - 5 * p * fourOnTime(p),
+    tolerance: 0.33,
+  },
+  '4 of 4': { code: { data: 4, parity: 0 }, lateness: (p) => 1 - fourOnTime(p), tolerance: 0.1 },
+  'one server': { code: { data: 1, parity: 0 }, lateness: (p) => p, tolerance: 0.1 },
+} as const satisfies Readonly<Record<string, Scheme>>;
+
+const LATE_MS = 20;
+/** A normal variable is within this many standard deviations with a probability of 99.9%. */
+const Z_SCORE = 3.29;
+
+/** Returns the number of reads for which the 99.9% interval is as wide as the tolerance. */
+function readsFor({ lateness, tolerance }: Scheme, p: number): number {
+  const ratio = Z_SCORE / tolerance;
+  return Math.ceil((ratio * ratio * (1 - lateness(p))) / lateness(p));
+}
+
+export const tailLatency: Scenario = defineScenario({
+  name: 'lambda/tail-latency',
+  description: "measures how many reads from the zone are late if some servers' replies are late",
+  once: true,
+  layers: lambdaLayers,
+  maxSimMs: 3_600_000,
+  params: z.object({
+    scheme: z.enum(['4 of 5', '4 of 4', 'one server']).default('4 of 5').describe('erasure code'),
+    late: z.int().min(1).max(50).default(10).describe('percentage of replies that are late'),
+  }),
+  plan(_, { late }) {
+    const delay = { types: ['getStripe.reply'], extraMs: [LATE_MS, LATE_MS] } as const;
+    return {
+      profile: 'steady',
+      faults: [{ id: 'late', kind: 'delay', atMs: 0, ppm: late * 10_000, ...delay }],
+    };
+  },
+  setup(t) {
+    const config = { caches: fleet('z', 5), cacheTimeoutMs: 50 };
+    const reader: { zone?: Zone } = {};
+    t.addNodes(config.caches, serveStripes, { isSynchronous: true });
+    t.addNode(
+      'w0',
+      (env) => {
+        reader.zone = t.layers(env).makeZone(env, config, SCHEMES[t.params.scheme].code);
+        reader.zone.put('chunk', 'a sealed chunk..');
+      },
+      { isSynchronous: true },
+    );
+    return reader;
+  },
+  async run(t, reader) {
+    const reads = readsFor(SCHEMES[t.params.scheme], t.params.late / 100);
+    let [finished, late] = [0, 0];
+    const read = (done: (answer: boolean) => void): void => {
+      const startMs = t.world.now();
+      reader.zone!.get('chunk', () => {
+        if (t.world.now() - startMs >= LATE_MS) late++;
+        if (++finished === reads) done(true);
+        else read(done);
+      });
+    };
+    await t.sleep(10);
+    await t.ask('w0', read);
+    t.count('reads', reads);
+    t.count('late reads per 100,000', Math.round((100_000 * late) / reads));
+  },
+});
+
+export const fifthStripe: Figure = {
+  name: 'fifth-stripe',
+  title: 'Late reads with and without a parity stripe',
+  source:
+    'Derived from the 4-of-5 code of Brooker et al., USENIX ATC 2023; not a plot of the paper',
+  kind: 'formula',
+  brokenBy: 'LB3',
+  scenario: tailLatency.name,
+  measure: 'late reads per 100,000',
+  axes: { x: '% of replies that are late', y: 'late reads per 100,000' },
+  vary: 'late',
+  runs: 1,
+  curves: Object.entries(SCHEMES).map(([scheme, { lateness, tolerance }]) => ({
+    name: scheme,
+    set: { scheme },
+    tolerance,
+    points: [1, 2, 5, 10].map((x) => [x, Math.round(100_000 * lateness(x / 100))] as const),
+  })),
+};

@@ -1,0 +1,25 @@
+import type { Env } from '../../sim/index.ts';
+import type { LambdaConfig, LambdaWorker, MakeLambdaPublisher } from './contract.ts';
+import { Origin, type OriginConfig } from './origin.ts';
+import { Publisher } from './publisher.ts';
+import { Worker } from './worker.ts';
+import { type Code, FOUR_OF_FIVE, Zone, type ZoneConfig } from './zone.ts';
+
+type MakeZone = (env: Env, config: ZoneConfig, code: Code) => Zone;
+
+/** The replaceable parts of Lambda. */
+export interface LambdaLayers {
+  readonly makeLambdaPublisher: MakeLambdaPublisher;
+  /** The contract's export. Only the reference implementation uses `makeZone`. */
+  readonly makeLambdaWorker: (env: Env, config: LambdaConfig, makeZone: MakeZone) => LambdaWorker;
+  readonly makeZone: MakeZone;
+  readonly makeOrigin: (env: Env, config: OriginConfig) => Origin;
+}
+
+export const lambdaLayers: LambdaLayers = {
+  makeLambdaPublisher: (env, config) => new Publisher(env, config),
+  makeLambdaWorker: (env, config, makeZone) =>
+    new Worker(env, config, makeZone(env, config, FOUR_OF_FIVE)),
+  makeZone: (env, config, code) => new Zone(env, config, code),
+  makeOrigin: (env, config) => new Origin(env, config),
+};

@@ -1,0 +1,166 @@
+/** The scenarios that Lambda has in addition to the standard ones. */
+import {
+  type ClientPlan,
+  fleet,
+  type Intent,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
+import type { LambdaObserver } from './invariants.ts';
+import type { OriginEvent } from './origin.ts';
+import type { LambdaLayers } from './reference.ts';
+import { type ImageLoad, publish, start } from './workload.ts';
+
+export type LambdaParams = SystemParams<
+  Readonly<Record<'caches' | 'rotateMs' | 'maxReads' | 'readPauseMs', number>>,
+  ImageLoad
+>;
+
+type LambdaScenario = SystemScenario<LambdaParams, LambdaLayers, LambdaObserver, OriginEvent>;
+
+/** The extra delay of a slow cache server, in ms. It is below the workers' timeout. */
+const SLOW_MS = 40;
+const NO_ROTATION = { rotateMs: 3_600_000 };
+
+function clientOf(intents: readonly Intent[], id = 'c0'): ClientPlan {
+  return { id, settings: {}, intents };
+}
+
+/** Returns the plan of one client on a network with a constant latency. */
+function script(
+  intents: readonly Intent[],
+  ...faults: FaultAction[]
+): NonNullable<LambdaScenario['plan']> {
+  return () => ({ profile: 'steady', clients: [clientOf(intents)], faults });
+}
+
+/** Warms the zone through w0, and then starts the image on w1 while some servers are slow. */
+function withSlowCaches(...from: string[]): NonNullable<LambdaScenario['plan']> {
+  const slow = { id: 'slow', kind: 'delay', atMs: 0, from, extraMs: [SLOW_MS, SLOW_MS] } as const;
+  return script([publish(0), start(0, 0), start(0, 1, 100)], slow);
+}
+
+export const scenarios: readonly LambdaScenario[] = [
+  {
+    name: 'lambda/chaos',
+    atLeast: { 'under faults': 5, 'functions started': 3, 'origin reads': 3 },
+  },
+  {
+    name: 'lambda/quiet',
+    description: 'clients publish images and start functions without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'lambda/shared-base',
+    description: 'two images share a base, and one is published twice; no chunk is uploaded twice',
+    defaults: NO_ROTATION,
+    plan: script([publish(0), publish(1, 10), publish(0, 10), start(1, 0)]),
+    async run(t, cluster) {
+      await cluster.audit();
+      const { uploads } = cluster.observer;
+      t.expectWithin('equal chunks are uploaded once', uploads <= 7, () => ({
+        kind: 'a chunk was uploaded again',
+        message: `${uploads} chunks were uploaded, but the images have only 7 distinct chunks`,
+      }));
+    },
+  },
+  {
+    name: 'lambda/burst',
+    description: 'many workers start a new image at once, and the origin reads each chunk rarely',
+    defaults: { ...NO_ROTATION, workers: 50, caches: 20 },
+    atLeast: { 'functions started': 50 },
+    plan(stream, { workers }) {
+      const random = stream('arrivals');
+      const clients = fleet('c', workers).map((id, i) => {
+        const cold = start(0, i, 100 + random.below(50));
+        return clientOf(i === 0 ? [publish(0), cold] : [cold], id);
+      });
+      return { profile: 'steady', clients };
+    },
+    async run(t, cluster) {
+      await cluster.audit();
+      const { reads } = cluster.observer;
+      // A worker may miss the zone just before the stripes arrive, and cause a second read.
+      t.expectWithin('the zone absorbs a burst', reads <= 10, () => ({
+        kind: 'too many reads reached the origin',
+        message: `the origin read ${reads} chunks for an image of 5 chunks; the limit is 10`,
+      }));
+    },
+  },
+  {
+    name: 'lambda/bad-disks',
+    description:
+      "the workers' disks flip bits and misdirect writes, and all caches restart at once",
+    atLeast: { 'functions started': 3 },
+    plan(_, { workers, caches }) {
+      const damage = { atMs: 0, node: fleet('w', workers), ppm: 300_000 };
+      return {
+        faults: [
+          { id: 'rot', kind: 'bit-rot', ...damage },
+          { id: 'misdirect', kind: 'misdirected-write', ...damage },
+          { id: 'flush', kind: 'crash', node: fleet('z', caches), atMs: 700, untilMs: 720 },
+        ],
+      };
+    },
+  },
+  {
+    name: 'lambda/root-change',
+    description:
+      'the active root changes between the upload of the chunks and that of the manifest',
+    atLeast: { 'functions started': 1 },
+    plan: script([publish(0), start(0, 0, 2000)], {
+      id: 'hold the manifest',
+      kind: 'clog',
+      from: 'publisher',
+      types: ['saveManifest'],
+      atMs: 0,
+      untilMs: 500,
+    }),
+  },
+  {
+    name: 'lambda/late-reader',
+    description: 'a slow function still reads its root after the root has expired',
+    // An implementation that reads ahead raises no alarm.
+    isGraded: false,
+    defaults: { readPauseMs: 450 },
+    atLeast: { alarms: 1 },
+    plan: script([publish(0), start(0, 0)]),
+  },
+  {
+    name: 'lambda/slow-cache',
+    description: 'one of five cache servers is slow, and must not delay any read',
+    defaults: { ...NO_ROTATION, caches: 5 },
+    plan: withSlowCaches('z0'),
+    async run(t, cluster) {
+      await cluster.audit();
+      const last = t.history.lines.at(-1);
+      const tookMs = last === undefined ? 0 : (last.completedUs! - last.invokedUs) / 1000;
+      t.expectWithin('a slow cache server delays no read', tookMs < SLOW_MS, () => ({
+        kind: 'a read waited for a slow cache server',
+        message: `a start from a warm zone took ${tookMs} ms; the limit is ${SLOW_MS} ms`,
+      }));
+    },
+  },
+  {
+    name: 'lambda/two-slow-caches',
+    basedOn: 'lambda/slow-cache',
+    description: 'two of five cache servers are slow, which one parity stripe cannot hide',
+    expect: 'violation',
+    plan: withSlowCaches('z0', 'z1'),
+  },
+  {
+    name: 'lambda/rotten-origin',
+    description: "the origin's only copy of a chunk is damaged, so the function cannot read it",
+    expect: 'violation',
+    defaults: NO_ROTATION,
+    plan: script([publish(0), start(0, 0, 100)], {
+      id: 'rot',
+      kind: 'bit-rot',
+      node: 'origin',
+      atMs: 50,
+      ppm: 1_000_000,
+    }),
+  },
+];

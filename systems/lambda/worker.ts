@@ -1,0 +1,91 @@
+/** A worker loads chunks on demand: from its own disk, from the zone, or from the origin. */
+import type { Env } from '../../sim/index.ts';
+import { callOrigin } from './call-origin.ts';
+import type { Device, LambdaConfig, LambdaWorker } from './contract.ts';
+import type { Zone } from './zone.ts';
+
+/** The number of chunks that each tier has supplied. */
+export type TierCounts = Readonly<Record<'local' | 'zone' | 'origin', number>>;
+
+/** An image, and the root from which a running function reads it. */
+interface Source {
+  readonly image: string;
+  root: number;
+}
+
+export class Worker implements LambdaWorker {
+  protected readonly env: Env;
+  private readonly config: LambdaConfig;
+  private readonly zone: Zone;
+  private readonly hits = { local: 0, zone: 0, origin: 0 };
+
+  constructor(env: Env, config: LambdaConfig, zone: Zone) {
+    this.env = env;
+    this.config = config;
+    this.zone = zone;
+  }
+
+  async open(image: string): Promise<Device | undefined> {
+    const { env, config } = this;
+    const { root, manifest } = await callOrigin(env, config, 'getManifest', { image });
+    if (root === undefined || manifest === undefined) return undefined;
+    const keys = config.crypto.open(config.ownerKey(image), manifest.keys).split(' ');
+    const source = { image, root };
+    return {
+      length: manifest.names.length,
+      read: async (position) => {
+        const sealed = await this.load(source, manifest.names[position]!);
+        return sealed === undefined ? undefined : config.crypto.open(keys[position]!, sealed);
+      },
+    };
+  }
+
+  /** Returns a chunk from the worker's disk, and removes it if it is damaged. */
+  protected readLocal(name: string): string | undefined {
+    const sealed = this.env.disk.read(name) as string | undefined;
+    if (sealed === undefined || this.isIntact(name, sealed)) return sealed;
+    this.env.disk.remove(name);
+    return undefined;
+  }
+
+  /** A chunk's name is the hash of its ciphertext, so no tier has to be trusted. */
+  private isIntact(name: string, sealed: string | undefined): sealed is string {
+    return sealed !== undefined && this.config.crypto.hash(sealed) === name;
+  }
+
+  private async load(source: Source, name: string): Promise<string | undefined> {
+    const local = this.readLocal(name);
+    if (local !== undefined) return this.countHit('local', local);
+    const cached = await new Promise<string | undefined>((done) => this.zone.get(name, done));
+    if (this.isIntact(name, cached)) {
+      this.env.disk.write(name, cached);
+      return this.countHit('zone', cached);
+    }
+    const sealed = await this.readOrigin(source, name);
+    if (sealed === undefined) return undefined;
+    // This also replaces any damaged stripes.
+    this.zone.put(name, sealed);
+    this.env.disk.write(name, sealed);
+    return this.countHit('origin', sealed);
+  }
+
+  private async readOrigin(source: Source, name: string): Promise<string | undefined> {
+    const { env, config } = this;
+    for (;;) {
+      const { root, image } = source;
+      const { sealed } = await callOrigin(env, config, 'getChunk', { root, name });
+      if (this.isIntact(name, sealed)) return sealed;
+      // The root may have been deleted while this function was idle. The image is then in a new
+      // one.
+      const current = await callOrigin(env, config, 'getManifest', { image });
+      if (current.root === undefined || current.root === root) return undefined;
+      source.root = current.root;
+    }
+  }
+
+  private countHit(tier: keyof TierCounts, sealed: string): string {
+    this.hits[tier]++;
+    this.env.show({ hits: { ...this.hits } });
+    return sealed;
+  }
+}

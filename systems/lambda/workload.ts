@@ -1,0 +1,131 @@
+/** Clients publish images and start functions. Each function reads its whole image. */
+import { z } from 'zod';
+import {
+  type Check,
+  drawClients,
+  type Intent,
+  type Job,
+  jobClient,
+  type JobOutcome,
+  loadOfClient,
+  type Workload,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import type { Image, LambdaWorker } from './contract.ts';
+import { flatten } from './publisher.ts';
+
+export interface ImageLoad {
+  readonly clients: number;
+  readonly operations: number;
+  readonly thinkMs: number;
+  readonly images: number;
+  readonly workers: number;
+}
+
+export const READS_CHECK = 'functions read the published bytes';
+const NOT_PUBLISHED = 'the image is not published';
+
+/** Returns an image with two chunks of its own, and three of a base that all images share. */
+export function imageOf(n: number): Image {
+  const files = [
+    { path: '/lib/runtime', chunks: ['runtime 0', 'runtime 1', 'runtime 2'] },
+    { path: '/app/main', chunks: [`app${n} 0`, `app${n} 1`] },
+  ];
+  return { name: `image${n}`, files };
+}
+
+export function publish(image: number, thinkMs = 0): Intent {
+  return { op: 'publish', image, worker: 0, thinkMs };
+}
+
+export function start(image: number, worker: number, thinkMs = 0): Intent {
+  return { op: 'start', image, worker, thinkMs };
+}
+
+/** Runs a function, which reads every chunk of its image and pauses after each read. */
+export async function runFunction(
+  env: Env,
+  worker: LambdaWorker,
+  image: number,
+  pauseMs: number,
+): Promise<JobOutcome> {
+  const device = await worker.open(imageOf(image).name);
+  if (device === undefined) return { error: NOT_PUBLISHED };
+  const chunks = [];
+  for (let position = 0; position < device.length; position++) {
+    const chunk = await device.read(position);
+    if (chunk === undefined) return { error: `chunk ${position} cannot be read` };
+    chunks.push(chunk);
+    if (pauseMs > 0) await env.sleep(pauseMs);
+  }
+  return { value: chunks };
+}
+
+const publishedBytes: Check = {
+  name: READS_CHECK,
+  description: 'A function that starts after its image was published reads exactly that image.',
+  judge({ history }) {
+    const finished = history.filter(({ status }) => status === 'ok');
+    const publications = finished.filter(({ input }) => (input as Job).program === 'publish');
+    for (const { client, input, output, invoked } of finished) {
+      const { program, seed: image } = input as Job;
+      if (program !== 'start') continue;
+      const outcome = output as JobOutcome;
+      const wasPublished = publications.some(
+        (line) => (line.input as Job).seed === image && line.completed! < invoked,
+      );
+      if ('error' in outcome && outcome.error === NOT_PUBLISHED && !wasPublished) continue;
+      const expected = JSON.stringify(flatten(imageOf(image)));
+      const actual = 'error' in outcome ? `"${outcome.error}"` : JSON.stringify(outcome.value);
+      if (actual === expected) continue;
+      const message = `${client} started image${image} and got ${actual} instead of ${expected}`;
+      const kind = 'error' in outcome ? 'unreadable image' : 'wrong bytes';
+      return { verdict: 'violation', class: 'safety', message, kind };
+    }
+    return undefined;
+  },
+};
+
+const intent = z.strictObject({
+  op: z.enum(['publish', 'start']),
+  image: z.int().min(0),
+  worker: z.int().min(0),
+  thinkMs: z.number().min(0),
+});
+
+/** The requests use the protocol of the job workload. A job's seed is the number of its image. */
+export const imageWorkload: Workload<ImageLoad, undefined> = {
+  params: {
+    clients: z.int().min(1).max(1000).default(5).describe('number of clients'),
+    operations: z.int().min(1).max(1000).default(20).describe('number of operations per client'),
+    thinkMs: z.int().min(0).default(120).describe('longest pause before an operation, in ms'),
+    images: z.int().min(1).max(100).default(6).describe('number of images'),
+    workers: z.int().min(1).max(1000).default(3).describe('number of workers'),
+  },
+  checks: [publishedBytes],
+  drawClients: (stream, params, needs) =>
+    drawClients(stream, params.clients, (random, i) => {
+      const { operations, thinkMs } = loadOfClient({ ...params, keys: 1 }, i, needs);
+      return Array.from({ length: operations }, (_, n) => {
+        const [image, pauseMs] = [random.below(params.images), random.between(0, thinkMs)];
+        if (n === 0 || random.chance(1, 5)) return publish(image, pauseMs);
+        return start(image, random.below(params.workers), pauseMs);
+      });
+    }),
+  addClient(t, client) {
+    const intents = t.intentsOf(client, intent);
+    t.addClient(client.id, async (env) => {
+      for (const [i, { op, image, worker, thinkMs }] of intents.entries()) {
+        await env.sleep(thinkMs);
+        // Shrinking reduces the number of workers, so the planned worker may not exist.
+        const node = op === 'publish' ? 'publisher' : `w${worker % t.params.workers}`;
+        const job = { id: `${client.id}.${i}`, program: op, seed: image, width: 1 };
+        const outcome = await t.record(env, job, () => jobClient(env, node)(job));
+        if (op === 'start' && 'value' in outcome) t.count('functions started');
+      }
+    });
+  },
+  // An invariant checks each manifest when it is saved, so there is nothing to read at the end.
+  audit: () => Promise.resolve(),
+  minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
+};

@@ -1,0 +1,142 @@
+import { z } from 'zod';
+import {
+  defineScenario,
+  type Figure,
+  fleet,
+  type Scenario,
+  type Tester,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { CentralTableWorker } from './central.ts';
+import type { MakeRayWorker } from './contract.ts';
+import { Directory, joinCluster } from './directory.ts';
+import { RayObserver } from './observer.ts';
+import { CALLS_PER_WORKER, mainOf } from './programs.ts';
+import { type RayLayers, rayLayers } from './reference.ts';
+
+const TIMEOUT_MS = 400;
+const REBUILD_WORKERS = 4;
+
+function addCluster(
+  t: Tester<unknown, RayLayers>,
+  workers: number,
+  replacement?: MakeRayWorker,
+): RayObserver {
+  const observer = new RayObserver(t);
+  const makerOf = (env: Env): MakeRayWorker => replacement ?? t.layers(env).makeRayWorker;
+  const startDriver = (env: Env): void => {
+    observer.directory = new Directory(env, TIMEOUT_MS);
+    observer.start(observer.directory.session, makerOf(env));
+  };
+  const startWorker = (env: Env): void =>
+    joinCluster(env, TIMEOUT_MS, (session) => observer.start(session, makerOf(env)));
+  t.addNode('driver', startDriver, { isSynchronous: true });
+  t.addNodes(fleet('w', workers), startWorker, { isSynchronous: true });
+  return observer;
+}
+
+/** Runs one job, and waits until its references have been released. */
+async function runJob(
+  t: Tester<unknown, RayLayers>,
+  { nodes }: RayObserver,
+  program: string,
+  width: number,
+): Promise<void> {
+  await t.sleep(10);
+  const main = mainOf({ id: 'job', program, seed: 1, width });
+  await t.ask('driver', (done) => nodes.get('driver')!.worker.runMain(main, done));
+  await t.sleep(10);
+}
+
+export const load: Scenario = defineScenario({
+  name: 'ray/load',
+  description: 'counts the requests at the busiest node while each worker calls 100 tasks',
+  once: true,
+  layers: rayLayers,
+  params: z.object({
+    workers: z.int().min(1).max(100).default(4).describe('number of workers'),
+    table: z.enum(['ownership', 'central']).default('ownership').describe('who owns the futures'),
+  }),
+  plan: () => ({ profile: 'steady' }),
+  setup(t) {
+    const central: MakeRayWorker = (...args) => new CentralTableWorker(...args);
+    return addCluster(t, t.params.workers, t.params.table === 'central' ? central : undefined);
+  },
+  async run(t, observer) {
+    await runJob(t, observer, 'fan-out', t.params.workers);
+    const loads = [...observer.nodes.values()].map(({ session }) => session.handled);
+    t.count('requests', Math.max(...loads));
+  },
+});
+
+export const rebuild: Scenario = defineScenario({
+  name: 'ray/rebuild',
+  description: 'counts the tasks that run again after one of four workers has crashed',
+  once: true,
+  layers: rayLayers,
+  params: z.object({
+    blocks: z.int().min(4).max(400).default(8).describe('number of blocks to load and map'),
+  }),
+  plan: () => ({
+    profile: 'steady',
+    faults: [{ id: 'crash', kind: 'crash', node: 'w1', atMs: 120 }],
+  }),
+  setup: (t) => addCluster(t, REBUILD_WORKERS),
+  run: (t, observer) => runJob(t, observer, 'reuse', t.params.blocks),
+});
+
+const SOURCE = 'Derived from the protocol of Wang et al., NSDI 2021; not a plot of the paper';
+const WORKERS = [1, 2, 4, 8, 16, 32];
+
+const loadFigure: Figure = {
+  name: 'load',
+  title: 'Requests at the busiest node, with ownership and with a central table',
+  source: SOURCE,
+  kind: 'formula',
+  brokenBy: 'RY7',
+  scenario: load.name,
+  measure: 'requests',
+  axes: { x: 'workers', y: 'requests at the busiest node' },
+  vary: 'workers',
+  runs: 1,
+  curves: [
+    {
+      name: 'ownership',
+      set: { table: 'ownership' },
+      tolerance: 0,
+      // A worker executes its parent task, and handles an execute, a locate and a release per call.
+      points: WORKERS.map((workers) => [workers, 3 * CALLS_PER_WORKER + 1] as const),
+    },
+    {
+      name: 'central table',
+      set: { table: 'central' },
+      tolerance: 0,
+      // The driver handles a create, a locate and a release for every task of the job.
+      points: WORKERS.map((workers) => [workers, 3 * (CALLS_PER_WORKER + 1) * workers] as const),
+    },
+  ],
+};
+
+const rebuildFigure: Figure = {
+  name: 'rebuild',
+  title: 'Tasks that run again after one of four workers has crashed',
+  source: SOURCE,
+  kind: 'formula',
+  brokenBy: 'RY6',
+  scenario: rebuild.name,
+  measure: 'repeated tasks',
+  axes: { x: 'blocks', y: 'repeated tasks' },
+  vary: 'blocks',
+  runs: 1,
+  curves: [
+    {
+      name: 'lost values and their lost arguments',
+      set: {},
+      tolerance: 0,
+      // A quarter of the mapped blocks are lost, each with the loaded block that it came from.
+      points: [4, 8, 16, 32, 64].map((blocks) => [blocks, (2 * blocks) / REBUILD_WORKERS] as const),
+    },
+  ],
+};
+
+export const figures: readonly Figure[] = [loadFigure, rebuildFigure];

@@ -1,0 +1,87 @@
+/** The requests between workers, and helpers for sending them. */
+import type { Future, TaskSpec, Value } from './contract.ts';
+import type { Address, Session } from './session.ts';
+
+/** The location of a large value. Each attempt stores its result under a new key. */
+export interface Place {
+  readonly worker: Address;
+  readonly key: string;
+}
+
+/** A finished task's small value, or the place of its large value. */
+export type Result =
+  { readonly value: Value } | { readonly place: Place; readonly futures: readonly Future[] };
+
+/** The reply to `locate` and `execute`. It has no result if the owner of a needed future died. */
+export interface ResultReply {
+  readonly result?: Result | undefined;
+}
+
+export interface Locate {
+  readonly id: string;
+  /** A place at which the sender did not find the value. */
+  readonly lost?: Place | undefined;
+}
+
+export interface Execute {
+  readonly key: string;
+  readonly spec: TaskSpec;
+  readonly args: readonly Result[];
+}
+
+/** Returns the futures inside a result. */
+export function futuresIn(result: Result): readonly Future[] {
+  return 'value' in result ? result.value.futures : result.futures;
+}
+
+/** Runs `step` for all items at once. `done` receives the results when all steps have finished. */
+export function forAll<T, R>(
+  items: readonly T[],
+  step: (item: T, done: (result: R) => void, index: number) => void,
+  done: (results: R[]) => void,
+): void {
+  const results: R[] = [];
+  let remaining = items.length;
+  if (remaining === 0) return done(results);
+  for (const [i, item] of items.entries()) {
+    const onResult = (result: R): void => {
+      results[i] = result;
+      if (--remaining === 0) done(results);
+    };
+    step(item, onResult, i);
+  }
+}
+
+/** The futures that one task or one stored value refers to. Their owners count each reference. */
+export class References {
+  private readonly session: Session;
+  private readonly held: Future[] = [];
+  private isReleased = false;
+
+  constructor(session: Session) {
+    this.session = session;
+  }
+
+  /** Adds a reference that the future's owner has already counted. */
+  add(future: Future): void {
+    if (this.isReleased) this.session.request(future.owner, 'release', { id: future.id });
+    else this.held.push(future);
+  }
+
+  /** Registers with the futures' owners. `done` receives false if one of them has died. */
+  borrow(futures: readonly Future[], done: (areAlive: boolean) => void): void {
+    const register = (future: Future, registered: (isAlive: boolean) => void): void =>
+      this.session.request(future.owner, 'hold', { id: future.id }, (reply) => {
+        // The release is sent only after this reply, so that it cannot overtake the registration.
+        if (reply !== undefined) this.add(future);
+        registered(reply !== undefined);
+      });
+    forAll(futures, register, (replies) => done(replies.every(Boolean)));
+  }
+
+  /** Releases all references, including those whose registration is still in flight. */
+  release(): void {
+    this.isReleased = true;
+    for (const future of this.held.splice(0)) this.add(future);
+  }
+}

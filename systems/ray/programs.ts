@@ -1,0 +1,147 @@
+/** The users' functions, and a sequential interpreter for them. */
+import { callTask, type Job, type JobOutcome, type JobPrograms } from '../../harness/index.ts';
+import type { Future, TaskContext, TaskSpec, Value } from './contract.ts';
+
+/** The arguments of a user's function. A deterministic function does not call `random`. */
+interface Call {
+  readonly params: readonly number[];
+  readonly args: readonly Value[];
+  readonly random: () => number;
+  /** Starts a task. Its label must be unique within the job. */
+  readonly call: (label: string, fn: string, params: number[], args?: Future[]) => Future;
+}
+
+/** A running function. It yields a future to get its value, or a number to work for so many ms. */
+type Steps = Generator<Future | number, Value, Value>;
+
+/** The services of the machine on which a function runs. */
+export interface Machine {
+  work(ms: number, done: () => void): void;
+  random(): number;
+}
+
+export const CALLS_PER_WORKER = 100;
+const TASK_MS = 10;
+
+const small = (data: number, futures: Future[] = []): Value => ({ data, futures, isLarge: false });
+const large = (data: number): Value => ({ data, futures: [], isLarge: true });
+const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
+
+/** Combines values so that a missing, repeated or misplaced one changes the result. */
+function combine(values: readonly Value[]): number {
+  return values.reduce((sum, { data }) => (sum * 31 + data) % 1_000_003, 1);
+}
+
+/** Loads and maps some blocks, and sums them twice, with a pause in which blocks may be lost. */
+function* sumTwice({ params: [seed, width], call }: Call, load: string): Steps {
+  const blocks = range(width!).map((i) => call(`load${i}`, load, [seed! + i]));
+  const mapped = blocks.map((block, i) => call(`map${i}`, 'map', [], [block]));
+  const first = yield call('sum1', 'sum', [], mapped);
+  yield 150;
+  return small(combine([first, yield call('sum2', 'sum', [], mapped)]));
+}
+
+function* getAll(futures: readonly Future[]): Steps {
+  const values = [];
+  for (const future of futures) values.push(yield future);
+  return small(combine(values));
+}
+
+/** The main functions. They run on the driver, which has no caller and therefore never borrows. */
+const mains: Readonly<Record<string, (call: Call) => Steps>> = {
+  reuse: (call) => sumTwice(call, 'load'),
+  tree: ({ params: [seed], call }) => getAll([call('node1', 'node', [seed!, 1])]),
+  borrow: ({ params: [seed], call }) =>
+    getAll([call('consume', 'consume', [], [call('produce', 'produce', [seed!])])]),
+  'fan-out': ({ params: [, width], call }) =>
+    getAll(range(width!).map((i) => call(`parent${i}`, 'parent', [i]))),
+  nondeterministic: (call) => sumTwice(call, 'loadRandom'),
+  throwing: (call) => sumTwice(call, 'loadMalformed'),
+  unserializable: (call) => sumTwice(call, 'loadFunction'),
+};
+
+/** The tasks. One that calls no others returns its value directly. */
+const tasks: Readonly<Record<string, (call: Call) => Steps | Value>> = {
+  load: ({ params }) => large(params[0]! * 7),
+  map: ({ args }) => large(combine(args)),
+  sum: ({ args }) => small(combine(args)),
+  *node({ params: [seed, n], call }) {
+    if (n! >= 4) return large(seed! + n!);
+    const children = [2 * n!, 2 * n! + 1].map((i) => call(`node${i}`, 'node', [seed!, i]));
+    return large((yield* getAll(children)).data);
+  },
+  *produce({ params, call }) {
+    const block = call('block', 'load', [...params]);
+    return small((yield block).data, [block]);
+  },
+  *consume({ args: [produced], call }) {
+    yield 100;
+    return small((yield call('map', 'map', [], [...(produced?.futures ?? [])])).data);
+  },
+  parent: ({ params: [n], call }) =>
+    getAll(range(CALLS_PER_WORKER).map((i) => call(`child${n}.${i}`, 'sum', []))),
+  loadRandom: ({ random }) => large(random()),
+  loadMalformed() {
+    throw new RangeError('the input has a malformed record');
+  },
+  loadFunction: () => large((() => 0) as never),
+};
+
+function* stepsOf(fn: string, call: Call): Steps {
+  const result = (mains[fn] ?? tasks[fn]!)(call);
+  return 'data' in result ? result : yield* result;
+}
+
+/** Runs a user's function. If one of its inputs is an error, the result is that error. */
+export function runTask(
+  { name, fn, params }: TaskSpec,
+  args: readonly Value[],
+  context: TaskContext & Machine,
+  done: (value: Value) => void,
+): void {
+  const job = name.slice(0, name.indexOf('/'));
+  const steps = stepsOf(fn, {
+    params,
+    args,
+    random: () => context.random(),
+    call: (label, callee, calleeParams, futures = []) =>
+      context.call({ name: `${job}/${label}`, fn: callee, params: calleeParams, args: futures }),
+  });
+  const resume = (input: Value = small(0)): void => {
+    if (input.error !== undefined) return done(input);
+    const outcome = callTask(name, () => steps.next(input));
+    if ('error' in outcome) return done({ ...small(0), error: outcome.error });
+    const step = outcome.value;
+    if (step.done === true) done(step.value);
+    else if (typeof step.value === 'number') context.work(step.value, resume);
+    else context.get(step.value, resume);
+  };
+  context.work(TASK_MS, () => resume(args.find(({ error }) => error !== undefined)));
+}
+
+export function mainOf({ id, program, seed, width }: Job): TaskSpec {
+  return { name: `${id}/main`, fn: program, params: [seed, width], args: [] };
+}
+
+export function outcomeOf({ data, error }: Value): JobOutcome {
+  return error === undefined ? { value: data } : { error };
+}
+
+export const rayPrograms: JobPrograms = {
+  names: Object.keys(mains),
+  mix: ['reuse', 'tree', 'borrow'],
+  runSequentially(job) {
+    const values = new Map<string, Value>();
+    const context: TaskContext & Machine = {
+      call(spec) {
+        const args = spec.args.map(({ id }) => values.get(id)!);
+        runTask(spec, args, context, (value) => values.set(spec.name, value));
+        return { id: spec.name, owner: '', task: spec.name };
+      },
+      get: ({ id }, done) => done(values.get(id)!),
+      work: (_, done) => done(),
+      random: () => 0,
+    };
+    return outcomeOf(values.get(context.call(mainOf(job)).id)!);
+  },
+};

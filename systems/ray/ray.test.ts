@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { runScenario } from '../../testing/index.ts';
+import { testSystem } from '../testing/system-tests.ts';
+import { rayPrograms } from './programs.ts';
+import { ray } from './system.ts';
+
+testSystem(ray, { seeds: 1 });
+
+test.each([
+  ['throwing', 'the input has a malformed record'],
+  ['unserializable', 'a message cannot carry a function'],
+])("the %s function fails its job with the task's name", async (program, cause) => {
+  const scenario = ray.scenarios.find(({ name }) => name === 'ray/throwing')!;
+  const { result } = await runScenario(scenario, 1, { params: { program } });
+
+  expect(result).toMatchObject({ verdict: 'pass', activity: { 'failed jobs': 1 } });
+  expect(rayPrograms.runSequentially({ id: 'c0.0', program, seed: 1, width: 3 })).toEqual({
+    error: `task c0.0/load0 failed: ${cause}`,
+  });
+});

@@ -1,0 +1,79 @@
+/** The scenarios that Ray has in addition to the standard ones. */
+import {
+  fleet,
+  type JobLoad,
+  type SystemParams,
+  type SystemScenario,
+} from '../../harness/index.ts';
+import type { RayObserver } from './observer.ts';
+import { CALLS_PER_WORKER } from './programs.ts';
+import type { RayLayers } from './reference.ts';
+
+type RayParams = SystemParams<{ readonly workers: number; readonly timeoutMs: number }, JobLoad>;
+
+/** The defaults of a scenario that runs a single job, which starts at once. */
+const oneJob = { clients: 1, operations: 1, thinkMs: 0, convergeMs: 5000 };
+
+/** Restarts all workers while the program `reuse` pauses between its two sums. */
+const restartAll: SystemScenario<RayParams, RayLayers, RayObserver>['plan'] = (_, { workers }) => ({
+  profile: 'steady',
+  faults: [{ id: 'restart', kind: 'crash', node: fleet('w', workers), atMs: 100, untilMs: 110 }],
+});
+
+export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserver>[] = [
+  { name: 'ray/chaos', atLeast: { 'under faults': 5, 'rebuilt objects': 1 } },
+  {
+    name: 'ray/quiet',
+    description: 'clients run jobs without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'ray/lost-object',
+    basedOn: 'ray/quiet',
+    description: 'all workers restart quickly, and lose values together with their arguments',
+    defaults: { ...oneJob, program: 'reuse' },
+    atLeast: { 'rebuilt objects': 2 },
+    plan: restartAll,
+  },
+  {
+    name: 'ray/dead-owner',
+    basedOn: 'ray/quiet',
+    description: 'the owner of a future crashes while another task has borrowed it',
+    defaults: { ...oneJob, program: 'borrow' },
+    atLeast: { crashes: 1 },
+    plan: () => ({
+      profile: 'steady',
+      faults: [{ id: 'crash', kind: 'crash', node: 'w0', atMs: 80, untilMs: 1000 }],
+    }),
+  },
+  {
+    name: 'ray/fan-out',
+    description: 'each worker calls 100 tasks, and the driver must not be involved in them',
+    defaults: { ...oneJob, program: 'fan-out' },
+    plan: () => ({ profile: 'steady' }),
+    async run(t, cluster) {
+      await cluster.audit();
+      const { handled } = cluster.observer.nodes.get('driver')!.session;
+      const calls = t.params.width * CALLS_PER_WORKER;
+      t.expectWithin('the caller owns a future', handled < calls, () => ({
+        kind: 'the driver handles the calls of workers',
+        message: `the driver handled ${handled} requests while the workers made ${calls} calls`,
+      }));
+    },
+  },
+  {
+    name: 'ray/throwing',
+    basedOn: 'ray/quiet',
+    description: "a user's function throws, and its job must fail with the task's name",
+    defaults: { ...oneJob, program: 'throwing' },
+    atLeast: { 'failed jobs': 1 },
+  },
+  {
+    name: 'ray/nondeterministic',
+    description: 'a task draws random numbers, so its reconstruction returns a different value',
+    expect: 'violation',
+    defaults: { ...oneJob, program: 'nondeterministic' },
+    plan: restartAll,
+  },
+];

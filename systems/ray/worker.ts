@@ -1,0 +1,169 @@
+/** A worker executes tasks, stores their large results, and owns the futures that they create. */
+import type { Future, RayConfig, RayWorker, TaskContext, TaskSpec, Value } from './contract.ts';
+import {
+  type Execute,
+  forAll,
+  type Place,
+  References,
+  type Result,
+  type ResultReply,
+} from './messages.ts';
+import { Owner, RETRY_MS } from './owner.ts';
+import type { Address, Session } from './session.ts';
+
+/** A task that is running here, or whose owner has not confirmed its result yet. */
+export interface Execution {
+  readonly key: string;
+  readonly caller: Address;
+  readonly references: References;
+  readonly reply: (reply: ResultReply) => void;
+  /** Stops the user's function. */
+  cancel: () => void;
+}
+
+export class Worker implements RayWorker {
+  protected readonly session: Session;
+  protected readonly owner: Owner;
+  private readonly config: RayConfig;
+  private readonly store = new Map<string, { value: Value; owner: Address; task: string }>();
+  private readonly executions = new Map<string, Execution>();
+  private nextId = 0;
+
+  constructor(session: Session, config: RayConfig, owner: Owner = new Owner(session)) {
+    this.session = session;
+    this.config = config;
+    this.owner = owner;
+    session.serve({
+      execute: (request: Execute, reply, from) => this.onExecute(request, reply, from),
+      fetch: ({ key }: Place, reply) => reply({ value: this.store.get(key)?.value }),
+      free: ({ key }: Place, reply) => {
+        this.store.delete(key);
+        this.showStore();
+        reply({});
+      },
+      confirm: ({ key }: Place, reply) => {
+        this.end(key);
+        reply({});
+      },
+    });
+    // Tasks and values share the fate of their owner, because no other node knows about them.
+    session.onChange(() => {
+      for (const [key, { caller }] of this.executions) if (session.isDead(caller)) this.end(key);
+      for (const [key, one] of this.store) if (session.isDead(one.owner)) this.store.delete(key);
+      this.showStore();
+    });
+    this.showStore();
+  }
+
+  runMain(spec: TaskSpec, done: (value: Value) => void): void {
+    const reply = ({ result }: ResultReply): void => done((result as { value: Value }).value);
+    this.onExecute({ key: spec.name, spec, args: [] }, reply, this.session.address);
+  }
+
+  countValues(): number {
+    return this.store.size + this.owner.countValues();
+  }
+
+  /** Starts a task, and returns the address of its owner. */
+  protected submit(id: string, spec: TaskSpec): Address {
+    this.owner.create(id, spec, this.session.address);
+    return this.session.address;
+  }
+
+  /** Fails a task that needs the future of a dead owner. The task's own owner runs it again. */
+  protected onOwnerDied(execution: Execution): void {
+    if (!this.executions.has(execution.key)) return;
+    this.end(execution.key);
+    execution.reply({});
+  }
+
+  /** Returns true if a finished task must keep its references until its owner has confirmed. */
+  protected awaitsConfirmation(value: Value): boolean {
+    return value.futures.length > 0;
+  }
+
+  private onExecute(
+    { key, spec, args }: Execute,
+    reply: Execution['reply'],
+    caller: Address,
+  ): void {
+    const references = new References(this.session);
+    const execution: Execution = { key, caller, references, reply, cancel: () => {} };
+    this.executions.set(key, execution);
+    const context: TaskContext = {
+      call: (child) => {
+        const id = `${this.session.address}:${this.nextId++}`;
+        const future = { id, owner: this.submit(id, child), task: child.name };
+        references.add(future);
+        return future;
+      },
+      get: (future, done) => this.get(execution, future, undefined, done),
+    };
+    forAll<Result, Value>(
+      args,
+      (result, done, i) => this.load(execution, spec.args[i]!, result, done),
+      (values) => {
+        const finish = (value: Value): void => this.finish(execution, spec, value);
+        execution.cancel = this.config.execute(spec, values, context, finish);
+      },
+    );
+  }
+
+  private finish({ key, caller, reply }: Execution, spec: TaskSpec, value: Value): void {
+    if (value.isLarge) {
+      this.store.set(key, { value, owner: caller, task: spec.name });
+      this.showStore();
+      this.session.env.point('worker:result-kept');
+    }
+    const place = { worker: this.session.address, key };
+    reply({ result: value.isLarge ? { place, futures: value.futures } : { value } });
+    if (!this.awaitsConfirmation(value)) this.end(key);
+  }
+
+  private end(key: string): void {
+    const execution = this.executions.get(key);
+    this.executions.delete(key);
+    execution?.cancel();
+    execution?.references.release();
+  }
+
+  /** Asks the owner for a value. The owner replies when the value exists. */
+  private get(
+    execution: Execution,
+    future: Future,
+    lost: Place | undefined,
+    done: (value: Value) => void,
+  ): void {
+    if (!this.executions.has(execution.key)) return;
+    this.session.request<ResultReply>(future.owner, 'locate', { id: future.id, lost }, (reply) => {
+      if (reply?.result === undefined) this.onOwnerDied(execution);
+      else this.load(execution, future, reply.result, done);
+    });
+  }
+
+  /** Fetches a value if it is large, and borrows the futures inside it. */
+  private load(
+    execution: Execution,
+    future: Future,
+    result: Result,
+    done: (value: Value) => void,
+  ): void {
+    const { session } = this;
+    const borrow = (value: Value): void =>
+      execution.references.borrow(value.futures, (areAlive) => {
+        if (!areAlive) this.onOwnerDied(execution);
+        else if (this.executions.has(execution.key)) done(value);
+      });
+    if ('value' in result) return borrow(result.value);
+    const { place } = result;
+    session.request<{ value?: Value }>(place.worker, 'fetch', place, (reply) => {
+      if (reply?.value !== undefined) borrow(reply.value);
+      else session.setTimer(RETRY_MS, () => this.get(execution, future, place, done));
+    });
+  }
+
+  private showStore(): void {
+    const store = [...this.store.values()].map(({ task, owner }) => ({ task, owner }));
+    this.session.env.show({ store });
+  }
+}

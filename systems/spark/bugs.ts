@@ -1,0 +1,117 @@
+import type { Bug } from '../../harness/index.ts';
+import type { Pair, Rdd } from './contract.ts';
+import { Driver, type ReadyTask, type Stage } from './driver.ts';
+import type { Fetch, Location, Outcome, Task } from './messages.ts';
+import type { SparkLayers } from './reference.ts';
+import { type Execution, Worker } from './worker.ts';
+
+class TrustingDriver extends Driver {
+  protected override forgetOutputs(): void {}
+}
+
+class EmptyPieceWorker extends Worker {
+  protected override fetch(source: Location, request: Fetch, done: (all?: Pair[]) => void): void {
+    super.fetch(source, request, (records) => done(records ?? []));
+  }
+}
+
+class DoubleCountingDriver extends Driver {
+  protected override recordResult(stage: Stage, partition: number, records: readonly Pair[]): void {
+    stage.missing.delete(partition);
+    stage.results[partition] = [...(stage.results[partition] ?? []), ...records];
+  }
+}
+
+class EagerCachingWorker extends Worker {
+  protected override evaluate(rdd: Rdd, execution: Execution): Outcome {
+    const outcome = super.evaluate(rdd, execution);
+    if (execution.computed.has(rdd.id)) this.cache.put(rdd.id, execution.task.partition, []);
+    return outcome;
+  }
+}
+
+class OverwritingWorker extends Worker {
+  protected override outputName(_shuffle: string, mapPartition: number): string {
+    return String(mapPartition);
+  }
+}
+
+class LiveWorkerPartitioningDriver extends Driver {
+  protected override makeTask(ready: ReadyTask, location: Location): Task {
+    const { shuffle, ...task } = super.makeTask(ready, location);
+    const partitions = Math.min(shuffle?.partitions ?? 0, this.workers.size);
+    return { ...task, shuffle: shuffle && { ...shuffle, partitions } };
+  }
+}
+
+class ForgetfulWorker extends Worker {
+  protected override persist(): void {}
+}
+
+export const bugs: readonly Bug<SparkLayers>[] = [
+  {
+    id: 'SK1',
+    class: 'liveness',
+    title: "A lost worker's map outputs still count as available",
+    guarantee: 'a job ends as long as the driver and one worker are running',
+    lesson: 'Map outputs are lost with their worker, so even finished tasks must run again.',
+    scenarios: ['spark/lost-output'],
+    seam: 'contract',
+    layers: { makeSparkDriver: (...args) => new TrustingDriver(...args) },
+  },
+  {
+    id: 'SK2',
+    title: 'A piece that cannot be fetched counts as empty',
+    guarantee: 'every record reaches the next stage',
+    lesson: 'An empty piece is a valid reply, but silence is not. The task must fail.',
+    scenarios: ['spark/lost-output'],
+    seam: 'contract',
+    layers: { makeSparkWorker: (...args) => new EmptyPieceWorker(...args) },
+  },
+  {
+    id: 'SK3',
+    title: 'The results of two attempts both count',
+    guarantee: 'every record counts once',
+    lesson: 'A straggler may still finish after its second attempt. Only one result may count.',
+    scenarios: ['spark/stragglers'],
+    seam: 'contract',
+    layers: { makeSparkDriver: (...args) => new DoubleCountingDriver(...args) },
+  },
+  {
+    id: 'SK4',
+    title: 'A partition is in the cache while it is still being computed',
+    guarantee: 'a cached partition is complete',
+    lesson: 'A second task on the same worker reads the partition before its records are there.',
+    scenarios: ['spark/stragglers'],
+    seam: 'contract',
+    layers: { makeSparkWorker: (...args) => new EagerCachingWorker(...args) },
+  },
+  {
+    id: 'SK5',
+    title: 'Map outputs are stored by partition number only',
+    guarantee: 'a task reads the map outputs of its own shuffle',
+    lesson: "One shuffle overwrites another's outputs, so an output's name needs the shuffle's ID.",
+    scenarios: ['spark/chaos'],
+    seam: 'contract',
+    layers: { makeSparkWorker: (...args) => new OverwritingWorker(...args) },
+  },
+  {
+    id: 'SK6',
+    title: 'Keys are spread over the workers that are currently alive',
+    guarantee: 'all records with one key reach the same partition',
+    lesson: 'The partitioner is part of the lineage. It must not change when a worker fails.',
+    scenarios: ['spark/chaos'],
+    seam: 'contract',
+    layers: { makeSparkDriver: (...args) => new LiveWorkerPartitioningDriver(...args) },
+  },
+  {
+    id: 'SK7',
+    class: 'performance',
+    title: 'Workers do not keep persisted partitions',
+    guarantee: 'only lost partitions are computed again',
+    lesson: 'The results are still correct, but every iteration reads the whole input again.',
+    scenarios: ['spark/one-lost'],
+    seam: 'contract',
+    layers: { makeSparkWorker: (...args) => new ForgetfulWorker(...args) },
+  },
+];

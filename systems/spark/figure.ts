@@ -1,0 +1,89 @@
+import { z } from 'zod';
+import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import type { Rdd, SparkDriver } from './contract.ts';
+import { computePartition, regression, runProgram } from './programs.ts';
+import { sparkLayers } from './reference.ts';
+
+/** An iteration takes two rounds of tasks: 57.5 s from memory, and 119 s from the store (§6.3). */
+const COMPUTE_MS = 57_500 / 2;
+const READ_MS = 119_000 / 2 - COMPUTE_MS;
+const FAILED_ITERATION = 6;
+
+/** The duration of one iteration of a job that loses a machine. */
+export const recovery: Scenario = defineScenario({
+  name: 'spark/recovery',
+  description: 'measures an iteration of a job that loses a machine in the sixth, as in Figure 11',
+  once: true,
+  layers: sparkLayers,
+  maxSimMs: 36_000_000,
+  params: z.object({
+    iteration: z.int().min(1).max(50).default(6).describe('number of the iteration to measure'),
+    workers: z.int().min(2).max(200).default(75).describe('number of machines, with four cores'),
+    width: z.int().min(1).max(10_000).default(400).describe('number of tasks per iteration'),
+  }),
+  plan: () => ({ profile: 'steady' }),
+  setup(t) {
+    const workers = fleet('w', t.params.workers);
+    const limits = { cores: 4, capacity: t.params.width, timeoutMs: 10_000, stragglerMs: 600_000 };
+    const config = { driver: 'driver', workers, ...limits };
+    const costMs = ({ isPersisted }: Rdd): number => (isPersisted ? READ_MS : COMPUTE_MS);
+    const cluster: { driver?: SparkDriver } = {};
+    t.addNode(
+      'driver',
+      (env) => void (cluster.driver = t.layers(env).makeSparkDriver(env, config)),
+      {
+        isSynchronous: true,
+      },
+    );
+    t.addNodes(
+      workers,
+      (env) => {
+        t.layers(env).makeSparkWorker(env, {
+          ...config,
+          costMs,
+          compute: (...args) => computePartition(...args, () => env.random.uint32()),
+        });
+      },
+      { isSynchronous: true },
+    );
+    return cluster;
+  },
+  async run(t, cluster) {
+    const { iteration, width } = t.params;
+    await t.sleep(10);
+    let [started, startMs] = [0, 0];
+    const timedDriver: SparkDriver = {
+      collect(rdd, done) {
+        startMs = t.world.now();
+        if (++started === FAILED_ITERATION) t.world.crash('w0');
+        cluster.driver!.collect(rdd, done);
+      },
+    };
+    const program = regression({ id: 'job', program: 'regression', seed: 1, width }, iteration);
+    await t.ask('driver', (done) => runProgram(program, timedDriver, done));
+    t.count('seconds', Math.round((t.world.now() - startMs) / 1000));
+  },
+});
+
+export const figure11: Figure = {
+  name: '11',
+  title: 'Iteration times when a machine fails at the start of the sixth iteration',
+  source: 'Zaharia et al., NSDI 2012, Figure 11',
+  kind: 'calibrated',
+  calibratedOn:
+    'the first iteration (119 s) and a normal one (57.5 s); the sixth and later ones are predicted',
+  brokenBy: 'SK7',
+  scenario: recovery.name,
+  measure: 'seconds',
+  axes: { x: 'iteration', y: 'seconds' },
+  vary: 'iteration',
+  runs: 1,
+  curves: [
+    {
+      name: 'failure in iteration 6',
+      set: {},
+      tolerance: 0.12,
+      points: [119, 57, 56, 58, 58, 81, 57, 59, 57, 59].map((y, i) => [i + 1, y] as const),
+    },
+  ],
+};

@@ -1,0 +1,95 @@
+import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
+
+const params = { clients: 1, operations: 1, thinkMs: 0, chaosMs: 3000 };
+const run: RunSpec = {
+  scenario: 'spark/quiet',
+  seed: '1',
+  params: { ...params, program: 'regression' },
+};
+const pageRank = { ...params, program: 'pagerank' };
+
+const crashBeforeShuffle: readonly Move[] = [
+  { do: 'pause', node: 'w0', atMs: 20 },
+  { do: 'crash', node: 'w1', atMs: 150 },
+  { do: 'resume', node: 'w0', atMs: 200 },
+];
+
+const challenge: Challenge = {
+  title: 'Make PageRank lose records',
+  text:
+    'These workers treat a map output that they cannot fetch as empty. Make the job return ranks ' +
+    'that differ from those of a sequential run.',
+  run: { ...run, params: pageRank },
+  bug: 'SK2',
+  goal: { check: 'results equal those of a sequential run' },
+  maxMoves: 4,
+  startMs: 20,
+  hints: [
+    'A worker must crash after it has reported its map output, but before the others fetch it.',
+    'The next stage starts when all map tasks are done. Pause one worker to gain time.',
+  ],
+  diff: {
+    file: 'systems/spark/worker.ts',
+    correct: 'done(records);',
+    buggy: 'done(records ?? []);',
+  },
+  solution: crashBeforeShuffle,
+  debrief:
+    'The tasks of the next stage got no reply from w1 and continued without its records. A ' +
+    'correct task fails instead, and the driver computes the map output again.',
+};
+
+export const lineage: Lesson = {
+  name: 'lineage',
+  title: 'Recovering data without a copy',
+  source: 'Spark §2, §4, §5.1',
+  text:
+    'Spark keeps only one copy of each partition, in memory. It also remembers the lineage: how ' +
+    'each partition was computed. This lesson shows how much work a crash costs.',
+  run,
+  steps: [
+    {
+      act: 'Run three iterations of logistic regression',
+      ask: {
+        question: 'Every iteration needs all points. How often are they read from the store?',
+        options: ['Once', 'Three times'],
+        answer: 'Once',
+      },
+      windowMs: [0, 160],
+      say:
+        'The first iteration reads the points and keeps them in memory. The driver sends each ' +
+        'later task to the worker that has its partition.',
+      highlight: [{ panel: 'Memory', note: 'read once, used three times' }],
+    },
+    {
+      act: 'Crash w1 during the second iteration',
+      change: { moves: [{ do: 'crash', node: 'w1', atMs: 100 }] },
+      ask: {
+        question: 'w1 had the only copy of points[1]. Which partitions are read again?',
+        options: ['All three', 'Only points[1]', 'None, because the job fails'],
+        answer: 'Only points[1]',
+      },
+      windowMs: [99, 760],
+      say:
+        'When w1 has been silent for 400 ms, the driver gives its task to another worker, which ' +
+        'follows the lineage back to the store. The dependency is narrow, so the other ' +
+        'partitions are not affected.',
+      highlight: [{ panel: 'Lineage', ids: ['c0.0/points[1]'], note: 'computed again' }],
+    },
+    {
+      act: 'Crash w1 after it has finished a map task of PageRank',
+      change: { params: pageRank, moves: crashBeforeShuffle },
+      ask: {
+        question: 'w1 has reported map1[1] as done. Must that task run again?',
+        options: ['No, it is done', 'Yes, its output was on w1'],
+        answer: 'Yes, its output was on w1',
+      },
+      windowMs: [149, 1100],
+      say:
+        'The dependency of sum1 is wide: each of its partitions needs a piece of every map ' +
+        'output. The output of w1 is gone, so the whole stage waits until it is computed again.',
+      highlight: [{ panel: 'Lineage', ids: ['c0.0/map1[1]'], note: 'needed by all of sum1' }],
+    },
+  ],
+  challenge,
+};

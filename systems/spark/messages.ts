@@ -1,0 +1,55 @@
+/** The messages between the driver and the workers. */
+import type { Pair, Rdd } from './contract.ts';
+
+/** One incarnation of a worker. A restarted worker has lost everything that it stored. */
+export interface Location {
+  readonly worker: string;
+  readonly incarnation: number;
+}
+
+/** The shuffle that feeds a wide RDD. It has that RDD's ID and number of partitions. */
+export type Shuffle = Pick<Rdd, 'id' | 'partitions'>;
+
+/** One attempt to compute a partition, through all of its narrow dependencies (§5.1). */
+export interface Task {
+  readonly attempt: number;
+  readonly location: Location;
+  readonly rdd: Rdd;
+  readonly partition: number;
+  /** Set if the task writes a map output. Otherwise it returns its records to the driver. */
+  readonly shuffle: Shuffle | undefined;
+  /** The locations of all map outputs that the task reads, by the shuffle's ID. */
+  readonly sources: Readonly<Record<string, readonly Location[]>>;
+}
+
+export type Outcome =
+  | { readonly status: 'done'; readonly records: readonly Pair[] }
+  | { readonly status: 'failed'; readonly error: string }
+  /** A partition that the driver expected in the worker's memory has been evicted. */
+  | { readonly status: 'evicted' }
+  | { readonly status: 'unfetched'; readonly shuffle: string; readonly source: Location };
+
+export interface TaskResult {
+  readonly attempt: number;
+  readonly outcome: Outcome;
+  /** The names of all partitions in the worker's memory. */
+  readonly cached: readonly string[];
+}
+
+export interface Heartbeat {
+  readonly incarnation: number;
+  /** The attempts in progress. The driver sends all others that it is waiting for again. */
+  readonly running: readonly number[];
+}
+
+/** Asks for the piece of a map output that belongs to one partition of the wide RDD. */
+export interface Fetch {
+  readonly shuffle: string;
+  readonly mapPartition: number;
+  readonly partition: number;
+}
+
+/** Returns the name of a partition, such as `c0.0/points[2]`. */
+export function partitionName(id: string, partition: number): string {
+  return `${id}[${partition}]`;
+}

@@ -1,0 +1,14 @@
+import type { MakeSparkDriver, MakeSparkWorker } from './contract.ts';
+import { Driver } from './driver.ts';
+import { Worker } from './worker.ts';
+
+/** The replaceable parts of Spark. */
+export interface SparkLayers {
+  readonly makeSparkDriver: MakeSparkDriver;
+  readonly makeSparkWorker: MakeSparkWorker;
+}
+
+export const sparkLayers: SparkLayers = {
+  makeSparkDriver: (env, config) => new Driver(env, config),
+  makeSparkWorker: (env, config) => new Worker(env, config),
+};

@@ -1,0 +1,95 @@
+/** The scenarios that Spark has in addition to the standard ones. */
+import {
+  fleet,
+  type JobLoad,
+  type SystemParams,
+  type SystemScenario,
+  type TaskMonitor,
+} from '../../harness/index.ts';
+import type { SparkConfig } from './contract.ts';
+import type { SparkLayers } from './reference.ts';
+
+export type SparkParams = SystemParams<
+  { readonly workers: number } & Omit<SparkConfig, 'driver' | 'workers'>,
+  JobLoad
+>;
+
+/** The defaults of a scenario that runs a single job, which starts at once. */
+const oneJob = { clients: 1, operations: 1, thinkMs: 0 };
+
+export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMonitor>[] = [
+  { name: 'spark/chaos', atLeast: { 'under faults': 5, 'repeated tasks': 2 } },
+  {
+    name: 'spark/quiet',
+    description: 'clients run logistic regression and PageRank without any faults',
+    plan: () => ({ profile: 'steady' }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'spark/one-lost',
+    description: 'a worker crashes permanently, and only its partitions may be computed again',
+    defaults: { ...oneJob, program: 'regression' },
+    plan: () => ({
+      profile: 'steady',
+      faults: [{ id: 'crash', kind: 'crash', node: 'w1', atMs: 100 }],
+    }),
+    async run(t, cluster) {
+      if (t.params.workers < 2) return t.refuse('spark/one-lost needs workers >= 2, but got 1');
+      await cluster.audit();
+      for (const [name, nodes] of cluster.observer.nodesByTask) {
+        const isRecovery = nodes.slice(0, -1).every((node) => node === 'w1');
+        t.expectWithin('only lost partitions are computed again', isRecovery, () => ({
+          kind: 'a partition was computed again although it was not lost',
+          message: `${name} was computed on ${nodes.join(', ')}, but only w1 crashed`,
+        }));
+      }
+    },
+  },
+  {
+    name: 'spark/lost-output',
+    description: 'a worker crashes with a finished map output, before the shuffle has read it',
+    defaults: { ...oneJob, program: 'pagerank', convergeMs: 5000 },
+    atLeast: { 'repeated tasks': 1 },
+    plan: () => ({
+      profile: 'steady',
+      faults: [
+        { id: 'hold the stage', kind: 'pause', node: 'w0', atMs: 20, untilMs: 200 },
+        { id: 'crash', kind: 'crash', node: 'w1', atMs: 150, untilMs: 1400 },
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'spark/stragglers',
+    description: 'some messages are slow, so that tasks get a second attempt',
+    defaults: { stragglerMs: 30, clients: 1, cores: 4 },
+    atLeast: { 'repeated tasks': 2 },
+    plan: () => ({
+      faults: [{ id: 'slow', kind: 'delay', atMs: 0, ppm: 300_000, extraMs: [1, 200] }],
+    }),
+  },
+  {
+    name: 'spark/low-memory',
+    basedOn: 'spark/chaos',
+    description: 'random faults, with memory for only half of the persisted partitions',
+    defaults: { capacity: 1, width: 6, clients: 2, operations: 3 },
+    atLeast: { 'repeated tasks': 10 },
+  },
+  {
+    name: 'spark/throwing',
+    basedOn: 'spark/quiet',
+    description: "a user's function throws, and its job must fail with the task's name",
+    defaults: { ...oneJob, program: 'throwing' },
+    atLeast: { 'failed jobs': 1 },
+  },
+  {
+    name: 'spark/nondeterministic',
+    description: 'a function draws random numbers, so recovery mixes the data of two executions',
+    expect: 'violation',
+    defaults: { ...oneJob, program: 'nondeterministic' },
+    plan: (_, { workers }) => ({
+      profile: 'steady',
+      faults: [{ id: 'crash', kind: 'crash', node: fleet('w', workers), atMs: 120, untilMs: 130 }],
+    }),
+  },
+];

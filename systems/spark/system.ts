@@ -1,0 +1,109 @@
+import { z } from 'zod';
+import {
+  defineSystem,
+  fleet,
+  jobClient,
+  jobWorkload,
+  type Pack,
+  serveJobs,
+  settableMs,
+  TaskMonitor,
+} from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { bugs } from './bugs.ts';
+import { crashPoints, type Rdd, type SparkConfig, type SparkWorkerConfig } from './contract.ts';
+import { figure11, recovery } from './figure.ts';
+import { lineage } from './lesson.ts';
+import { partitionName } from './messages.ts';
+import { computePartition, programOf, runProgram, sparkPrograms } from './programs.ts';
+import { sparkLayers } from './reference.ts';
+import { scenarios, type SparkParams } from './scenarios.ts';
+import { views } from './view.ts';
+
+/** The CPU time for a partition that is read from the store, and for any other partition. */
+const READ_MS = 60;
+const COMPUTE_MS = 20;
+
+function configOf({ workers, cores, capacity, timeoutMs, stragglerMs }: SparkParams): SparkConfig {
+  const nodes = { driver: 'driver', workers: fleet('w', workers) };
+  return { ...nodes, cores, capacity, timeoutMs, stragglerMs };
+}
+
+/** Returns the names of the partitions from which a partition is computed. */
+function parentsOf({ parents, isWide }: Rdd, partition: number): string[] {
+  return parents.flatMap(({ id, partitions }) =>
+    isWide
+      ? Array.from({ length: partitions }, (_, p) => partitionName(id, p))
+      : partitionName(id, partition),
+  );
+}
+
+function workerConfigOf(env: Env, params: SparkParams, monitor: TaskMonitor): SparkWorkerConfig {
+  return {
+    ...configOf(params),
+    costMs: ({ parents }) => (parents.length === 0 ? READ_MS : COMPUTE_MS),
+    compute(rdd, partition, inputs) {
+      const records = computePartition(rdd, partition, inputs, () => env.random.uint32());
+      const name = partitionName(rdd.id, partition);
+      monitor.record({ name, node: env.id, parents: parentsOf(rdd, partition) }, inputs, records);
+      return records;
+    },
+  };
+}
+
+export const spark: Pack = defineSystem({
+  name: 'spark',
+  file: 'systems/spark/system.ts',
+  title: 'Spark',
+  params: {
+    workers: z.int().min(1).max(200).default(3).describe('number of workers'),
+    cores: z.int().min(1).max(64).default(2).describe('number of tasks that a worker runs at once'),
+    capacity: z.int().min(0).default(6).describe("number of partitions in a worker's memory"),
+    timeoutMs: settableMs(200, 400, 'silence after which a worker counts as lost'),
+    stragglerMs: settableMs(1, 600, 'time after which a task gets a second attempt'),
+  },
+  sizes: ['workers'],
+  layers: sparkLayers,
+  contract: { makeSparkDriver: ['collect'], makeSparkWorker: [] },
+  workload: jobWorkload(sparkPrograms),
+  observer: (t) => new TaskMonitor(t),
+  roles: {
+    driver: {
+      nodes: () => ['driver'],
+      start(env, { layers, params }) {
+        const driver = layers.makeSparkDriver(env, configOf(params));
+        serveJobs(env, (job, done) => runProgram(programOf(job), driver, done));
+      },
+      crashes: 'never',
+      isSynchronous: true,
+    },
+    worker: {
+      nodes: ({ workers }) => fleet('w', workers),
+      start(env, { layers, params, observer }) {
+        layers.makeSparkWorker(env, workerConfigOf(env, params, observer));
+      },
+      crashPoints,
+      isSynchronous: true,
+    },
+  },
+  client: (env) => jobClient(env, 'driver'),
+  timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
+  scenarios,
+  measurements: [recovery],
+  bugs,
+  hints: [
+    {
+      checks: ['only lost partitions are computed again'],
+      guarantee: 'a persisted partition is reused until its worker is lost',
+      source: 'Spark §5.1, §5.3',
+      tests: [],
+      questions: [
+        'Does a worker keep the partitions of an RDD whose isPersisted is true?',
+        'Does the driver send a task to the worker that has its input in memory?',
+      ],
+    },
+  ],
+  figures: [figure11],
+  lessons: [lineage],
+  views,
+});

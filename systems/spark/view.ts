@@ -1,0 +1,70 @@
+import {
+  clusterView,
+  type MessagesView,
+  type PackView,
+  taskGraphPanel,
+} from '../../harness/index.ts';
+import type { Fetch, Location, Task, TaskResult } from './messages.ts';
+
+/** Removes the job's ID from the name of an RDD or a partition. */
+const shortName = (name: string): string => name.slice(name.indexOf('/') + 1);
+
+const cluster = clusterView<{ cached: readonly string[]; lost: Location }>({
+  layout: 'groups',
+  groupOf: (id) => (id === 'driver' ? undefined : 'Workers'),
+  background: ['heartbeat'],
+  node({ id, isClient, fields: { cached = [] } }) {
+    if (isClient) return {};
+    if (id === 'driver') return { role: 'scheduler', tone: 'strong' };
+    return { role: `${cached.length} in memory` };
+  },
+  narrate: ({ fields: { lost } }) =>
+    lost && `The driver forgets the tasks, partitions and map outputs of ${lost.worker}.`,
+  playground: {
+    scenario: 'spark/quiet',
+    seed: '1',
+    params: { clients: 1, operations: 2, chaosMs: 5000 },
+  },
+  requests: [
+    { label: 'Run PageRank', intent: { op: 'pagerank', seed: 1, thinkMs: 0 } },
+    { label: 'Run logistic regression', intent: { op: 'regression', seed: 1, thinkMs: 0 } },
+  ],
+  panels: [
+    taskGraphPanel('Lineage'),
+    {
+      kind: 'shards',
+      title: 'Memory',
+      caption: 'persisted partitions; each has only one copy',
+      read: ({ servers }) => ({
+        owners: servers
+          .filter(({ id }) => id !== 'driver')
+          .map(({ id, status, fields: { cached = [] } }) => ({
+            id,
+            shards: (status === 'down' ? [] : cached).map((name) => ({
+              id: shortName(name),
+              detail: name.split('/')[0],
+            })),
+          })),
+      }),
+    },
+  ],
+});
+
+const messageLabels: MessagesView = {
+  kind: 'messages',
+  words: {
+    submit: ({ program }: { program: string }) => program,
+    'submit.reply': () => 'job result',
+    heartbeat: () => 'heartbeat',
+    task({ rdd, partition, location }: Task) {
+      const short = `${shortName(rdd.id)}[${partition}]`;
+      return { short, told: `asks ${location.worker} to compute ${short}` };
+    },
+    result: ({ outcome }: TaskResult) => outcome.status,
+    fetch: ({ mapPartition }: Fetch) => `fetch output ${mapPartition}`,
+    'fetch.reply': ({ records }: { records?: unknown[] }) =>
+      records === undefined ? 'output is gone' : `${records.length} records`,
+  },
+};
+
+export const views: readonly PackView[] = [cluster, messageLabels];
