@@ -100,6 +100,8 @@ export class Cluster {
   /** Id of the fault that isolates each disconnected server. */
   private readonly cuts = new Map<number, string>();
   private cutsMade = 0;
+  /** The servers that take a snapshot at each index, in addition to `snapshotEvery`. */
+  private readonly snapshotPoints = new Map<number, readonly string[]>();
 
   constructor(t: Tester<unknown, RaftLayers>, options: ClusterOptions) {
     const { servers, snapshotEvery = 0, applyMs = 0, snapshotMs = 0, mayRepeat = false } = options;
@@ -193,6 +195,11 @@ export class Cluster {
   restart(i: number): void {
     if (this.crashed.delete(i)) this.t.world.letUp(this.ids[i]!);
     this.connect(i);
+  }
+
+  /** Makes the services of these servers take a snapshot when they apply the entry at `index`. */
+  snapshotAt(index: number, ids: readonly string[]): void {
+    this.snapshotPoints.set(index, ids);
   }
 
   /** Calls {@link Raft.start} on a server in a separate event. Returns undefined if it is down. */
@@ -291,7 +298,10 @@ export class Cluster {
     const { lastApplied } = service;
     if (message.kind === 'command') this.outside.applied(message.index);
     const every = this.snapshotEvery;
-    if (every > 0 && message.kind === 'command' && (lastApplied + 1) % every === 0) {
+    const isDue =
+      (every > 0 && (lastApplied + 1) % every === 0) ||
+      this.snapshotPoints.get(lastApplied)?.includes(env.id) === true;
+    if (message.kind === 'command' && isDue) {
       const snapshot = service.snapshot();
       const save = (): void => raft.snapshot(lastApplied, snapshot);
       if (this.snapshotMs === 0) save();

@@ -142,6 +142,17 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
+    checks: ['a candidate advertises what it has applied'],
+    guarantee:
+      "a server's log ends with an entry that is at least as recent as any that it applied",
+    source: 'Raft §5.3, §7; Figure 13, steps 6 and 7',
+    tests: ['TestSnapshotInstall3D'],
+    questions: [
+      'When may a follower keep the entries that follow an installed snapshot?',
+      'What is lastLogTerm if the snapshot covers the whole log?',
+    ],
+  },
+  {
     checks: ['Match Index'],
     guarantee: 'a leader counts an entry as replicated only if the follower has stored it',
     source: 'Raft §5.3, Figure 2 "matchIndex"',
@@ -251,7 +262,11 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
-    checks: ['all servers agree once the world has healed', 'agreement within 31 s'],
+    checks: [
+      'all servers agree once the world has healed',
+      'agreement within 31 s',
+      'a reconnected server catches up',
+    ],
     guarantee: 'after all faults have ended, every server catches up',
     source: 'Raft §5.3, §5.5, §7',
     tests: ['TestUnreliableAgree3C', 'TestSnapshotInstallCrash3D'],

@@ -16,6 +16,8 @@ import { forgottenTerm } from './scripted/forgotten-term.ts';
 import { forgottenEntry } from './scripted/forgotten-entry.ts';
 import { halves } from './scripted/halves.ts';
 import { manyTerms, oldRequests } from './scripted/many-terms.ts';
+import { endlessElections } from './scripted/endless-elections.ts';
+import { logShapes, snapshotShapes } from './log-shapes/log-shapes.ts';
 import { longLogs } from './scripted/long-logs.ts';
 import { onlySnapshot } from './scripted/only-snapshot.ts';
 import { oldMatches } from './scripted/old-matches.ts';
@@ -73,6 +75,9 @@ const scripted = [
   snapshotOvertaken,
   slowSnapshots,
   slowService,
+  endlessElections,
+  logShapes,
+  snapshotShapes,
 ].map(scriptedScenario);
 
 /** Lab 3: Raft. */
@@ -137,6 +142,9 @@ export const lab3: Pack = {
     { scenario: 'raft/chaos-5', part: '3D', weight: 3 },
     { scenario: 'raft/chaos-5', part: '3D', schedule: 'late-wakes' },
     { scenario: 'raft/hunt-5', part: '3C', set: ['snapshotEvery=0'] },
+    { scenario: 'raft/endless-elections', part: '3A' },
+    { scenario: 'raft/log-shapes', part: '3C', weight: 2 },
+    { scenario: 'raft/snapshot-shapes', part: '3D', weight: 3 },
   ],
   contracts: { makeRaft: ['start', 'getState', 'snapshot', 'handlers'] },
   hints,

@@ -1,0 +1,178 @@
+/**
+ * Steers any Raft from outside. It uses only connections, crashes, `start` and `getState`, so it
+ * depends on neither the implementation's fields nor the names of its messages.
+ */
+import type { Official } from '../assertions.ts';
+import type { Cluster } from '../cluster.ts';
+import type { ObservedMessage } from '../invariants/observed-message.ts';
+import { CandidacyCheck } from './candidacy-check.ts';
+
+const POLL_MS = 10;
+
+/** How long the preferred server gets to win. It cannot win if its log is not up to date. */
+const PREFERENCE_MS = 2500;
+
+/** The limits are three times the course's, because the logs diverge further than in its tests. */
+const ELECTION_LIMIT_MS = 15_000;
+const CATCH_UP_LIMIT_MS = 30_000;
+
+/** A command that is not applied in this time is replaced, since its leader may be deposed. */
+const RETRY_MS = 3000;
+
+/** Number of commands that are submitted without a pause. */
+const BURST = 10;
+
+export class Director {
+  private readonly official: Official;
+  private readonly cluster: Cluster;
+  private readonly candidacies: CandidacyCheck;
+  /** Set while a repair is to be interrupted. */
+  private countdown: { readonly server: number; messages: number } | undefined;
+
+  constructor(official: Official) {
+    this.official = official;
+    this.cluster = official.cluster;
+    this.candidacies = new CandidacyCheck(this.cluster);
+    this.cluster.whenSpoken = (id, message) => this.onMessage(id, message);
+  }
+
+  /** Connects these servers to each other, and isolates every other server. */
+  connectOnly(servers: readonly number[]): void {
+    for (const i of this.cluster.ids.keys()) {
+      if (servers.includes(i)) this.cluster.connect(i);
+      else this.cluster.disconnect(i);
+    }
+  }
+
+  /**
+   * Holds an election among a majority, and returns the winner. At first, the voters can reach only
+   * `preferred`, so no other server can collect enough votes.
+   */
+  async elect(preferred: number, voters: readonly number[]): Promise<number> {
+    const { t, ids } = this.cluster;
+    // A leader of an earlier term still claims to lead. Only a new term counts as an election.
+    const terms = await Promise.all(ids.map((_, i) => this.cluster.state(i)));
+    const after = Math.max(...terms.map((state) => state?.term ?? 0));
+    for (const [i, state] of terms.entries()) if (state?.isLeader === true) await this.reboot(i);
+
+    this.connectOnly([preferred, ...voters]);
+    const groups = voters.map((voter) => [ids[preferred]!, ids[voter]!]);
+    const id = `only ${ids[preferred]} can win at ${t.world.now()}`;
+    t.world.begin({ id, kind: 'partition', groups });
+    const winner = await this.leaderWithin(PREFERENCE_MS, after);
+    t.world.lift(id);
+    if (winner === preferred) t.count('chosen leaders');
+    return winner ?? (await this.leader());
+  }
+
+  /** Crashes a server and restarts it at once. Its connections stay as they are. */
+  async reboot(server: number): Promise<void> {
+    const { cluster } = this;
+    const wasConnected = cluster.isConnected(server);
+    cluster.crash(server);
+    await cluster.t.sleep(1);
+    cluster.restart(server);
+    if (!wasConnected) cluster.disconnect(server);
+    await this.until(() => cluster.server(server) !== undefined, ELECTION_LIMIT_MS);
+  }
+
+  /** Submits commands to a server, and returns the indexes of those that it accepted. */
+  async submit(server: number, commands: number): Promise<number[]> {
+    const { cluster, official } = this;
+    const indexes: number[] = [];
+    const term = (await cluster.state(server))?.term ?? 0;
+    for (let i = 1; i <= commands; i++) {
+      const command = official.command();
+      this.candidacies.submitted(command, term);
+      const started = await cluster.start(server, command);
+      if (started?.isLeader !== true) break;
+      indexes.push(started.index);
+      if (i % BURST === 0) await cluster.t.sleep(POLL_MS);
+    }
+    return indexes;
+  }
+
+  /** Commits one command, and fails the run unless every connected server applies it. */
+  async catchUp(): Promise<void> {
+    const { cluster } = this;
+    const { t } = cluster;
+    const deadline = t.world.now() + CATCH_UP_LIMIT_MS;
+    const appliedBy = (i: number): number => cluster.server(i)?.service.lastApplied ?? 0;
+    const behind = (index: number): number[] =>
+      cluster.connected().filter((i) => appliedBy(i) < index);
+    // An index that is not committed yet, so that the first attempt cannot be skipped.
+    const goal = cluster.chosen.commands.length;
+    let last = goal;
+    while (behind(goal).length > 0 && t.world.now() < deadline) {
+      [last = last] = await this.submit(await this.leader(), 1);
+      await this.until(() => behind(last).length === 0, RETRY_MS);
+    }
+    const [late] = behind(goal);
+    t.expectInTime('a reconnected server catches up', late === undefined, () => ({
+      kind: `s${late} does not catch up`,
+      message:
+        `s${late} was connected to a majority for ${CATCH_UP_LIMIT_MS / 1000} s, but applied ` +
+        `only ${appliedBy(late!)} entries; expected at least ${goal}`,
+    }));
+    t.count('agreements');
+  }
+
+  /** Connects a server, and isolates it again as soon as it has received `messages` requests. */
+  async interruptRepair(server: number, messages: number): Promise<void> {
+    this.countdown = { server, messages };
+    this.cluster.connect(server);
+    if (await this.until(() => this.countdown === undefined, RETRY_MS)) {
+      this.cluster.t.count('interrupted repairs');
+    }
+    this.countdown = undefined;
+    this.cluster.disconnect(server);
+  }
+
+  /** Waits for `ms`, and checks the vote requests of an isolated server in the meantime. */
+  async letCampaign(server: number, ms: number): Promise<void> {
+    await this.cluster.t.sleep(POLL_MS * BURST);
+    await this.candidacies.watch(server);
+    await this.cluster.t.sleep(ms);
+  }
+
+  private onMessage(id: string, message: ObservedMessage): void {
+    const { countdown, cluster } = this;
+    this.candidacies.onMessage(id, message);
+    if (countdown === undefined || id !== cluster.ids[countdown.server]) return;
+    if (message.isOwn || message.reply !== undefined || --countdown.messages > 0) return;
+    this.countdown = undefined;
+    cluster.disconnect(countdown.server);
+  }
+
+  /** Returns the leader of the connected servers, and fails the run if they elect none. */
+  async leader(): Promise<number> {
+    const leader = await this.leaderWithin(ELECTION_LIMIT_MS, 0);
+    this.cluster.t.expectInTime('a leader once the world has healed', leader !== undefined, () => ({
+      kind: 'no leader among the connected servers',
+      message: `a connected majority elected no leader within ${ELECTION_LIMIT_MS / 1000} s`,
+    }));
+    return leader ?? 0;
+  }
+
+  /** Waits for a connected leader of a term above `after`, and returns the latest one. */
+  private async leaderWithin(ms: number, after: number): Promise<number | undefined> {
+    const { cluster } = this;
+    for (let waited = 0; waited < ms; waited += 2 * POLL_MS) {
+      let [leader, latest]: [number | undefined, number] = [undefined, after];
+      for (const i of cluster.connected()) {
+        const state = await cluster.state(i);
+        if (state?.isLeader === true && state.term > latest) [leader, latest] = [i, state.term];
+      }
+      if (leader !== undefined) return leader;
+      await cluster.t.sleep(2 * POLL_MS);
+    }
+    return undefined;
+  }
+
+  private async until(holds: () => boolean, ms: number): Promise<boolean> {
+    for (let waited = 0; waited < ms && !holds(); waited += POLL_MS) {
+      await this.cluster.t.sleep(POLL_MS);
+    }
+    return holds();
+  }
+}
