@@ -154,6 +154,9 @@ describePages('the checker page', (pages) => {
     await page.getByRole('button', { name: 'Check' }).click();
     await page.locator('header', { hasText: 'key not found after it existed' }).waitFor();
     await page.goBack();
+    await page.getByLabel('Model').selectOption('counter');
+    await page.getByRole('button', { name: 'Check' }).click();
+    await page.getByRole('alert').getByText('expected add or read').waitFor();
     expect(await page.getByRole('textbox', { name: 'History' }).inputValue()).toBe(text);
   });
 });

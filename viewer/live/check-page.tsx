@@ -1,5 +1,6 @@
 import { render, type VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { models, transactionModels } from '../../porcupine-ts/index.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { SITE_LINKS } from '../../report/page/site-links.ts';
 import { showPage } from '../app/page.tsx';
@@ -7,7 +8,7 @@ import { HistoryApp } from '../history/history-app.ts';
 import { HistoryData } from '../history/history-data.ts';
 import { HISTORY_PAGE } from '../history/history-page.tsx';
 import { fromBase64, gunzipped } from '../load/gzip.ts';
-import type { Judged } from './check-worker.ts';
+import type { CheckRequest, Judged } from './check-worker.ts';
 
 /** The ID of the element that holds the checker's worker script. */
 export const CHECKER_ID = 'faultlab-checker';
@@ -36,7 +37,7 @@ const EXAMPLE = [
 
 /** Shows a form for a history. The result replaces the form, and the Back button restores it. */
 export function showChecker(root: Element, worker: string): void {
-  let pasted = '';
+  let pasted: CheckRequest = { text: '', model: '' };
   const showForm = (): void => {
     render(null, root);
     root.replaceChildren();
@@ -48,7 +49,7 @@ export function showChecker(root: Element, worker: string): void {
       root,
     );
   };
-  const check = async (now: string): Promise<string | undefined> => {
+  const check = async (now: CheckRequest): Promise<string | undefined> => {
     pasted = now;
     const judged = await checkInWorker(worker, now);
     if ('why' in judged) return judged.why;
@@ -62,7 +63,7 @@ export function showChecker(root: Element, worker: string): void {
   showForm();
 }
 
-async function checkInWorker(worker: string, text: string): Promise<Judged> {
+async function checkInWorker(worker: string, request: CheckRequest): Promise<Judged> {
   const code = await gunzipped(fromBase64(worker));
   const url = URL.createObjectURL(new Blob([code], { type: 'text/javascript' }));
   const thread = new Worker(url);
@@ -70,7 +71,7 @@ async function checkInWorker(worker: string, text: string): Promise<Judged> {
     return await new Promise<Judged>((resolve) => {
       thread.addEventListener('message', ({ data }: MessageEvent<Judged>) => resolve(data));
       thread.addEventListener('error', ({ message }) => resolve({ why: message }));
-      thread.postMessage(text);
+      thread.postMessage(request);
     });
   } finally {
     thread.terminate();
@@ -93,19 +94,39 @@ function SiteBar(): VNode {
 /** The text area becomes unresponsive with larger files. */
 const MAX_FILE_MB = 20;
 
+interface SelectProps {
+  readonly model: string;
+  readonly setModel: (model: string) => void;
+}
+
+function ModelSelect({ model, setModel }: SelectProps): VNode {
+  return (
+    <label>
+      Model:{' '}
+      <select value={model} onChange={({ currentTarget }) => setModel(currentTarget.value)}>
+        <option value="">infer from the history</option>
+        {Object.keys({ ...models, ...transactionModels }).map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
 interface FormProps {
-  readonly first: string;
+  readonly first: CheckRequest;
   /** Checks a history and shows the result. Returns an error message if that is not possible. */
-  readonly check: (text: string) => Promise<string | undefined>;
+  readonly check: (request: CheckRequest) => Promise<string | undefined>;
 }
 
 function Form({ first, check }: FormProps): VNode {
-  const [text, setText] = useState(first);
+  const [text, setText] = useState(first.text);
+  const [model, setModel] = useState(first.model);
   const [problem, setProblem] = useState<string | undefined>(undefined);
   const [isBusy, setBusy] = useState(false);
   const submit = async (): Promise<void> => {
     setBusy(true);
-    setProblem(await check(text));
+    setProblem(await check({ text, model }));
     setBusy(false);
   };
   const load = async (file: File | undefined): Promise<void> => {
@@ -141,6 +162,7 @@ function Form({ first, check }: FormProps): VNode {
         <button type="button" onClick={() => setText(EXAMPLE)}>
           Load an example
         </button>
+        <ModelSelect model={model} setModel={setModel} />
         <label>
           Open a file:{' '}
           <input

@@ -20,12 +20,19 @@ const MAX_TEXT_LENGTH = 400;
 /** The search gives up after this many steps, which takes a few seconds. */
 const MAX_STEPS = 20_000_000;
 
-function checkToPage(text: string): Uint8Array {
+/** A history to check. If `model` is `''`, it is inferred from the history. */
+export interface CheckRequest {
+  readonly text: string;
+  readonly model: string;
+}
+
+function checkToPage({ text, model: chosen }: CheckRequest): Uint8Array {
   const format = formatOf(text);
   // The history of a Faultlab run names its model in the first line.
   const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
   const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
-  const model = builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
+  const model =
+    builtIn.get(chosen) ?? builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
   const parsed = parseAnnotatedHistory(text, format, model);
   const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
   // Assume that a request may be delivered after its client got ErrMaybe, as `check` does.
@@ -43,7 +50,7 @@ function checkToPage(text: string): Uint8Array {
   return encode(MAX_TEXT_LENGTH);
 }
 
-addEventListener('message', ({ data }: MessageEvent<string>) => {
+addEventListener('message', ({ data }: MessageEvent<CheckRequest>) => {
   let reply: Judged;
   try {
     reply = { page: checkToPage(data) };
