@@ -20,9 +20,6 @@ const NOT_FOR_GO = [
   'shardkv/half-moved',
   'shardkv/ctrler-crash',
   'shardkv/dead-destination',
-  // This scenario requires all servers to agree while it delays one follower's messages. A correct
-  // Raft fails it if that follower keeps winning the elections.
-  'raft/late-replies',
 ];
 
 /** Lab 2 keeps its data in memory, so its chaos scenarios are replaced by ones without crashes. */

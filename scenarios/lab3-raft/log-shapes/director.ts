@@ -16,6 +16,9 @@ const PREFERENCE_MS = 2500;
 const ELECTION_LIMIT_MS = 15_000;
 const CATCH_UP_LIMIT_MS = 30_000;
 
+/** Ends a repair that loops. Backing up one entry at a time needs far fewer requests. */
+const CATCH_UP_LIMIT_REQUESTS = 20_000;
+
 /** A command that is not applied in this time is replaced, since its leader may be deposed. */
 const RETRY_MS = 3000;
 
@@ -28,6 +31,9 @@ export class Director {
   private readonly candidacies: CandidacyCheck;
   /** Set while a repair is to be interrupted. */
   private countdown: { readonly server: number; messages: number } | undefined;
+
+  /** Number of requests that servers have received. */
+  private requests = 0;
 
   constructor(official: Official) {
     this.official = official;
@@ -96,23 +102,27 @@ export class Director {
   async catchUp(): Promise<void> {
     const { cluster } = this;
     const { t } = cluster;
-    const deadline = t.world.now() + CATCH_UP_LIMIT_MS;
+    const [startMs, startRequests] = [t.world.now(), this.requests];
+    const isOver = (): boolean =>
+      t.world.now() - startMs >= CATCH_UP_LIMIT_MS ||
+      this.requests - startRequests >= CATCH_UP_LIMIT_REQUESTS;
     const appliedBy = (i: number): number => cluster.server(i)?.service.lastApplied ?? 0;
     const behind = (index: number): number[] =>
       cluster.connected().filter((i) => appliedBy(i) < index);
     // An index that is not committed yet, so that the first attempt cannot be skipped.
     const goal = cluster.chosen.commands.length;
     let last = goal;
-    while (behind(goal).length > 0 && t.world.now() < deadline) {
+    while (behind(goal).length > 0 && !isOver()) {
       [last = last] = await this.submit(await this.leader(), 1);
-      await this.until(() => behind(last).length === 0, RETRY_MS);
+      await this.until(() => behind(last).length === 0 || isOver(), RETRY_MS);
     }
     const [late] = behind(goal);
     t.expectInTime('a reconnected server catches up', late === undefined, () => ({
       kind: `s${late} does not catch up`,
       message:
-        `s${late} was connected to a majority for ${CATCH_UP_LIMIT_MS / 1000} s, but applied ` +
-        `only ${appliedBy(late!)} entries; expected at least ${goal}`,
+        `s${late} is connected to a majority, but has applied only ${appliedBy(late!)} of ` +
+        `${goal} entries after ${Math.round(t.world.now() - startMs)} ms and ` +
+        `${this.requests - startRequests} RPCs`,
     }));
     t.count('agreements');
   }
@@ -128,6 +138,21 @@ export class Director {
     this.cluster.disconnect(server);
   }
 
+  /** Connects a server, and isolates it again as soon as it applies an entry or a snapshot. */
+  async interruptAtFirstApply(server: number): Promise<void> {
+    const { cluster } = this;
+    const { t } = cluster;
+    const applied = (): number => cluster.server(server)?.service.lastApplied ?? 0;
+    const before = applied();
+    // Slow replies keep the leader from sending its next request before the server is isolated.
+    const [id, from] = [`slow replies at ${t.world.now()}`, cluster.ids[server]!];
+    t.world.begin({ id, kind: 'delay', from, extraMs: [2 * POLL_MS, 2 * POLL_MS] });
+    cluster.connect(server);
+    if (await this.until(() => applied() > before, RETRY_MS)) t.count('interrupted repairs');
+    cluster.disconnect(server);
+    t.world.lift(id);
+  }
+
   /** Waits for `ms`, and checks the vote requests of an isolated server in the meantime. */
   async letCampaign(server: number, ms: number): Promise<void> {
     await this.cluster.t.sleep(POLL_MS * BURST);
@@ -138,8 +163,10 @@ export class Director {
   private onMessage(id: string, message: ObservedMessage): void {
     const { countdown, cluster } = this;
     this.candidacies.onMessage(id, message);
+    if (message.isOwn || message.reply !== undefined) return;
+    this.requests++;
     if (countdown === undefined || id !== cluster.ids[countdown.server]) return;
-    if (message.isOwn || message.reply !== undefined || --countdown.messages > 0) return;
+    if (--countdown.messages > 0) return;
     this.countdown = undefined;
     cluster.disconnect(countdown.server);
   }

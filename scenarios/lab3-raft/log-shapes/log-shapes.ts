@@ -54,7 +54,7 @@ class LogShaper {
       let leader = await this.director.elect(preferred!, voters);
       if (round === 0 || this.random.chance(3, 4)) {
         await this.commitEntries(leader);
-        if (this.random.chance(2, 3)) await this.repairAbsentServer();
+        if (this.random.chance(4, 5)) await this.repairAbsentServer();
         leader = await this.director.leader();
       }
       await this.leaveTail(leader);
@@ -103,7 +103,8 @@ class LogShaper {
       return director.catchUp();
     }
     // The server may have a higher term. If so, it first causes an election.
-    await director.interruptRepair(server, random.between(1, MAX_REPAIR_MESSAGES));
+    if (random.chance(1, 2)) await director.interruptAtFirstApply(server);
+    else await director.interruptRepair(server, random.between(1, MAX_REPAIR_MESSAGES));
     if (random.chance(1, 3)) await director.reboot(server);
     await director.letCampaign(server, CAMPAIGN_MS);
   }

@@ -32,8 +32,11 @@ export const lateReplies: ScriptedTest = {
     for (const i of others) cluster.connect(i);
     await official.agree(3);
     for (const i of [follower, first]) cluster.connect(i);
-    await official.agree();
+    // If the follower becomes the leader, it cannot reach `first`, and the case cannot be built.
+    await official.agree(size - 1);
     const second = await official.checkOneLeader();
+    if (second === follower) return;
+    await official.agree(size - 1);
     const rest = ids.filter((_, i) => i !== first);
     t.world.begin({ id: 'ahead', kind: 'clock', node: ids[first]!, driftPpm: DRIFT_PPM });
     t.world.begin({ id: 'behind', kind: 'clock', node: rest, driftPpm: -DRIFT_PPM });
