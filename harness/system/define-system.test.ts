@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { z } from 'zod';
 import type { Env } from '../../sim/index.ts';
 import { overSeeds, runScenario } from '../../testing/index.ts';
 import { fleet } from '../define/fleet.ts';
@@ -210,6 +211,8 @@ test.each([
   [{ role: {} }, 'a system has no "role"'],
   [{ client: undefined }, '"client" is missing'],
   [{ workload: stringWorkload }, '"workload" must be of type object'],
+  [{ params: { clients: z.int().default(1) } }, 'params: "clients" already exists'],
+  [{ params: { depth: z.int() } }, 'params: "depth" needs a valid default'],
   [{ roles: {} }, '"roles" is empty'],
   [{ roles: { server: { nodes: () => [] } } }, 'roles.server: "start" is missing'],
   [{ roles: { server: idleRole('some') } }, 'roles.server: "crashes" is "some"'],

@@ -47,8 +47,19 @@ export function defineSystem<
 >(definition: SystemDefinition<Own, W, C, L, O, E>): Pack {
   const system = definition as unknown as AnyDefinition;
   rejectIf(system, definitionProblem(system, PACK_FIELDS));
-  const fields = { ...system.params, ...system.workload.params, ...phaseFields };
-  const params = withDefaults(z.object(fields) as ParamsSchema, system.defaults ?? {});
+  const shared = { ...system.workload.params, ...phaseFields };
+  const clash = Object.keys(system.params ?? {}).find((name) => name in shared);
+  rejectIf(
+    system,
+    clash !== undefined && `params: "${clash}" already exists. Change it with "defaults"`,
+  );
+  const schema = z.object({ ...system.params, ...shared }) as ParamsSchema;
+  const params = withDefaults(schema, system.defaults ?? {});
+  const [unset] = params.safeParse({}).error?.issues ?? [];
+  rejectIf(
+    system,
+    unset !== undefined && `params: "${unset.path.join('.')}" needs a valid default`,
+  );
   rejectIf(system, timeoutsProblem(system.timeouts(params.parse({}) as unknown as Phases)));
   return definePack({
     ...(packFieldsOf(system) as Partial<PackDefinition>),

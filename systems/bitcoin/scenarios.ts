@@ -74,6 +74,9 @@ export const scenarios: readonly BitcoinScenario[] = [
     description: 'random faults, conflicting payments, and a miner that publishes invalid blocks',
     atLeast: { 'under faults': 2, 'abandoned blocks': 1 },
   },
+  // A payment takes several blocks, so these faults need more wallets to hit enough payments.
+  { name: 'bitcoin/near-timeouts', defaults: { clients: 8 } },
+  { name: 'bitcoin/delay-then-cut', defaults: { clients: 8 } },
   {
     name: 'bitcoin/quiet',
     description:

@@ -69,6 +69,9 @@ const deepFork: BlockstackScenario = {
 
 export const scenarios: readonly BlockstackScenario[] = [
   { name: 'blockstack/chaos', atLeast: { 'under faults': 1 } },
+  // An operation takes many blocks, so these faults need more users to hit enough operations.
+  { name: 'blockstack/near-timeouts', defaults: { clients: 12, operations: 4 } },
+  { name: 'blockstack/delay-then-cut', defaults: { clients: 12, operations: 4 } },
   {
     name: 'blockstack/quiet',
     description: 'a user registers a name through the relay, without any faults',
