@@ -26,8 +26,7 @@ function memoryScenario(
     name,
     test,
     stricter,
-    description:
-      `${clerks} clerks put once each; the heap may grow by ${bytesPerClerk} B per clerk`,
+    description: `${clerks} clerks put once each; the heap may grow by ${bytesPerClerk} B each`,
     params: z.object({
       rules: rulesField,
       clerks: z.int().min(1).default(clerks).describe('number of clerks'),

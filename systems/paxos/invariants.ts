@@ -173,8 +173,7 @@ const onlyDoneForgotten: Invariant = {
       const before = mins.get(node) ?? 0;
       mins.set(node, min);
       if (min < before) {
-        const message =
-          `${node} had forgotten the instances below ` + `${before}, but now only below ${min}`;
+        const message = `${node} had forgotten instances below ${before}, now only below ${min}`;
         return { message, kind: `${node} had forgotten all below ${before}, then below ${min}` };
       }
       const behind = servers.find((id) => (done.get(id) ?? -1) < min - 1);

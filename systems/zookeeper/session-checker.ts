@@ -127,9 +127,8 @@ class SessionChecker implements ClientListener {
     });
     sequentialNodes.push({ zxid, path });
     this.t.expect('sequential nodes are numbered in order', other === undefined, () => {
-      return (
-        `${this.client} has created ${path} in entry ` + `${zxid}, out of order with ${other!.path}`
-      );
+      const created = `${this.client} has created ${path} in entry ${zxid}`;
+      return `${created}, out of order with ${other!.path}`;
     });
   }
 

@@ -93,8 +93,7 @@ async function appendOrGet(t: Judge, env: Env, clerk: KvClerk, appended: Appende
   const isThere = count === 0 || value.includes(tokenOf(id, count - 1));
   t.expect("a get holds the client's own last append", isThere, () => ({
     kind: `${id} appended ${tokenOf(id, count - 1)}, and does not read it`,
-    message:
-      `${id} appended ${tokenOf(id, count - 1)}, but its next get did not return that append`,
+    message: `${id} appended ${tokenOf(id, count - 1)}, but its next get did not return it`,
   }));
 }
 
