@@ -77,9 +77,7 @@ export const fourLevels: Lesson = {
         'Every operation takes 1 ms. But c0 wrote the question ' +
         'and then missed the note, while c2 ' +
         'wrote the note and then missed the question. Neither write can have been first.',
-      highlight: [
-        { panel: 'Replicas', ids: ['question', 'note'], note: 'each side lacks one write' },
-      ],
+      highlight: [{ panel: 'Replicas', ids: ['question', 'note'], note: 'neither side has both' }],
     },
     {
       act: 'Eventual',
