@@ -4,14 +4,20 @@ import type { AuroraEvent } from './contract.ts';
 /** Passes the storage nodes' records to the view, and counts recoveries. */
 export class AuroraObserver {
   private readonly t: Tester<unknown, unknown>;
+  private epoch = 0;
 
   constructor(t: Tester<unknown, unknown>) {
     this.t = t;
   }
 
   onEvent(event: AuroraEvent, { node }: EventSource): void {
-    if (event.type === 'stored') this.t.reveal('segment', node, () => event.segment);
-    if (event.type === 'recovered') this.t.count('recoveries');
+    if (event.type !== 'stored') return;
+    this.t.reveal('segment', node, () => event.segment);
+    // Truncations are counted instead of `recovered` events, which a writer need not report.
+    const epoch = event.segment.truncation?.epoch ?? 0;
+    if (epoch <= this.epoch) return;
+    this.epoch = epoch;
+    this.t.count('recoveries');
   }
 }
 

@@ -55,6 +55,7 @@ export class Chunkserver {
       apply: (mutation: Mutation) => this.onApply(mutation),
     });
     env.receive({ data: () => {} });
+    env.show({ version: Object.values(this.store.versions).at(-1) });
     this.sendHeartbeat();
   }
 

@@ -1,10 +1,12 @@
 import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts';
 import type { GfsEvent } from './contract.ts';
+import type { Master } from './master.ts';
 
-/** Passes the replicas' contents to the view, and counts version changes. */
+/** Passes the replicas' contents to the view. */
 export class GfsObserver {
+  /** Every incarnation of the master so far. */
+  readonly masters: Master[] = [];
   private readonly t: Tester<unknown, unknown>;
-  private readonly versions = new Map<string, number>();
 
   constructor(t: Tester<unknown, unknown>) {
     this.t = t;
@@ -12,13 +14,10 @@ export class GfsObserver {
 
   onEvent(event: GfsEvent, { node }: EventSource): void {
     this.t.reveal('replicas', '', () => ({ ...event, node }));
-    if (event.version <= (this.versions.get(event.chunk) ?? 0)) return;
-    this.versions.set(event.chunk, event.version);
-    this.t.count('chunk versions');
   }
 }
 
-export const mutationsAreOrdered: EventInvariant<GfsEvent> = {
+export const mutationsAreOrdered: EventInvariant<GfsEvent, GfsObserver> = {
   name: "replicas follow the primary's order",
   needs: ['stored'],
   start() {

@@ -51,6 +51,8 @@ export interface Chunk {
 
 /** The master: the namespace, chunk versions, leases and re-replication. */
 export class Master {
+  /** The number of chunk versions that this incarnation has made current. */
+  versionCount: number = 0;
   protected readonly env: Env;
   protected readonly settings: GfsSettings;
   protected readonly log: WriteAheadLog<LogRecord>;
@@ -200,6 +202,7 @@ export class Master {
       replicas = [...kept, ...copied].toSorted();
       if (isConfirmed && copied.length === added.length) {
         await this.commit({ type: 'current', ...next });
+        this.versionCount++;
         for (const id of replicas) chunk.holders.set(id, next.version);
         chunk.lease = { replicas, grantedAt: this.env.monotonic() };
         return this.env.show({ primary: replicas[0], version: next.version, chunk: handle });

@@ -38,7 +38,9 @@ export const gfs: Pack = defineSystem({
   roles: {
     master: {
       nodes: () => ['master'],
-      start: (env, { layers, params }) => void layers.makeGfsMaster(env, settingsOf(params)),
+      start(env, { layers, params, observer }) {
+        observer.masters.push(layers.makeGfsMaster(env, settingsOf(params)));
+      },
       crashPoints: ['master:before-log', 'master:after-version'],
     },
     chunkserver: {
@@ -50,6 +52,9 @@ export const gfs: Pack = defineSystem({
   },
   client: (env, { layers, params }) => layers.makeGfsClient(env, settingsOf(params)),
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, unreachable: 360 }),
+  count(t, { observer }) {
+    for (const master of observer.masters) t.count('chunk versions', master.versionCount);
+  },
   scenarios,
   measurements: [...measurements, mapReduceOnGfs],
   bugs,
