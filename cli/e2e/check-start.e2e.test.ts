@@ -48,12 +48,13 @@ test('check loads the checker and its output code, but not the simulator', () =>
   expect(loaded).toContain('porcupine-ts/check.ts');
   const packages = loaded.flatMap((url) => /^node_modules\/([^/]+)/.exec(url)?.[1] ?? []);
   expect([...new Set(packages)].toSorted()).toEqual(['commander', 'picocolors']);
-  // The help needs a few small modules: world choices, trace levels, topics and the ShiViz pattern.
+  // The help needs a few small modules, such as the world choices and the names of the systems.
   const heavy = loaded.filter((url) => /^(sim|kvsrv|raft|harness|report|scenarios)\//.test(url));
   expect(heavy.toSorted()).toEqual([
     'harness/define/version.ts',
     'harness/define/world-choices.ts',
     'harness/files/file-error.ts',
+    'harness/files/node-package-file.ts',
     'harness/files/node-read-text.ts',
     'harness/judge/check-history.ts',
     'harness/judge/history-messages.ts',
@@ -67,6 +68,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'report/shell-word.ts',
     'report/text/fold.ts',
     'report/text/run.ts',
+    'scenarios/node-system-names.ts',
     'sim/trace/level.ts',
     'sim/trace/topic.ts',
   ]);
