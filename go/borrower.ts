@@ -9,7 +9,10 @@ const UNDEFINED_NAME = /^(.+\.go):\d+:\d+: undefined: (?:(\w+)\.)?(\w+)/gm;
 const UNDEFINED_MEMBER =
   /^(.+\.go):\d+:\d+: .*\(type \*?(?:(\w+|"[^"]*")\.)?(\w+) has no field or method (\w+)/gm;
 
-/** Matches the error for a type that lacks a method of an interface, with the same groups. */
+/**
+ * Matches the error for a type that lacks a method of an interface. Captures the file, the package,
+ * the type and the method.
+ */
 const MISSING_METHOD =
   /^(.+\.go):\d+:\d+: .* \*?(?:(\w+|"[^"]*")\.)?(\w+) does not implement .*missing method (\w+)/gm;
 

@@ -18,7 +18,10 @@ import { decodeUtf8, utf8 } from './text.ts';
 export const SINGLE_STORE_ONLY =
   'controllers in Go store their configurations on a single server. Use --set store=single';
 
-/** Starts the outcome of a put if an older clerk's Put is broken. See shims/versions/clerk.go. */
+/**
+ * The prefix of a put's outcome if the Put of a clerk from an edition up to 2024 is broken. See
+ * shims/versions/clerk.go.
+ */
 const PUT_FAILED = 'failed: ';
 
 /** Records whether a controller of the run has stored the first configuration. */
@@ -110,7 +113,8 @@ class Client {
         await this.ask('changeConfigTo', id, JSON.stringify(config));
         if (choosesOwners) return { err: 'OK' };
         const outcome = inferOutcome(config, await query());
-        // A controller that has lost against another one may stay passive. The course replaces it.
+        // Initialize the controller again after a failed change. A controller that has lost against
+        // another one may stay passive, and the course's tests would replace it.
         if (outcome.err !== 'OK') isInitialized = false;
         return outcome;
       },

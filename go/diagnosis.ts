@@ -59,7 +59,7 @@ export function diagnose(run: FailedRun): string[] {
   const involved = new Set([...named, ...chain.map(({ node }) => node)]);
   const blocked = lines.filter(({ text }) => /^at \S+: .* has not returned for /.test(text));
   const repeated = isTimeout || isClientCrash(run) ? repeatedCalls(run, lines) : [];
-  // If nothing happened in time, there is no chain of causes. The last changes are the best lead.
+  // After a timeout there may be no chain of causes, so fall back to the last state changes.
   const needsFallback = isTimeout && blocked.length + repeated.length === 0;
   const causes = needsFallback
     ? lastChanges(lines, named)
@@ -116,8 +116,9 @@ function namedNodes({ reason = '', where = '' }: RunResult, lines: readonly Line
 }
 
 /**
- * Selects the last changes on the causal chain. A named server that is not on the chain adds its
- * last change of the state that the check is about, such as the other of two leaders taking office.
+ * Selects the last state changes on the causal chain. If the failure names a server that is not on
+ * the chain, also selects that server's last change of the checked state. An example is the moment
+ * at which the other of two leaders was elected.
  */
 function sourceLines(
   { check = '' }: RunResult,

@@ -36,7 +36,7 @@ export interface Observations {
   readonly usedLocks: ReadonlySet<string>;
 }
 
-/** Thrown if no field matches. The message completes "because ...". */
+/** Thrown if no field matches. The message is a clause that is printed after the word "because". */
 export class NoMatchingField extends Error {}
 
 /** The names that solutions commonly use, matched against the last part of a name in lower case. */

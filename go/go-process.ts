@@ -69,7 +69,10 @@ export class GoProcess implements LockWatcher {
   methods: readonly string[] = [];
   /** The memory layout of the program's Raft. Undefined if it has none yet. */
   shape: Shape | undefined = undefined;
-  /** Called at the end of each entry. */
+  /**
+   * Called at the end of each entry, which is a call into the program that lasts until all its
+   * goroutines are blocked.
+   */
   afterEntry: (() => void) | undefined = undefined;
   /** See {@link LockWatcher}. */
   changed: LockWatcher['changed'] = undefined;
@@ -91,11 +94,14 @@ export class GoProcess implements LockWatcher {
    */
   private offsetNs: number;
   /**
-   * The number of entries so far. It is added to the wall clock, because programs use timestamps as
-   * unique IDs.
+   * The number of calls into the program so far. It is added to the wall clock, because programs
+   * use timestamps as unique IDs.
    */
   private entries = 0;
-  /** The program's view of the outside. Its clocks are updated at the start of each entry. */
+  /**
+   * The clocks and I/O that the program sees. The clocks are updated before each call into the
+   * program.
+   */
   private readonly host: Writable<InstanceHost>;
   private switchSeed: number;
   private isSwitching = false;
@@ -123,7 +129,8 @@ export class GoProcess implements LockWatcher {
         try {
           this.changed?.(lock);
         } catch (error) {
-          // Throwing here would turn the violation into a panic inside the program.
+          // Store the violation for later, because throwing here would cause a panic in the
+          // program.
           this.violation = { error };
         }
       },
@@ -163,7 +170,10 @@ export class GoProcess implements LockWatcher {
     if (this.methods.length === 0) throw this.blockedCall('make', STUCK_MS);
   }
 
-  /** Returns the program's memory. Its contents are consistent only between entries. */
+  /**
+   * Returns the program's memory. Its contents are consistent only while the program is not
+   * running.
+   */
   readonly memory = (): Memory => this.program.memory();
 
   watch(at: number): void {
@@ -224,7 +234,7 @@ export class GoProcess implements LockWatcher {
     this.enter(TO.request, id, isPlain ? 1 : 0, [method, content]);
   }
 
-  /** Terminates the process. It ignores all later entries. */
+  /** Terminates the process. Later calls into the program are ignored. */
   end(): void {
     if (this.hasExited) return;
     this.hasExited = true;
@@ -275,7 +285,7 @@ export class GoProcess implements LockWatcher {
     this.isSwitching = isSwitching;
   }
 
-  /** Applies the effects of the entry that has just ended. */
+  /** Applies the messages, saves and other effects that the program queued while it was running. */
   private applyEffects(): void {
     if (this.violation !== undefined) throw this.violation.error;
     if (this.system !== undefined) this.executeFileCalls(this.system);

@@ -40,7 +40,7 @@ export function instrument(source: string, hostPackage: string): string {
   ];
   const imports = [
     calls.length > 0 ? `; import faultlab "${hostPackage}"` : '',
-    // The simulated machine has no time zone files, so the program must embed them.
+    // Embed the time zone database if it is needed, because the simulated machine has none.
     code.includes('time.LoadLocation(') ? '; import _ "time/tzdata"' : '',
   ];
   const insertions: Insertion[] = [[endOf(clause), imports.join('')], ...calls];

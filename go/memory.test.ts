@@ -27,7 +27,7 @@ test('reads a log behind a pointer, and its start index from its first entry', (
   expect(lengthOf(memory, log)).toBe(2);
   expect(intAt(memory, fields.get('log[0].Index')!)).toBe(5);
   expect(intAt(memory, entry[1]!, entryAt(memory, log, 1))).toBe(3);
-  // It may be replaced by another.
+  // Point to a different struct. The field must be read from the new one.
   write(120, 0, 140, 1, 1);
   write(140, 9, 4);
   write(8, 120);
@@ -37,7 +37,8 @@ test('reads a log behind a pointer, and its start index from its first entry', (
 test('reads a struct command by the type in its interface', () => {
   const memory = Buffer.alloc(200) as Buffer & Memory;
   const [op, text] = [71, 72];
-  // An interface at 8 leads to a struct at 40: a number, and another interface, of a string.
+  // An interface at address 8 points to a struct at 40, which holds a number and an interface with
+  // a string.
   memory.writeInt32LE(op, 8);
   memory.writeInt32LE(40, 16);
   memory.writeBigInt64LE(-3n, 40);

@@ -6,8 +6,8 @@ export interface Field {
   readonly kind: 'int' | 'bool' | 'string' | 'any' | 'list' | 'lock';
   readonly at: number;
   /**
-   * The pointers that lead to the field's struct: the address of the first, then the offset of each
-   * next one in its target.
+   * The pointers to follow to reach the field's struct. The first element is an address. Each later
+   * element is the offset of a pointer within the previous pointer's target.
    */
   readonly via?: readonly number[];
   readonly size: number;
@@ -56,7 +56,7 @@ export function placeOf(memory: Memory, { at, via }: Field): number {
 }
 
 export function intAt(memory: Memory, field: Field, from: number = 0): number {
-  // Terms and indexes always fit into 31 bits.
+  // Read only the low bits, because terms and indexes always fit into 31 bits.
   return lowBitsAt(memory, from + placeOf(memory, field), field.size);
 }
 

@@ -3,7 +3,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 
-/** Every edit of a solution adds a program of about 5 MB, so unused programs are deleted. */
+/**
+ * Cached programs that are unused for this many days are deleted, because every edit of a solution
+ * adds a program of about 5 MB.
+ */
 const MAX_UNUSED_DAYS = 14;
 const DAY_MS = 86_400_000;
 

@@ -93,8 +93,8 @@ const FRAME_HEADER_BYTES = 16;
 const EPOCH_S = 1_767_225_600;
 
 /**
- * Within one entry the wall clock advances by 1 µs per this many loop iterations, so that a long
- * computation does not take zero time. Prints and short debugging loops do not move the clock.
+ * While the program runs, its wall clock advances by 1 µs per this many loop iterations, so that a
+ * long computation does not take zero time. Prints and short debugging loops do not move the clock.
  */
 const ITERATIONS_PER_MICROSECOND = 8192;
 
@@ -227,7 +227,9 @@ export class Instance {
     return frames;
   }
 
-  /** Sets the seed for extra goroutine switches in the following entries. 0 turns them off. */
+  /**
+   * Sets the seed for extra goroutine switches in later calls into the program. 0 turns them off.
+   */
   setSwitchSeed(seed: number): void {
     this.memory().writeUInt32LE(seed, this.mailbox + MAILBOX.switchSeed);
   }

@@ -95,10 +95,16 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
   },
 };
 
-/** Until 2024, clerks retried until they knew the outcome of an operation. */
+/**
+ * Probes for ErrMaybe, which solutions up to 2024 never hit, because their clerks retry until they
+ * know the outcome of an operation.
+ */
 const MAYBE_PROBES = ['a put answered ErrMaybe'];
 
-/** Faultlab cannot observe the requests that a controller written in Go sends to the groups. */
+/**
+ * Probes that a Go controller never hits, because Faultlab cannot observe the requests that it
+ * sends to the groups.
+ */
 const CTRLER_PROBES = ['freezing', 'installing', 'deleting'].map(
   (step) => `a controller crashed while ${step}`,
 );

@@ -21,8 +21,8 @@ export function createGoLoader(watch: WatchInvariants): CodeLoader {
 }
 
 /**
- * Does a folder hold a module in Go, as the course's repository does? Until 2020 that had no
- * go.mod.
+ * Returns true if a folder or its `src` subfolder holds a Go module. Also recognizes the course's
+ * layout up to 2020, which had no go.mod.
  */
 export function isGoModule(folder: string): boolean {
   return [folder, `${folder}/src`].some((place) =>

@@ -63,7 +63,7 @@ export function findModules(given: string): LabModule[] {
 
 /** Returns the {@link LabModule.root} of each module that {@link findModules} finds. */
 export function findRoots(given: string): string[] {
-  // A build overlay names files by their real paths.
+  // Resolve symbolic links, because a build overlay names files by their real paths.
   const start = realpathSync(given);
   const src = path.join(start, 'src');
   if (isRoot(src)) return [src];

@@ -30,14 +30,17 @@ export interface OverlayBuild {
 export async function buildWithOverlay(build: OverlayBuild): Promise<string | undefined> {
   const errors = await runBuild(build, true);
   if (errors?.includes('GOPROXY=off') !== true) return errors;
-  // Go wants every required module to be downloaded, even one that only an unrelated test imports
-  // or that an editor has added. Most labs import none of them.
+  // Retry without the requirements in go.mod. Go wants every required module to be downloaded, even
+  // one that only an unrelated test imports, and most labs import none of them.
   const retried = await runBuild(build, false);
   if (retried?.includes('GOPROXY=off') !== true) return retried;
   return explainMissingPackages(errors, build.module);
 }
 
-/** Go tries to download a package that is missing from the module itself, which hides the cause. */
+/**
+ * Rewrites Go's errors about a package that is missing from the module itself. Go tries to download
+ * such a package, which hides the cause.
+ */
 function explainMissingPackages(errors: string, { name }: LabModule): string {
   return errors.replace(
     /cannot find module providing package (\S+): .*/g,
@@ -91,7 +94,10 @@ function copyModFiles({ modFolder, name }: LabModule, workFolder: string): strin
   return modFile;
 }
 
-/** The compiler names the overlay's copies, by a relative path if that is shorter. */
+/**
+ * Replaces the paths of the overlay's temporary copies in compiler messages with the original
+ * paths. The compiler prints a relative path if that is shorter.
+ */
 function withOriginalPaths(
   messages: string,
   root: string,

@@ -30,7 +30,8 @@ func Heap() (used, marked uint64)
 `,
   },
   {
-    // A normal write waits for a callback, so other goroutines would run during each print.
+    // Make prints synchronous. A normal write waits for a callback, so other goroutines would run
+    // during each print.
     file: 'syscall/fs_js.go',
     edits: [
       [
@@ -44,7 +45,7 @@ func Heap() (used, marked uint64)
 	}
 `,
       ],
-      // Go rejects O_SYNC in WebAssembly. Every simulated write is durable anyway.
+      // Accept O_SYNC, which Go rejects in WebAssembly. Every simulated write is durable anyway.
       ['openmode&O_SYNC != 0', 'false'],
     ],
   },
@@ -123,7 +124,8 @@ func Listen(network, address string) (Listener, error) {
     ],
   },
   {
-    // Most goroutines of a lab encode a message, and would have to grow their stack to do so.
+    // Start goroutines with a larger stack. Most goroutines of a lab encode a message, and would
+    // otherwise have to grow their stack to do so.
     file: 'runtime/stack.go',
     edits: [['StackSize uint32 = fixedStack', 'StackSize uint32 = 4 * fixedStack']],
   },
@@ -138,7 +140,8 @@ const SCHEDULER_PATCHES: readonly Patch[] = [
     edits: [['pp.schedtick%61 == 0', 'false']],
   },
   {
-    // The scavenger returns memory to the system. Its timers would become simulator events.
+    // Disable the scavenger, which returns memory to the system. Its timers would become simulator
+    // events.
     file: 'runtime/mgcscavenge.go',
     edits: [
       ['func (s *scavengerState) wake() {\n', 'func (s *scavengerState) wake() {\n\treturn\n'],

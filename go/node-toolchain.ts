@@ -37,7 +37,8 @@ export const NATIVE_TARGET: GoVariables = {
 const BUILD_SETTINGS: GoVariables = {
   CGO_ENABLED: '0',
   GO111MODULE: 'on',
-  // Version control stamping runs git, which fails in a repository that another user owns.
+  // Turn off version control stamping. It runs git, which fails in a repository that another user
+  // owns.
   GOFLAGS: '-buildvcs=false',
   GOPROXY: 'off',
   GOTOOLCHAIN: 'local',
@@ -58,8 +59,8 @@ export async function runGo(
   variables: GoVariables = WASM_TARGET,
   signal?: AbortSignal,
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  // Go prefers PWD to the real working directory. If PWD contains a symbolic link, the paths of an
-  // overlay do not match.
+  // Set PWD explicitly, because Go prefers it to the real working directory. If an inherited PWD
+  // contained a symbolic link, the paths of an overlay would not match.
   const PWD = path.resolve(cwd);
   const env = { ...process.env, ...BUILD_SETTINGS, ...buildCache, PWD, ...variables };
   return await execute('go', args, { cwd, env, signal, maxBuffer: 1 << 26 });

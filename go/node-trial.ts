@@ -23,15 +23,24 @@ interface InvariantWatch {
 /** The values of a server's fields by name. The value of a slice is its length. */
 export type FieldValues = ReadonlyMap<string, number | string>;
 
-/** Thrown when a trial run cannot continue. The message completes "because ...". */
+/**
+ * Thrown when a trial run cannot continue. The message is a clause that is printed after the word
+ * "because".
+ */
 export class TrialFailure extends Error {}
 
 const SERVERS = ['s0', 's1', 's2'];
 
-/** Commands differ from their indexes, so that a field cannot match by coincidence. */
+/**
+ * The value of the first command. Commands differ from their indexes, so that a field cannot match
+ * by coincidence.
+ */
 const FIRST_COMMAND = 1001;
 
-/** More commands than a new leader appends, even if it has to retry its own. */
+/**
+ * The number of commands to give an isolated leader. It exceeds the number that the new leader
+ * appends, even with retries.
+ */
 const OVERWRITTEN_COMMANDS = 20;
 
 const POLL_MS = 50;

@@ -64,7 +64,8 @@ export class GoRaftView implements RaftView {
   readonly beforeCuts = (check: () => void): void => {
     this.check = check;
     this.program.lockWatcher.changed = (lock) => {
-      // Some other lock may be acquired in the middle of an update, if Raft does not use a mutex.
+      // Read the state only if Raft uses a mutex. Otherwise the acquired lock is unrelated, and
+      // Raft may be in the middle of an update.
       if (this.locks.length > 0) this.refresh(lock);
     };
   };

@@ -20,7 +20,7 @@ export function watchRetries(env: Pick<Env, 'id' | 'monotonic'>, servers: readon
       `${env.id} has called ${method} on ${id} ${streak.calls} times in ` +
         `${Math.round(elapsedMs / 1000)} s without a reply, and has not tried another server`,
     );
-    // The JavaScript stack says nothing about the Go code.
+    // Drop the JavaScript stack, because it says nothing about the Go code.
     error.stack = error.message;
     throw error;
   };

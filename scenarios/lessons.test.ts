@@ -50,7 +50,9 @@ function hasShown({ report }: SpecOutcome, { node, fields, byMs }: Shown): boole
   return false;
 }
 
-/** Returns true if the thing that a highlight points at exists at the end of a step. */
+/**
+ * Returns true if the highlighted node, message or panel item exists at the end of a lesson step.
+ */
 function exists(highlight: Highlight, { report, cluster }: ViewedRun, step: LessonStep): boolean {
   if ('node' in highlight) return cluster.nodes.some(({ id }) => id === highlight.node);
   const [fromMs, untilMs] = step.windowMs ?? [0, Infinity];

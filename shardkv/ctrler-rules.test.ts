@@ -45,7 +45,7 @@ describe('a configuration that a controller wants to install', () => {
     const later = both(config(5), config(5));
 
     expect(ctrlerRules.claim(wanted, later, true)).toEqual({ err: 'ErrMaybe' });
-    // If the current configuration has the same number, the outcome is known.
+    // If another configuration with the same number is current, the put has certainly failed.
     const other = both(config(3, 2), config(3, 2));
     expect(ctrlerRules.claim(wanted, other, true)).toMatchObject({ err: 'ErrTaken' });
   });

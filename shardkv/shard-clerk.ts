@@ -17,9 +17,10 @@ const PAUSE_MS = 30;
 /** The shard clerk's protocol rules. Tests override one of them to inject a bug. */
 export interface ShardClerkRules extends ClerkRules {
   /**
-   * Returns the number of attempts that may have been executed, when the clerk leaves a group.
-   * @param before the count from earlier groups
-   * @param here the count from the group that it is leaving
+   * Returns how many attempts of the current put may have been executed by any group so far. Called
+   * when the clerk stops trying one group.
+   * @param before the number of such attempts at earlier groups
+   * @param here the number of such attempts at the group that the clerk is leaving
    */
   carriedOver(before: number, here: number): number;
 }

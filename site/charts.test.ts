@@ -11,7 +11,7 @@ import { measuredFigures } from './node-figures.ts';
 
 const FOLDER = packageFile('docs/charts');
 const PAGE = packageFile('docs/figures.md');
-/** Everything in the page after this heading is generated. */
+/** The heading in the docs page after which all content is generated. */
 const HEADING = '## All figures\n';
 const ADVICE = 'run "UPDATE_DOCS=1 npx vitest run site/charts.test.ts"';
 

@@ -7,9 +7,12 @@ import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { FIRST_SYSTEM } from './layout.ts';
 
-/** The page and the core script with the simulator and the checker, which every visitor loads. */
+/**
+ * The size limit for the page and the core script (simulator and checker), which every visitor
+ * loads.
+ */
 const MAX_FIRST_DOWNLOAD = 220_000;
-/** The script of one system, including the protocols that it builds on. */
+/** The size limit for the script of one system, including the protocols that it builds on. */
 const MAX_SYSTEM = 70_000;
 
 const { page, scripts } = playgroundFiles('Playground', FIRST_SYSTEM);

@@ -33,7 +33,7 @@ test('faultlab/testing can be imported and generates plans', () => {
     const [plan] = fc.sample(plans(scenario), 1);
     const { verdict } = await overSeeds(scenario, { seeds: 3 });
     console.log(plan.scenario, verdict);`;
-  // Write the file inside the package, so that it can import the package by name.
+  // Run the program in the package's folder, so that it can import the package by name.
   const { stdout, status } = node(root, '--input-type=module', '--eval', program);
 
   expect({ stdout, status }).toEqual({ stdout: 'kv/chaos pass\n', status: 0 });

@@ -11,7 +11,7 @@ import { pictured, type Judging } from './testing/histories.ts';
 import { problemsIn, RULES } from './testing/node-axe.ts';
 import { describePages, type Look } from './testing/node-pages.ts';
 
-/** A line of a history: who, when, what, and what came of it. */
+/** One operation of a history: its client, call and return times, type, key and further values. */
 type Line = readonly [
   client: string,
   call: number,
@@ -95,7 +95,7 @@ describePages('the page of a history', (pages) => {
     await press(page, 'Space');
     await page.getByRole('button', { name: 'Pause' }).waitFor();
     await expect.poll(() => where(page)).toContain('step 3 of 3');
-    // Slowly, so that its beginning can be seen.
+    // Lower the playback speed, so that the test can observe the first steps.
     await press(page, ',', ',', ',');
     await page.getByRole('button', { name: 'Play' }).click();
     await expect.poll(() => where(page)).toContain('step 0 of 3');
@@ -112,7 +112,7 @@ describePages('the page of a history', (pages) => {
     const stuck = page.getByRole('region', { name: 'Operations that cannot come next' });
     expect(await stuck.innerText()).toMatch(/After 3 operations the state is "7", version 2/);
     expect(await stuck.innerText()).toContain('bob get("apples") -> "10", version 1, OK');
-    // Away from it, and back by key and by the words above.
+    // Leave the violation, then return to it with the keyboard and through the text above.
     await press(page, 'Home', '0');
     expect(await where(page)).toContain('step 0');
     await press(page, 'v');

@@ -14,7 +14,7 @@ import { gzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
 import { build } from 'vite';
 
-// Tests also run this build, and must not leave a development build in dist/.
+// Force a production build, because tests also run this script and write to dist/.
 process.env.NODE_ENV = 'production';
 const folder = import.meta.dirname;
 const [out = ''] = process.argv.slice(2);
@@ -68,10 +68,10 @@ const omitUnusedCode = {
   name: 'omit-unused-code',
   enforce: 'pre',
   load(id) {
-    // Zod includes its messages in fifty languages.
+    // Leave out Zod's translations, which cover fifty languages.
     if (/zod[\\/]v4[\\/]locales[\\/]index\.js$/.test(id))
       return `export { default as en } from './en.js';`;
-    // Only the `grade` command prints a lab's hints.
+    // Leave out the labs' hints, because only the `grade` command prints them.
     if (/scenarios[\\/][^\\/]+[\\/]hints\.ts$/.test(id)) return 'export const hints = [];';
     return undefined;
   },

@@ -74,7 +74,10 @@ function endpointNames(code: string): Insertion[] {
   }));
 }
 
-/** The tester is never preempted, so that its own races cannot fail a correct solution. */
+/**
+ * Finds the lock statements that get a hook. The tester is never preempted, so that its own races
+ * cannot fail a correct solution.
+ */
 function lockStatements(code: string, role: SourceRole): Insertion[] {
   const hook = role === 'solution' ? 'FaultlabMaybePreempt' : 'FaultlabTick';
   // A lock operation can also be the first clause of a `for` or `if`, where no statement may go.

@@ -62,7 +62,10 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
   return { compileErrors: errors.replace(/^(#|go: (downloading|finding|found)) .*\n/gm, '') };
 }
 
-/** A clean tester imports the course's module name, which the student may have changed. */
+/**
+ * Renames the module in a file's imports. An unmodified tester imports the course's module name,
+ * which the student may have changed.
+ */
 function renameModule(source: string, from: string, to: string): string {
   return replaceImportPaths(source, (imported) =>
     imported.startsWith(`${from}/`) ? to + imported.slice(from.length) : imported,

@@ -95,11 +95,14 @@ export function rejectTemporaryFolder(error: unknown): never {
   );
 }
 
-/** The user's variables are passed on, because solutions read them to turn on their logging. */
+/**
+ * Returns the environment of a test process. It includes the user's variables, because solutions
+ * read them to turn on their logging.
+ */
 function environmentOf({ test, seed, timeoutMs, isStress }: TestRun): NodeJS.ProcessEnv {
   return {
     ...process.env,
-    // Tests often start alike. With the name in the seed, they still explore different runs.
+    // Include the test's name in the seed, so that tests that start alike get different schedules.
     FAULTLAB_SEED: `${test.name} ${seed}`,
     FAULTLAB_TIMEOUT_MS: String(timeoutMs),
     FAULTLAB_MAX_WORK_MS: String(MAX_WORK_MS),

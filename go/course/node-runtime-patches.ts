@@ -17,7 +17,7 @@ const PATCHES: readonly Patch[] = [
   {
     file: 'runtime/proc.go',
     edits: [
-      // The system monitor preempts goroutines by real time.
+      // Do not start the system monitor, because it preempts goroutines by real time.
       ['newm(sysmon, nil, -1)', ''],
       ['\tgcenable()\n', '\tgcenable(); faultlabStart()\n'],
       ['tryWakeP := findRunnable()', 'tryWakeP := faultlabFindRunnable()'],
@@ -55,14 +55,15 @@ const PATCHES: readonly Patch[] = [
       atStartOf('rand', 'return faultlabMapRand()'),
     ],
   },
-  // The course's tester calls GOMAXPROCS(4).
+  // Ignore calls of GOMAXPROCS, which the course's tester sets to 4.
   { file: 'runtime/debug.go', edits: [atStartOf('GOMAXPROCS', 'n = 0')] },
-  // The scavenger's timers would change the order of the program's timers that expire together.
+  // Disable the scavenger, which returns memory to the system. Its timers would change the order of
+  // the program's timers that expire together.
   {
     file: 'runtime/mgcscavenge.go',
     edits: [atStartOf(String.raw`\(s \*scavengerState\) wake`, 'return')],
   },
-  // The faketime build tag puts a binary header before each write to stdout and stderr.
+  // Omit the binary header that the faketime build tag puts before each write to stdout and stderr.
   { file: 'runtime/time_fake.go', edits: [['if !(fd == 1 || fd == 2) {', 'if true {']] },
   ...['math/rand/rand.go', 'math/rand/v2/rand.go'].map((file): Patch => ({
     file,
@@ -103,7 +104,8 @@ func init() { Reader = faultlabReader{} }
       ],
     ],
   },
-  // The tester of 2025 catches Ctrl-C. Signals arrive in real time, on a thread of their own.
+  // Ignore signal handlers, such as the one for Ctrl-C in the tester of 2025, because signals
+  // arrive in real time on a thread of their own.
   { file: 'os/signal/signal.go', edits: [atStartOf('Notify', 'return')] },
   {
     file: 'testing/testing.go',

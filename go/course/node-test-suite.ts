@@ -21,15 +21,18 @@ export interface TestSuite {
 /** One `Test...` function. */
 export interface CourseTest {
   readonly name: string;
-  /** The folder of its package, for example `kvraft1/rsm`. */
+  /** The folder of the test's package, for example `kvraft1/rsm`. */
   readonly folder: string;
-  /** The number of its lab, as the module's edition counts. */
+  /**
+   * The test's lab number in the course year that the student's code was written for. For example,
+   * Raft is lab 2 until 2023 and lab 3 since 2024.
+   */
   readonly lab: number;
-  /** The part of the lab, as the module's edition names it, for example `2C`. */
+  /** The part of the lab, as it was named in that course year, for example `2C`. */
   readonly part: string;
-  /** False if the package that it tests is still the course's skeleton. */
+  /** False if the tested package is still the course's skeleton. */
   readonly isStarted: boolean;
-  /** True if it is in a file that the student added next to the course's test file. */
+  /** True if the test is in a file that the student added next to the course's test file. */
   readonly isStudentTest: boolean;
 }
 

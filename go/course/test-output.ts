@@ -13,11 +13,11 @@ export interface Frame {
 /** Goroutines that are blocked in the same way at the same place. */
 export interface BlockedGoroutines {
   readonly count: number;
-  /** Go's name for what they wait for, for example `chan send`. */
+  /** Go's name for what the goroutines wait for, for example `chan send`. */
   readonly reason: string;
-  /** The longest wait among them, in ms of virtual time. */
+  /** The longest wait of any of the goroutines, in ms of virtual time. */
   readonly waitedMs: number;
-  /** Their calls within the student's code, innermost first. */
+  /** The goroutines' calls within the student's code, innermost first. */
   readonly stack: readonly Frame[];
 }
 
@@ -86,7 +86,8 @@ function reportedFailure(output: string, context: OutputContext): Failure | unde
     status: 'failed',
     reason: failureMessage(output.slice(0, report.index), ownStack),
     stack: framesIn(ownStack, context),
-    // A blocked send alone is normal: a crashed server's applier has lost its receiver.
+    // Report blocked goroutines only if one waits for a lock. A blocked send alone is normal,
+    // because a crashed server's applier has lost its receiver.
     blocked: blocked.some(isWaitingForLock) ? blocked : [],
     virtualMs: Number(report[1]),
   };

@@ -3,9 +3,10 @@ import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 
 /**
- * Builds weaker versions of a part, in which only some operations keep their results.
+ * Builds weaker versions of one part (partition) of a history. In a weaker version, only some
+ * operations keep their results.
  *
- * The other operations cannot simply be deleted, because something may have read what they wrote.
+ * The other operations cannot simply be deleted, because a read may have observed what they wrote.
  * Instead they are **relaxed** into pending operations, which may take effect at any time after
  * their call, or never. This includes reads and rejected writes, because only their results show
  * that they changed nothing. Only operations called after the last kept result are omitted, because

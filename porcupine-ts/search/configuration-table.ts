@@ -19,8 +19,10 @@ const NONE = 0;
 export type AddOutcome = 'added' | 'present' | 'full';
 
 /**
- * The set of visited configurations (front, state, mask), stored as a chained hash table in one
- * integer array. Comparison is exact, so a hash collision cannot cause a wrong verdict.
+ * The set of configurations that the search has visited, stored as a chained hash table in one
+ * integer array. A configuration is a model state and a set of linearized operations, which
+ * `Prefix` encodes as a number (`front`) and a bit mask. Comparison is exact, so a hash collision
+ * cannot cause a wrong verdict.
  *
  * Configuration A **dominates** B if they differ only in pending operations, and B has used all
  * that A has. Any completion of B also completes A, so B can be skipped. This is safe even while A

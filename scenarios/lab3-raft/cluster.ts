@@ -140,7 +140,8 @@ export class Cluster {
   }
 
   /**
-   * Returns the leader of the latest term, according to the servers' views or else `getState()`.
+   * Returns the leader of the latest term. Uses the state that servers expose through `view()`, and
+   * falls back to the results of `getState()` if no view shows a leader.
    */
   leader(): string | undefined {
     const present = [...this.ids.keys()].flatMap((i) => this.server(i) ?? []);
@@ -276,8 +277,8 @@ export class Cluster {
   }
 
   /**
-   * Returns a server's persister. A server that may reject a damaged disk gets a stub, because the
-   * server must be the first to read the disk.
+   * Returns a server's persister. If a supervised Raft manages its own disk, returns a stub that
+   * does not read Raft's state, so that the Raft itself is the first to detect any disk damage.
    */
   private persisterOf(env: Env): Persister {
     const { supervisor, storage, t } = this;

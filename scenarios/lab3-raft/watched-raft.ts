@@ -11,7 +11,10 @@ export interface Watchers {
   readonly outside?: BlackBoxJudge | undefined;
   /** Called with every message that a server sends or receives. */
   readonly heard?: ((id: string, message: ObservedMessage) => void) | undefined;
-  /** Whether to use the servers' views. If false, all servers are black boxes. Default: true. */
+  /**
+   * Whether to check the internal state that servers expose through `view()`. If false, all servers
+   * are checked as black boxes. Default: true.
+   */
   readonly looksInside?: boolean | undefined;
 }
 

@@ -152,7 +152,10 @@ export class StateMachineJudge {
     };
   }
 
-  /** Takes a snapshot after index `last`, and checks that it is due and that it is a string. */
+  /**
+   * Takes a snapshot after index `last`. Checks that Raft's state is large enough to justify a
+   * snapshot, and that the snapshot is a string.
+   */
   private checkedSnapshot(
     node: string,
     { persister, maxRaftState }: RsmHost,

@@ -57,8 +57,8 @@ const changes: GroveScenario = {
     });
     return {
       disk: 'lossy',
-      // A client that only reads keeps using the old servers, because only a failed write would
-      // make it look up the new ones.
+      // Include a read-only client. It keeps using the old servers after a reconfiguration, because
+      // only a failed write would make it look up the new servers.
       clients: groveWorkload.drawClients(stream, params, { hasReader: true }),
       faults: [
         { id: 'twice', kind: 'duplicate', atMs: 0, ppm: 500_000, laterMs: [1, 200] },

@@ -14,7 +14,7 @@ interface Call {
 /** A running function. It yields a future to get its value, or a number to work for so many ms. */
 type Steps = Generator<Future | number, Value, Value>;
 
-/** The services of the machine on which a function runs. */
+/** Lets a running task spend virtual time on computation and draw random numbers. */
 export interface Machine {
   work(ms: number, done: () => void): void;
   random(): number;

@@ -242,7 +242,10 @@ export class Coordinator {
     this.env.setTimer(this.config.repeatMs, () => this.watchLeadership());
   }
 
-  /** Starts a new term, which aborts all transactions without a record, and finishes the others. */
+  /**
+   * Takes over as the coordinator in a new term. This aborts all transactions without a commit
+   * record, and announces the commit of the unfinished transactions that have one.
+   */
   private takeOver(): void {
     this.replica.submit({ op: 'begin life' }, (term) => {
       if (typeof term !== 'number') return;

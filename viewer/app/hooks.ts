@@ -21,7 +21,7 @@ export function useValues<T extends object>(store: Store<T>, read: () => readonl
       before = now;
       if (!isSame) redraw((n) => n + 1);
     };
-    // The store may have changed between the first render and this subscription.
+    // Check once now, because the store may have changed since the first render.
     follow();
     return store.listen(follow);
   }, [store]);

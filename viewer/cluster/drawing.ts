@@ -53,12 +53,12 @@ export function buttonProps(label: string, activate: (target: Element) => void):
     role: 'button',
     tabindex: 0,
     'aria-label': label,
-    // A moving target may have left the pointer by the time a click would be complete.
+    // Act on the press, because a moving target may have left the pointer before the release.
     onPointerDown: (event: PointerEvent) => {
       event.preventDefault();
       activate(event.currentTarget as Element);
     },
-    // Assistive technology sends a click without any pointer event.
+    // Also handle clicks, because assistive technology sends them without any pointer event.
     onClick: (event: MouseEvent) => {
       if (event.detail === 0) activate(event.currentTarget as Element);
     },

@@ -13,7 +13,10 @@ export function isAtFailure({ scene, record, isAtEnd }: Player): boolean {
   return data.about.result.verdict !== 'pass' && (isAtEnd || record >= (violation ?? Infinity));
 }
 
-/** Returns the ring of each node that is highlighted or takes part in the violation. */
+/**
+ * Returns the kind of ring to draw around each node that is highlighted or is part of the
+ * violation.
+ */
 export function ringsOf(player: Player): Map<string, Ring> {
   const rings = new Map<string, Ring>();
   if (isAtFailure(player)) {
@@ -47,7 +50,10 @@ export function visibleMessages({ scene, state }: Player): VisibleMessage[] {
   return [...visible.values()];
 }
 
-/** Returns the last messages on each link that match a highlight. Routine ones are a fallback. */
+/**
+ * Returns the last messages on each link that match a highlight. Routine messages, such as
+ * heartbeats, are used only if no other message matches.
+ */
 function pinnedMessages(
   { messages, model }: Scene,
   { message: type, from, to, note }: MessageHighlight,

@@ -25,7 +25,7 @@ export interface Place extends Point {
 export interface Placeable {
   readonly id: string;
   readonly group?: string | undefined;
-  /** The position in a chain. */
+  /** The server's position in a replication chain, if it is in one. */
   readonly place?: number | undefined;
 }
 
@@ -99,7 +99,8 @@ function arrangeServers(
   }
   const groups = [...groupBy(inside, ({ group }) => group!)];
   const columns = layout === 'regions' ? groups.length : columnsFor(groups.length, rest);
-  // A single group below other servers is a row, so that no member hides another from them.
+  // Lay out a single group below other servers as a row, so that no member blocks the links from
+  // those servers to another member.
   const isRow = groups.length === 1 && outside.length > 0 && inside.length <= 5;
   const isFlat = isRow || groups.every(([, members]) => members.length === 1);
   const cells = grid(groups.length, columns, rest, isFlat ? 200 : layout === 'regions' ? 600 : 400);

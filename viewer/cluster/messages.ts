@@ -16,9 +16,12 @@ export interface DrawnMessage {
   /** True for routine traffic, such as heartbeats and their replies. */
   readonly isBackground: boolean;
   readonly fate: Fate;
-  /** The record in which the message was sent. */
+  /** The index of the trace record in which the message was sent. */
   readonly sent: number;
-  /** The record in which it arrived or was lost, or -1 if neither happened. */
+  /**
+   * The index of the trace record in which the message arrived or was lost, or -1 if neither
+   * happened.
+   */
   readonly ended: number;
 }
 

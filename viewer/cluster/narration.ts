@@ -45,7 +45,7 @@ export function narrationOf(
   add(storySentences(model, drawn));
   add(operationSentences(model, drawn));
   add(messageSentences(model, messages), true);
-  // Several faults that start together have the same sentence.
+  // Remove repeated sentences, which occur when several faults start together.
   return [...notes.values()]
     .toSorted((a, b) => a.record - b.record)
     .filter((note, i, all) => note.isMinor || note.text !== all[i - 1]?.text);

@@ -6,13 +6,13 @@ import type { Note } from './narration.ts';
 /** The minimum time for which a message is on screen, in seconds of playback. */
 const FLIGHT_S = 1.1;
 const BACKGROUND_FLIGHT_S = 0.25;
-/** The time that is left for reading after a sentence appears. */
+/** The reading time after a sentence appears, in seconds of playback. */
 const READING_S = 0.3;
-/** Idle time plays at a speed at which the whole run would take this long. */
+/** Idle time plays at the speed at which the whole run would take this many seconds. */
 const IDLE_RUN_S = 14;
 /** The lowest speed for idle time, in seconds of playback per second of virtual time. */
 const MAX_IDLE_SLOWDOWN = 400;
-/** The maximum time that one idle gap takes. */
+/** The maximum duration of one idle gap, in seconds of playback. */
 const MAX_GAP_S = 1.4;
 
 /**
@@ -57,12 +57,12 @@ export class Pacing {
     return this.positions[record] ?? this.length;
   }
 
-  /** Returns the last record that has happened at a position. */
+  /** Returns the last trace record that has happened at a playback position. */
   recordAt(position: number): number {
     return Math.max(0, lowerBound(this.positions, position + 1e-9) - 1);
   }
 
-  /** Returns the virtual time at a position, in µs. */
+  /** Returns the virtual time at a playback position, in µs. */
   timeAt(position: number): number {
     const { fromUs, untilUs, from, until } = this.gapAfter(this.recordAt(position));
     const share = until > from ? Math.min(1, Math.max(0, (position - from) / (until - from))) : 0;
@@ -84,7 +84,7 @@ export class Pacing {
     return from + Math.min(FLIGHT_S * 0.45, (until - from) * 0.9);
   }
 
-  /** Returns the positions between which a message is drawn. */
+  /** Returns the playback positions between which a message is drawn. */
   spanOf(message: DrawnMessage): readonly [from: number, until: number] {
     const from = this.positionOf(message.sent);
     // A reply never arrives if its caller has crashed or given up.

@@ -72,7 +72,10 @@ export class Player {
     return this.store.get();
   }
 
-  /** Computed on first use, so that the timeline of a large run does not wait for it. */
+  /**
+   * The run, prepared for the cluster view. It is computed on first use, so that the timeline of a
+   * large run does not wait for it.
+   */
   get scene(): Scene {
     const { model } = this.app;
     if (this.cachedScene?.model !== model) this.cachedScene = new Scene(model);
@@ -103,8 +106,9 @@ export class Player {
   }
 
   /**
-   * Shows another run.
-   * @param sameUntilUs the time up to which it equals the current run. If set, the cursor stays
+   * Replaces the displayed run.
+   * @param sameUntilUs the time up to which the new run equals the current one. If set, the cursor
+   *   is not reset.
    */
   replace(model: RunModel, sameUntilUs: number | undefined): void {
     const us = sameUntilUs === undefined ? 0 : this.cursorUs;

@@ -26,7 +26,10 @@ export interface Axes {
   readonly returnAt: Int32Array;
   /** Number of calls and returns. */
   readonly count: number;
-  /** Returns the position of a timestamp, which is fractional if it lies between two events. */
+  /**
+   * Returns a timestamp's position in the sorted list of calls and returns. The position is
+   * fractional if the timestamp lies between two of them.
+   */
   positionOf(stamp: number): number;
 }
 
@@ -71,7 +74,10 @@ export function moved(unit: number, from: Axis, to: Axis): number {
   return unitAt(to, positionIn(from.events, unit));
 }
 
-/** Returns the coordinate of a position, which may lie between two events. */
+/**
+ * Returns the axis coordinate of a position in the sorted list of calls and returns. The position
+ * may be fractional.
+ */
 export function unitAt({ events, bounds }: Axis, position: number): number {
   if (events.length === 0) return 0;
   const last = events.length - 1;

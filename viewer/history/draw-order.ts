@@ -3,19 +3,29 @@ import { xOf } from '../canvas/frame.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { barsIn, type Scene } from './scene.ts';
 
-/** If more pins than this are visible, they are drawn as one vertical line per pixel. */
+/**
+ * If more linearization points than this are visible, they are drawn as one vertical line per
+ * pixel.
+ */
 const EACH_MAX = 900;
-/** The minimum distance between pins for drawing their heads, and for their numbers, in px. */
+/**
+ * The minimum distance between linearization point markers (pins) at which their heads are drawn,
+ * and at which their numbers are drawn, in px.
+ */
 const HEAD_ROOM_PX = 9;
 const NUMBER_ROOM_PX = 30;
 const RADIUS = 3.5;
 
-/** Draws a pin where each operation takes effect, and a line that connects the pins in order. */
+/**
+ * Draws a marker (a pin) at each operation's linearization point, and a line that connects the
+ * markers in order.
+ */
 export function drawOrder(scene: Scene): void {
   const { shown, window, rows } = scene;
   if (shown === undefined) return;
   const { points } = shown;
-  // Include one more pin on each side, so that the line continues past the edges.
+  // Include one linearization point beyond each edge of the window, so that the connecting line
+  // continues past the edges.
   const first = Math.max(0, lowerBound(points, window.fromUs) - 1);
   const end = Math.min(points.length, lowerBound(points, window.untilUs) + 1);
   if (end <= first) return;
@@ -26,7 +36,10 @@ export function drawOrder(scene: Scene): void {
 
 type YOf = (operation: number) => number;
 
-/** Returns a function that gives the y coordinate of a pin's head, at the top of its bar. */
+/**
+ * Returns a function that gives the y coordinate of an operation's linearization point marker,
+ * which is at the top of the operation's bar.
+ */
 function heightsOf(scene: Scene, rows: readonly HistoryRow[]): YOf {
   const tops = new Map(rows.map((row) => [row.key, barsIn(scene, row).top]));
   const { data } = scene;
@@ -70,7 +83,10 @@ function drawEach(scene: Scene, first: number, end: number, yOf: YOf): void {
   }
 }
 
-/** Draws one pin. Its head is filled if the operation has taken effect at the current step. */
+/**
+ * Draws the marker of one linearization point. Its head is filled if the operation has taken effect
+ * at the current step.
+ */
 function drawInstant(scene: Scene, place: number, x: number, y: number, room: number): void {
   const { context, palette, state } = scene;
   const isDone = place < state.step;
@@ -97,7 +113,9 @@ function drawInstant(scene: Scene, place: number, x: number, y: number, room: nu
   context.fillText(String(place + 1), x + RADIUS + 3, y + 3);
 }
 
-/** Draws, for each pixel column, a line across all rows that have a pin in that column. */
+/**
+ * Draws, for each pixel column, a line across all rows with a linearization point in that column.
+ */
 function drawDense(scene: Scene, first: number, end: number, yOf: YOf): void {
   const { context, palette, shown, state } = scene;
   const { points, order } = shown!;

@@ -39,7 +39,7 @@ const read = (
 const appOf = (history: readonly Register[], judging: Judging = {}): HistoryApp =>
   new HistoryApp(readBack(registerModel, history, judging));
 
-/** Legal, of several keys and with operations that never return. */
+/** Returns an app for a random linearizable history with several keys and pending operations. */
 const randomApp = (seed: number): HistoryApp => {
   const workload = versionedKv({ keys: 3, values: 5 }, 'strict');
   const options = { operations: 80, clients: 5, pendingPercent: 5 };
@@ -164,7 +164,7 @@ describe('steps', () => {
     const { fromUs, untilUs } = app.state.window;
     const point = app.shown!.points.at(-1)!;
     expect([point >= fromUs, point <= untilUs]).toEqual([true, true]);
-    // Before the first step there is no moment.
+    // Before the first step, the cursor has no time.
     app.goTo(0);
     expect(Object.values(app.state.window).every(Number.isFinite)).toBe(true);
     expect(app.state.window.fromUs).toBeLessThanOrEqual(app.shown!.points[0]!);

@@ -11,9 +11,12 @@ import { foundIn } from './search.ts';
 /** The view state of a history page. */
 export interface HistoryState extends AppState {
   readonly axis: AxisKind;
-  /** The part whose linearization is shown, or -1 if the history has no operations. */
+  /**
+   * The partition (usually one key) whose linearization is shown, or -1 if the history has no
+   * operations.
+   */
   readonly part: number;
-  /** True if only the operations of that part are shown. */
+  /** True if only the operations of the selected partition are shown. */
   readonly isOnly: boolean;
   /** The index of the shown linearization among those of the part. */
   readonly order: number;
@@ -26,9 +29,9 @@ export interface HistoryState extends AppState {
 /** The shown linearization, and the points at which its operations take effect. */
 export interface Shown {
   readonly order: Order;
-  /** The one-based place of each operation in the order, or 0 if it is not in the order. */
+  /** Each operation's one-based position in the linearization, or 0 if it is not in it. */
   readonly placeOf: Uint32Array;
-  /** The axis coordinate of each place in the order. */
+  /** The axis coordinate of each linearization point, in order. */
   readonly points: Float64Array;
 }
 
@@ -184,7 +187,10 @@ export class HistoryApp extends App<HistoryRow> {
     this.goTo(this.last);
   }
 
-  /** Selects an operation, and shows its part and, if possible, an order that contains it. */
+  /**
+   * Selects an operation, and shows its partition and, if possible, a linearization that contains
+   * the operation.
+   */
   select(operation: number): void {
     const part = this.data.partOf[operation];
     if (part === undefined) return;
@@ -197,7 +203,7 @@ export class HistoryApp extends App<HistoryRow> {
     const other = has(order) ? order : orders.findIndex((_, i) => has(i));
     this.store.set({ part, order: Math.max(0, other < 0 ? order : other), tab: 'Steps' });
     const place = this.shown?.placeOf[operation] ?? 0;
-    // If the operation is in no order, show the end of the current order.
+    // If no linearization contains the operation, show the end of the current linearization.
     this.store.set({ selected: operation, step: place > 0 ? place : this.last });
     this.revealOperation(operation);
   }
@@ -284,7 +290,7 @@ export class HistoryApp extends App<HistoryRow> {
     if (operation >= 0) this.showOperations([operation], operation);
   }
 
-  /** Zooms to show the operations. If they are far apart, shows only `most`, the main one. */
+  /** Zooms to show the operations. If they are far apart, shows only the main operation, `most`. */
   private showOperations(operations: readonly number[], most: number): void {
     const { axis, data } = this;
     const endOf = (operation: number): number =>
@@ -292,7 +298,7 @@ export class HistoryApp extends App<HistoryRow> {
         ? (axis.from[operation] as number)
         : (axis.until[operation] as number);
     const { fromUs, untilUs } = axis.bounds;
-    // The average width of a few operations, which is enough to give some context.
+    // Estimate the length of a window that shows `AROUND` operations at the average density.
     const usual = Math.min(1, AROUND / Math.max(1, this.shownCount())) * (untilUs - fromUs);
     const from = Math.min(...operations.map((operation) => axis.from[operation] as number));
     const until = Math.max(...operations.map(endOf));

@@ -35,7 +35,7 @@ describe('the page of a history', () => {
         { operations: 30, clients: 4, pendingPercent: 10 },
         random,
       );
-      // The search, within few steps: some parts stay undecided.
+      // Give the search only a few steps, so that some partitions stay undecided.
       const options = { algorithm: 'search', maxSteps: seed % 3 === 0 ? 20 : 10_000 } as const;
       const { bytes, info } = pictured(versionedKvModel, history, options);
       verdicts.add(info.verdict);
@@ -76,7 +76,10 @@ describe('the page of a history', () => {
   });
 });
 
-/** Operations have other numbers in the page: it is their lines that are compared. */
+/**
+ * Compares a page's data with the checker's result. Operations are matched by line number, because
+ * the page numbers them differently.
+ */
 function expectSame(data: HistoryData, info: ReturnType<typeof pictured>['info']): void {
   const { operations, parts } = info;
   const lineOf = (operation: number): number => data.line[operation] as number;

@@ -13,9 +13,15 @@ import { unpackStamps } from '../../report/page/packed-stamps.ts';
 /** A complete or partial linearization. */
 export interface Order {
   readonly operations: Uint32Array;
-  /** Returns the state after the operation at a place, or '' if the page omits that state. */
+  /**
+   * Returns the model's state after the operation at index `place` of this linearization, or '' if
+   * the page does not store that state.
+   */
   readonly stateAfter: (place: number) => string;
-  /** The operations that real time allows next, but whose results are illegal there. */
+  /**
+   * The operations that could come next according to their call and return times, but whose results
+   * the model rejects at the end of this linearization.
+   */
   readonly stuck: readonly number[];
 }
 

@@ -48,7 +48,10 @@ function placeText(axis: Axis, unit: number): string {
     .replace(/\.$/, '');
 }
 
-/** Describes an operation's place in the shown order. Returns '' if no order is shown. */
+/**
+ * Describes an operation's position in the displayed linearization. Returns '' if none is
+ * displayed.
+ */
 export function placeWords(app: HistoryApp, operation: number): string {
   const { data, shown, state } = app;
   const part = data.partOf[operation] as number;
@@ -77,7 +80,7 @@ function stateWords({ data, shown, state }: HistoryApp, operation: number): stri
     : [`state before: ${before}`, `after: ${after}`];
 }
 
-/** Returns the state after a step of the shown order. */
+/** Returns the model's state after a step of the displayed linearization. */
 export function stateAt({ data, shown, state }: HistoryApp, step: number): string {
   return step === 0 ? data.firstStateOf(state.part) : (shown?.order.stateAfter(step - 1) ?? '');
 }

@@ -2,9 +2,9 @@ import type { Axis } from '../time/axis.ts';
 import { unitAt, type Axes } from './axes.ts';
 
 /**
- * Chooses an instant for each operation of an order, as an ascending fractional position. Each
- * instant is within its operation's interval, and is as early as the order allows. Instants between
- * the same two events are spaced evenly.
+ * Chooses a linearization point for each operation of a linearization, as a fractional position in
+ * the sorted list of calls and returns. Each point is within its operation's interval, and is as
+ * early as the order allows. Points between the same two events are spaced evenly.
  */
 export function instantsOf(order: Uint32Array, { callAt }: Axes): Float64Array {
   const gaps = new Int32Array(order.length);

@@ -52,7 +52,7 @@ export function roleOf(scene: Scene, operation: number): Role {
   return calmRole(data, shown, state, operation);
 }
 
-/** Returns an operation's role without the highlights of a violation. */
+/** Returns how an operation is drawn if the highlights of a violation are ignored. */
 export function calmRole(
   data: HistoryData,
   shown: Shown | undefined,

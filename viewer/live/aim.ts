@@ -45,7 +45,10 @@ export function plainUs(diagram: DiagramFrame, x: number): number {
   return Math.round(us / step) * step;
 }
 
-/** Aims at a record's node just after the record, and at the message that it sends or delivers. */
+/**
+ * Returns the menu target for a trace record: its node just after the record, and the message that
+ * the record sends or delivers.
+ */
 export function aimAt({ data, flights }: RunModel, record: number): Aim {
   const us = (data.timeUs[record] as number) + 1;
   const node = data.string(data.node[record] as number);

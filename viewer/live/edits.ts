@@ -44,8 +44,9 @@ export function withoutFault(spec: RunSpec, id: string): RunSpec {
 }
 
 /**
- * Prepares to edit one fault of a run. If a move created that fault, all moves that start or end
- * faults are first converted to edits, because a move's fault cannot be changed on its own.
+ * Prepares to edit one fault of a run. A fault that was created by a move (a user action in the
+ * cluster view) cannot be changed on its own. In that case, all moves that start or end faults are
+ * first converted to edits of the plan.
  * @param faults the faults of the run's plan
  * @returns an equivalent spec, and the fault's ID in it
  */
@@ -65,12 +66,12 @@ export function editable(
   return result;
 }
 
-/** Sets the fate of one message. */
+/** Overrides how the network treats one message, for example by dropping or delaying it. */
 export function withMessage(spec: RunSpec, message: MessageOverride): RunSpec {
   return withEdits(spec, { messages: [...otherMessages(spec, message), message] });
 }
 
-/** Restores the original fate of one message. */
+/** Removes the override of one message, so that the network treats it as in the original run. */
 export function withoutMessage(spec: RunSpec, message: MessageOverride): RunSpec {
   return withEdits(spec, { messages: otherMessages(spec, message) });
 }

@@ -1,5 +1,5 @@
 import { config } from 'zod';
 
-// Zod compiles its validators with `eval`, which the page's policy forbids. Import this module
-// before any schema is created.
+// Stop Zod from compiling its validators with `eval`, which the page's content security policy
+// forbids. Import this module before any schema is created.
 config({ jitless: true });

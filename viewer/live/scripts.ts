@@ -20,7 +20,10 @@ export async function loadScript(name: string, { scripts }: PlaygroundConfig): P
   return new TextDecoder().decode(await gunzipped(fromBase64(base64)));
 }
 
-/** Uses a script element, because browsers do not let a page on disk call `fetch`. */
+/**
+ * Downloads a script through a script element, because browsers do not let a page on disk call
+ * `fetch`.
+ */
 async function download(name: string, url: string): Promise<string> {
   Object.assign(globalThis, { [SCRIPT_CALLBACK]: delivered.set.bind(delivered) });
   const element = Object.assign(document.createElement('script'), { src: url });

@@ -18,7 +18,10 @@ interface Run {
 
 /** The maximum number of steps in an explanation. */
 const MAX_STEPS = 6;
-/** The maximum number of messages from the causal chain, and of other messages about its keys. */
+/**
+ * The maximum number of messages to list from the causal chain. The same limit applies to other
+ * messages about the same keys.
+ */
 const MAX_MESSAGES = 3;
 /** The maximum number of story lines from the causal chain. */
 const MAX_LINES = 2;

@@ -33,7 +33,7 @@ interface Run {
   readonly faults: readonly FaultSpan[];
 }
 
-/** A shrunk run rarely has more faults than this, so all of its faults are listed. */
+/** The maximum number of faults to list. A shrunk run rarely has more. */
 const MAX_FAULTS = 8;
 const MAX_OPERATIONS = 4;
 
@@ -83,7 +83,7 @@ export function failureOf(violation: number, run: Run): Failure {
   };
 }
 
-/** Returns the faults that started before a record, including the mishaps of single messages. */
+/** Returns the faults that started before a trace record, including faults of single messages. */
 function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
   const untilUs = data.timeUs[record] ?? 0;
   const causes = faults
@@ -100,7 +100,7 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     const [from, to] = [data.string(data.from[sent]!), data.string(data.to[sent]!)];
     const overlaps = (fault: FaultSpan): boolean =>
       fault.fromUs <= flights.untilUs[i]! && fault.untilUs >= flights.fromUs[i]!;
-    // A message that a cut or a crash swallowed is a consequence of that fault.
+    // Skip a message that was lost to a partition or a crash, because that fault is the cause.
     if (cuts.some((cut) => overlaps(cut.fault) && cut.blocks(from, to))) continue;
     if (crashes.some((crash) => overlaps(crash) && (crash.nodes.has(to) || crash.nodes.has(from))))
       continue;

@@ -1,6 +1,6 @@
 import type { StoryItem, StoryKind } from './story.ts';
 
-/** A placeholder for a number of folded story lines. */
+/** A placeholder for consecutive lines that are collapsed in the story, the summary of a run. */
 export interface FoldedLines {
   readonly kind: 'rest';
   /** The record of the first folded line. */
@@ -15,8 +15,8 @@ export type StoryLine = StoryItem | FoldedLines;
 const FREQUENT_KINDS: ReadonlySet<StoryKind> = new Set(['commit', 'message', 'log']);
 const MAX_UNFOLDED = 60;
 /**
- * The number of lines that stay visible in the first sequence. `LATER_VISIBLE` applies to later
- * ones.
+ * The number of lines that stay visible when the first long sequence of frequent lines is
+ * collapsed. Each later sequence keeps `LATER_VISIBLE` lines.
  */
 const FIRST_VISIBLE = 12;
 const LATER_VISIBLE = 2;

@@ -5,8 +5,8 @@ import { QUIET, type RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
 
 /**
- * A gap is idle if it exceeds this multiple of the typical latency. `KEPT` is the multiple that
- * remains.
+ * A gap between events is shortened if it is longer than `LONG` times the typical message latency.
+ * It is then drawn as `KEPT` times that latency.
  */
 const LONG = 2;
 const KEPT = 0.6;

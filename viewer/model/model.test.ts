@@ -125,7 +125,8 @@ describe('causes and effects', () => {
     const all = (mark: number): number[] =>
       [...of.entries()].filter(([, is]) => (is & mark) !== 0).map(([event]) => event);
     expect(all(PAST)).toEqual([1, 3]);
-    // 7 is later on c than 5, which 3 has caused; 6 is not: a had sent before.
+    // Event 7 follows event 5 on node c, and event 3 caused event 5. Event 6 is not in the future
+    // of event 3, because node a sent its message earlier.
     expect(all(FUTURE)).toEqual([3, 5, 7]);
   });
 

@@ -19,7 +19,10 @@ export interface LogState {
   entries(max?: number): LogEntry[];
 }
 
-/** A run of consecutive entries with the same group. It ends where the next run starts. */
+/**
+ * Consecutive log entries of the same group, such as a Raft term. The sequence ends where the next
+ * one starts.
+ */
 export interface GroupRun {
   readonly first: number;
   readonly group: number;
@@ -30,7 +33,7 @@ export interface LogMoment {
   readonly event: number;
   readonly base: number;
   readonly last: number;
-  /** The runs of entries, in order of index. */
+  /** The sequences of entries with the same group, in order of index. */
   readonly runs: readonly GroupRun[];
 }
 
@@ -65,7 +68,7 @@ export class LogHistory {
     this.events.push(event);
   }
 
-  /** Returns the log after an event, or undefined if it had not been revealed yet. */
+  /** Returns the log after an event, or undefined if the scenario had not recorded the log yet. */
   after(event: number): LogState | undefined {
     const moment = this.moments[lowerBound(this.events, event + 1) - 1];
     if (moment === undefined) return undefined;
@@ -121,7 +124,9 @@ export class TableHistory {
     }
   }
 
-  /** Returns the rows after an event, or undefined if the table had not been revealed yet. */
+  /**
+   * Returns the rows after an event, or undefined if the scenario had not recorded the table yet.
+   */
   after(event: number): TableRow[] | undefined {
     if (event < this.since) return undefined;
     const found: TableRow[] = [];
@@ -146,10 +151,13 @@ function note({ events, cells }: RowHistory, event: number, now: Cells | undefin
 /** Histories by view name and then by node, in the order in which they first appeared. */
 type ByNode<T> = ReadonlyMap<string, ReadonlyMap<string, T>>;
 
-/** The logs and tables that a scenario revealed, indexed so that any moment can be looked up. */
+/**
+ * The logs and tables that a scenario recorded for the viewer (revealed), indexed so that any
+ * moment can be looked up.
+ */
 export class RevealedState {
   readonly tables: ByNode<TableHistory>;
-  /** The nodes for which anything was revealed. */
+  /** The nodes for which the scenario recorded any state. */
   readonly nodes: ReadonlySet<string>;
   private readonly data: RunData;
   private made: ByNode<LogHistory> | undefined = undefined;
@@ -165,7 +173,7 @@ export class RevealedState {
     );
   }
 
-  /** Built on first use, because logs make up most of the revealed data. */
+  /** The history of each log. It is built on first use, because logs make up most of the data. */
   get logs(): ByNode<LogHistory> {
     this.made ??= collected(
       this.data,

@@ -32,7 +32,7 @@ export interface RunModel {
   /** For each lane, the intervals in which a fault affects it, as sorted pairs of times. */
   readonly faultIntervals: readonly Float64Array[];
   readonly histories: ReadonlyMap<string, NodeHistory>;
-  /** The logs and tables that the scenario revealed. */
+  /** The logs and tables that the scenario recorded for the viewer. */
   readonly revealed: RevealedState;
   readonly nodeFacts: NodeFacts;
   readonly operations: Operations;
@@ -45,7 +45,10 @@ export interface RunModel {
   /** For each lane, the marks that are drawn even where the lane is too dense for single events. */
   readonly landmarks: readonly Uint32Array[];
   readonly fields: FieldsView | undefined;
-  /** For each lane, the intervals of its coloured strip. Empty if it has no strip. */
+  /**
+   * For each lane, the intervals of the coloured strip that shows a field such as the node's role.
+   * Empty if the lane has no strip.
+   */
   readonly strips: readonly (readonly FieldInterval[])[];
   /** The message types without `.reply`, starting with the most frequent. */
   readonly types: readonly string[];

@@ -101,7 +101,10 @@ export class NodeFacts {
     });
   }
 
-  /** Returns one row per owner, which shows what that owner held over time. */
+  /**
+   * Returns one timeline row per owner, such as a shard group. Each row shows the items, such as
+   * shards, that the owner held over time.
+   */
   owners({ numbers }: OwnershipView): readonly Fact[] {
     return this.once('owners', () => {
       const spans = this.data.about.spans.filter(({ row }) => row !== numbers);

@@ -4,7 +4,7 @@ import type { RunData } from './run-data.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 export type Status = 'up' | 'down' | 'paused';
 
-/** The fields of a node from one record on. */
+/** The values of a node's fields, which hold from one trace record until the next snapshot. */
 interface FieldSnapshot {
   readonly record: number;
   readonly fields: Fields;

@@ -36,7 +36,10 @@ export function stepSpec({ run, steps }: Lesson, step: number): RunSpec {
   return { ...run, ...steps[step]!.change };
 }
 
-/** Returns the moves of a run that the user added to those of the lesson step or challenge. */
+/**
+ * Returns the moves (actions such as crashing a node) that the user added to a run. Excludes the
+ * moves that the lesson step or challenge starts with.
+ */
 export function userMovesOf({ moves = [] }: RunSpec, activity: Activity): readonly Move[] {
   if (activity.kind === 'free') return moves;
   const { lesson } = activity;

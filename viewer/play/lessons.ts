@@ -33,7 +33,10 @@ export async function openChallenge(session: Session, lesson: Lesson): Promise<b
   return isOpen;
 }
 
-/** Opens a step at the start of its window. It plays at once unless it has a question. */
+/**
+ * Opens a lesson step at the start of its time interval. The step plays at once unless it asks a
+ * question.
+ */
 export async function openStep(session: Session, lesson: Lesson, step: number): Promise<boolean> {
   const activity: LessonActivity = { kind: 'lesson', lesson, step, phase: 'asking' };
   if (!(await begin(session, stepSpec(lesson, step), activity))) return false;

@@ -37,7 +37,7 @@ export class Router {
       this.timer = window.setTimeout(() => void this.write(), URL_DELAY_MS);
     };
     store.listen(schedule);
-    // While the run plays, the cursor changes in every frame and is not worth recording.
+    // Update the URL only while paused, because the cursor changes in every frame of playback.
     player.store.listen(() => player.state.isPlaying || schedule());
     player.app.store.listen(() => player.app.state.isPlaying || schedule());
     addEventListener('popstate', () => void this.open(location.hash));
@@ -79,7 +79,8 @@ export class Router {
     const { state } = this.session;
     const [place, url] = [formatAddress(await this.placeAddress()), await this.url()];
     if (this.opening > 0 || state.isBusy || state !== this.session.state) return;
-    // In a frame, new entries would take over the Back button of the surrounding page.
+    // Replace the history entry when embedded in a frame, because new entries would take over the
+    // Back button of the surrounding page.
     if (place === this.place || window.parent !== window) history.replaceState(null, '', url);
     else history.pushState(null, '', url);
     this.place = place;

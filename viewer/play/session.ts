@@ -23,9 +23,9 @@ import { saveProgress } from './progress.ts';
 export interface SessionState {
   /** The spec of the run on screen. */
   readonly spec: RunSpec;
-  /** The faults of that run's plan. */
+  /** The faults in the plan of the run on screen. */
   readonly faults: readonly FaultAction[];
-  /** The system of that run. Undefined until its code has loaded. */
+  /** The system of the run on screen. Undefined until its code has loaded. */
   readonly system: SystemInfo | undefined;
   readonly activity: Activity;
   readonly isBusy: boolean;
@@ -40,7 +40,7 @@ export interface SessionState {
   readonly isTryingSeeds: boolean;
   /** The subject of the timeline's menu. Undefined if the menu is closed. */
   readonly aim: Aim | undefined;
-  /** True if that menu was opened with the keyboard, so that it takes the focus. */
+  /** True if the timeline's menu was opened with the keyboard, so that it takes the focus. */
   readonly isMenuFocused: boolean;
 }
 
@@ -108,7 +108,10 @@ export class Session {
     return this.shown;
   }
 
-  /** The moves that the user has added to those of the lesson step or challenge. */
+  /**
+   * The moves (actions such as crashing a node) that the user has added, without those that the
+   * lesson step or challenge starts with.
+   */
   get userMoves(): readonly Move[] {
     return userMovesOf(this.state.spec, this.state.activity);
   }

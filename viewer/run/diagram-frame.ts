@@ -79,7 +79,10 @@ export const DELAYED: number = fates.indexOf('delayed');
 export const DAMAGED: number = fates.indexOf('damaged');
 export const DELIVERED: number = fates.indexOf('delivered');
 
-/** The dash pattern of each fate, so that fates can be distinguished without colour. */
+/**
+ * The dash pattern for each outcome of a message, such as lost or delayed, so that outcomes can be
+ * distinguished without colour.
+ */
 export const DASHES: readonly (readonly number[])[] = [
   [],
   [4, 3],

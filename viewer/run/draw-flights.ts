@@ -14,12 +14,16 @@ import {
 
 /** If more messages than this are visible, only a sample is drawn, to keep the frame rate up. */
 const MAX_MESSAGES = 2500;
-/** Messages with an unusual fate are sampled separately, because dashed lines are slow to draw. */
+/**
+ * The maximum number of dashed lines, such as those of lost messages. They are sampled separately,
+ * because they are slow to draw.
+ */
 const MAX_UNUSUAL = 600;
 /** If more messages than this are visible, their arrowheads are omitted. */
 const MAX_HEADS = 500;
 /**
- * The minimum width of a lost message's line, in px. `STUB` is the share of its way that it covers.
+ * The minimum width of a lost message's line, in px. `STUB` is the fraction of the distance to the
+ * receiver that such a short line covers.
  */
 const STUB_PX = 10;
 const STUB = 0.42;

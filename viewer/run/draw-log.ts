@@ -10,7 +10,7 @@ const MOMENT_PX = 2;
 const ENTRY_PX = 5;
 /** The opacity of uncommitted entries. */
 const OPEN = 0.25;
-/** The room that is left below the first entry, as a share of the visible range. */
+/** The empty space below the first entry, as a fraction of the visible range of indexes. */
 const BELOW = 0.08;
 const COMMITTED = 0.62;
 

@@ -4,7 +4,7 @@ import type { RunModel } from '../model/run-model.ts';
 
 /** The number of rows of a node's table that are initially shown over time. */
 const FIRST_ROWS = 6;
-/** The number of such rows for a table that belongs to no node. */
+/** The number of rows that are initially shown over time for a table that belongs to no node. */
 const FIRST_COMMON_ROWS = 48;
 
 const LINE_PX = 24;
@@ -50,13 +50,19 @@ export function rowFacts(
     .flatMap((row) => nodeFacts.rowFact(view, node, row));
 }
 
-/** Returns the nodes that are initially expanded. If only one node has state, that one is. */
+/**
+ * Returns the nodes whose state rows are initially expanded. If only one node has state, that node
+ * is expanded.
+ */
 export function initiallyExpanded({ nodeFacts, lanes }: RunModel): ReadonlySet<string> {
   const open = lanes.filter(({ id }) => nodeFacts.hasState(id)).map(({ id }) => id);
   return new Set(open.length === 1 ? open : []);
 }
 
-/** Returns the run's ownership view, or undefined if it has none or no spans to show in it. */
+/**
+ * Returns the view that shows which owner holds each item, such as a shard. Returns undefined if
+ * the run has no such view or no data for it.
+ */
 export function ownershipOf({ data }: RunModel): OwnershipView | undefined {
   const view = data.about.views.find(({ kind }) => kind === 'ownership');
   return view?.kind === 'ownership' && data.about.spans.length > 0 ? view : undefined;

@@ -10,8 +10,8 @@ export const SPEEDS: readonly number[] = [
 ];
 
 /**
- * The number of messages whose labels fit on one screen. Up to `DISTINCT_MESSAGES` can be told
- * apart.
+ * The number of messages whose labels fit on one screen. `DISTINCT_MESSAGES` is the number whose
+ * lines can still be distinguished.
  */
 export const READABLE_MESSAGES = 16;
 const DISTINCT_MESSAGES = 60;
@@ -39,7 +39,7 @@ export function initialView(
     isShort: true,
     at: violation === undefined ? 0 : lastOfEvent(model, violation),
     cursorUs: data.timeUs[violation ?? 0] ?? 0,
-    // If several operations conflict, selecting one would suggest that it is the one at fault.
+    // Select nothing if several operations conflict, so that none of them appears to be at fault.
     selected: isConflict ? -1 : (violation ?? -1),
     operation: isConflict ? -1 : (operations.blames[0]?.culprit ?? -1),
     speed: SPEEDS.findLast((speed) => speed <= data.endUs / 15) ?? SPEEDS[0]!,

@@ -74,8 +74,9 @@ export class RunApp extends App<Row> {
   }
 
   /**
-   * Shows another run.
-   * @param sameUntilUs the time up to which it equals the current run. If set, the window stays
+   * Replaces the displayed run.
+   * @param sameUntilUs the time up to which the new run equals the current one. If set, the visible
+   *   time window is not reset.
    */
   replace(model: RunModel, sameUntilUs?: number): void {
     this.summary = summarizeRun(model);

@@ -18,7 +18,7 @@ export const FATE_WORDS: Readonly<Record<Fate, string>> = {
 };
 
 const PAYLOAD_ROOM = 120;
-/** The number of a log's last runs of entries that its tooltip lists. */
+/** The maximum number of entry ranges, such as one per term, that a log's tooltip lists. */
 const MAX_RUNS = 4;
 
 /** Returns the lines of the tooltip for an item. The first line is its heading. */

@@ -75,7 +75,7 @@ test('durations use a suitable unit', () => {
 });
 
 describe('with shortened gaps', () => {
-  // 100 µs of events, a gap, 100 µs, a gap, 100 µs.
+  // An axis with three intervals of events, 100 µs each, that are separated by two idle gaps.
   const short = new ShortTime(
     [
       { fromUs: 100, untilUs: 1_000_100 },

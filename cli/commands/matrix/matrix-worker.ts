@@ -28,7 +28,10 @@ export class BaselineCache {
   }
 }
 
-/** One worker of a matrix. It switches its scenario and code as each cell requires. */
+/**
+ * Runs cells of the bug matrix, one at a time. Loads the scenario and the code under test that each
+ * cell requires.
+ */
 export class MatrixWorker {
   private readonly baseline: BaselineCache;
   private readonly interrupted: AbortSignal;
@@ -42,7 +45,10 @@ export class MatrixWorker {
     this.pack = pack;
   }
 
-  /** Searches each seed range of a cell for a failure. Returns undefined if interrupted. */
+  /**
+   * Runs one known bug in one scenario, and searches each of the cell's seed ranges for a failure.
+   * Returns undefined if interrupted.
+   */
   kill(cell: KillCell, limits: SearchLimits): Promise<readonly SeedSearch[] | undefined> {
     const { specimen } = cell;
     const code = { specimen: specimen.id };

@@ -15,9 +15,11 @@ import (
 )
 
 const (
-	// Shorter slices are not cached. A longer one is recognized by its element before this index.
+	// The minimum length of a cached slice. A slice's cache is looked up by the content of the
+	// element at index faultlabMinLength-1.
 	faultlabMinLength = 16
-	// Each server's log needs a cache, and the sharded tests run about 25 servers.
+	// The maximum number of caches. Each server's log needs one, and the sharded tests run about 25
+	// servers.
 	faultlabMaxCaches     = 48
 	faultlabMaxCacheBytes = 8 << 20
 )
@@ -175,7 +177,8 @@ func (cache *faultlabCache) addRegion(value, clone reflect.Value, size uintptr) 
 	cache.regions = append(cache.regions, faultlabRegion{value.UnsafePointer(), clone.UnsafePointer(), size})
 }
 
-// addType adds a type to an element's mask. It returns false if the mask has no bit left.
+// addType records that an element contains a value of type t, by setting the type's bit in
+// element.types. It returns false if the cache has seen too many types for that 64-bit mask.
 func (cache *faultlabCache) addType(t reflect.Type, element *faultlabElement) bool {
 	bit := slices.Index(cache.types, t)
 	if bit < 0 {

@@ -18,7 +18,8 @@ func FaultlabTick() {
 // as a busy machine would.
 func FaultlabMaybePreempt() {
 	FaultlabTick()
-	// A whole RPC can complete during a preemption, which is rare on a real machine.
+	// Preempt rarely, because a whole RPC can complete during a preemption, which is unusual on a
+	// real machine.
 	odds := uint64(16_384)
 	if faultlabIsStress {
 		odds = 16

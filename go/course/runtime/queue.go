@@ -7,9 +7,11 @@
 package runtime
 
 const (
-	// A chain of goroutines that wake each other is interrupted after this many switches.
+	// The maximum number of consecutive handoffs. In a handoff, a goroutine that has just been
+	// woken runs next, ahead of the queue.
 	faultlabMaxHandoffs = 64
-	// The typical policy makes a random choice in one of this many switches without a handoff.
+	// When the typical policy would run the oldest runnable goroutine, it picks a random one
+	// instead with a probability of 1/faultlabShuffleOdds.
 	faultlabShuffleOdds = 8
 )
 

@@ -10,7 +10,8 @@
 package runtime
 
 const (
-	// Waiting goroutines would run on other cores, so they make switches cheaper, up to this factor.
+	// The number of simulated cores. Runnable goroutines would run in parallel on a real machine,
+	// so they reduce the virtual time of a switch by up to this factor.
 	faultlabCores = 4
 
 	// With more runnable goroutines than this, switches become cheaper still. This bounds the wait
@@ -54,7 +55,8 @@ var faultlab struct {
 // faultlabStart turns the scheduler on. The main goroutine calls it before any package of the
 // program is initialized.
 func faultlabStart() {
-	// The first collection starts the collector's worker, and waits for it on a channel.
+	// Run a collection now, before the scheduler is on. The first collection starts the collector's
+	// worker and waits for it on a channel.
 	GC()
 	for reason, name := range waitReasonStrings {
 		faultlab.isLockWait[reason] = faultlabHasPrefix(name, "sync.Mutex", "sync.RWMutex")

@@ -46,7 +46,7 @@ func faultlabWatch() {
 
 var (
 	faultlabStatPath = []byte("/proc/self/stat\x00")
-	// The watchdog's thread must not allocate.
+	// A preallocated buffer for the process's statistics, because the watchdog must not allocate.
 	faultlabStat [1024]byte
 )
 

@@ -32,7 +32,8 @@ var (
 )
 
 func init() {
-	// The most common commands. EachGobType provides the other basic types when they are needed.
+	// Register the most common command types now. EachGobType provides the other basic types on
+	// demand.
 	add("int", reflect.TypeOf(0))
 	add("string", reflect.TypeOf(""))
 }

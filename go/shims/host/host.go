@@ -76,7 +76,7 @@ var mailbox struct {
 	switchSeed uint32
 	// watched is the address of an integer, and seen is the value that the simulator last read there.
 	watched, seen uint32
-	// iterations counts the loop iterations of the current entry.
+	// iterations counts the loop iterations since the simulator last called into the program.
 	iterations uint32
 }
 
@@ -141,8 +141,8 @@ func resize(b *[]byte, size int) {
 	}
 }
 
-// event runs on every entry. It returns true if the entry has delivered a frame, and false for a
-// timer.
+// event runs whenever the simulator calls into the program. It returns true if the call has
+// delivered a frame, and false if it was for a timer.
 func event() bool {
 	newEntry()
 	size := int(mailbox.inLen)

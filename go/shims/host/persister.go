@@ -30,9 +30,9 @@ func (p *Persister) ReadSnapshot() []byte  { return Clone(p.snapshot) }
 func (p *Persister) RaftStateSize() int    { return len(p.state) }
 func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 
-// Save replaces the state and the snapshot atomically. N of the frame is 0 if there is no snapshot,
-// 1 for a new snapshot, 2 for an unchanged one, and 3 if the record is also appended to the stored
-// ones.
+// Save replaces the state and the snapshot atomically. In the frame that it sends, N is 0 if there
+// is no snapshot, 1 for a new snapshot and 2 for an unchanged one. N is 3 if the snapshot is
+// unchanged and the state's record is appended to the stored records.
 func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
 	isSame := bytes.Equal(snapshot, p.snapshot)

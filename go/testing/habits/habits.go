@@ -1,5 +1,5 @@
-// What students do, chosen by a variable, so that one build serves many tests. This file joins
-// fixed-leader, which calls begin in Make, and started in Start, while it holds its lock.
+// Typical behaviors of solutions, selected by a variable so that one build serves many tests. The
+// fixed-leader stub calls begin from Make, and calls started from Start while it holds its lock.
 package raft
 
 import (
@@ -84,7 +84,8 @@ func (s *Server) started() {
 	}
 }
 
-// poll would make a run slow if it had a thousand rounds in each ms.
+// poll spins under a lock, and checks that the simulator limits the number of iterations per ms.
+// Otherwise such a loop would make a run slow.
 func poll() {
 	var mu sync.Mutex
 	rounds := 0

@@ -1,5 +1,5 @@
-// Checks that a program behaves as in native Go. This file joins fixed-leader, which calls
-// checkNativeBehavior in Make.
+// Checks that a program behaves as in native Go. This file is added to the fixed-leader stub, which
+// calls checkNativeBehavior from Make.
 package raft
 
 import (

@@ -37,7 +37,10 @@ interface Epoch {
   last: number;
 }
 
-/** Splits the observed strings into their puts and appends, and groups those into blocks. */
+/**
+ * Checks a string that supports put and append. Splits each observed string into the writes that
+ * produced it, and groups operations into blocks, which must be contiguous in a linearization.
+ */
 export class AppendedText extends BlockObject<TextEffect> {
   private readonly puts: Sources;
   private readonly appended: Sources;

@@ -14,7 +14,8 @@ export type Conflict =
   /** Two blocks must each hold their state for an interval (a forward zone), and these overlap. */
   | { readonly kind: 'overlap'; readonly held: number; readonly other: number }
   /**
-   * Block `other` must take effect during the interval in which block `held` must hold its state.
+   * The operations of block `other` must take effect during an interval in which the object must
+   * keep the state that block `held` gave it.
    */
   | { readonly kind: 'inside'; readonly held: number; readonly other: number };
 

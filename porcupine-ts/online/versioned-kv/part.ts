@@ -146,7 +146,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
         else this.note(0, (record) => record.sawUntil(put));
         return;
       case 'ErrVersion':
-        // ErrVersion proves that the key existed. At version 1, it also proves that version 2 did.
+        // Record the versions that the key must have moved past. ErrVersion proves that the key
+        // existed, so it was past version 0. If the put named version 1, the key was past 1 too.
         for (const left of version === 1 ? [0, 1] : [0]) {
           if (left < top) continue;
           this.note(left, (record) => (record.left ??= put));

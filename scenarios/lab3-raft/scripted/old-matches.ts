@@ -43,8 +43,8 @@ export const oldMatches: ScriptedTest = {
     const leader = await official.checkOneLeader();
     if (leader !== old) cluster.disconnect(leader);
     if ((await until([old])) === old) t.count('leads again');
-    // Leave the leader with one follower. A stale matchIndex would make that look like three
-    // servers.
+    // Disconnect all servers except the old leader and one follower. With a stale matchIndex, the
+    // leader would count a third replica and commit without a majority.
     const third = others.find((i) => i !== leader);
     for (const i of ids.keys()) if (i !== old && i !== third) cluster.disconnect(i);
     const started = await cluster.start(old, official.command());

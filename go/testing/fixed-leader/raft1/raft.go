@@ -1,4 +1,4 @@
-// Package raft is no Raft: the first server leads for ever, and nobody is replaced.
+// Package raft is a test stub, not a Raft. The first server is always the leader.
 package raft
 
 import (

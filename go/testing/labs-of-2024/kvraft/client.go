@@ -2,7 +2,7 @@ package kvraft
 
 import "6.5840/labrpc"
 
-// Clerk asks the first server until that answers.
+// Clerk retries each request at the first server until it gets a reply.
 type Clerk struct{ server *labrpc.ClientEnd }
 
 func MakeClerk(servers []*labrpc.ClientEnd) *Clerk { return &Clerk{servers[0]} }

@@ -1,4 +1,4 @@
-// Package kvraft has a server that carries out each request that arrives, be it a repetition or not.
+// Package kvraft is a test stub whose server executes every request, including duplicates.
 package kvraft
 
 import (

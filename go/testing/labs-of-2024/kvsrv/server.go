@@ -1,4 +1,4 @@
-// Package kvsrv has a server that carries out each request that arrives, be it a repetition or not.
+// Package kvsrv is a test stub whose server executes every request, including duplicates.
 package kvsrv
 
 import "sync"

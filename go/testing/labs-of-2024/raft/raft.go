@@ -1,4 +1,4 @@
-// Package raft is no Raft: the first server leads for ever, and agrees with nobody.
+// Package raft is a test stub, not a Raft. The first server always leads and replicates nothing.
 package raft
 
 import "6.5840/labrpc"

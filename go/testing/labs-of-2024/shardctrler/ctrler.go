@@ -1,4 +1,4 @@
-// Package shardctrler has one server that knows the configurations, and agrees with nobody.
+// Package shardctrler is a test stub that stores the configurations on one unreplicated server.
 package shardctrler
 
 import (
@@ -37,7 +37,7 @@ func (sc *ShardCtrler) Query(num *int, reply *Config) {
 	*reply = sc.configs[*num]
 }
 
-// Change gives all shards to the groups in turn.
+// Change assigns the shards to the groups in round-robin order.
 func (sc *ShardCtrler) Change(groups *map[int][]string, reply *bool) {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
@@ -52,7 +52,7 @@ func (sc *ShardCtrler) Change(groups *map[int][]string, reply *bool) {
 	sc.configs = append(sc.configs, next)
 }
 
-// Clerk asks the first server until that answers.
+// Clerk retries each request at the first server until it gets a reply.
 type Clerk struct{ server *labrpc.ClientEnd }
 
 func MakeClerk(servers []*labrpc.ClientEnd) *Clerk { return &Clerk{servers[0]} }

@@ -1,4 +1,4 @@
-// Package labgob is Go's own gob.
+// Package labgob wraps Go's encoding/gob for the native tests.
 package labgob
 
 import (

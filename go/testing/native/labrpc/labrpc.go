@@ -1,5 +1,5 @@
-// Package labrpc carries calls in real time, with what the course's network offers for that: tests
-// written for one work with the other.
+// Package labrpc delivers RPCs in real time. It has the API of the course's labrpc, so tests that
+// are written for this package also work with the course's.
 package labrpc
 
 import (
@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// longest delay of a message, and how long it takes to find out that nobody answers.
+// The maximum delay of a message, and the timeout after which a call without a reply fails.
 const (
 	delay    = time.Millisecond
 	patience = 100 * time.Millisecond
@@ -23,7 +23,7 @@ type Network struct {
 	servers map[interface{}]*Server
 }
 
-// ClientEnd is a way to a server.
+// ClientEnd is a connection to one server.
 type ClientEnd struct {
 	net     *Network
 	server  interface{}
@@ -76,7 +76,7 @@ func (n *Network) AddServer(name interface{}, server *Server) {
 
 func (n *Network) DeleteServer(name interface{}) { n.locked(func() { n.servers[name] = nil }) }
 
-// Call returns false if there is no answer, also because the server has been replaced meanwhile.
+// Call returns false if no reply arrives, or if the server was replaced during the call.
 func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
 	server := func() (s *Server) {
 		e.net.locked(func() {
@@ -94,7 +94,7 @@ func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
 	time.Sleep(delay)
 	parts := strings.Split(method, ".")
 	f := to.services[parts[0]].receiver.MethodByName(parts[1])
-	// Whoever answers shares no memory with whoever asks.
+	// Copy the arguments, so that the handler shares no memory with the caller.
 	given := reflect.New(f.Type().In(0))
 	copied(args, given.Interface())
 	answer := reflect.New(f.Type().In(1).Elem())

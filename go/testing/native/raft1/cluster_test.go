@@ -12,11 +12,11 @@ import (
 	tester "6.5840/tester1"
 )
 
-// deliver decides on what is on its way: answer carries it out, and the reply leaves when this
-// returns.
+// deliver controls the delivery of one request. Calling answer runs the receiver's handler, and the
+// reply is sent when deliver returns.
 type deliver func(from, to int, args interface{}, answer func())
 
-// cluster runs servers in real time, in the network of the course.
+// cluster runs Raft servers in real time, on a network with the API of the course's labrpc.
 type cluster struct {
 	t   *testing.T
 	net *labrpc.Network
@@ -42,7 +42,7 @@ func start(t *testing.T, size int, deliver deliver, servers ...int) *cluster {
 	return c
 }
 
-// boot begins a life of a server with what the last one has saved.
+// boot starts or restarts server i from its persisted state.
 func (c *cluster) boot(i int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -71,7 +71,8 @@ func (c *cluster) boot(i int) {
 	}()
 }
 
-// Raft is what a server calls: the way from it to another.
+// Raft is a proxy for the RPCs from one server to another. It passes each request to the cluster's
+// deliver function.
 type Raft struct {
 	c              *cluster
 	from, life, to int
@@ -95,7 +96,7 @@ func (r *Raft) AppendEntries(args *raft.AppendArgs, reply *raft.AppendReply) {
 	r.carry(args, func(to *raft.Raft) { to.AppendEntries(args, reply) })
 }
 
-// change says how messages are delivered from now on.
+// change replaces the function that delivers messages.
 func (c *cluster) change(deliver deliver) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -104,10 +105,10 @@ func (c *cluster) change(deliver deliver) {
 
 func atOnce(from, to int, args interface{}, answer func()) { answer() }
 
-// lost never returns: nobody hears of this message.
+// lost blocks forever, which simulates a lost message.
 func lost() { select {} }
 
-// until waits for something, for some seconds.
+// until polls a condition for up to five seconds, and reports whether it became true.
 func (c *cluster) until(isSo func() bool) bool {
 	for end := time.Now().Add(5 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if isSo() {
@@ -117,7 +118,7 @@ func (c *cluster) until(isSo func() bool) bool {
 	return false
 }
 
-// leader waits until one of these servers leads.
+// leader waits until one of the given servers is the leader, and returns it with its term.
 func (c *cluster) leader(servers ...int) (leader, term int) {
 	isThere := c.until(func() bool {
 		for _, i := range servers {
@@ -134,7 +135,7 @@ func (c *cluster) leader(servers ...int) (leader, term int) {
 	return
 }
 
-// leadsSoon says whether a server leads in a term before a few messages have been carried.
+// leadsSoon reports whether server i is the leader of the given term within 100 ms.
 func (c *cluster) leadsSoon(i, term int) bool {
 	for end := time.Now().Add(100 * time.Millisecond); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if now, leads := c.state(i); leads && now == term {
@@ -152,14 +153,14 @@ func (c *cluster) server(i int) *raft.Raft {
 	return c.rafts[i]
 }
 
-// has is what a server has applied at an index.
+// has returns the command that server i has applied at an index, or nil if there is none.
 func (c *cluster) has(i, index int) interface{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.applied[i][index]
 }
 
-// again tries something whose moments are left to chance.
+// again runs a timing-dependent attempt eight times, and fails the test if any attempt fails.
 func again(t *testing.T, try func() (failure string)) {
 	for i := 0; i < 8; i++ {
 		if failure := try(); failure != "" {

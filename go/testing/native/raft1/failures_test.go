@@ -42,7 +42,8 @@ func TestLateVotes(t *testing.T) {
 	})
 }
 
-// raft/forgetful-voter: a server that has voted starts again, and is asked by another candidate.
+// raft/forgetful-voter: a server votes, restarts, and then gets a vote request from another
+// candidate.
 func TestForgottenVote(t *testing.T) {
 	again(t, func() string {
 		c := start(t, 3, atOnce, 0, 1)
@@ -64,7 +65,8 @@ func TestForgottenVote(t *testing.T) {
 	})
 }
 
-// raft/chaos-5: a request that was under way for long cuts off entries that came after it.
+// raft/chaos-5: a long-delayed AppendEntries request truncates entries that were appended after it
+// was sent.
 func TestLateEntries(t *testing.T) {
 	c := start(t, 3, atOnce, 0, 1, 2)
 	leader, _ := c.leader(0, 1, 2)

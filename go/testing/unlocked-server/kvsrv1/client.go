@@ -6,7 +6,7 @@ import (
 	tester "6.5840/tester1"
 )
 
-// Clerk asks once: it is for networks that lose nothing.
+// Clerk sends each request only once, so it works only on a reliable network.
 type Clerk struct {
 	clnt   *tester.Clnt
 	server string

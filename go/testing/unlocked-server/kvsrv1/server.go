@@ -1,4 +1,4 @@
-// Package kvsrv has a server that looks at a key under one lock, and writes it under the next.
+// Package kvsrv has a deliberate race: it releases the lock between reading a key and writing it.
 package kvsrv
 
 import (

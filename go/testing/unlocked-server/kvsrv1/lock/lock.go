@@ -2,7 +2,7 @@ package lock
 
 import kvtest "6.5840/kvtest1"
 
-// Lock is none.
+// Lock is a stub that provides no mutual exclusion.
 type Lock struct{}
 
 func MakeLock(ck kvtest.IKVClerk, name string) *Lock { return &Lock{} }
