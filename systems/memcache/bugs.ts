@@ -1,5 +1,5 @@
 import type { Bug } from '../../harness/index.ts';
-import { CacheServer } from './cache-server.ts';
+import { CacheServer, type Item } from './cache-server.ts';
 import type { LogEntry, Region } from './contract.ts';
 import { InvalidationDaemon } from './daemon.ts';
 import type { MemcacheLayers } from './reference.ts';
@@ -32,6 +32,22 @@ class UnlimitedTokenCache extends CacheServer {
   }
 }
 
+class RepeatingTokenCache extends CacheServer {
+  protected override tokenOf(n: number): string {
+    return String(n);
+  }
+}
+
+class NoRestartHoldOffCache extends CacheServer {
+  protected override readonly restartedAtMs: number = -Infinity;
+}
+
+class FirstReplyDaemon extends InvalidationDaemon {
+  protected override isFinished(confirmed: number): boolean {
+    return confirmed === 1;
+  }
+}
+
 class GlobalDaemon extends InvalidationDaemon {
   protected override clusters(): Region['clusters'] {
     const { region, regions } = this.config;
@@ -53,6 +69,13 @@ class EarlySavingDaemon extends InvalidationDaemon {
 class UnmarkedWebServer extends LookAsideWebServer {
   protected override setMarker(): Promise<void> {
     return Promise.resolve();
+  }
+}
+
+class RejectionIgnoringWebServer extends LookAsideWebServer {
+  protected override async add(cache: string, item: Item): Promise<boolean> {
+    await super.add(cache, item);
+    return true;
   }
 }
 
@@ -126,5 +149,42 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     seam: 'contract',
     class: 'performance',
     layers: { makeCacheServer: (...args) => new UnlimitedTokenCache(...args) },
+  },
+  {
+    id: 'MC8',
+    title: 'Tokens repeat after a restart',
+    guarantee: NOT_FOREVER,
+    lesson: 'A set from before the restart can match a new token, and store an old value.',
+    scenarios: ['memcache/old-token'],
+    seam: 'contract',
+    layers: { makeCacheServer: (...args) => new RepeatingTokenCache(...args) },
+  },
+  {
+    id: 'MC9',
+    title: 'A restart starts no hold-off',
+    guarantee: NOT_FOREVER,
+    lesson:
+      'A restarted cache does not know which keys were just deleted, so it must hold off all.',
+    scenarios: ['memcache/cold-restart'],
+    seam: 'contract',
+    layers: { makeCacheServer: (...args) => new NoRestartHoldOffCache(...args) },
+  },
+  {
+    id: 'MC10',
+    title: 'The daemon continues after the first confirmed delete',
+    guarantee: NOT_FOREVER,
+    lesson: 'The other deletes are repeated only from memory, so a crash of the daemon loses them.',
+    scenarios: ['memcache/lost-delete'],
+    seam: 'contract',
+    layers: { makeInvalidationDaemon: (...args) => new FirstReplyDaemon(...args) },
+  },
+  {
+    id: 'MC11',
+    title: 'A warm value is returned although the cold cache rejected it',
+    guarantee: 'a web server reads its own writes',
+    lesson: 'A rejected add means that the database may have a newer value than the warm cluster.',
+    scenarios: ['memcache/cold-writer'],
+    seam: 'contract',
+    layers: { makeWebServer: (...args) => new RejectionIgnoringWebServer(...args) },
   },
 ];

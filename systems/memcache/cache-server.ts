@@ -27,7 +27,7 @@ export class CacheServer {
   private readonly issuedAtMs = new Map<string, number>();
   private readonly deletedAtMs = new Map<string, number>();
   /** A restart erases the times of deletes, so it counts as a delete of every key. */
-  private readonly restartedAtMs: number;
+  protected readonly restartedAtMs: number;
   private issued = 0;
 
   constructor(env: Env, config: MemcacheConfig) {
@@ -45,6 +45,11 @@ export class CacheServer {
         return true;
       },
     });
+  }
+
+  /** Returns this incarnation's nth token. It must be new, because a set can outlive a restart. */
+  protected tokenOf(n: number): string {
+    return `${this.env.incarnation}.${n}`;
   }
 
   /** Returns true if no delete or newer token has invalidated this token. */
@@ -81,8 +86,7 @@ export class CacheServer {
     const hit = this.lookUp(key);
     if (hit !== undefined) return hit;
     if (!this.mayIssueToken(key)) return { status: 'wait' };
-    // A set can arrive after a restart, so tokens must differ between incarnations.
-    const token = `${this.env.incarnation}.${++this.issued}`;
+    const token = this.tokenOf(++this.issued);
     this.tokens.set(key, token);
     this.issuedAtMs.set(key, this.env.monotonic());
     this.show(key);

@@ -37,11 +37,12 @@ export class InvalidationDaemon {
   /** Deletes the keys and removes their markers. Calls `done` when all of that is confirmed. */
   protected invalidate(entries: readonly LogEntry[], done: () => void): void {
     const { env, config } = this;
-    let unconfirmed = 0;
+    let sent = 0;
+    let confirmed = 0;
     const send = (node: string, method: string, request: object): void => {
-      unconfirmed++;
+      sent++;
       const onReply = (): void => {
-        if (--unconfirmed === 0) done();
+        if (this.isFinished(++confirmed, sent)) done();
       };
       retryUntilReply(env, [node], method, request, onReply, config);
     };
@@ -53,6 +54,11 @@ export class InvalidationDaemon {
     const { markerServer } = this.region;
     if (markerServer === undefined) return;
     for (const { key, id } of entries) send(markerServer, 'unmark', { key, id });
+  }
+
+  /** Returns true if the daemon may pass a batch of entries, for which it sent `sent` requests. */
+  protected isFinished(confirmed: number, sent: number): boolean {
+    return confirmed === sent;
   }
 
   protected save(position: number): void {

@@ -45,8 +45,11 @@ export class MemcacheObserver implements DatabaseListener {
   }
 
   /** Returns a clerk that calls a web server, checks its results and counts its stale reads. */
-  watch(id: string, server: WebServer, { region, warmCluster }: WebServerConfig): CausalClerk {
+  watch(id: string, server: WebServer, config: WebServerConfig): CausalClerk {
     const { t } = this;
+    const { region, warmCluster, holdOffMs } = config;
+    // A cold cluster is protected only by its hold-off. Half of it is a margin for clock drift.
+    const promisedMs = warmCluster === undefined ? Infinity : holdOffMs / 2;
     const ownWrites = new Map<string, OwnWrite>();
     const restarts = (): number => this.markerRestarts[region] ?? 0;
     return {
@@ -57,8 +60,9 @@ export class MemcacheObserver implements DatabaseListener {
         const index = value === null ? 0 : (this.commitOf(id, key, value)?.index ?? Infinity);
         if (!id.startsWith('auditor')) this.countRead(key, index, result, startMs);
         const own = ownWrites.get(key);
-        const isPromised = source !== 'gutter' && warmCluster === undefined;
-        if (own === undefined || !isPromised || own.markerRestarts !== restarts()) return value;
+        if (own === undefined || source === 'gutter') return value;
+        if (own.markerRestarts !== restarts()) return value;
+        if (t.world.now() - own.commit.atMs >= promisedMs) return value;
         t.expect(OWN_WRITES_CHECK, index >= own.commit.index, () => ({
           message:
             `${id} wrote ${key} = "${own.commit.value}", and then read the older ` +

@@ -41,17 +41,23 @@ function scripted(
   };
 }
 
-/** A cold web server writes a key and reads it, while the warm cluster's delete is late. */
+function restart(node: string, atMs: number): FaultAction {
+  return { id: `restart ${node}`, kind: 'crash', node, atMs, untilMs: atMs + 10 };
+}
+
+/** A cold cluster writes a key and then reads it, while the warm cluster's delete is late. */
 function coldRead(
   lateMs: number,
   readAtMs: number,
+  ...faults: FaultAction[]
 ): Pick<MemcacheScenario, 'plan' | 'run' | 'defaults'> {
   return {
     defaults: { regions: 1, coldCluster: true, chaosMs: lateMs + 1000 },
     ...scripted(
-      [slowLink('us-daemon', 'us-a0', lateMs, 50)],
+      [slowLink('us-daemon', 'us-a0', lateMs, 50), ...faults],
       [US_A, write('Ann', 10), read(30)],
-      [US_B, write('Bob', 100), read(readAtMs)],
+      [US_B, write('Bob', 100)],
+      [US_B, read(readAtMs)],
     ),
   };
 }
@@ -72,6 +78,17 @@ export const scenarios: readonly MemcacheScenario[] = [
       [slowLink('us-db', 'c1', 200)],
       [US_A, write('Ann', 10), write('Bob', 100), read(400)],
       [US_A, read(50)],
+    ),
+  },
+  {
+    name: 'memcache/old-token',
+    description: "a slow reader's set arrives after the cache has restarted and issued a new token",
+    defaults: { regions: 1, clusters: 1 },
+    ...scripted(
+      [slowLink('us-db', 'c1', 200), slowLink('us-db', 'c2', 200), restart('us-a0', 150)],
+      [US_A, write('Ann', 10), write('Bob', 100)],
+      [US_A, read(50)],
+      [US_A, read(200)],
     ),
   },
   {
@@ -129,9 +146,38 @@ export const scenarios: readonly MemcacheScenario[] = [
     ),
   },
   {
+    name: 'memcache/lost-delete',
+    description: 'one cluster confirms a delete, the other never gets it, and the daemon crashes',
+    defaults: { regions: 1 },
+    ...scripted(
+      [
+        { id: 'cut', kind: 'cut', from: 'us-daemon', to: 'us-b0', atMs: 50, untilMs: 250 },
+        restart('us-daemon', 250),
+      ],
+      [US_A, write('Ann', 100)],
+      [US_B, read(10)],
+    ),
+  },
+  {
     name: 'memcache/cold-cluster',
     description: 'a cold cluster asks a warm one, whose delete is late by less than the hold-off',
     ...coldRead(500, 200),
+  },
+  {
+    name: 'memcache/cold-restart',
+    description:
+      'a cold cache restarts during a hold-off, while the warm cluster has the old value',
+    ...coldRead(500, 200, restart('us-b0', 150)),
+  },
+  {
+    name: 'memcache/cold-writer',
+    description: 'a cold web server reads its own write, while the warm cluster has the old value',
+    defaults: { regions: 1, coldCluster: true },
+    ...scripted(
+      [slowLink('us-daemon', 'us-a0', 500, 50)],
+      [US_A, write('Ann', 10), read(30)],
+      [US_B, write('Bob', 100), read(200)],
+    ),
   },
   {
     name: 'memcache/late-delete',

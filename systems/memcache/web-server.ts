@@ -55,6 +55,11 @@ export class LookAsideWebServer implements WebServer {
     if (markerServer !== undefined) await this.call(markerServer, 'mark', { key, id });
   }
 
+  /** Returns true if the cold cache stored a warm value. A rejected value may be stale (§4.3). */
+  protected async add(cache: string, item: Item): Promise<boolean> {
+    return (await this.callOnce<boolean>(cache, 'add', item)) === true;
+  }
+
   /** Handles a miss. The token must be older than the database read, so that a delete voids it. */
   private async fill(key: string, token: string): Promise<ReadResult> {
     const { cluster, warmCluster } = this.config;
@@ -62,8 +67,8 @@ export class LookAsideWebServer implements WebServer {
     if (warmCluster !== undefined) {
       const warm = await this.callOnce<GetReply>(this.cacheIn(warmCluster, key), 'peek', { key });
       if (warm?.status === 'hit') {
-        const isAdded = await this.callOnce<boolean>(cache, 'add', { key, value: warm.value });
-        if (isAdded === true) return { value: warm.value, source: 'warm cluster' };
+        const isAdded = await this.add(cache, { key, value: warm.value });
+        if (isAdded) return { value: warm.value, source: 'warm cluster' };
       }
     }
     const value = await this.select(key);
