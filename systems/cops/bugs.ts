@@ -28,6 +28,12 @@ class EarlyForgettingServer extends CopsServer {
   }
 }
 
+class TimeForgettingServer extends CopsServer {
+  protected override loadAnnouncedTime(): number {
+    return 0;
+  }
+}
+
 class ForgetfulClient extends ClientLibrary {
   protected override observe(write: Write | null): string | null {
     return write?.value ?? null;
@@ -115,5 +121,14 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     scenarios: ['cops/access-list'],
     seam: 'contract',
     layers: { makeCopsServer: (...args) => new EarlyForgettingServer(...args) },
+  },
+  {
+    id: 'CO8',
+    title: 'The announced Lamport time is not restored after a restart',
+    guarantee: SNAPSHOT,
+    lesson: 'A new put can get a version below the checkpoint, so dependencies on it are dropped.',
+    scenarios: ['cops/restarted-clock'],
+    seam: 'contract',
+    layers: { makeCopsServer: (...args) => new TimeForgettingServer(...args) },
   },
 ];

@@ -137,6 +137,34 @@ export const scenarios: readonly CopsScenario[] = [
     ...healAtEnd,
   },
   {
+    name: 'cops/restarted-clock',
+    description: 'a server restarts and accepts a put at once, during a slow get transaction',
+    defaults: { datacenters: 2, chaosMs: 8000 },
+    plan: () => ({
+      ...steadyRegions,
+      // The album's puts move the checkpoint past every version on the disk of us0. The restart
+      // comes more than `transTimeMs` later, when dependencies below the checkpoint are dropped.
+      clients: scriptedSessions(
+        [US, put('acl', 'public', 10), ...fleet('draft', 4).map((draft) => put('album', draft))],
+        [US, { op: 'snapshot', keys: ['acl', 'album'], atMs: 6000 }],
+        [US, get('acl', 6200), put('acl', 'friends'), put('album', 'private')],
+      ),
+      faults: [
+        slowLink('c1', 'us1', 1000),
+        { id: 'restart', kind: 'crash', node: 'us0', atMs: 6100, untilMs: 6150 },
+        {
+          id: 'no announcements',
+          kind: 'cut',
+          from: ['us1', 'eu0', 'eu1'],
+          to: 'us0',
+          atMs: 6100,
+          untilMs: 6300,
+        },
+      ],
+    }),
+    ...healAtEnd,
+  },
+  {
     name: 'cops/single-gets',
     basedOn: 'cops/access-list',
     description: 'two separate gets return the old access list together with the new album',

@@ -115,6 +115,11 @@ export class CopsServer {
     return this.config.transTimeMs;
   }
 
+  /** Returns the last Lamport time that this server announced before it restarted, or 0. */
+  protected loadAnnouncedTime(): number {
+    return Number(this.env.disk.read('time') ?? 0);
+  }
+
   private put({ client, number, ...content }: PutRequest): PutReply | undefined {
     const { env } = this;
     if (number > (this.lastPuts.get(client)?.number ?? 0)) {
@@ -195,7 +200,7 @@ export class CopsServer {
   /** Replays the commits on disk. Acknowledgements are not saved, so all puts are sent again. */
   private recover(): void {
     const { disk } = this.env;
-    this.time = Number(disk.read('time') ?? 0);
+    this.time = this.loadAnnouncedTime();
     for (let saved; (saved = disk.read(`commit-${this.records}`)) !== undefined; this.records++) {
       this.apply(JSON.parse(String(saved)) as CommitRecord);
     }
