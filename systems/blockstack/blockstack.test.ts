@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { Trace } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
@@ -73,4 +74,13 @@ test('a thin client that ignores the trusted hash is caught', async () => {
   const { result } = await runScenario(scenarioOf('lying-node'), 1, { layers: { makeThinClient } });
 
   expect(result.reason).toContain('accepted false operations');
+});
+
+test('the trace says why a thin client rejected a level', async () => {
+  const trace = new Trace();
+  await runScenario(scenarioOf('lying-node'), 1, { trace });
+  const records = JSON.stringify(trace.records);
+
+  expect(records).toMatch(/rejected level \d+: its operations do not match their hash/);
+  expect(records).toMatch(/rejected level \d+: its hashes do not lead to the trusted/);
 });

@@ -105,7 +105,13 @@ export interface ThinClient {
   ): Promise<readonly Operation[] | undefined>;
 }
 
-export type MakeThinClient = (config: Pick<NameNodeConfig, 'hash'>) => ThinClient;
+/** The settings of a thin client. */
+export interface ThinClientConfig extends Pick<NameNodeConfig, 'hash'> {
+  /** Writes a line to the trace, such as the reason for rejecting a level. */
+  readonly log: (message: string) => void;
+}
+
+export type MakeThinClient = (config: ThinClientConfig) => ThinClient;
 
 /** The names that a name node may pass to `env.point`, so that scenarios can crash it there. */
 export const crashPoints: readonly string[] = ['node:names-saved'];

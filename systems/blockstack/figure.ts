@@ -21,11 +21,9 @@ const walk = (
       return Promise.resolve(chain.levels[at]!);
     };
     const trusted = { height, consensus: chain.levels[height]!.consensus };
-    const operations = await makeThinClient(cryptography, rules).operationsAt(
-      1,
-      trusted,
-      fetchLevel,
-    );
+    // This client runs outside any node and gets only true levels, so it has no trace to write to.
+    const config = { hash: cryptography.hash, log: () => {} };
+    const operations = await makeThinClient(config, rules).operationsAt(1, trusted, fetchLevel);
     t.expect('a thin client accepts exactly the true operations', operations !== undefined, () => {
       return 'the thin client rejected true levels';
     });

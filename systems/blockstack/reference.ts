@@ -1,5 +1,5 @@
 import type { Env } from '../../sim/index.ts';
-import type { NameNode, NameNodeConfig, ThinClient } from './contract.ts';
+import type { NameNode, NameNodeConfig, ThinClient, ThinClientConfig } from './contract.ts';
 import { FollowingNode } from './name-node.ts';
 import { type BlockstackRules, blockstackRules } from './rules.ts';
 import { makeSkipListClient } from './thin-client.ts';
@@ -7,10 +7,7 @@ import { makeSkipListClient } from './thin-client.ts';
 /** The replaceable parts of Blockstack. Only the reference implementation is given `rules`. */
 export interface BlockstackLayers {
   readonly makeNameNode: (env: Env, config: NameNodeConfig, rules: BlockstackRules) => NameNode;
-  readonly makeThinClient: (
-    config: Pick<NameNodeConfig, 'hash'>,
-    rules: BlockstackRules,
-  ) => ThinClient;
+  readonly makeThinClient: (config: ThinClientConfig, rules: BlockstackRules) => ThinClient;
   readonly rules: BlockstackRules;
 }
 

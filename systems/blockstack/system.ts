@@ -58,8 +58,10 @@ export const blockstack: Pack = defineSystem({
     },
     relay: { nodes: () => ['x0'], start: (env, { observer }) => serveRelay(env, observer) },
   },
-  client: (env, { t, observer, layers }) =>
-    new User(env, t, observer, layers.makeThinClient(observer.cryptography, layers.rules)),
+  client: (env, { t, observer, layers }) => {
+    const config = { hash: observer.cryptography.hash, log: (message: string) => env.log(message) };
+    return new User(env, t, observer, layers.makeThinClient(config, layers.rules));
+  },
   timeouts: ({ blockMs }) => ({ twoBlocks: 2 * blockMs }),
   unrecoverable(_, { observer }) {
     observer.expectAgreement(true);

@@ -1,9 +1,9 @@
 /** Simplified name verification (§4.1). The consensus hashes form a skip list. */
-import type { NameNodeConfig, ThinClient } from './contract.ts';
+import type { ThinClient, ThinClientConfig } from './contract.ts';
 import type { BlockstackRules } from './rules.ts';
 
 export function makeSkipListClient(
-  { hash }: Pick<NameNodeConfig, 'hash'>,
+  { hash, log }: ThinClientConfig,
   rules: BlockstackRules,
 ): ThinClient {
   return {
@@ -11,9 +11,14 @@ export function makeSkipListClient(
       let { height, consensus } = trusted;
       for (;;) {
         const { operations, operationsHash, previous } = await fetchLevel(height);
-        if (hash(rules.consensusOver(operationsHash, previous)) !== consensus) return undefined;
+        if (hash(rules.consensusOver(operationsHash, previous)) !== consensus) {
+          log(`rejected level ${height}: its hashes do not lead to the trusted consensus hash`);
+          return undefined;
+        }
         if (height === target) {
-          return rules.matchesOperations(hash(operations), operationsHash) ? operations : undefined;
+          if (rules.matchesOperations(hash(operations), operationsHash)) return operations;
+          log(`rejected level ${height}: its operations do not match their hash`);
+          return undefined;
         }
         // The trusted hash covers `previous`, so those hashes can now be trusted too.
         const jump = rules.jump(height - target);
