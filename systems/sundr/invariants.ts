@@ -8,7 +8,7 @@ import {
 } from '../../harness/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
-import type { Block, Grant } from './contract.ts';
+import type { Block, Grant, VersionStructure } from './contract.ts';
 import type { SundrEvent } from './server.ts';
 
 /** One attempt at an operation: a grant of the lock. Sets of attempts are bit sets. */
@@ -28,7 +28,11 @@ interface Attempt {
    * knew of.
    */
   readonly known: bigint;
+  /** True if the list lacks an operation that had already completed. */
+  readonly isForked: boolean;
   isSigned: boolean;
+  /** The first attempt that signed the same structure, which may be this one. */
+  original?: Attempt;
 }
 
 /** The cryptography of one run, and what the server has shown to each user. */
@@ -38,12 +42,17 @@ export class SundrObserver {
   hasLied = false;
   /** The users who have detected a lie. */
   readonly alarms: Set<string> = new Set();
+  /** The users who have completed an operation from which a completed operation was hidden. */
+  readonly forked: Set<string> = new Set();
   readonly attempts: Attempt[] = [];
   private readonly blocks = new Map<string, Block>();
   private readonly bySignature = new Map<number, Attempt>();
   /** The handles as their users signed them, by signature. The server may show other ones. */
   private readonly handles = new Map<number, string>();
+  /** The first attempt that signed each structure, by the structure's content and history. */
+  private readonly byContent = new Map<string, Attempt>();
   private received = 0n;
+  private completed = 0n;
   private readonly knownTo = new Map<string, bigint>();
   /** The number of attempts that had been made when each user's current operation started. */
   private readonly startedAt = new Map<string, number>();
@@ -56,22 +65,22 @@ export class SundrObserver {
     if (event.type === 'granted') this.addAttempt(event.user, event.grant);
     if (event.type === 'received') {
       const attempt = this.attempts.findLast(({ grant }) => grant.lock === event.lock);
-      if (attempt === undefined) return;
-      attempt.isSigned = true;
-      this.bySignature.set(event.structure.signature, attempt);
-      this.handles.set(event.structure.signature, event.structure.content.handle);
-      this.received |= attempt.bit;
+      if (attempt !== undefined) this.addStructure(attempt, event.structure);
     }
     if (event.type === 'fetched' || event.type === 'modified') {
       const attempt = this.attemptOf(node);
-      if (attempt !== undefined) this.knownTo.set(node, attempt.known | attempt.bit);
+      if (attempt === undefined) return;
+      this.knownTo.set(node, attempt.known | attempt.bit);
+      this.completed |= attempt.bit;
+      if (attempt.isForked) this.forked.add(node);
     }
   }
 
   /** Returns the attempt with which a user's current operation completed. */
   attemptOf(user: string): Attempt | undefined {
     const own = this.attempts.slice(this.startedAt.get(user)).filter((one) => one.user === user);
-    return own.findLast(({ isSigned }) => isSigned) ?? own.at(-1);
+    const last = own.findLast(({ isSigned }) => isSigned) ?? own.at(-1);
+    return last?.original ?? last;
   }
 
   /** Returns the content of a file according to what the users in a list have signed. */
@@ -79,6 +88,30 @@ export class SundrObserver {
     const handle = this.handles.get(list.find(({ by }) => by === owner)?.signature ?? -1) ?? '';
     const table = (this.blocks.get(handle) ?? {}) as Readonly<Record<string, string>>;
     return this.blocks.get(table[name] ?? '') ?? '';
+  }
+
+  /**
+   * Records the structure that an attempt has signed. After a rejected commit, a client may sign an
+   * identical structure on top of the same history. No user can tell the two apart, so they count
+   * as one operation, and showing either of them hides nothing.
+   */
+  private addStructure(attempt: Attempt, { signature, content }: VersionStructure): void {
+    const vector = Object.keys(content.vector)
+      .toSorted()
+      .map((user) => [user, content.vector[user]]);
+    const key = JSON.stringify([
+      attempt.user,
+      content.handle,
+      vector,
+      `${attempt.seen} ${attempt.known}`,
+    ]);
+    const original = this.byContent.get(key) ?? attempt;
+    this.byContent.set(key, original);
+    attempt.isSigned = true;
+    attempt.original = original;
+    this.bySignature.set(signature, original);
+    this.handles.set(signature, content.handle);
+    this.received |= original.bit;
   }
 
   private addAttempt(user: string, grant: Grant): void {
@@ -89,7 +122,8 @@ export class SundrObserver {
       known |= shown.bit | shown.known;
     }
     const bit = 1n << BigInt(this.attempts.length);
-    this.attempts.push({ bit, user, grant, seen, known, earlier: this.received, isSigned: false });
+    const [earlier, isForked] = [this.received, (this.completed & ~seen) !== 0n];
+    this.attempts.push({ bit, user, grant, seen, known, earlier, isForked, isSigned: false });
   }
 }
 

@@ -43,6 +43,10 @@ function scripted(
   return {
     name: `sundr/${name}`,
     description,
+    atLeast: {
+      ...(script.includes('fork u1') && { forks: 1 }),
+      ...(alarms.length > 0 && { 'detected lies': alarms.length }),
+    },
     plan: () => ({ profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }] }),
     async run(t, { observer }) {
       await t.clientsDone();
@@ -63,6 +67,34 @@ function scripted(
 
 const FORK = ['fork u1', 'modify u0', 'fetch u1'];
 
+const swallowScript = scripted(
+  'swallow',
+  'the server rejects a commit of u0 but shows it to u1, and later shows u1 a different one too',
+  ['swallow u0', 'modify u0', 'modify u0', 'fetch u1', 'reveal u1', 'fetch u1'],
+  ['u1'],
+);
+
+/**
+ * Restarts u0 as soon as the server has its rejected commit. Otherwise u0 would repeat the same
+ * modification, and it is harmless to sign an identical structure twice.
+ */
+const swallow: SundrScenario = {
+  ...swallowScript,
+  async run(t, cluster) {
+    const { observer } = cluster;
+    const untilMs = t.world.now() + t.params.convergeMs;
+    const waitUntil = async (isReached: () => boolean): Promise<void> => {
+      while (!isReached() && t.world.now() < untilMs) await t.sleep(1);
+    };
+    await waitUntil(() => observer.hasLied);
+    const first = observer.attempts.length;
+    await waitUntil(() => observer.attempts.slice(first).some(({ isSigned }) => isSigned));
+    t.world.crash('u0');
+    t.world.restart('u0');
+    await swallowScript.run!(t, cluster);
+  },
+};
+
 export const scenarios: readonly SundrScenario[] = [
   {
     name: 'sundr/quiet',
@@ -75,7 +107,7 @@ export const scenarios: readonly SundrScenario[] = [
     description: 'the server forks, rolls back and rejoins its users at random',
     isChaos: true,
     defaults: { users: 4, clients: 2, operations: 15 },
-    atLeast: { 'detected lies': 1, operations: 8 },
+    atLeast: { 'detected lies': 1, forks: 1, operations: 8 },
     plan: (stream, { clients, operations, users, thinkMs }) => ({
       profile: stream('network').pick(['lan', 'madsim']),
       clients: drawClients(stream, clients, (random) =>
@@ -127,13 +159,7 @@ export const scenarios: readonly SundrScenario[] = [
     ['u1'],
   ),
   scripted('alter', 'the server changes the content of a file', ['alter u1', 'fetch u1'], ['u1']),
-  scripted(
-    'swallow',
-    'the server rejects a commit of u0, but shows it to ' +
-      "u1, and later shows u0's second attempt too",
-    ['swallow u0', 'modify u0', 'fetch u1', 'reveal u1', 'fetch u1'],
-    ['u1'],
-  ),
+  swallow,
   {
     name: 'sundr/not-linearizable',
     basedOn: 'sundr/fork',

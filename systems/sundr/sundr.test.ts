@@ -14,7 +14,7 @@ const scenarioOf = (name: string) => sundr.scenarios.find((one) => one.name === 
 test('no user detects a fork that the server keeps up', async () => {
   const { result } = await runScenario(scenarioOf('fork'), 1);
 
-  expect(result).toMatchObject({ verdict: 'pass', activity: { 'detected lies': 0 } });
+  expect(result).toMatchObject({ verdict: 'pass', activity: { 'detected lies': 0, forks: 1 } });
 });
 
 test('a client rejects a structure with a damaged signature, and gives the reason', async () => {
@@ -49,4 +49,32 @@ test('a client detects that another user has seen its rejected commit', async ()
   await runScenario({ ...scenarioOf('alter'), run }, 1, { faults });
 
   expect(statuses).toEqual(['unknown', 'alarm']);
+});
+
+test('an honest server causes no forks', async () => {
+  const { result } = await runScenario(scenarioOf('chaos'), 1);
+
+  expect(result).toMatchObject({ verdict: 'pass', activity: { forks: 0 } });
+});
+
+test('a client may sign an identical structure again after a rejection', async () => {
+  // Without the restart of `sundr/swallow`, u0 repeats its modification with the same number.
+  const statuses: string[] = [];
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    await t.clientsDone();
+    t.addClient('c1', async (env) => {
+      const application = makeApplication(env);
+      await application.lie('swallow', 'u0');
+      await application.modify('u0', 'repeated');
+      statuses.push((await application.fetch('u2', 'u0')).status);
+      await application.lie('reveal', 'u2');
+      statuses.push((await application.fetch('u2', 'u0')).status);
+    });
+    await t.clientsDone();
+  };
+  const { layers } = sundr.specimens.find(({ id }) => id === 'SU4')!;
+  const { result } = await runScenario({ ...scenarioOf('alter'), run }, 1, { layers });
+
+  expect(result.verdict).toBe('pass');
+  expect(statuses).toEqual(['ok', 'ok']);
 });

@@ -63,7 +63,10 @@ export const sundr: Pack = defineSystem({
   },
   client: makeApplication,
   timeouts: ({ lockMs }) => ({ lock: lockMs, call: 300 }),
-  count: (t, { observer }) => t.count('detected lies', observer.alarms.size),
+  count(t, { observer }) {
+    t.count('detected lies', observer.alarms.size);
+    t.count('forks', observer.forked.size);
+  },
   // An operation needs four round trips within one lock, which the slowest network rarely allows.
   scenarios: [
     { name: 'sundr/chaos', atLeast: { 'under faults': 2 }, run: healToLan },
