@@ -49,8 +49,9 @@ export class Auditor implements Browser {
     this.state = env.disk.load<AuditorState>(FILE, { unproved: [] });
     env.receive({
       gossip: ({ heads, scts }: Statements, peer) => {
-        this.gossiped.set(peer, heads.filter(config.verifyHead));
-        for (const sct of scts.filter(config.verifySct)) this.remember(sct);
+        this.gossiped.set(peer, this.onlySigned(heads, config.verifyHead, `a head from ${peer}`));
+        for (const sct of this.onlySigned(scts, config.verifySct, `an SCT from ${peer}`))
+          this.remember(sct);
       },
     });
     env.spawn('audit', () => this.run());
@@ -70,6 +71,19 @@ export class Auditor implements Browser {
   private reject(reason: string): false {
     this.env.log(`rejected a certificate: ${reason}`);
     return false;
+  }
+
+  /** Returns the statements that the log has signed, and writes the others to the trace. */
+  private onlySigned<T>(
+    statements: readonly T[],
+    verify: (statement: T) => boolean,
+    label: string,
+  ): T[] {
+    return statements.filter((statement) => {
+      const isSigned = verify(statement);
+      if (!isSigned) this.env.log(`rejected ${label}: the log did not sign it`);
+      return isSigned;
+    });
   }
 
   private async run(): Promise<void> {

@@ -1,4 +1,63 @@
+import { expect, test } from 'vitest';
+import type { Tester } from '../../harness/index.ts';
+import { Trace } from '../../sim/index.ts';
+import { runScenario } from '../../testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
+import type { Sct } from './contract.ts';
+import { type CtLayers, ctLayers } from './reference.ts';
 import { certificateTransparency } from './system.ts';
+import { makeCaller } from './workload.ts';
 
 testSystem(certificateTransparency);
+
+const quiet = certificateTransparency.scenarios.find(({ name }) => name === 'ct/quiet')!;
+
+test('an auditor rejects badly signed gossip, and the trace gives the reason', async () => {
+  const makeCtBrowser: CtLayers['makeCtBrowser'] = (env, config, rules) => {
+    const unsigned = { by: 'log', content: {}, signature: -1 };
+    env.send('monitor', 'gossip', { heads: [unsigned], scts: [unsigned] });
+    return ctLayers.makeCtBrowser(env, config, rules);
+  };
+  const trace = new Trace();
+  const { result } = await runScenario(quiet, 1, { layers: { makeCtBrowser }, trace });
+  const records = JSON.stringify(trace.records);
+
+  expect(result.verdict).toBe('pass');
+  expect(records).toContain('rejected a head from b0: the log did not sign it');
+  expect(records).toContain('rejected an SCT from b0: the log did not sign it');
+});
+
+test('a resubmitted certificate gets the same SCT, even after a restart', async () => {
+  const scts: Sct[] = [];
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    for (const id of ['first', 'again', 'restarted']) {
+      if (id === 'restarted') {
+        t.world.crash('log');
+        t.world.restart('log');
+      }
+      t.addClient(id, async (env) => {
+        const certificate = { name: 'example.org', key: 'owner', serial: 'repeated' };
+        scts.push(await makeCaller(env)<Sct>('log', 'add', certificate));
+      });
+      await t.clientsDone();
+    }
+  };
+  await runScenario({ ...quiet, run }, 1);
+
+  expect(scts).toEqual([scts[0], scts[0], scts[0]]);
+});
+
+test('a browser that does not wait for the merge delay is caught', async () => {
+  const makeCtBrowser: CtLayers['makeCtBrowser'] = (env, config, rules) =>
+    ctLayers.makeCtBrowser(env, { ...config, mergeMs: config.mergeMs / 2 }, rules);
+  const { result } = await runScenario(quiet, 1, { layers: { makeCtBrowser } });
+
+  expect(result.reason).toContain('accused the log, which has not lied');
+});
+
+test('a log whose disk is slower than the merge delay is not accused', async () => {
+  const scenario = certificateTransparency.scenarios.find(({ name }) => name === 'ct/slow-disk')!;
+  const { result } = await runScenario(scenario, 1, { params: { mergeMs: 1, gossipMs: 20 } });
+
+  expect(result.verdict).toBe('pass');
+});

@@ -61,10 +61,10 @@ export const splitView: Lesson = {
         options: ['Yes', 'No, the log rejects it'],
         answer: 'Yes',
       },
-      windowMs: [299, 520],
+      windowMs: [299, 950],
       say:
-        'The log accepts anything, and b0 checks only that it has done so. But the monitor reads ' +
-        'the whole log, and tells the owner.',
+        'The log accepts anything, and b0 checks only that it has done so. After the merge delay, ' +
+        'the monitor finds the certificate in the log, and tells the owner.',
       highlight: [{ node: 'monitor' }, { panel: 'The leaves of the tree', ids: ['monitor'] }],
     },
     {

@@ -29,26 +29,36 @@ export const logCrashPoints: readonly string[] = [
   'log:head-signed',
 ];
 
+/** The settings of the log. */
+export interface LogConfig {
+  readonly sign: Sign;
+  readonly mergeMs: number;
+}
+
 export class Log {
   protected readonly env: Env;
   protected readonly rules: CtRules;
   protected entries: Entries;
   /** The number of entries that are on disk. */
   private durable: number;
-  private readonly file: WriteAheadLog<Certificate>;
-  private readonly sign: Sign;
+  /** The SCT of each certificate, by leaf hash. */
+  private readonly promises = new Map<string, Sct>();
+  private readonly file: WriteAheadLog<{ readonly certificate: Certificate; readonly sct: Sct }>;
+  private readonly config: LogConfig;
 
-  constructor(env: Env, sign: Sign, rules: CtRules) {
+  constructor(env: Env, config: LogConfig, rules: CtRules) {
     this.env = env;
-    this.sign = sign;
+    this.config = config;
     this.rules = rules;
     this.file = new WriteAheadLog(env);
-    // A certificate that was submitted twice is in the file twice.
-    const distinct = new Map(
-      this.file.found.map((certificate) => [leafOf(certificate), certificate]),
-    );
-    this.entries = new Entries([...distinct.values()], rules);
-    this.durable = distinct.size;
+    this.entries = new Entries([], rules);
+    for (const { certificate, sct } of this.file.found) {
+      // A certificate that was submitted twice is in the file twice.
+      if (this.promises.has(sct.content.leaf)) continue;
+      this.promises.set(sct.content.leaf, sct);
+      this.entries.push(certificate);
+    }
+    this.durable = this.promises.size;
     const served = (reader: string): CtLog => this.interfaceFor(reader);
     env.serve({
       add: (certificate: Certificate) => this.add(certificate),
@@ -59,27 +69,32 @@ export class Log {
     });
   }
 
-  /** Appends a certificate, and returns an SCT once the certificate is on disk. */
+  /** Appends a certificate, and returns its SCT once both are on disk. */
   protected add(certificate: Certificate): LaterReply | Sct {
     const reply = new LaterReply();
     if (!this.entries.tree.leaves.includes(leafOf(certificate))) this.entries.push(certificate);
     const size = this.entries.certificates.length;
-    this.file.force(certificate, () => {
+    const sct = this.promise(certificate);
+    this.file.force({ certificate, sct }, () => {
       this.durable = Math.max(this.durable, size);
-      const sct = this.promise(certificate);
       this.env.point('log:promised');
       reply.answer(sct);
     });
     return reply;
   }
 
+  /** Returns a certificate's SCT. A certificate that is submitted again gets the same one. */
   protected promise(certificate: Certificate): Sct {
-    return this.sign('sct', { leaf: leafOf(certificate), timeMs: this.env.monotonic() });
+    const leaf = leafOf(certificate);
+    const sct =
+      this.promises.get(leaf) ?? this.config.sign('sct', { leaf, timeMs: this.env.monotonic() });
+    this.promises.set(leaf, sct);
+    return sct;
   }
 
-  protected signHead({ tree }: Entries, size: number): TreeHead {
+  private signHead({ tree }: Entries, size: number, timeMs: number): TreeHead {
     this.env.point('log:before-head');
-    const head = this.sign('head', { size, root: tree.root(size), timeMs: this.env.monotonic() });
+    const head = this.config.sign('head', { size, root: tree.root(size), timeMs });
     this.env.point('log:head-signed');
     return head;
   }
@@ -87,15 +102,22 @@ export class Log {
   /** Returns the read-only RPCs. An honest log gives every reader the same entries. */
   protected interfaceFor(_reader: string): CtLog {
     const { entries, rules, durable } = this;
+    const { leaves } = entries.tree;
+    const deadlineOf = (leaf: string | undefined): number =>
+      leaf === undefined ? Infinity : this.promises.get(leaf)!.content.timeMs + this.config.mergeMs;
     // Sign only entries that are on disk. If a crash lost a signed entry, later tree heads would
-    // contradict this one.
-    return this.interfaceOver(entries, rules.signableSize(durable, entries.certificates.length));
+    // contradict this one. If the disk is slower than the merge delay, the head's time stops at the
+    // deadline of the first unsaved entry, so that the head breaks no promise.
+    const timeMs = Math.min(this.env.monotonic(), deadlineOf(leaves[durable]));
+    // Use the whole merge delay, so that an auditor that expects an entry too early is caught.
+    const due = leaves.findLastIndex((leaf) => deadlineOf(leaf) < timeMs) + 1;
+    return this.interfaceOver(entries, rules.signableSize(due, leaves.length), timeMs);
   }
 
-  protected interfaceOver(entries: Entries, headSize: number): CtLog {
+  protected interfaceOver(entries: Entries, headSize: number, headTimeMs: number): CtLog {
     const { tree, certificates } = entries;
     return {
-      getHead: () => this.signHead(entries, headSize),
+      getHead: () => this.signHead(entries, headSize, headTimeMs),
       getConsistency: ({ oldSize, size }) =>
         0 < oldSize && oldSize <= size && size <= tree.leaves.length
           ? tree.consistencyProof(oldSize, size)

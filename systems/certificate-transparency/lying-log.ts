@@ -2,9 +2,8 @@
  * A log that is honest until a scenario or the playground's user tells it to hide a certificate.
  */
 import type { Env, LaterReply } from '../../sim/index.ts';
-import type { Sign } from '../parts/signatures.ts';
 import { type Certificate, type CtLog, leafOf, type Sct } from './contract.ts';
-import { Entries, Log } from './log.ts';
+import { Entries, Log, type LogConfig } from './log.ts';
 import type { CtRules } from './rules.ts';
 
 /**
@@ -47,8 +46,8 @@ export class LyingLog extends Log {
   private secret: Entries | undefined;
   private stallsUntilMs = 0;
 
-  constructor(env: Env, sign: Sign, rules: CtRules, onLie: () => void) {
-    super(env, sign, rules);
+  constructor(env: Env, config: LogConfig, rules: CtRules, onLie: () => void) {
+    super(env, config, rules);
     env.serve({
       lie: ({ lie, victim }: { lie: Lie; victim: string }) => {
         onLie();
@@ -98,7 +97,7 @@ export class LyingLog extends Log {
   protected override interfaceFor(reader: string): CtLog {
     if (this.lie === undefined) return super.interfaceFor(reader);
     const entries = this.entriesOf(reader);
-    const served = this.interfaceOver(entries, entries.certificates.length);
+    const served = this.interfaceOver(entries, entries.certificates.length, this.env.monotonic());
     if (this.env.monotonic() < this.stallsUntilMs) {
       // To the caller, an undefined reply looks like a lost one.
       return { ...served, getConsistency: () => undefined as never };

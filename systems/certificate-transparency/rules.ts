@@ -12,8 +12,8 @@ export interface CtRules {
   provesInclusion(computed: string | undefined, signed: string): boolean;
   /** Returns true if the root of the entries that a monitor has fetched is that of the head. */
   matchesEntries(computed: string, signed: string): boolean;
-  /** Returns how many entries a head may cover, if only `durable` of them are on disk. */
-  signableSize(durable: number, received: number): number;
+  /** Returns how many entries a head may cover, if only `merged` of them are due and on disk. */
+  signableSize(merged: number, received: number): number;
 }
 
 export const ctRules: CtRules = {
@@ -23,5 +23,5 @@ export const ctRules: CtRules = {
     computed?.[0] === oldRoot && computed[1] === newRoot,
   provesInclusion: (computed, signed) => computed === signed,
   matchesEntries: (computed, signed) => computed === signed,
-  signableSize: (durable) => durable,
+  signableSize: (merged) => merged,
 };

@@ -88,9 +88,9 @@ export const certificateTransparency: Pack = defineSystem({
   roles: {
     log: {
       nodes: () => ['log'],
-      start(env, { layers, observer, report, t }) {
-        const sign = observer.signatures.signer(env.id);
-        revealLog(t, env, new LyingLog(env, sign, layers.rules, () => report({ type: 'lied' })));
+      start(env, { params: { mergeMs }, layers, observer, report, t }) {
+        const config = { sign: observer.signatures.signer(env.id), mergeMs };
+        revealLog(t, env, new LyingLog(env, config, layers.rules, () => report({ type: 'lied' })));
       },
       crashPoints: logCrashPoints,
       isSynchronous: true,
