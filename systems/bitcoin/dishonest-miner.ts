@@ -36,7 +36,7 @@ export class DishonestMiner extends Node {
     this.network = network;
     env.serve({
       cheat: ({ cheat }: { cheat: Cheat }) => {
-        if (cheat === 'no-work') this.broadcast('block', super.candidate());
+        if (cheat === 'no-work') this.publishInvalid(super.candidate());
         else this.cheat = cheat;
         return true;
       },
@@ -85,7 +85,7 @@ export class DishonestMiner extends Node {
   }
 
   override onMined(block: Block): void {
-    if (this.cheat !== undefined) this.broadcast('block', block);
+    if (this.cheat !== undefined) this.publishInvalid(block);
     else super.onMined(block);
     this.cheat = undefined;
   }
@@ -100,6 +100,13 @@ export class DishonestMiner extends Node {
     message: PeerMessages[T],
   ): void {
     if (!this.isHiding) super.send(to, type, message);
+  }
+
+  private publishInvalid(block: Block): void {
+    // `easy-block` produces a valid block if the difficulty is already at its minimum.
+    const isValid = this.cheat === 'easy-block' && super.candidate().difficulty === DIFFICULTY.min;
+    if (!isValid && !this.isHiding) this.network.invalid.add(this.network.idOfBlock(block));
+    this.broadcast('block', block);
   }
 
   private setHiding(isHiding: boolean): void {

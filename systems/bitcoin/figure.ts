@@ -6,6 +6,7 @@ import { z } from 'zod';
 import {
   defineScenario,
   type Figure,
+  type FigureCurve,
   type FigurePoint,
   type Scenario,
 } from '../../harness/index.ts';
@@ -87,8 +88,34 @@ const NAKAMOTO: Readonly<Record<number, readonly FigurePoint[]>> = {
   ],
 };
 
-/** The 99.9% interval of 100,000 races, at each curve's least likely point. */
-const TOLERANCE: Readonly<Record<number, number>> = { 10: 0.25, 30: 0.112 };
+/** A normal variable is within this many standard deviations of its mean 99.9% of the time. */
+const DEVIATIONS = 3.29;
+
+/**
+ * Returns a curve of exact values. Its tolerance is the 99.9% interval at its least likely point,
+ * so `races` must be large enough for that interval to exclude Nakamoto's value at every point.
+ */
+function exactCurve(
+  name: string,
+  q: number,
+  races: number,
+  points: readonly FigurePoint[],
+): FigureCurve {
+  const chance = Math.min(...points.map(([, percent]) => percent)) / 100;
+  const interval = DEVIATIONS * Math.sqrt((1 - chance) / (chance * races));
+  return { name, set: { q, races }, tolerance: Math.ceil(1000 * interval) / 1000, points };
+}
+
+/** Returns a curve of Nakamoto's values, which is shown for comparison and is not checked. */
+function nakamotoCurve(q: number): FigureCurve {
+  return {
+    name: `q = ${q}%, Nakamoto`,
+    set: { q },
+    tolerance: 0,
+    judged: [],
+    points: NAKAMOTO[q]!,
+  };
+}
 
 export const doubleSpend: Figure = {
   name: 'race',
@@ -104,14 +131,12 @@ export const doubleSpend: Figure = {
   axes: { x: 'confirmations z', y: 'payments undone (%)' },
   vary: 'z',
   runs: 1,
-  curves: [10, 30].flatMap((q) => [
-    { name: `q = ${q}%, exact`, set: { q }, tolerance: TOLERANCE[q]!, points: EXACT[q]! },
-    {
-      name: `q = ${q}%, Nakamoto`,
-      set: { q },
-      tolerance: TOLERANCE[q]!,
-      judged: [],
-      points: NAKAMOTO[q]!,
-    },
-  ]),
+  curves: [
+    // For z = 1, the two formulas differ by only 2.3%, so the first points need a tighter tolerance.
+    exactCurve('q = 10%, exact, z ≤ 2', 10, 500_000, EXACT[10]!.slice(0, 2)),
+    exactCurve('q = 10%, exact, z ≥ 3', 10, 200_000, EXACT[10]!.slice(2)),
+    nakamotoCurve(10),
+    exactCurve('q = 30%, exact', 30, 200_000, EXACT[30]!),
+    nakamotoCurve(30),
+  ],
 };

@@ -30,6 +30,8 @@ export class BitcoinNetwork {
   readonly blockMs: number;
   /** Every block that has a proof of work, by ID. */
   readonly mined: Map<string, Block> = new Map();
+  /** The IDs of the invalid blocks that the dishonest miner has published. */
+  readonly invalid: Set<string> = new Set();
   /** Hashing is slow, and nodes ask for the ID of the same object many times. */
   private readonly ids = new WeakMap<object, string>();
 

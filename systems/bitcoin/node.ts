@@ -57,8 +57,9 @@ export class Node implements BitcoinNode {
     if (problem !== undefined) this.env.log(`ignored a transaction: ${problem}`);
     else this.broadcast('transaction', transaction);
     // A repeated request must wait for the disk too, because the first write may still be pending.
-    if (this.pool.has(this.config.idOfTransaction(transaction)))
-      this.log.force({ transaction }, done);
+    // That also applies if the transaction has moved into a block, because blocks are not forced.
+    const id = this.config.idOfTransaction(transaction);
+    if (this.pool.has(id) || this.depthOf(id) !== undefined) this.log.force({ transaction }, done);
     else done();
   }
 
@@ -89,6 +90,7 @@ export class Node implements BitcoinNode {
   protected onBlock(block: Block, from: string): void {
     const id = this.config.idOfBlock(block);
     if (this.tree.links.has(id) || this.invalid.has(id)) return;
+    if (this.invalid.has(block.parent)) return this.rejectChild(id, block);
     if (!this.tree.links.has(block.parent)) return this.onOrphan(id, block, from);
     this.orphans.delete(id);
     if (!this.connect(id, block)) return;
@@ -110,15 +112,27 @@ export class Node implements BitcoinNode {
     const oldHead = tree.head;
     const problem = tree.add(id, block);
     if (problem !== undefined) {
-      this.invalid.add(id);
-      env.log(`rejected block ${id} of ${block.miner}: ${problem}`);
-      env.show({ rejected: `block ${id}: ${problem}` });
+      this.reject(id, block, problem);
       return false;
     }
     if (tree.head === oldHead) return true;
     this.refillPool(tree.abandonedSince(oldHead));
     env.show({ head: tree.head.id, height: tree.head.height });
     return true;
+  }
+
+  /** Rejects a block, and all orphans that build on it. */
+  private reject(id: string, block: Block, problem: string): void {
+    this.invalid.add(id);
+    this.orphans.delete(id);
+    this.env.log(`rejected block ${id} of ${block.miner}: ${problem}`);
+    this.env.show({ rejected: `block ${id}: ${problem}` });
+    for (const [childId, child] of this.orphans)
+      if (child.parent === id) this.rejectChild(childId, child);
+  }
+
+  private rejectChild(id: string, block: Block): void {
+    this.reject(id, block, `its parent ${block.parent} is invalid`);
   }
 
   /** Keeps the transactions that are still valid, including those of abandoned blocks. */
@@ -190,12 +204,16 @@ export class Node implements BitcoinNode {
    * contained it may have been abandoned.
    */
   protected confirmationsOf(id: string): number | undefined {
+    return this.depthOf(id) ?? (this.pool.has(id) ? 0 : undefined);
+  }
+
+  /** Returns a transaction's depth in the best chain, or undefined if it is not in that chain. */
+  private depthOf(id: string): number | undefined {
     const chain = this.bestChain();
     const isPayment = (transaction: Transaction): boolean =>
       this.config.idOfTransaction(transaction) === id;
     const index = chain.findLastIndex(({ transactions }) => transactions.some(isPayment));
-    if (index >= 0) return chain.length - index;
-    return this.pool.has(id) ? 0 : undefined;
+    return index < 0 ? undefined : chain.length - index;
   }
 
   protected createTree(): BlockTree {

@@ -110,6 +110,8 @@ export const scenarios: readonly BitcoinScenario[] = [
     name: 'bitcoin/invalid-blocks',
     description: 'a strong miner publishes one invalid block of each kind',
     defaults: { attackerPower: 100, chaosMs: 5000 },
+    // The miner skips a kind if it finds no block before it is told the next one.
+    atLeast: { 'rejected blocks': CHEATS.length - 2 },
     plan: () => ({ clients: [wallet('c0', ...CHEATS.map((op) => ({ op, thinkMs: 1000 })))] }),
     run: (_, cluster) => cluster.healAndFinish(),
   },

@@ -118,6 +118,9 @@ export const bitcoin: Pack = defineSystem({
     const countHonest = (blocks: readonly Block[]): number =>
       blocks.filter(({ miner }) => miner !== 'x0').length;
     t.count('blocks', chain.length);
+    const { invalid, idOfBlock } = observer.network;
+    const adopted = new Set(observer.chains().flat().map(idOfBlock));
+    t.count('rejected blocks', [...invalid].filter((id) => !adopted.has(id)).length);
     t.count(
       'abandoned blocks',
       countHonest([...observer.network.mined.values()]) - countHonest(chain),
