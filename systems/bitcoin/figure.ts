@@ -132,7 +132,7 @@ export const doubleSpend: Figure = {
   vary: 'z',
   runs: 1,
   curves: [
-    // For z = 1, the two formulas differ by only 2.3%, so the first points need a tighter tolerance.
+    // For z = 1, the two formulas differ by only 2.3%, so the first points need more races.
     exactCurve('q = 10%, exact, z ≤ 2', 10, 500_000, EXACT[10]!.slice(0, 2)),
     exactCurve('q = 10%, exact, z ≥ 3', 10, 200_000, EXACT[10]!.slice(2)),
     nakamotoCurve(10),

@@ -63,8 +63,8 @@ export const splitView: Lesson = {
       },
       windowMs: [299, 950],
       say:
-        'The log accepts anything, and b0 checks only that it has done so. After the merge delay, ' +
-        'the monitor finds the certificate in the log, and tells the owner.',
+        'The log accepts anything, and b0 checks only that it has done so. After the merge ' +
+        'delay, the monitor finds the certificate in the log, and tells the owner.',
       highlight: [{ node: 'monitor' }, { panel: 'The leaves of the tree', ids: ['monitor'] }],
     },
     {
