@@ -111,7 +111,7 @@ export class Official {
     const applied = this.committed(index);
     this.presume('nothing is committed without a quorum', applied === 0, () => ({
       kind: `${applied} servers applied index ${index}`,
-      message: `${applied} servers applied index ${index}, although no majority could have stored it`,
+      message: `${applied} servers applied index ${index}, although no majority had it`,
     }));
   }
 

@@ -129,7 +129,7 @@ async function throughSnapshots(
     const bytes = cluster.stateSize();
     t.expectWithin('size of the persisted state', bytes < MAX_STATE_BYTES, () => ({
       kind: `a server has persisted ${bytes} bytes, at most ${MAX_STATE_BYTES} are allowed`,
-      message: `a server persisted ${bytes} bytes of Raft state, but the limit is ${MAX_STATE_BYTES}`,
+      message: `a server saved ${bytes} bytes of Raft state, but the limit is ${MAX_STATE_BYTES}`,
     }));
     if (trouble === 'none') continue;
     if (trouble === 'disconnect') cluster.connect(victim);

@@ -55,7 +55,7 @@ export const longestChain: Lesson = {
         'No honest node has seen the secret branch. For them, the payment is in the best chain ' +
         'and has three confirmations.',
       reason: 'not in the best chain',
-      highlight: [{ node: 'x0', note: 'mines in secret' }, { panel: 'Block tree' }],
+      highlight: [{ node: 'x0' }, { panel: 'Block tree' }],
     },
     {
       act: 'Publish the secret branch',
@@ -64,7 +64,7 @@ export const longestChain: Lesson = {
         options: ['They keep the chain that they saw first', 'They switch to it'],
         answer: 'They switch to it',
       },
-      windowMs: [1000, 4140],
+      windowMs: [1000, 2160],
       say:
         'They cannot tell an attack from a healed partition. The payment now conflicts with the ' +
         'best chain and is lost. Bitcoin assumes that honest miners have most of the power.',

@@ -149,7 +149,7 @@ export const scenarios: readonly BitcoinScenario[] = [
       const workOf = (id: string): number => totalWork(observer.nodes.get(id)!.bestChain());
       // Wait until the secret chain is well ahead, so that the honest miners cannot catch up while
       // it is being published.
-      while (workOf('x0') < workOf('m0') + 500) await t.sleep(t.params.blockMs);
+      while (workOf('x0') < workOf('m0') + 300) await t.sleep(t.params.blockMs);
       await t.call('x0', 'publish', {});
       await t.sleep(2 * t.params.blockMs);
       observer.expectNothingUndone();

@@ -51,7 +51,11 @@ export const longWalk: BlockstackScenario = {
   ...walk(() => 1023),
 };
 
-const DISTANCES = [1, 3, 7, 8, 100, 1000, 1023, 1024, 4095, 4096];
+const DISTANCES: Readonly<Record<string, readonly number[]>> = {
+  'one less than a power of two': [3, 7, 31, 127, 1023, 4095],
+  'powers of ten': [10, 100, 1000],
+  'powers of two': [1, 8, 64, 1024, 4096],
+};
 
 export const skipList: Figure = {
   name: 'jumps',
@@ -64,15 +68,13 @@ export const skipList: Figure = {
   axes: { x: 'distance (blocks)', y: 'jumps' },
   vary: 'distance',
   runs: 1,
-  curves: [
-    {
-      name: 'skip list',
-      set: {},
-      tolerance: 0,
-      points: DISTANCES.map((distance) => [
-        distance,
-        distance.toString(2).replaceAll('0', '').length,
-      ]),
-    },
-  ],
+  curves: Object.entries(DISTANCES).map(([name, distances]) => ({
+    name,
+    set: {},
+    tolerance: 0,
+    points: distances.map((distance) => [
+      distance,
+      distance.toString(2).replaceAll('0', '').length,
+    ]),
+  })),
 };

@@ -39,6 +39,9 @@ function edgesOf(structures: readonly VersionStructure[]): GraphEdge[] {
 
 const request = (label: string, op: string, user: string) => ({ label, intent: { op, user } });
 
+/** Gives each user a color, and leaves red to the lying server. */
+const colorOf = (user: string): number => Number(user.slice(1)) + 1;
+
 const cluster: ClusterView = clusterView<ShownFields>({
   isHidden: (id) => id === 'auditor',
   playground: {
@@ -52,7 +55,7 @@ const cluster: ClusterView = clusterView<ShownFields>({
       return lie === undefined ? { role: 'honest' } : { role: 'lying', tone: 'bad' };
     if (alarm !== undefined) return { role: 'detected a lie', tone: 'warn' };
     const isForked = state.node('server').fields.forked?.includes(id) === true;
-    return { role: isForked ? 'user, forked' : 'user', color: id };
+    return { role: isForked ? 'user, forked' : 'user', color: colorOf(id) };
   },
   narrate({ id, fields: { alarm, lie } }, before) {
     if (alarm !== before.alarm) return `${id} raises an alarm and stops: ${alarm}.`;
@@ -75,7 +78,7 @@ const cluster: ClusterView = clusterView<ShownFields>({
         const structures = structuresIn(state);
         const vertices = structures.map(({ by, signature, content: { vector } }) => {
           const detail = users.map((user) => vector[user] ?? 0).join(',');
-          return { id: String(signature), label: by, detail, color: by };
+          return { id: String(signature), label: by, detail, color: colorOf(by) };
         });
         return { vertices, edges: edgesOf(structures) };
       },

@@ -83,7 +83,9 @@ export const steady: ScriptedTest = {
     const callsToDeadLater = await callsMade();
     t.expectWithin('calls to a dead server stay few', callsToDeadLater <= 2 * callsToDead, () => ({
       kind: `${callsToDead} calls in ${SPAN_S} s after a crash, and ${callsToDeadLater} later`,
-      message: `after a crash, RPCs per ${SPAN_S} s grew from ${callsToDead} to ${callsToDeadLater}`,
+      message:
+        `after a crash, the number of RPCs per ${SPAN_S} s grew from ${callsToDead} ` +
+        `to ${callsToDeadLater}`,
     }));
     await expectPace('with a server that is down');
   },
