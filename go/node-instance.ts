@@ -144,7 +144,10 @@ export class Instance {
   private readonly host: InstanceHost;
   private readonly exports: Exports;
   private memoryView = Buffer.alloc(0) as RawBuffer;
-  /** The address of the mailbox, or 0 until the program has reported it. */
+  /**
+   * The address of the struct through which the simulator and the Go program exchange data, or 0
+   * until the program has reported it.
+   */
   private mailbox = 0;
   private timeoutId = 0;
   private unfinishedLine = '';

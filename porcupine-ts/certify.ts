@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { Operation, OperationList } from './history/operation.ts';
 import { NEVER, type Timeline } from './history/timeline.ts';
 import { ModelError } from './model/model-error.ts';

@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { CheckOptions } from './check-options.ts';
 import type { CheckResult, UnknownReason } from './check-result.ts';
 import { Findings } from './findings.ts';

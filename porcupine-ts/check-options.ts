@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { UnknownReason } from './check-result.ts';
 import { now } from './host.ts';
 

@@ -1,3 +1,6 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// A prefix is the start of an order of the operations, as far as the search has built it.
+
 import { certify } from './certify.ts';
 import type {
   Bottleneck,

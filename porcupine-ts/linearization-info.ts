@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import { type Annotation, validAnnotations } from './annotation.ts';
 import type { CheckResult, CheckVerdict, PartResult, UnknownReason } from './check-result.ts';
 import { describeCall, describeMetadata, describeState } from './explain/describe.ts';

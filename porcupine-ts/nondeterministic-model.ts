@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import { contentKey, stateContentKey } from './search/content-key.ts';
 import { describeState } from './explain/describe.ts';
 import { ModelError } from './model/model-error.ts';

@@ -1,3 +1,6 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK, NONE } from './blocks/blocks.ts';
@@ -101,7 +104,7 @@ class GrownList extends BlockObject<ListEffect> {
     return undefined;
   }
 
-  /** Assigns the appends of the elements that were read to the initial block. */
+  /** Finds the append of each element that was read, and orders these appends as in the list. */
   private placeAppends(): Evidence | 'not applicable' | undefined {
     const { blocks, elements } = this;
     const appends = new Map<unknown, number>();

@@ -16,7 +16,7 @@ export interface OperationText {
   readonly changes: boolean;
 }
 
-/** Builds the phrases about a part's operations that explanations are composed of. */
+/** Builds phrases such as `client 1 wrote "a"`, from which explanations are composed. */
 export class OperationPhrases {
   private readonly part: Part<unknown, unknown>;
   private readonly textOf: (operation: number) => OperationText;

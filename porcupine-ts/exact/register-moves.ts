@@ -30,7 +30,7 @@ export interface Candidate {
   /** The operations that were called and are not placed. */
   readonly unplaced: readonly number[];
   readonly current: Block;
-  /** The earlier blocks that an unplaced compare-and-set may still extend. */
+  /** The earlier writes after which an unplaced compare-and-set may still be inserted. */
   readonly recent: readonly Block[];
   readonly placed: Placement | undefined;
   /**
@@ -52,7 +52,7 @@ export interface Candidate {
 /** The maximum number of compare-and-sets that one move uses to produce a value. */
 const MAX_CHAIN = 3;
 
-/** The maximum number of earlier blocks that a candidate keeps. */
+/** The maximum number of earlier writes that a candidate remembers for later insertions. */
 const MAX_RECENT = 128;
 
 /** Generates the ways in which a {@link Candidate} can be extended. */
@@ -70,7 +70,10 @@ export class RegisterMoves {
     return this.create([], { rank: -1, write: -1, start: -1, end: NEVER, value }, [], undefined);
   }
 
-  /** Adds newly called operations, and returns the extensions in which `due` is placed. */
+  /**
+   * Adds the newly called operations to a candidate order, and returns the ways to extend that
+   * order so that it includes `due`, the operation that returns next.
+   */
   pass(before: Candidate, calls: readonly number[], due: number): Candidate[] {
     const candidate =
       calls.length === 0

@@ -80,7 +80,9 @@ function beamSearch(
   calls: readonly (readonly number[])[],
   { byReturn, operationCount }: Timeline,
 ): Candidate | undefined {
-  /** The beam before every `REWIND_RETURNS`-th return. */
+  /**
+   * The candidate orders, saved once per `REWIND_RETURNS` returns so that the search can go back.
+   */
   const checkpoints: (readonly Candidate[])[] = [];
   const maxWork = MIN_WORK + WORK_PER_OPERATION * operationCount;
   let beam: readonly Candidate[] = [start];

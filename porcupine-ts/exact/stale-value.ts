@@ -19,9 +19,9 @@ const ANOTHER = Symbol('another value');
 
 /**
  * Looks for a stale read: an operation that observed a value although a different value was
- * observed before it, and no write of its value was in progress since then. This proves a part
- * illegal in one pass, even if values repeat. Returns undefined if there is none, which does not
- * prove the part legal.
+ * observed before it, and no write of its value was in progress since then. This proves in one pass
+ * that the history is not linearizable, even if values repeat. Returns undefined if there is no
+ * stale read, which proves nothing.
  */
 export function findStaleValue<I, O>(
   part: Part<I, O>,

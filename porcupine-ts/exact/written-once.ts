@@ -13,7 +13,7 @@ export type OnceEffect =
   | { readonly kind: 'read'; readonly value: unknown }
   | { readonly kind: 'nothing' };
 
-/** The ranks in the single block: before the successful write, the write itself, and after it. */
+/** Sort keys for the operations: before the successful write, the write itself, and after it. */
 const BEFORE = 0;
 const WRITE = 1;
 const AFTER = 2;

@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { Bottleneck } from '../check-result.ts';
 import type { Part } from '../history/partition.ts';
 import { NEVER } from '../history/timeline.ts';

@@ -13,9 +13,9 @@ export interface DescribeMinimalOptions {
   readonly placeName?: string | undefined;
 }
 
-/** A core with more operations than this is listed without a diagram. */
+/** A contradiction with more operations than this is listed without a diagram. */
 const MAX_DRAWN = 8;
-/** For a larger core, only this many of the last operations are listed. */
+/** The maximum number of contradicting operations to list. The last ones are shown. */
 const MAX_LISTED = 20;
 /** Longer descriptions are shortened in the middle. */
 const MAX_CHARACTERS = 160;

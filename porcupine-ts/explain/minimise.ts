@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { Violation } from '../check-result.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
@@ -117,7 +119,7 @@ function partOf<S, I, O>(
   return { key: partition, operations, indices, timeline: buildTimeline(operations) };
 }
 
-/** Returns the operations of the minimal core, in call order. */
+/** Returns a minimal set of operations whose results contradict each other, in call order. */
 function shrink<I, O>(
   trials: Trials<I, O>,
   part: Part<I, O>,
@@ -177,7 +179,10 @@ function firstWindow<I, O>(
   return undefined;
 }
 
-/** Checks relaxed versions of one part, within a per-trial limit and a total budget. */
+/**
+ * Runs trials, each of which checks whether a subset of the results is still contradictory.
+ * Enforces a step limit per trial and a total budget.
+ */
 class Trials<I, O> {
   readonly relaxation: Relaxation<I, O>;
   private readonly model: Model<unknown, I, O>;
@@ -186,7 +191,8 @@ class Trials<I, O> {
   private trialSteps = Infinity;
   private readonly statesBefore: StatesBefore<unknown, I, O>;
   /**
-   * True if the last illegal trial treated the operations before its window as already finished.
+   * True if the last trial that found a contradiction started from the states that the earlier
+   * operations can have produced, instead of treating those operations as pending.
    */
   private hasStart = false;
 

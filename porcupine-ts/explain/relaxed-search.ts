@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { Part } from '../history/partition.ts';
 import { NEVER } from '../history/timeline.ts';
 import type { Model } from '../model/model.ts';
@@ -13,9 +15,9 @@ export interface RelaxedOutcome {
   readonly steps: number;
 }
 
-/** A node of the search. */
+/** A state of the search: the operations that are placed in the order, and the model's state. */
 interface Configuration {
-  /** Number of leading operations, in return order, that are all placed. */
+  /** The first `front` operations to return are all placed, and the next one is not. */
   readonly front: number;
   /** Bit i is set if operation `front + i` in return order is placed. Bit 0 is never set. */
   readonly ahead: bigint;
@@ -54,7 +56,10 @@ class RelaxedSearch<S, I, O> {
   private readonly part: Part<I, O>;
   private readonly states: States<S, I, O>;
   private readonly readOnly: Uint8Array;
-  /** For each return, the operations in progress just before it, by descending return rank. */
+  /**
+   * For each return, the operations in progress just before it, as descending indices into
+   * `Timeline.byReturn`.
+   */
   private readonly candidatesAt: readonly (readonly number[])[];
   /** The pending operations, grouped by equal input and in call order. */
   private readonly classes: readonly (readonly number[])[];
@@ -168,8 +173,8 @@ class RelaxedSearch<S, I, O> {
   }
 
   /**
-   * Returns the operations that can be placed once the first `front` have been, as ranks in return
-   * order.
+   * Returns the operations that can be placed once the first `front` operations to return have
+   * been, as indices into `Timeline.byReturn`.
    */
   private candidates(front: number): readonly number[] {
     return this.candidatesAt[front] ?? [];
@@ -200,7 +205,7 @@ function candidatesOf({ timeline }: Part<unknown, unknown>, limit: number): numb
   const { byReturn, returnAt, operationCount, entries } = timeline;
   const rankOf = new Int32Array(operationCount);
   byReturn.forEach((operation, rank) => (rankOf[operation] = rank));
-  // Sorted by descending return rank, so the operation that returns next is always the last.
+  // Sorted from the latest return to the earliest, so the operation that returns next is the last.
   const open: number[] = [];
   const candidates: number[][] = [];
   let count = 0;

@@ -17,8 +17,8 @@ export function provenViolation<I, O>(part: Part<I, O>, evidence: Evidence): Vio
 }
 
 /**
- * Builds the violation for a failed search, in which no order gets past the return at
- * `longest.break`.
+ * Builds the violation for a search that found no linearization. It blames the earliest-returning
+ * operation that the search could not get past.
  */
 export function searchedViolation<S, I, O>(
   model: Model<S, I, O>,

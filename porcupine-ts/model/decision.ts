@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 /** An exact algorithm's verdict on one part. Operation indices are local to the part. */
 export type Decision =
   | {
@@ -10,7 +12,7 @@ export type Decision =
     }
   | ({ readonly verdict: 'illegal' } & Evidence);
 
-/** Why a part is illegal. */
+/** The reason why some operations are not linearizable. */
 export interface Evidence {
   /**
    * The category of the violation, without keys, values, versions or clients, such as `two puts at

@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { OnlineOperation } from './online-operation.ts';
 
 /**
@@ -21,7 +23,7 @@ export interface OnlinePart<I, O> {
 /** The state of an online check. `steps` and `memory` mean that it gave up at that limit. */
 export type OnlineOutcome<I, O> = 'open' | 'steps' | 'memory' | OnlineEvidence<I, O>;
 
-/** Why a part is illegal. */
+/** The reason why the operations so far are not linearizable. */
 export interface OnlineEvidence<I, O> {
   /** The category of the violation, without keys, values, versions or clients. */
   readonly kind: string;
@@ -38,6 +40,9 @@ export interface OnlineBudget {
   /** Number of model steps so far, over all parts. */
   steps: number;
   readonly maxSteps: number;
-  /** How many configurations one part may hold at a time. */
+  /**
+   * The maximum number of possibilities (a state, and which operations have taken effect) that one
+   * checker may track at a time.
+   */
   readonly maxConfigurations: number;
 }

@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import { describeCall } from '../explain/describe.ts';
 import type { Model } from '../model/model.ts';
 import { isRecord, TEXT } from '../model/shape.ts';

@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import { describeOperation, describeState } from '../explain/describe.ts';
 import { kindOf } from '../explain/violation.ts';
 import type { Model } from '../model/model.ts';
@@ -38,7 +40,8 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   private readonly queue = new Queue<QueuedEvent<I, O>>();
   private queuedCalls = 0;
   /**
-   * Number of operations in progress at the frontier that have neither returned nor been abandoned.
+   * Number of operations whose call has been processed, and that have neither returned nor been
+   * abandoned.
    */
   private unsettled = 0;
   /**

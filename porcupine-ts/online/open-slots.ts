@@ -4,9 +4,9 @@ import type { OnlineOperation } from '../model/online-operation.ts';
 const NO_SLOT = -1;
 
 /**
- * The operations that are in progress at the frontier. Each holds a slot, which is one bit of every
- * mask, until the frontier passes its return. An abandoned operation keeps its slot until it has
- * certainly taken effect, which may be never.
+ * The operations whose call the online checker has processed, but not their return. Each holds a
+ * slot, which is its bit in the masks that record which operations have taken effect. An abandoned
+ * operation keeps its slot until it has certainly taken effect, which may be never.
  */
 export class OpenSlots<I, O> {
   /** The operation in each slot. A free slot keeps its last operation until it is reused. */

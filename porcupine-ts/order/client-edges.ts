@@ -5,7 +5,7 @@ import { type DependencyGraph, Edge, NONE } from './graph.ts';
 
 /**
  * Orders each operation after all operations that returned before it was called. The edges pass
- * through a chain of relays, so their number is linear in the number of operations.
+ * through a chain of helper nodes (relays), so their number is linear in the number of operations.
  */
 export function addRealTimeEdges(graph: DependencyGraph, timeline: Timeline): void {
   const { entries, operationCount } = timeline;

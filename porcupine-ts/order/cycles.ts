@@ -1,7 +1,10 @@
 /** Finds short cycles and paths in a dependency graph, to explain why no order exists. */
 import { ALL_EDGES, type DependencyGraph, Edge, NONE } from './graph.ts';
 
-/** An edge between two operations. It may stand for a path through relays or within a session. */
+/**
+ * An edge between two operations. It may stand for a path through helper nodes (relays), or through
+ * several operations of one client.
+ */
 export interface Link {
   readonly from: number;
   readonly to: number;
@@ -63,7 +66,10 @@ function toLinks(graph: DependencyGraph, edges: readonly number[]): Link[] {
   return links;
 }
 
-/** A breadth-first search in which relay edges and session edges have length 0. */
+/**
+ * A breadth-first search for a shortest path. Edges that leave a helper node (relay) or connect
+ * operations of the same client have length 0.
+ */
 class PathFinder {
   /** Number of edges that all searches so far have followed. */
   followed = 0;

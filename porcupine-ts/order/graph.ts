@@ -12,7 +12,7 @@ export const Edge = {
   readWrite: 8,
   /** The source returned before the target was called. */
   realTime: 16,
-  /** The edge leaves a relay node, and continues the edge that entered it. */
+  /** The edge leaves a helper node that is not an operation, and continues the edge into it. */
   relay: 32,
 } as const;
 

@@ -1,3 +1,5 @@
+// A prefix is the start of an order of the operations, as far as the search has built it.
+
 import type { StepBudget } from './budget.ts';
 import { NONE } from './graph.ts';
 import { OrderPrefix } from './order-prefix.ts';

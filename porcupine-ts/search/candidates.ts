@@ -51,8 +51,8 @@ export class Candidates {
   }
 
   /**
-   * Returns the first operation that could be linearized next. `front` is the rank, in return
-   * order, of the earliest-returning operation that is left.
+   * Returns the first operation that could be linearized next. `front` is the index in
+   * `Timeline.byReturn` of the earliest-returning operation that is not linearized yet.
    */
   first(front: number): number {
     const operation = this.firstReturned();
@@ -99,7 +99,10 @@ export class Candidates {
     return entry < this.operationCount ? entry : NONE;
   }
 
-  /** Returns the pending call after `entry`, if it precedes the return with rank `front`. */
+  /**
+   * Returns the pending operation after `entry`, if it was called before the operation
+   * `byReturn[front]` returned.
+   */
   private pendingFrom(entry: number, front: number): number {
     const operation = this.next[entry]!;
     if (operation === this.pendingHead) return NONE;

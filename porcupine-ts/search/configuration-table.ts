@@ -2,8 +2,8 @@ import type { MemoryBudget } from './memory-budget.ts';
 
 const CAPACITY_FIRST = 64;
 /**
- * Number of words in an entry before its bit mask. They hold the link to the next entry,
- * `Prefix.front` and the state.
+ * Number of words in an entry before its bit mask. They hold the link to the next entry, the number
+ * of leading operations that are all linearized (`front`), and the state.
  */
 const HEAD_WORDS = 3;
 const FRONT = 1;
@@ -152,7 +152,7 @@ export class ConfigurationTable {
   }
 }
 
-/** Hashes the front, the state and the first `words` mask words, with a final avalanche step. */
+/** Hashes a table entry, using only the first `words` words of its mask. */
 function hash(front: number, state: number, mask: Int32Array, words: number): number {
   let h = Math.imul(front, 0x9e3779b1) ^ Math.imul(state, 0x85ebca77);
   for (let word = 0; word < words; word++) {

@@ -1,18 +1,19 @@
 import type { Prefix } from './prefix.ts';
 
 /**
- * Remembers the prefix that got furthest during a search.
+ * Remembers the partial linearization (prefix) that got furthest during a search.
  *
- * Each abandoned prefix has a **break**: the rank of the first return that no extension of it can
- * pass. The best prefix has the latest break, and then the most completed operations.
+ * Each abandoned prefix has a **break**: the first operation, counted in return order, that no
+ * extension of the prefix can include. The best prefix has the latest break, and then the most
+ * completed operations.
  *
  * It is only updated when the search backtracks, and copies only what changed, so a search that
  * never backtracks pays nothing.
  */
 export class LongestPrefix {
   /**
-   * The rank, in return order, of the first operation that no extension of the prefix can include.
-   * It is -1 before the first {@link offer}.
+   * The index in `Timeline.byReturn` of the first operation that no extension of the prefix can
+   * include. It is -1 before the first {@link offer}.
    */
   break: number = -1;
   /** Number of leading operations, in return order, that the prefix includes. */

@@ -1,3 +1,5 @@
+// A prefix is the start of an order of the operations, as far as the search has built it.
+
 import type { Prefix } from './prefix.ts';
 
 /** One element of a linearization, linked to the previous one so that prefixes share memory. */

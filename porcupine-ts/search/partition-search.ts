@@ -1,3 +1,6 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// A prefix is the start of an order of the operations, as far as the search has built it.
+
 import { ModelError } from '../model/model-error.ts';
 import type { DeadStates, Model } from '../model/model.ts';
 import type { Part } from '../history/partition.ts';
@@ -16,8 +19,9 @@ import { INITIAL_STATE, NO_STATE, States } from './states.ts';
 export type SearchOutcome = 'open' | 'ok' | 'illegal' | 'exhausted';
 
 /**
- * Operations are only grouped into classes after this many steps per operation. Classifying one
- * costs 3 to 20 steps (1.3 µs), and most searches finish within a few steps per operation.
+ * The search starts to skip duplicates (operations with equal input and output) after this many
+ * steps per operation. Finding them costs 3 to 20 steps (1.3 µs) per operation, and most searches
+ * finish within a few steps per operation.
  */
 const STEPS_UNCLASSIFIED = 16;
 
@@ -25,7 +29,9 @@ const STEPS_UNCLASSIFIED = 16;
 export interface SearchOptions {
   /** Whether to record {@link PartitionSearch.partialLinearizations}. Default: false. */
   readonly verbose?: boolean;
-  /** Number of steps per operation after which operations are grouped into classes. Default: 16. */
+  /**
+   * Steps per operation after which the search starts to skip duplicate operations. Default: 16.
+   */
   readonly stepsUnclassified?: number;
 }
 
@@ -190,8 +196,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Enters a configuration: places read-only operations, and backtracks if it is dead or already
-   * visited.
+   * Continues after an operation was linearized. Places the legal read-only operations, and
+   * backtracks if the search has been here before or the model says that the state is a dead end.
    */
   private enter(): void {
     if (this.steps >= this.classifyAt && this.classes === undefined) {
@@ -244,8 +250,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Backtracks, because no extension of the current prefix can include the operation whose rank in
-   * return order is `breakAt`.
+   * Backtracks, because no extension of the current order can include the operation
+   * `timeline.byReturn[breakAt]`.
    */
   private giveUp(breakAt: number): void {
     this.longest.offer(this.prefix, this.state, breakAt);

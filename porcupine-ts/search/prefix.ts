@@ -3,16 +3,15 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { assignSlots } from './slots.ts';
 
 /**
- * The operations linearized so far, in order, and the remaining candidates.
+ * The operations linearized so far, in order, and those that could come next.
  *
- * The set of linearized operations is stored compactly, as `front` plus one bit per slot that is in
- * use at the next return. This is exact. Every operation that returned before the front is
- * linearized. Any other linearized operation was a candidate, so it was called before the next
- * return and holds a slot there. Compare Wing & Gong 1993, and Lowe 2017, which keeps one bit per
- * operation.
+ * The set of linearized operations is stored compactly as a number, `front`, and a bit mask. The
+ * first `front` operations to return are all linearized. Any other linearized operation was called
+ * before the next return, so it is in progress there, and the mask needs only one bit (slot) per
+ * concurrent operation. Compare Wing & Gong 1993, and Lowe 2017, which keeps one bit per operation.
  */
 export class Prefix {
-  /** Number of leading operations, in return order, that are all linearized. */
+  /** The first `front` operations to return are all linearized, and the next one is not. */
   front: number = 0;
   /** Number of operations linearized. */
   length: number = 0;

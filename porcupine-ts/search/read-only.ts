@@ -6,12 +6,12 @@ import type { Prefix } from './prefix.ts';
 /** Returned when no read-only operation is left. */
 export const NO_READ = -1;
 
-/** The operations of a part whose output proves that they change no state. */
+/** The operations whose output proves that they change no state. */
 export class ReadOnlyOperations {
   private readonly modelName: string;
   private readonly byReturn: Int32Array;
   private readonly flags: Uint8Array;
-  /** For each return rank, the rank of the first read-only operation at or after it. */
+  /** For each index into `byReturn`, the first index at or after it with a read-only operation. */
   private readonly nextRank: Int32Array;
 
   constructor(model: Model<unknown, unknown, unknown>, part: Part<unknown, unknown>) {
@@ -33,14 +33,14 @@ export class ReadOnlyOperations {
   }
 
   /**
-   * Returns the earliest-returning read-only operation that is not linearized yet, as its rank in
-   * return order. Returns {@link NO_READ} if there is none.
+   * Returns the earliest-returning read-only operation that is not linearized yet, as an index into
+   * `Timeline.byReturn`. Returns {@link NO_READ} if there is none.
    */
   firstLeft(prefix: Prefix): number {
     const { byReturn, nextRank } = this;
     let rank = nextRank[prefix.front]!;
-    // This loop is short, because the only linearized operations that it can skip are those in
-    // progress at the return with rank `front`.
+    // This loop is short, because it can only skip operations that overlap the earliest return
+    // whose operation is not linearized.
     while (rank < byReturn.length && prefix.has(byReturn[rank]!)) rank = nextRank[rank + 1]!;
     return rank < byReturn.length ? rank : NO_READ;
   }

@@ -1,3 +1,5 @@
+// A part is a subset of the history that is checked on its own, such as the operations on one key.
+
 import type { Part } from '../history/partition.ts';
 import { timelineOf } from '../history/timeline.ts';
 import type { Operation } from '../history/operation.ts';

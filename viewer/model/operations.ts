@@ -42,7 +42,7 @@ export interface Blame {
   readonly reason: string;
   /** The ID of the operation at which the violation becomes visible. */
   readonly culprit: number;
-  /** The IDs of all operations that the reason mentions. */
+  /** The IDs of all operations that the violation's explanation (`reason`) mentions. */
   readonly involved: readonly number[];
 }
 

@@ -39,7 +39,7 @@ export function drawLabels(diagram: DiagramFrame): void {
     if (arrow === undefined || isConcurrent(diagram, i)) continue;
     const half = context.measureText(text).width / 2 + GAP_PX;
     const box = placesOf(arrow, zones)
-      // A lost message may end before it reaches a zone.
+      // A lost message's arrow may be too short for a label, so also try just after its end.
       .concat(arrow.fate === LOST ? [{ x: arrow.toX + half + 6, y: arrow.toY }] : [])
       .map(({ x, y }): Box => ({ left: x - half, right: x + half, y }))
       .find((each) => each.left > 0 && each.right < width && isFree(each, taken));

@@ -26,7 +26,8 @@ const (
 
 // faultlabCache holds the encoded elements of one slice.
 type faultlabCache struct {
-	// A copy of the slice. It also keeps the memory that the elements point to from being reused.
+	// A copy of the slice whose encoding is cached. Holding the copy also prevents Go from reusing the
+	// memory that the elements point to.
 	values   reflect.Value
 	elements []faultlabElement
 	// The encodings and the regions of all elements.

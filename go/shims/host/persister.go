@@ -30,9 +30,9 @@ func (p *Persister) ReadSnapshot() []byte  { return Clone(p.snapshot) }
 func (p *Persister) RaftStateSize() int    { return len(p.state) }
 func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 
-// Save replaces the state and the snapshot atomically. In the frame that it sends, N is 0 if there
-// is no snapshot, 1 for a new snapshot and 2 for an unchanged one. N is 3 if the snapshot is
-// unchanged and the state's record is appended to the stored records.
+// Save replaces the state and the snapshot atomically, and sends the change to the simulator. The
+// number in that message is 0 if there is no snapshot, 1 for a new snapshot and 2 for an unchanged
+// one. It is 3 if the snapshot is unchanged and the message holds only a patch to the saved state.
 func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
 	isSame := bytes.Equal(snapshot, p.snapshot)

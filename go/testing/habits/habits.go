@@ -1,5 +1,5 @@
-// Typical behaviors of solutions, selected by a variable so that one build serves many tests. The
-// fixed-leader stub calls begin from Make, and calls started from Start while it holds its lock.
+// Imitates behaviors of real solutions. $HABIT selects one, so that one build serves many tests.
+// The stub Raft calls begin() from Make, and started() from Start while it holds its lock.
 package raft
 
 import (

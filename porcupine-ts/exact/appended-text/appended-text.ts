@@ -1,3 +1,6 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Part } from '../../history/partition.ts';
 import { NEVER, type Timeline } from '../../history/timeline.ts';
 import { INITIAL_BLOCK, NONE } from '../blocks/blocks.ts';
@@ -50,7 +53,7 @@ export class AppendedText extends BlockObject<TextEffect> {
   private readonly epochs = new Map<number, Epoch>();
   /** For each operation that observed a string, the epoch of that string. */
   private readonly epochOf: (Epoch | undefined)[];
-  /** For each block, the index of the put that is its first operation. */
+  /** For each block (a group of adjacent operations), the put that starts it. */
   private readonly putOf: number[] = [NONE];
 
   constructor(part: Part<unknown, unknown>, effects: readonly TextEffect[]) {
@@ -136,7 +139,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     return undefined;
   }
 
-  /** Assigns the remaining operations, which did not build the longest strings, to blocks. */
+  /** Assigns the reads, and the writes that no longest string contains, to their blocks. */
   fillBlocks(): Problem | undefined {
     const { blocks, effects } = this;
     for (const [operation, effect] of effects.entries()) {
@@ -165,8 +168,7 @@ export class AppendedText extends BlockObject<TextEffect> {
       length === text.length || this.appended.finder.longestAt(text, length) !== NONE;
     let under = goesOn(0) ? NONE : undefined;
     const longest = finder.longestAt(text, 0);
-    // If only one put fits, accept it now. Its timing is checked later, when the blocks are
-    // ordered.
+    // If only one put fits, accept it now. `placeBlocks` checks its timing later.
     const inDoubt = longest !== NONE && (under === NONE || finder.nextShorter(longest) !== NONE);
     const { callAt, returnAt } = this.part.timeline;
     const call = callAt[reader]!;
@@ -278,7 +280,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     };
   }
 
-  /** Explains why no append can have extended the string beyond this length. */
+  /** Explains why no append can have extended the string beyond its first `length` characters. */
   private explainMissingAppend(epoch: Epoch, length: number, window: Window): Evidence {
     const number = this.appended.finder.longestAt(epoch.longest, length);
     if (number === NONE) {

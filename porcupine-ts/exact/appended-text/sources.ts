@@ -43,7 +43,7 @@ export class Sources {
     });
   }
 
-  /** Returns all sources of the string with this number, in call order. */
+  /** Returns the operations that wrote the string `finder.texts[text]`, in call order. */
   sourcesOf(text: number): number[] {
     return this.byText[text]!.sources.map(({ operation }) => operation);
   }
@@ -57,8 +57,8 @@ export class Sources {
   }
 
   /**
-   * Returns the string's only source that overlaps `start` to `end` and is not `taken`. Returns
-   * {@link NONE} or {@link SEVERAL} if there is not exactly one.
+   * Returns the only operation that wrote the string, overlaps the time from `start` to `end`, and
+   * is not `taken`. Returns {@link NONE} or {@link SEVERAL} if there is not exactly one.
    */
   within(text: number, start: number, end: number, taken: (operation: number) => boolean): number {
     const { sources, latest } = this.byText[text]!;

@@ -22,7 +22,10 @@ export interface Window {
   readonly claimedBy: number;
 }
 
-/** Derives the time bounds of each append in an epoch from the epoch's readers. */
+/**
+ * Derives when each append must have happened from the operations that observed the string. One
+ * instance covers the appends between one put and the next.
+ */
 export class Windows {
   private readonly timeline: Timeline;
   private readonly readers: readonly Reader[];

@@ -1,3 +1,6 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Part } from '../../history/partition.ts';
 import { NEVER } from '../../history/timeline.ts';
 import type { Decision, Evidence } from '../../model/decision.ts';
@@ -14,7 +17,8 @@ import { placeBlocks } from './place-blocks.ts';
 export type Problem = Evidence | 'not applicable';
 
 /**
- * Base class for objects that are decided with blocks. Each subclass assigns operations to blocks.
+ * Base class for checkers that group an object's operations into blocks and then order the blocks.
+ * Each subclass does the grouping for one type of object, such as a register.
  */
 export abstract class BlockObject<E> implements BlockPhrases {
   readonly blocks: Blocks;

@@ -6,12 +6,16 @@ export const NONE = -1;
 /** The block of the initial state. It may contain no operations. */
 export const INITIAL_BLOCK = 0;
 
-/** The operation observed or produced exactly the state that belongs to its rank in the block. */
+/** The operation observed or produced exactly the state at its own position (rank) in the block. */
 export const EXACTLY = 0;
-/** The operation observed the state of its rank or a later one. Only valid with a single block. */
+/**
+ * The operation shows only that the object had reached some state, as when a get finds a log entry.
+ * It may take effect later than its rank says. Only valid with a single block.
+ */
 export const REACHED = 1;
 /**
- * The operation observed the state of its rank or an earlier one. Only valid with a single block.
+ * The operation shows only that the object had not passed some state, as when a get finds no log
+ * entry. It may take effect earlier than its rank says. Only valid with a single block.
  */
 export const NOT_LEFT = 2;
 

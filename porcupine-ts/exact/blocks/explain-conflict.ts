@@ -1,3 +1,6 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Timeline } from '../../history/timeline.ts';
 import type { Evidence } from '../../model/decision.ts';
 import type { OperationPhrases } from '../operation-phrases.ts';
@@ -17,7 +20,7 @@ export interface BlockPhrases {
   isAppend?(operation: number): boolean;
 }
 
-/** Turns a conflict into a readable explanation. */
+/** Explains in words why the operations cannot be ordered. */
 export function explainConflict(
   timeline: Timeline,
   conflict: Conflict,

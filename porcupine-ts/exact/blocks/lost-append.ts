@@ -1,3 +1,6 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Timeline } from '../../history/timeline.ts';
 import type { Evidence } from '../../model/decision.ts';
 import type { BlockPhrases } from './explain-conflict.ts';
@@ -17,7 +20,7 @@ export function explainLostAppend(
   if (conflict.kind !== 'inside') return undefined;
   const { held, other } = conflict;
   const append = zones.returnsFirst[other]!;
-  // The other block must consist of just one append that was never observed.
+  // An append counts as lost only if no operation observed it, so that it is alone in its block.
   if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
   const { wording } = phrases;

@@ -1,17 +1,25 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value. Within a block, operations take effect in the order of a number called
+// their rank. A gap is the time between two consecutive calls or returns. Gaps are numbered in time
+// order.
+
 import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, inOrder, NONE, NOT_LEFT, REACHED } from './blocks.ts';
 import { Zones } from './zones.ts';
 
 /** The reason why blocks cannot be ordered. */
 export type Conflict =
-  /** Within one block, `later` has the higher rank but returned before `earlier` was called. */
+  /**
+   * The results require `earlier` to take effect before `later` in the same block, but `later`
+   * returned before `earlier` was called.
+   */
   | {
       readonly kind: 'order';
       readonly block: number;
       readonly earlier: number;
       readonly later: number;
     }
-  /** Two blocks must each hold their state for an interval (a forward zone), and these overlap. */
+  /** Two blocks each require the object to hold their state, during intervals that overlap. */
   | { readonly kind: 'overlap'; readonly held: number; readonly other: number }
   /**
    * The operations of block `other` must take effect during an interval in which the object must
@@ -61,8 +69,9 @@ export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
 }
 
 /**
- * Computes the earliest time (gap) at which each operation can take effect, given the lower ranks
- * of its block. Returns a conflict if an operation returned before one of a lower rank was called.
+ * Stores in `gaps` the earliest time at which each operation can take effect, given the operations
+ * that must precede it in its block. Returns a conflict if it returned before one of those was
+ * called.
  */
 function actInRankOrder(
   { callAt, returnAt }: Timeline,
@@ -74,8 +83,8 @@ function actInRankOrder(
   let block = NONE;
   let rank = NONE;
   /**
-   * `below` is the latest-called operation of the lower ranks. `latest` also covers the current
-   * rank.
+   * `below` is the latest-called operation that must precede the current one in its block. `latest`
+   * also considers the operations of equal rank, which may take effect in any order.
    */
   let below = NONE;
   let latest = NONE;
@@ -129,8 +138,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // If a forward block ends in the same gap in which a backward block takes effect, the forward
-      // block comes first. See `placeBlocks` for these terms.
+      // A block that takes effect at one instant sorts after a longer block that ends at that same
+      // instant.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -171,8 +180,9 @@ interface Plan {
 }
 
 /**
- * Builds the linearization. Within one gap, NOT_LEFT operations come first, then the blocks, then
- * REACHED operations.
+ * Builds the linearization. Among operations that take effect at the same time, those that may have
+ * seen an earlier state (NOT_LEFT) come first, and those that may have seen a later state (REACHED)
+ * come last.
  */
 function orderOf({ callAt }: Timeline, blocks: Blocks, plan: Plan): Int32Array {
   const { chains, zones, gaps, turns } = plan;

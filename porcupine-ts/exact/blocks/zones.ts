@@ -1,7 +1,13 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, INITIAL_BLOCK, NONE } from './blocks.ts';
 
-/** The zone of each block, bounded by its first return and its last call. See `placeBlocks`. */
+/**
+ * The earliest return and the latest call among the operations of each block. The interval between
+ * the two is the block's zone, from which `placeBlocks` derives when it can take effect.
+ */
 export class Zones {
   readonly count: number;
   /** For each block, the operation that returned first. {@link NONE} for the initial block. */

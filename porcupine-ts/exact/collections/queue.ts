@@ -21,9 +21,9 @@ export interface QueueEffect {
 const NONE = -1;
 
 /**
- * The passage of one element through the queue, with the first and last gap of the timeline in
- * which its enqueue and its dequeue can take effect. A dequeue that found the queue empty is an
- * item without an enqueue, which enters and leaves in the same gap.
+ * The passage of one element through the queue, with the earliest and latest time at which its
+ * enqueue and its dequeue can take effect. A dequeue that found the queue empty is an item without
+ * an enqueue, which enters and leaves at the same time.
  */
 interface Item {
   readonly enqueue: number;
@@ -121,8 +121,7 @@ class QueueHistory {
   placeEmptyDequeues(): Evidence | undefined {
     const { entries, callAt, returnAt, byReturn } = this.part.timeline;
     /**
-     * For each gap of the timeline, the item that leaves last among those that must already be
-     * enqueued.
+     * For each point in time, the item that leaves last among those that must already be enqueued.
      */
     const occupant: (Item | undefined)[] = Array.from(entries, () => undefined);
     const later = (a: Item | undefined, b: Item | undefined): Item | undefined =>
@@ -259,7 +258,7 @@ class QueueHistory {
   }
 }
 
-/** Gives each operation the earliest gap that the order of the items allows, and sorts by gap. */
+/** Gives each operation the earliest time that the order of the items allows, and sorts by it. */
 function linearize(items: readonly Item[]): number[] {
   const steps: { operation: number; gap: number }[] = [];
   let [entered, left] = [0, 0];

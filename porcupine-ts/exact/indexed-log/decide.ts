@@ -1,3 +1,6 @@
+// A block is a group of operations that must be adjacent in any linearization, such as a write and
+// the reads of its value.
+
 import type { Operation } from '../../history/operation.ts';
 import type { Part } from '../../history/partition.ts';
 import type { Decision } from '../../model/decision.ts';

@@ -9,7 +9,7 @@ export interface Hole {
   readonly deadline: number;
 }
 
-/** A pending append that may fill a hole. */
+/** A pending append that may have written an entry that no completed append accounts for. */
 export interface Filler {
   readonly operation: number;
   readonly value: unknown;

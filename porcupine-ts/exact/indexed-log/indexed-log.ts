@@ -15,7 +15,7 @@ export type LogEffect =
   /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
 
-/** Derives a log's entries from the operations, and arranges the operations in one block. */
+/** Derives a log's entries from the operations, and orders the operations by log index. */
 export class IndexedLog extends BlockObject<LogEffect> {
   /** The number of the first index, as used in messages. */
   private readonly firstIndex: number;
@@ -85,7 +85,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
     return undefined;
   }
 
-  /** Assigns all operations to the single block. */
+  /** Orders all operations by the length that the log had when they took effect. */
   fillBlock(): Evidence | undefined {
     const { blocks, claimed } = this;
     const problem = this.claimHoles();

@@ -11,8 +11,8 @@ const MAX_EVIDENCE = 6;
 
 /**
  * The fallback explanation, used when no pair of operations conflicts and the cause is a
- * combination of rejected puts. It lists the version at which the sweep got stuck, when that
- * version can have been created, and the operations that constrain the next version.
+ * combination of rejected puts. It lists the last version that can have been created, when that can
+ * have happened, and the operations that constrain the next version.
  */
 export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sweep): Evidence {
   const { version } = sweep;

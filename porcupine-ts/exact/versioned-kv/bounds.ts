@@ -11,15 +11,15 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
  */
 export interface Bounds {
   /**
-   * For each version, the earliest time (gap) of its creation, or {@link NEVER} if no put can have
+   * For each version, the earliest time of its creation, or {@link NEVER} if no put can have
    * created it.
    */
   readonly earliest: Int32Array;
   /** The operation whose call sets `earliest`: a get of a lower version, or a possible creator. */
   readonly earliestBy: Int32Array;
   /**
-   * For each version, the latest time (gap) of its creation, or {@link NEVER} if nothing shows that
-   * it existed.
+   * For each version, the latest time of its creation, or {@link NEVER} if nothing shows that it
+   * existed.
    */
   readonly latest: Int32Array;
   /**

@@ -45,7 +45,7 @@ export const UNREACHABLE: number = -1;
 /** Marks a value that may belong to more than one version. */
 const AMBIGUOUS = -2;
 
-/** The claim, version and value of each operation in a part, as parallel arrays. */
+/** What each operation on a key implies about the key's version and value, as parallel arrays. */
 export interface Claims {
   readonly flavour: Flavour;
   readonly claim: Uint8Array;
@@ -56,8 +56,9 @@ export interface Claims {
 }
 
 /**
- * Extracts the claims of a part. Returns undefined if a put has an unknown error code, or if the
- * versions are ambiguous. That can happen in the lab flavour, where gets only report values.
+ * Works out what each operation implies about the key's version. Returns undefined if a put has an
+ * unknown error code, or if the versions are ambiguous. That can happen with the `versioned-kv-lab`
+ * model, where gets only report values.
  */
 export function readClaims(part: VersionedKvPart, flavour: Flavour): Claims | undefined {
   const { operations } = part;
@@ -90,7 +91,9 @@ function reachable(version: number, operationCount: number): number {
   return isVersion(version) && version <= operationCount ? version : UNREACHABLE;
 }
 
-/** Returns the claim of a completed put, or undefined if its error code is not valid for a put. */
+/**
+ * Classifies a completed put by its error code. Returns undefined if no put can return that code.
+ */
 export function claimOfPut(
   err: VersionedPutOutput['err'] | undefined,
   version: number,
@@ -104,7 +107,7 @@ export function claimOfPut(
   return flavour === 'lab' || version === 0 ? IMPOSSIBLE : FOUND_NO_KEY;
 }
 
-/** Returns the claim of a get under the strict model. */
+/** Returns `SAW` if a get's value, version and error code fit together, or else `IMPOSSIBLE`. */
 export function claimOfGet({ value, version, err }: VersionedGetOutput): Claim {
   const possible = version === 0 ? err === 'ErrNoKey' && value === '' : err === 'OK';
   return possible ? SAW : IMPOSSIBLE;

@@ -90,8 +90,8 @@ export class Frontier {
   }
 
   /**
-   * Advances to version v + 1. Returns false, leaving the frontier unchanged, if v + 1 cannot have
-   * been created in any gap. The history is then only linearizable if v is the final version.
+   * Advances to version v + 1. Returns false, and stays at v, if v + 1 cannot have been created at
+   * any time. The history is then only linearizable if v is the final version.
    */
   advance(summary: VersionSummary): boolean {
     this.allowByRefusals(summary);
@@ -108,9 +108,10 @@ export class Frontier {
   }
 
   /**
-   * Computes the gaps for T_{v+1} that the rejected puts allow. For a candidate T_v = t, they range
-   * from t to the earliest final gap of the rejected puts called after t. That bound only changes
-   * at those calls, so there is at most one more interval than there are rejected puts.
+   * Computes when the rejected puts allow the next version to be created. If the current version
+   * was created at time t, the next one must be created between t and the earliest return of a
+   * rejected put that was called after t. That bound only changes at those calls, so there is at
+   * most one more interval than there are rejected puts.
    */
   private allowByRefusals({ seenBy, leftBy, refusals }: VersionSummary): void {
     const { firstLastFrom, allowed, gaps } = this;

@@ -13,7 +13,7 @@ import {
   WROTE,
 } from './claims.ts';
 
-/** An operation together with its claim, for use in explanations. */
+/** An operation and what its result implies about the key's version (its claim). */
 export interface ClaimedOperation {
   readonly operation: VersionedKvOperation;
   readonly claim: Claim;
@@ -22,7 +22,7 @@ export interface ClaimedOperation {
   readonly flavour: Flavour;
 }
 
-/** Returns an operation of a part together with its claim. */
+/** Returns the operation at `index`, with what its result implies about the key's version. */
 export function claimOf(part: VersionedKvPart, claims: Claims, index: number): ClaimedOperation {
   return {
     operation: part.operations.at(index)!,
@@ -69,7 +69,9 @@ export function putOf(put: ClaimedOperation): string {
   return `${clientOf(put)}'s put at version ${version} of ${keyOf(put)}`;
 }
 
-/** Describes a claim with its key, for example `client 3 read version 7 of key "x"`. */
+/**
+ * Describes an operation's result with its key, for example `client 3 read version 7 of key "x"`.
+ */
 export function describeClaim(subject: ClaimedOperation): string {
   if (subject.claim !== SAW) return `${putOf(subject)} ${describeOutcome(subject)}`;
   const { version, flavour } = subject;

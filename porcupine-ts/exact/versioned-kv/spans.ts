@@ -1,6 +1,6 @@
 /**
- * The ranges of gaps in which operations can take effect, each from its call to its final gap. The
- * final gap is the one before the return, or `NEVER` if it is pending. `Timeline` defines gaps.
+ * The time ranges in which operations can take effect. Each lasts from the call until just before
+ * the return, or until `NEVER` if the operation is pending.
  */
 export class Spans {
   /** Only the first `count` elements are valid, because the arrays are reused after `clear`. */

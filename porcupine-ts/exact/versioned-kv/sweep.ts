@@ -1,3 +1,5 @@
+// A gap is the time between two consecutive calls or returns. Gaps are numbered in time order.
+
 import { NEVER } from '../../history/timeline.ts';
 import { Frontier, START, type VersionSummary } from './frontier.ts';
 import { Intervals } from './intervals.ts';
@@ -12,7 +14,7 @@ export interface Sweep {
   readonly version: number;
   /** For each version reached, all times at which it can have been created. One is chosen later. */
   readonly frontiers: Frontiers;
-  /** The `Timeline` gap in which the last version was created. Only valid if `complete` is true. */
+  /** The time at which the last version was created. Only valid if `complete` is true. */
   readonly restingGap: number;
 }
 
@@ -22,8 +24,8 @@ export interface Sweep {
  */
 export interface Frontiers {
   /**
-   * The frontier of version v consists of the intervals at indices `first[v]` to `first[v + 1] -
-   * 1`.
+   * The possible creation times of version v are the intervals from `lows[i]` to `highs[i]`, where
+   * `first[v] <= i < first[v + 1]`.
    */
   readonly first: number[];
   readonly lows: number[];

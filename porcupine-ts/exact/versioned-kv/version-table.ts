@@ -18,7 +18,7 @@ import type { Spans } from './spans.ts';
 export const NONE: number = -1;
 
 /**
- * The claims about one key, indexed by version. Unreachable versions have no row, so the table's
+ * The operations on one key, indexed by version. Unreachable versions have no row, so the table's
  * size depends on the number of operations and not on the version numbers in them.
  */
 export interface VersionTable {
@@ -30,7 +30,7 @@ export interface VersionTable {
   readonly writer: Int32Array;
   /** For each version, the earliest-called get that observed it, or {@link NONE}. */
   readonly reader: Int32Array;
-  /** The bounds of each version, as defined in `VersionSummary`. */
+  /** For each version, limits on when it was created and replaced. See `VersionSummary`. */
   readonly seenBy: Int32Array;
   readonly keptUntil: Int32Array;
   readonly leftBy: Int32Array;

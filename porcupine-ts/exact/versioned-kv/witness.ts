@@ -6,7 +6,7 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
 /** When each version was created, and by which put. */
 interface Creations {
-  /** For each version from 0, the `Timeline` gap in which it was created. */
+  /** For each version from 0, the time at which it was created. */
   readonly gap: Int32Array;
   /** The put that created each version, or {@link NONE} for version 0. */
   readonly put: Int32Array;
@@ -14,7 +14,7 @@ interface Creations {
 
 /** The position of each operation in the linearization. */
 interface Places {
-  /** For each operation, a `Timeline` gap in which it can take effect with its recorded result. */
+  /** For each operation, a time at which it can take effect with its recorded result. */
   readonly gap: Int32Array;
   /**
    * The sort rank: 2v for the put that created version v, 2v + 1 for other operations that took
@@ -24,10 +24,10 @@ interface Places {
 }
 
 /**
- * Builds a linearization from a complete sweep.
+ * Builds a linearization, once `sweepVersions` has found that every version can be created.
  *
- * Each operation is assigned a version and a gap within that version's lifetime. Sorting by version
- * (creator first) and then by gap therefore also sorts by gap, which respects real-time order.
+ * Each operation is assigned a version and a time within that version's lifetime. Sorting by
+ * version (creator first) and then by time therefore respects real-time order.
  */
 export function linearize(table: VersionTable, sweep: Sweep): Int32Array {
   const { entries } = table.part.timeline;
@@ -62,7 +62,7 @@ function chooseCreations(table: VersionTable, sweep: Sweep): Creations {
   return { gap, put };
 }
 
-/** Returns the latest call among the rejected puts at `version` that returned by gap `at`. */
+/** Returns the latest call among the rejected puts at `version` that returned by time `at`. */
 function lastCallBefore(table: VersionTable, version: number, at: number): number {
   const { part, claims, firstPut, puts } = table;
   const { callAt, returnAt } = part.timeline;
@@ -79,7 +79,7 @@ function firstGapFrom({ first, lows, highs }: Frontiers, version: number, bound:
   return Math.max(lows[index]!, bound);
 }
 
-/** Returns, for each gap of the timeline, the latest version created in or before that gap. */
+/** Returns, for each point in time, the latest version created by then. */
 function versionsByGap(creationGap: Int32Array, gaps: number): Int32Array {
   const versionAt = new Int32Array(gaps);
   let version = 0;
@@ -108,7 +108,7 @@ function placeOperations(table: VersionTable, creations: Creations, gaps: number
   return { gap, rank };
 }
 
-/** Returns the earliest gap of the timeline in which an operation can have produced its result. */
+/** Returns the earliest time at which an operation can have produced its result. */
 function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operation: number): number {
   const call = part.timeline.callAt[operation]!;
   const claim = claims.claim[operation]!;
@@ -123,14 +123,18 @@ function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operatio
   return Math.max(call, creationGap[version + 1]!);
 }
 
-/** Returns the version at which an operation takes effect, given the latest version in its gap. */
+/**
+ * Returns the version at which an operation takes effect. `current` is the latest version at that
+ * time.
+ */
 function versionDuring({ claims }: VersionTable, current: number, operation: number): number {
   const claim = claims.claim[operation]!;
   const version = claims.version[operation]!;
   if (claim === SAW) return version;
   if (claim === FOUND_NO_KEY) return 0;
   const isRefusal = claim === REFUSED || claim === UNSURE;
-  // The put's version may be created in the same gap, so order the rejected put before that.
+  // The version that the put specified may be created at the same instant. The put was rejected, so
+  // order it before that creation.
   return isRefusal && current === version ? version - 1 : current;
 }
 

@@ -1,3 +1,5 @@
+// The frontier is the set of times at which the key's current version can have been created.
+
 import { claimOfGet, IMPOSSIBLE, isVersion } from '../../exact/versioned-kv/claims.ts';
 import { Frontier, START } from '../../exact/versioned-kv/frontier.ts';
 import { Intervals } from '../../exact/versioned-kv/intervals.ts';
@@ -76,7 +78,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private passedBy: KvOperation | undefined;
   /** The latest-called operation that observed a version below `top`. */
   private keptBy: KvOperation | undefined;
-  /** The latest time (gap) at which the highest known version (`top`) can have been created. */
+  /** The latest time at which the highest known version (`top`) can have been created. */
   private lastCreation = START;
   /** The earliest rejected put at `top` that proves that `top + 1` existed. */
   private forced: KvOperation | undefined;
@@ -100,7 +102,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     this.now = operation.return ?? this.now;
     while (this.calls.first()?.open === false) this.calls.shift();
     if (this.now >= NEVER) {
-      // Give up, because gaps are stored as 32-bit integers.
+      // Give up, because event numbers are stored as 32-bit integers.
       this.outcome = 'memory';
       return;
     }
@@ -278,7 +280,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     }
   }
 
-  /** Advances the frontier by one version. Returns false if that is impossible. */
+  /**
+   * Computes when the next version can have been created, and makes it the current version. Returns
+   * false if that is impossible.
+   */
   private take(step: Step): boolean {
     if (!this.frontier.advance(step.record.summarize(step.writers, this.spans))) {
       this.outcome = explainBlockedStep(step);
@@ -298,7 +303,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.take({ ...step, writers, proof: writers.length === 0 ? valueFrom! : step.proof });
   }
 
-  /** Applies the existing records of the version that the frontier has just reached. */
+  /** Checks the operations already recorded for the version that has just become current. */
   private arrive(step: Step): boolean {
     const { gaps } = this.frontier;
     const record = this.records.get(this.top);
@@ -336,7 +341,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     this.pruneAt = Math.max(PRUNE_MIN, 2 * this.stored);
   }
 
-  /** Returns the earliest gap in which a version above `top` can have been created. */
+  /** Returns the earliest time at which a version after the current one can have been created. */
   private nextCreationFrom(): number {
     const record = this.records.get(this.top);
     const kept = Math.max(this.frontier.gaps.lows[0]!, record?.lastSeen?.call ?? START);

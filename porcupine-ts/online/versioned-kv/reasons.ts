@@ -41,7 +41,7 @@ type KvEvidence = OnlineEvidence<VersionedKvInput, VersionedKvOutput>;
 /** Maximum number of operations that the fallback explanation names. */
 const MAX_NAMED = 6;
 
-/** A step of the frontier from one version to the next. */
+/** What the checker knows when it advances from one version of a key to the next. */
 export interface Step {
   /** The version before the step. `record` holds what is known about it. */
   readonly version: number;
@@ -158,7 +158,7 @@ function wrongRefusal(step: Step): KvEvidence | undefined {
   return undefined;
 }
 
-/** The fallback explanation, which lists the constraints on the step. */
+/** The fallback explanation, which lists the operations that constrain the next version. */
 function explainConstraints(step: Step, get?: KvOperation): KvEvidence {
   const { version, record, earliest, writers, proof, passedBy } = step;
   const { firstSeen, lastSeen, left, refused } = record;

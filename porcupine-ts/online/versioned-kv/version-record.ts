@@ -50,9 +50,7 @@ export class VersionRecord {
     }
   }
 
-  /**
-   * The latest time (gap) at which v can have been created, according to the gets that observed it.
-   */
+  /** The latest time at which v can have been created, according to the gets that observed it. */
   get seenBy(): number {
     return this.firstSeen === undefined ? NEVER : lastGap(this.firstSeen);
   }
@@ -67,7 +65,7 @@ export class VersionRecord {
     return this.unsure.filter((put) => valueOf(put) === value);
   }
 
-  /** Builds the summary for the frontier, overwriting `spans`. */
+  /** Returns the constraints on when v was created and replaced. Overwrites `spans`. */
   summarize(writers: readonly KvOperation[], spans: SummarySpans): VersionSummary {
     if (this.refused.length > 1) this.refused.sort(byCall);
     fill(spans.writers, writers);
@@ -84,7 +82,7 @@ export class VersionRecord {
 /** Reusable storage for the lists in a summary. */
 export type SummarySpans = Pick<VersionSummary, 'writers' | 'refusals'>;
 
-/** Returns the latest time (gap) at which an operation can have taken effect. */
+/** Returns the latest time at which an operation can have taken effect: just before its return. */
 export function lastGap({ return: end }: KvOperation): number {
   return end === undefined ? NEVER : end - 1;
 }

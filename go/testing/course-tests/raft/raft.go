@@ -1,5 +1,5 @@
-// Package raft is not a Raft. It has the habits and bugs of real solutions, for testing the runner
-// of the course's tests.
+// Package raft is a stub that imitates the behaviors and bugs of real solutions. It is used to test
+// the runner of the course's tests, and does not implement Raft.
 package raft
 
 import (
