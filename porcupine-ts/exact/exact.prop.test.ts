@@ -96,7 +96,7 @@ function agreement<S, I extends { readonly op: string }, O>(
   expect(counts.exact).toBeGreaterThan((least.exact * histories) / 2500);
 }
 
-/** Asserts that the evidence includes the culprit and lies entirely in the reported part. */
+/** Asserts that the violation lists the blamed operation, and only operations of its partition. */
 function expectEvidence<S, I, O>(
   { model }: FaultyWorkload<S, I, O>,
   history: readonly Operation<I, O>[],

@@ -42,7 +42,10 @@ function relaxed<I, O>({ clientId, input, call }: Operation<I, O>): Operation<I,
   return { clientId, input, call };
 }
 
-/** Asserts by brute force that the core is illegal, and legal without any one of its results. */
+/**
+ * Asserts by brute force that the reported results (the core) contradict each other, and no longer
+ * do if any one of them is dropped.
+ */
 function expectMinimal<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -66,7 +69,9 @@ function expectMinimal<S, I, O>(
   }
 }
 
-/** Asserts that the core is illegal whichever of the earlier operations took effect. */
+/**
+ * Asserts that the reported contradiction holds whichever of the earlier operations took effect.
+ */
 function expectIndependent<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -97,7 +102,8 @@ function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
       illegal++;
       const minimal = minimise(model, history, violation);
       expect(minimal.isMinimal).toBe(true);
-      // A mutated input is wrong with or without its result, so it need not be in the core.
+      // A mutated input is wrong with or without its result, so the report need not list that
+      // result.
       if (workload.confuse === undefined) expect(minimal.core).toContain(fault);
       expectMinimal(model, history, minimal);
       expect(minimise(model, history, violation)).toEqual(minimal);

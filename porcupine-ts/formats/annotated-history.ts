@@ -19,11 +19,10 @@ export interface AnnotatedHistory<I, O> {
   readonly failed?: readonly Operation<I, O>[];
   /** Reports each part of the file that was skipped or that needed an assumption. */
   readonly warnings?: readonly HistoryWarning[];
-  /** Builds the original history, if `history` only contains the parts that still need checking. */
+  /** Builds the original history, if `history` only contains the keys that still need checking. */
   readonly whole?: () => readonly Operation<I, O>[];
   /**
-   * The size of the original history, if `history` only contains the parts that still need
-   * checking.
+   * The size of the original history, if `history` only contains the keys that still need checking.
    */
   readonly size?: { readonly operations: number; readonly partitions: number };
 }

@@ -20,7 +20,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
 /** Functions of the built-in models that return a value. The others repeat their argument. */
 const VALUE_RETURNING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
-/** The short name of each micro-operation, by every spelling that Elle and Knossos use. */
+/** The short name of each kind of transaction step, by every spelling in Elle and Knossos. */
 const MICRO_OPERATIONS: ReadonlyMap<unknown, string> = new Map(
   Object.entries({ r: 'r', read: 'r', w: 'w', write: 'w', append: 'append' }).flatMap(
     ([spelling, name]): [string, string][] => [
@@ -30,7 +30,7 @@ const MICRO_OPERATIONS: ReadonlyMap<unknown, string> = new Map(
   ),
 );
 
-/** Returns true if the model's operations are transactions made of micro-operations. */
+/** Returns true if the model's operations are transactions, each a list of reads and writes. */
 export function isTransactional(model: AnyModel): boolean {
   return transactionModels[model.name] === model;
 }

@@ -32,7 +32,7 @@ export function operationOf(kvLine: KvLine): VersionedKvOperation {
 
 /** Matches one JSON token. A string followed by a colon is a field name. */
 const TOKEN = /"[^"]*"(\s*:)?|-?\d[\d.eE+-]*|./g;
-/** String values that are fixed parts of a line's shape. */
+/** Strings that a line's pattern matches literally instead of capturing them. */
 const KINDS = ['"ok"', '"get"', '"put"'];
 /**
  * Matches and captures a JSON string. V8 stores a long match as a slice of the file's text, which
@@ -109,12 +109,14 @@ class LineShape {
 const MAX_EXAMPLES = 16;
 const EXAMPLE_LENGTH_MAX = 1000;
 
-/** The line shapes seen in one file. Most files have only a few. */
+/**
+ * Regular expressions for the line layouts (shapes) seen in one file. Most files have only a few.
+ */
 export class LineShapes {
   private readonly shapes: LineShape[] = [];
   private examples = 0;
 
-  /** Parses a line if it has a known shape, and otherwise returns undefined. */
+  /** Parses a line if a learned pattern matches it, and otherwise returns undefined. */
   read(line: NumberedLine): KvLine | undefined {
     for (const shape of this.shapes) {
       const found = shape.read(line);

@@ -2,8 +2,8 @@ import type { Operation } from '../history/operation.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
 
 /**
- * Tracks whether a file's lines are in the usual order, in which case further checks can be
- * skipped.
+ * Tracks whether a file's IDs increase and each client's operations are in time order. If so, the
+ * checks for duplicate IDs and overlapping calls can be skipped.
  */
 export class LineOrder {
   /** True if the ids have been increasing so far, which rules out duplicates. */

@@ -51,7 +51,7 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     this.errors.push(ERRORS.indexOf(line.err));
   }
 
-  /** Adds an operation whose line has no known shape. */
+  /** Adds an operation that is stored as an object, because no fast pattern matched its line. */
   addOther(operation: VersionedKvOperation): void {
     this.others.push(operation);
   }

@@ -18,7 +18,7 @@ const present: VersionedKvState = { value: 'a', version: 3 };
 const get: VersionedKvInput = { op: 'get', key: 'x' };
 const put = (version: number): VersionedKvInput => ({ op: 'put', key: 'x', value: 'b', version });
 
-/** Returns each flavour's outcome for a result: `-` illegal, `=` no effect, `+` written. */
+/** Returns both models' outcomes for a result: `-` illegal, `=` no effect, `+` written. */
 function verdicts(state: VersionedKvState, input: VersionedKvInput, output?: VersionedKvOutput) {
   return [versionedKvModel, versionedKvLabModel]
     .map((model) => {

@@ -69,7 +69,8 @@ function respectsRealTime(
 }
 
 /**
- * Asserts that each part's order is legal, respects real time, and has every completed operation.
+ * Asserts that each partition's order is legal, respects real time, and has every completed
+ * operation.
  */
 function expectWitness<S, I, O>(
   model: Model<S, I, O>,
@@ -145,7 +146,7 @@ function expectPartialLinearizations<S, I, O>(
   expect(partialLinearizations.length).toBeLessThanOrEqual(operations.length);
 }
 
-/** Searches each part with operation classes enabled from the start. */
+/** Searches each partition, skipping duplicate operations from the first step on. */
 function searchClasses<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],

@@ -22,7 +22,7 @@ export function eventsOf(
     stamped.push({ kind: 'call', index, stamp: call });
     if (end !== undefined) stamped.push({ kind: 'return', index, stamp: end });
     else if (random.chance(50)) {
-      // Between two other events, or after the last one.
+      // Abandon the operation between two other events, or after the last one.
       const stamp = call + random.below(Math.floor(last - call) + 1) + 0.25;
       stamped.push({ kind: 'abandon', index, stamp });
     }

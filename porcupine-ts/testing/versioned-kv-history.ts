@@ -8,7 +8,7 @@ import { closedLoop, type LoopOptions, type Workload } from './closed-loop.ts';
 import type { RandomSource } from './random-source.ts';
 import { versionedKv, type Variety } from './workloads.ts';
 
-/** The variety of the operations, and the model flavour that produces their results. */
+/** The numbers of keys and values, and which versioned key/value model produces the results. */
 export interface KvVariety extends Variety {
   readonly flavour: 'strict' | 'lab';
 }

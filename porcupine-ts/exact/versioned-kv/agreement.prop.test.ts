@@ -31,7 +31,7 @@ function compare({ flavour, runs, options, maxSteps }: Comparison) {
   const varieties = fc.record({
     flavour: fc.constant(flavour),
     keys: fc.constantFrom(1, 1, 2),
-    // In the lab flavour gets only report values, so few distinct values make versions ambiguous.
+    // In `versioned-kv-lab`, gets only report values, so few values make versions ambiguous.
     values: fc.constantFrom(...(flavour === 'strict' ? [2, 3, 50] : [3, 1000, 1e6])),
   });
   fc.assert(

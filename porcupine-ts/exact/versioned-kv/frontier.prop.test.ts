@@ -7,7 +7,7 @@ import { Spans } from './spans.ts';
 const LAST_GAP = 12;
 const gap = fc.integer({ min: 0, max: LAST_GAP });
 
-/** Generates the spans of some operations in call order. One in five is pending. */
+/** Generates the time ranges of some operations in call order. One in five is pending. */
 const spans = (max: number): fc.Arbitrary<Spans> =>
   fc.array(fc.tuple(gap, gap, fc.nat(4)), { maxLength: max }).map((pairs) => {
     const result = new Spans();
@@ -42,7 +42,7 @@ const written = (next: number, { writers }: VersionSummary): boolean =>
   writers.calls.some((call, index) => call <= next && next <= writers.lasts[index]!);
 
 test('the frontier equals the gaps that the constraints allow, at each version', () => {
-  // Only a pending put can write after the last gap, so one extra gap represents all later ones.
+  // Only a pending put can write after `LAST_GAP`, so one extra time stands for all later ones.
   const candidates = Array.from({ length: LAST_GAP + 2 }, (_, index) => index);
   let emptied = 0;
   fc.assert(

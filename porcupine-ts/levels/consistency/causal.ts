@@ -35,7 +35,7 @@ export function findCausalAnomaly(
   return undefined;
 }
 
-/** @param writers - the writes of the read's key, grouped by chain */
+/** @param writers - the writes of the read's key, in groups that are each in causal order */
 function checkRegisterRead(
   readsFrom: ReadsFrom,
   reachability: Reachability,
@@ -72,8 +72,7 @@ function checkListRead(
       .filter((each) => !present.has(each) && reachability.precedes(each, read));
     return missedWriteAnomaly(readsFrom, read, missed);
   }
-  // The latest of the elements read so far: those that causally precede no other one. Each chain of
-  // the causal order has at most one.
+  // The latest of the elements read so far: those that causally precede no other one.
   let latest: number[] = [];
   for (const source of sources) {
     const overtaker = latest.find((each) => reachability.precedes(source, each));

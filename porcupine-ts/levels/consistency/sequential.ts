@@ -81,7 +81,10 @@ function addListOrder(
   return undefined;
 }
 
-/** Simulates the keys that the reads-from relation does not fully describe. */
+/**
+ * Lets the search run the model on keys whose results cannot all be checked by matching each read
+ * with its write, for example because a value was written twice.
+ */
 function simulationOf(readsFrom: ReadsFrom): Simulation {
   const { model, history, keys, keyOf, effects, hasWritten } = readsFrom;
   const simulated = keys.filter((key) => key.needsSimulation);

@@ -48,8 +48,8 @@ export interface TransactionOptions extends LevelLimits {
 const MAX_GENERAL_SEARCH = 10_000;
 
 /**
- * The delays to try, in timeline positions. The search first assumes that each commit is visible to
- * all transactions after such a delay, which makes it much smaller.
+ * The delays to try, counted in calls and returns. The search first assumes that each commit is
+ * visible to all transactions after such a delay, which makes it much smaller.
  */
 const DELAYS = [0, 32, 256, 2048];
 
@@ -216,7 +216,7 @@ class IsolationCheck {
   }
 }
 
-/** Returns a timeline in which every return is moved later by the given number of positions. */
+/** Returns a timeline in which every return is moved later by `delay` calls and returns. */
 function withLateReturns({ callAt, returnAt, returnedCount }: Timeline, delay: number): Timeline {
   const returns = Array.from(returnAt, (position) =>
     position === NEVER ? Infinity : position + delay,
