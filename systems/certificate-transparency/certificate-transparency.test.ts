@@ -3,7 +3,7 @@ import type { Tester } from '../../harness/index.ts';
 import { Trace } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
-import type { Sct } from './contract.ts';
+import type { Sct, TreeHead } from './contract.ts';
 import { type CtLayers, ctLayers } from './reference.ts';
 import { certificateTransparency } from './system.ts';
 import { makeCaller } from './workload.ts';
@@ -55,9 +55,28 @@ test('a browser that does not wait for the merge delay is caught', async () => {
   expect(result.reason).toContain('accused the log, which has not lied');
 });
 
-test('a log whose disk is slower than the merge delay is not accused', async () => {
-  const scenario = certificateTransparency.scenarios.find(({ name }) => name === 'ct/slow-disk')!;
-  const { result } = await runScenario(scenario, 1, { params: { mergeMs: 1, gossipMs: 20 } });
+test('a head breaks no promise if the disk is slower than the merge delay', async () => {
+  const mergeMs = 10;
+  let sct: Sct | undefined;
+  let head: TreeHead | undefined;
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    await t.clientsDone();
+    t.world.begin({ id: 'slow', kind: 'disk-slow', node: 'log', extraMs: [200, 200] });
+    t.addClient('issuer', async (env) => {
+      sct = await makeCaller(env)<Sct>('log', 'add', {
+        name: 'a.org',
+        key: 'owner',
+        serial: 'slow',
+      });
+    });
+    t.addClient('reader', async (env) => {
+      await env.sleep(100);
+      head = await makeCaller(env)<TreeHead>('log', 'getHead', {});
+    });
+    await t.clientsDone();
+  };
+  await runScenario({ ...quiet, run }, 1, { params: { mergeMs } });
 
-  expect(result.verdict).toBe('pass');
+  // The head has only the scenario's own two certificates, so it must not be past the deadline.
+  expect(head!.content).toMatchObject({ size: 2, timeMs: sct!.content.timeMs + mergeMs });
 });
