@@ -228,7 +228,7 @@ async function execute(profile: string, { seed, steps, isBytes }: Experiment): P
         }
         case 'rename':
           if (!model.visible.has(of.file)) {
-            expect(() => on.rename(of.file, of.to)).toThrow('no file');
+            expect(() => on.rename(of.file, of.to)).toThrow('does not exist');
             return undefined;
           }
           on.rename(of.file, of.to);

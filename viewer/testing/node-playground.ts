@@ -31,7 +31,7 @@ export function clickButton(page: Page, name: string): Promise<void> {
 /** Returns the fragment of the URL that the Share button offers. */
 export async function sharedFragment(page: Page): Promise<string> {
   await clickButton(page, 'Share');
-  const url = await page.getByLabel('Link').inputValue();
+  const url = await page.getByLabel('Link', { exact: true }).inputValue();
   await page.keyboard.press('Escape');
   return new URL(url).hash.slice(1);
 }
