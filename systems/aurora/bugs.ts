@@ -24,6 +24,26 @@ class EagerReplica extends ReadReplica {
   }
 }
 
+class UnlimitedWriter extends Writer {
+  protected override canAllocate(): boolean {
+    return true;
+  }
+}
+
+class GapIgnoringStorageNode extends StorageNode {
+  protected override readPage(page: string, at: number): { value?: unknown } {
+    let lsn = at;
+    while (lsn > 0 && this.records.get(lsn)?.page !== page) lsn--;
+    return lsn === 0 ? {} : { value: this.records.get(lsn)!.value };
+  }
+}
+
+class ForgetfulReplica extends ReadReplica {
+  protected override hasCaughtUp(): boolean {
+    return true;
+  }
+}
+
 class IncompleteRecovery extends Recovery {
   protected override complete(_records: readonly RedoRecord[], done: () => void): void {
     done();
@@ -95,5 +115,30 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
       makeAuroraWriter: (env, config) =>
         new Writer(env, config, new IncompleteRecovery(env, config)),
     },
+  },
+  {
+    id: 'AU7',
+    title: 'The writer ignores the LSN allocation limit',
+    guarantee: 'recovery annuls every record above the VDL',
+    lesson: 'Recovery annuls only up to the limit, and the next writer reuses the LSNs above it.',
+    scenarios: ['aurora/backlog'],
+    layers: { makeAuroraWriter: (env, config) => new UnlimitedWriter(env, config) },
+  },
+  {
+    id: 'AU8',
+    title: 'A storage node serves a page despite a gap in its log',
+    guarantee: 'a read sees every transaction that committed before it started',
+    lesson:
+      'A page is read without a quorum, so the node must have every record that may change it.',
+    scenarios: ['aurora/stale-segment'],
+    layers: { makeStorageNode: (env, config) => new GapIgnoringStorageNode(env, config) },
+  },
+  {
+    id: 'AU9',
+    title: 'A restarted replica serves reads before it has caught up',
+    guarantee: 'a replica never shows an older state than it has shown before',
+    lesson: 'A restart erases the pages, so reads must wait until the replica has them again.',
+    scenarios: ['aurora/replica-restart'],
+    layers: { makeReadReplica: (env, config) => new ForgetfulReplica(env, config) },
   },
 ];

@@ -56,6 +56,8 @@ export type AuroraEvent =
   | { readonly type: 'durable'; readonly epoch: number; readonly vdl: number }
   /** The read replica has applied the records up to `lsn`. */
   | { readonly type: 'applied'; readonly lsn: number }
+  /** The read replica has replied to a read, from the records up to `lsn`. */
+  | { readonly type: 'served'; readonly lsn: number }
   /** A storage node has received records or a truncation. */
   | { readonly type: 'stored'; readonly segment: Partial<Segment> };
 

@@ -1,5 +1,6 @@
 import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts';
 import type { AuroraEvent } from './contract.ts';
+import { volumeOf } from './reference.ts';
 
 /** Passes the storage nodes' records to the view, and counts recoveries. */
 export class AuroraObserver {
@@ -51,6 +52,56 @@ export const replicaFollowsVdl: EventInvariant<AuroraEvent> = {
       return {
         kind: 'applied above the VDL',
         message: `${node} applied LSN ${event.lsn}, but the VDL is only ${vdl}`,
+      };
+    };
+  },
+};
+
+/**
+ * Checks the allocation limit from the storage nodes' events alone. The VDL cannot be above both
+ * the highest record on a write quorum and the end of the highest annulled range.
+ */
+export const lsnsStayWithinLimit: EventInvariant<AuroraEvent> = {
+  name: 'LSNs stay within the allocation limit',
+  needs: ['stored'],
+  start() {
+    const { lal, writeQuorum } = volumeOf(1);
+    const holders = new Map<number, Set<string>>();
+    let maxVdl = 0;
+    return (event, { node }) => {
+      if (event.type !== 'stored') return undefined;
+      const { records = [], truncation } = event.segment;
+      for (const [, upTo] of truncation?.ranges ?? []) maxVdl = Math.max(maxVdl, upTo);
+      for (const { lsn } of records) {
+        if (lsn > maxVdl + lal) {
+          return {
+            kind: 'above the allocation limit',
+            message:
+              `${node} received LSN ${lsn}, but the VDL is at most ${maxVdl} and the limit is ` +
+              `${lal}, so a recovery would not annul this record`,
+          };
+        }
+        const nodes = (holders.get(lsn) ?? new Set<string>()).add(node);
+        holders.set(lsn, nodes);
+        if (nodes.size >= writeQuorum) maxVdl = Math.max(maxVdl, lsn);
+      }
+      return undefined;
+    };
+  },
+};
+
+export const replicaNeverGoesBack: EventInvariant<AuroraEvent> = {
+  name: 'the replica never goes back',
+  needs: ['served'],
+  start() {
+    let highest = 0;
+    return (event, { node }) => {
+      if (event.type !== 'served') return undefined;
+      highest = Math.max(highest, event.lsn);
+      if (event.lsn === highest) return undefined;
+      return {
+        kind: 'served older data',
+        message: `${node} served a read at LSN ${event.lsn}, after one at LSN ${highest}`,
       };
     };
   },

@@ -32,12 +32,18 @@ export class ReadReplica {
     this.config = config;
     this.shown = env.disk.load('shown', 0);
     env.serve({
-      transact: ({ steps }: AuroraRequest) =>
-        this.applied < this.shown
-          ? undefined
-          : steps.map(({ key }) => this.pages.get(key) ?? INITIAL_BALANCE),
+      transact: ({ steps }: AuroraRequest) => {
+        if (!this.hasCaughtUp()) return undefined;
+        config.report({ type: 'served', lsn: this.applied });
+        return steps.map(({ key }) => this.pages.get(key) ?? INITIAL_BALANCE);
+      },
     });
     this.poll();
+  }
+
+  /** Returns true if this incarnation has applied all records that an earlier one had. */
+  protected hasCaughtUp(): boolean {
+    return this.applied >= this.shown;
   }
 
   private poll(): void {

@@ -2,6 +2,7 @@
 import {
   chaosProbes,
   type ClientLoad,
+  type ClientPlan,
   drawBankClients,
   bankWorkload,
   expectPrompt,
@@ -13,10 +14,17 @@ import {
   type SystemScenario,
   type Transaction,
   transactionsAreSerializable,
+  transfer,
 } from '../../harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { AuroraEvent } from './contract.ts';
-import type { AuroraObserver } from './invariants.ts';
+import {
+  type AuroraObserver,
+  lsnsStayWithinLimit,
+  replicaFollowsVdl,
+  replicaNeverGoesBack,
+  vdlNeverFalls,
+} from './invariants.ts';
 import { type AuroraLayers, makeClient, REPLICAS, volumeOf, WRITERS, zoneOf } from './reference.ts';
 
 type AuroraParams = SystemParams<{ readonly groups: number; readonly leaseMs: number }, ClientLoad>;
@@ -42,6 +50,16 @@ function scripted(
 }
 
 const storageOf = ({ groups }: AuroraParams): string[] => volumeOf(groups).groups.flat();
+
+/** Returns clients that each run a small transfer, and 300 ms later one over all accounts. */
+function largeTransfers({ clients, keys }: AuroraParams): ClientPlan[] {
+  const steps = fleet('k', keys).map((key, i) => ({ key, add: i === 0 ? 1 - keys : 1 }));
+  const intents = [
+    { ...transfer('k0', 'k1'), thinkMs: 300 },
+    { op: 'transfer', steps, thinkMs: 0 },
+  ];
+  return fleet('c', clients).map((id) => ({ id, settings: {}, intents }));
+}
 
 export const scenarios: readonly AuroraScenario[] = [
   {
@@ -156,6 +174,41 @@ export const scenarios: readonly AuroraScenario[] = [
       { id: 'no gossip', kind: 'cut', between: ['s0', fleet('s', 6).slice(1)], atMs: 250 },
       { id: 'first', kind: 'crash', node: 'w0', atMs: 400, untilMs: 900 },
       { id: 'second', kind: 'crash', node: ['w1', 's0'], atMs: 900 },
+    ]),
+  },
+  {
+    name: 'aurora/backlog',
+    description: 'the writer has no write quorum, while clients send more records than its limit',
+    defaults: { groups: 1, clients: 12, keys: 10, operations: 2 },
+    invariants: [vdlNeverFalls, replicaFollowsVdl, lsnsStayWithinLimit],
+    plan: (_, params) => ({
+      profile: 'steady',
+      clients: largeTransfers(params),
+      faults: [
+        { id: 'down', kind: 'crash', node: fleet('s', 6).slice(3), atMs: 250, untilMs: 900 },
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'aurora/stale-segment',
+    description: 's0 misses the latest records, and a new writer can still ask it for pages',
+    defaults: { groups: 1 },
+    ...scripted(() => [
+      { id: 'no records', kind: 'cut', to: 's0', types: ['store', 'fill'], atMs: 250 },
+      { id: 'crash', kind: 'crash', node: 'w0', atMs: 500 },
+    ]),
+  },
+  {
+    name: 'aurora/replica-restart',
+    description: 'the read replica restarts, and gets reads before it can reach the writer',
+    isGraded: false,
+    clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
+    checks: [readsMayLag],
+    invariants: [vdlNeverFalls, replicaFollowsVdl, replicaNeverGoesBack],
+    ...scripted(() => [
+      { id: 'restart', kind: 'crash', node: 'r0', atMs: 500, untilMs: 510 },
+      { id: 'cut', kind: 'cut', from: 'r0', to: WRITERS, atMs: 500, untilMs: 1000 },
     ]),
   },
   {

@@ -23,7 +23,7 @@ export class StorageNode {
   protected readonly log: WriteAheadLog<Change>;
   private readonly config: StorageConfig;
   /** Annulled records are kept, because a later epoch can replace an unfinished truncation. */
-  private readonly records = new Map<number, RedoRecord>();
+  protected readonly records = new Map<number, RedoRecord>();
   private truncation: Truncation = { epoch: 0, ranges: [] };
   private epoch = 0;
 
@@ -82,7 +82,7 @@ export class StorageNode {
   }
 
   /** Returns a page as of the record `at`, or undefined if this segment has a gap (§4.2.3). */
-  private readPage(page: string, at: number): { value?: unknown } | undefined {
+  protected readPage(page: string, at: number): { value?: unknown } | undefined {
     for (let lsn = at; lsn > 0;) {
       const record = this.records.get(lsn);
       if (record === undefined) return undefined;

@@ -10,7 +10,12 @@ import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { quorumFigure, quorums } from './figure.ts';
 import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
-import { AuroraObserver, replicaFollowsVdl, vdlNeverFalls } from './invariants.ts';
+import {
+  AuroraObserver,
+  lsnsStayWithinLimit,
+  replicaFollowsVdl,
+  vdlNeverFalls,
+} from './invariants.ts';
 import { zonePlusOne } from './lesson.ts';
 import {
   auroraLayers,
@@ -99,6 +104,13 @@ export const aurora: Pack = defineSystem({
         'Can the VDL pass a record that has fewer than four acknowledgements?',
         'On how many nodes is a record that recovery has just adopted?',
       ],
+    },
+    {
+      checks: [lsnsStayWithinLimit.name],
+      guarantee: 'recovery annuls every record that an earlier writer may have sent above the VDL',
+      source: 'Aurora §4.2.1, §4.3',
+      tests: [],
+      questions: ['What does the writer do with a transaction whose LSNs would exceed VDL + lal?'],
     },
     {
       checks: ['commits continue without one zone'],

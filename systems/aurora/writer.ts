@@ -110,7 +110,7 @@ export class Writer implements AuroraWriter {
     const session = (): Session | undefined => this.cache.get(page)!.value as Session | undefined;
     if (number > (session()?.number ?? 0)) {
       // The client retries, so a transaction beyond the allocation limit can be dropped (§4.2.1).
-      if (this.lastLsn + steps.length + 1 > this.vdl + this.config.lal) return;
+      if (!this.canAllocate(steps.length + 1)) return;
       const first = this.inFlight.length;
       const values = steps.map(({ key, add }) => {
         const balance = this.balanceOf(key);
@@ -126,6 +126,11 @@ export class Writer implements AuroraWriter {
       reply(values);
       this.env.point('writer:after-answer');
     });
+  }
+
+  /** Returns true if `count` more records stay within the LSN allocation limit. */
+  protected canAllocate(count: number): boolean {
+    return this.lastLsn + count <= this.vdl + this.config.lal;
   }
 
   private balanceOf(key: string): number {
