@@ -50,6 +50,7 @@ describe('selecting the tests to grade', () => {
       'raft/old-requests',
       'raft/election-chaos',
       'raft/failovers',
+      'raft/endless-elections',
     ]);
   });
 

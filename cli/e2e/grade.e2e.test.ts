@@ -92,10 +92,10 @@ test('every file gets its output and its CSV row, even if other files are broken
     expect(row(csv, name)).toBeDefined();
   }
   // State that outlives a node is suspicious, but causes no failure here.
-  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,7,7,7 of 7,,"keeps state/);
+  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,8,8,8 of 8,,"keeps state/);
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
-  expect(readFileSync(report, 'utf8')).toContain('9 clean runs: too few');
-  expect(row(csv, 'date.ts')).toMatch(/^date\.ts,[0-9a-f]{12},0,0,7,0 of 7,"?leak: /);
+  expect(readFileSync(report, 'utf8')).toContain('10 clean runs: too few');
+  expect(row(csv, 'date.ts')).toMatch(/^date\.ts,[0-9a-f]{12},0,0,8,0 of 8,"?leak: /);
   expect(row(csv, 'text.ts')).toMatch(/^text\.ts,,,,,,,,"text\.ts: makeRaft: expected a function/);
 });
 
@@ -145,7 +145,7 @@ test('grading one file prints a table, a score, the violation and a shrunk plan'
   expect(code).toBe(1);
   expect(out).toMatch(/^ raft\/election-chaos {2}.*FAIL \d+\/\d+ seeds: /m);
   expect(out).toMatch(
-    /^ score \d\d?: \d of 7 tests count \(\d of 3 official, [0-2] of 4 beyond\)$/m,
+    /^ score \d\d?: \d of 8 tests count \(\d of 3 official, [0-2] of 5 beyond\)$/m,
   );
   expect(out).not.toContain('clean runs');
   expect(out).toMatch(/broken +a server votes once per term/);

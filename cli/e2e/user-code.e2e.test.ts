@@ -59,7 +59,7 @@ describe('user code', () => {
     expect(code).toBe(0);
     for (const [words, message] of [
       ['kv/*', /no scenario in kv\/\* can run examples\/raft-async.ts, which exports .*makeRaft/],
-      ['raft/lea* raft/initial* raft/leaderless', /raft\/leaderless has no replaceable components/],
+      ['raft/lea* raft/initial* raft/leaderless', /raft\/leaderless does not support --impl/],
     ] as const) {
       expect(await faultlab(`sweep ${words} ${impl}`)).toMatchObject({
         code: 64,

@@ -103,7 +103,7 @@ describe('code that is refused before the first run', () => {
     );
 
     await expect(opening).rejects.toThrow(
-      /cluster-sort does not support --impl: its racks answer for/,
+      /cluster-sort does not support --impl: it simulates data sizes/,
     );
   });
 

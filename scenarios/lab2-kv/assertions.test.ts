@@ -235,7 +235,7 @@ const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     scenario: 'kv/chaos',
     layers: gets((reply) => ({ ...reply, err: 'OK' })),
     check: 'linearizable',
-    says: /answered OK with value "" and version 0, which is never right/,
+    says: /returned OK with value "" and version 0, which is not a valid result/,
   },
   {
     broken: 'a server that forgets a key when it crashes',

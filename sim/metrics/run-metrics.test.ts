@@ -231,6 +231,8 @@ test.each([
     const world = new World('odd', { host: nodeHost(), metrics });
     world.addNode('n', (env) => env[call]('x', odd));
     await world.run();
-    expect(world.failure?.message).toMatch(new RegExp(`^RangeError: ${call} "x": expected a`));
+    expect(world.failure?.message).toMatch(
+      new RegExp(`^RangeError: ${call} "x": the \\w+ must be a non-negative`),
+    );
   }
 });

@@ -78,7 +78,7 @@ const ELECTION: readonly (readonly [string, string])[] = [
   }
 `,
   ],
-  ['term: this.currentTerm, isLeader: false };\n  }\n\n  /** The service has', 'LEADER'],
+  ['term: this.currentTerm, isLeader: false };\n  }\n\n  /**\n   * Called when', 'LEADER'],
   ['interface RequestVoteArgs {\n', 'interface RequestVoteArgs {\n  readonly candidate: number;\n'],
   [
     'requestVote(_args: RequestVoteArgs): RequestVoteReply {\n',
@@ -103,7 +103,7 @@ const ELECTION: readonly (readonly [string, string])[] = [
 `,
   ],
   [
-    '      // Your code here (3A): should an election begin?\n',
+    '      // Your code here (3A): check whether to start an election.\n',
     `      const silentMs = this.env.monotonic() - this.heardMs;
       if (this.role !== 'leader' && silentMs > 400) await this.elect();
 `,
