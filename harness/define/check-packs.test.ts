@@ -69,7 +69,7 @@ test.each([
   ],
   [
     { specimens: [{ ...specimen, layers: { makeServer: 1 } }] },
-    'bug OWN1: "layers": own/one has no "makeServer"; it has none',
+    'bug OWN1: "layers": own/one has no "makeServer"; valid names: none',
   ],
   [{ figures: [without(figure, 'source')] }, 'figure 1: "source" is missing'],
   [
@@ -82,15 +82,15 @@ test.each([
   ],
   [
     { figures: [{ ...figure, vary: 'clients' }] },
-    'figure 1: "vary": own/one has no "clients"; it has none',
+    'figure 1: "vary": own/one has no "clients"; valid names: none',
   ],
   [
     { figures: [{ ...figure, curves: [{ name: 'a', set: { n: 1 }, points: [[1, 9]] }] }] },
-    'figure 1: curve a: "set": own/one has no "n"; it has none',
+    'figure 1: curve a: "set": own/one has no "n"; valid names: none',
   ],
   [
     { figures: [{ ...figure, curves: [{ name: 'a', set: {}, points: [[1, 9]], judged: [7] }] }] },
-    'figure 1: curve a: "judged": "points" has no "7"; it has 1',
+    'figure 1: curve a: "judged": "points" has no "7"; valid names: 1',
   ],
   [{ views: [without(view, 'columns')] }, 'view Keys: "columns" is missing'],
   [{ views: [{ kind: 'pie', title: 'Pie' }] }, 'view Pie: unknown kind "pie"'],
