@@ -19,6 +19,7 @@ const systems: Readonly<Record<string, string>> = {
   craq: 'chain-replication',
   '2pc': 'two-phase-commit',
   ct: 'certificate-transparency',
+  hdfs: 'gfs',
 };
 
 /**

@@ -28,10 +28,10 @@ test('a bug needs to list only the rules that it replaces', () => {
 test.each([
   [
     { bugs: [{ ...bug, layers: { rules: { aks: rules.asks } } }] },
-    'bug OWN1: "layers": rules has no "aks"; it has answers, asks',
+    'bug OWN1: "layers": rules has no "aks"; valid names: answers, asks',
   ],
   [{ bugs: [{ ...bug, layers: {} }] }, 'bug OWN1: "layers": is empty; name at least one layer'],
-  [{ bug: [] }, 'a pack has no "bug"; it has name, title, file, scenarios, bugs, '],
+  [{ bug: [] }, 'a pack has no "bug"; valid names: name, title, file, scenarios, bugs, '],
 ])('a definition that would have no effect is rejected: %j', (change, message) => {
   expect(() => definePack({ ...own, ...change })).toThrow(`pack own: ${message}`);
 });

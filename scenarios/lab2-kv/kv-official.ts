@@ -30,8 +30,7 @@ export const reliablePut: Scenario = defineScenario({
         const err = await clerk.put(key, '6.5840', version);
         t.expect('put answers as the contract says', err === expected, () => ({
           kind: `put at version ${version} answered "${err}", not "${expected}"`,
-          message:
-            `a put of "${key}" with version ${version} returned ${err}; expected ${expected}`,
+          message: `a put of "${key}" with version ${version} returned ${err}, not ${expected}`,
         }));
       };
       await put('k', 0, 'OK');

@@ -20,6 +20,7 @@ export function earlierSweep(
   if (same !== undefined || first === undefined) return same;
   const why = differences(first.header, header).join('; ');
   const message =
-    `cannot be resumed because its options differ: ${why}. Omit --resume to start again.`;
+    `cannot be resumed because its options differ: ${why}. ` +
+    'Omit --resume to start again, or repeat the earlier options.';
   throw new FileError(first.path, message);
 }

@@ -76,7 +76,6 @@ async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Pro
   const size = cluster.group(gone).totalSize();
   t.expectWithin('a group without shards keeps nothing', size <= GROUP_SIZE * BESIDE_KEYS, () => ({
     kind: `group ${gone} has left, and has ${size} bytes on its disks`,
-    message:
-      `group ${gone} has left and owns no shards, but still stores ${size} bytes on its disks`,
+    message: `group ${gone} has left and owns no shards, but still stores ${size} bytes on disk`,
   }));
 }
