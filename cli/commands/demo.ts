@@ -42,7 +42,7 @@ const NEXT_STEPS = `
 Next steps:
   1. See this failure in a browser   npx faultlab view
   2. Test your own lab solution      npx faultlab grade ~/6.5840
-  3. Open the playground             npm run site, then open ${OUTPUT}/site/index.html`;
+  3. Open the playground             npx faultlab play`;
 
 /** `demo` (`npm start`): tests the labs and systems, then finds and shrinks a known bug. */
 export async function demoCommand(): Promise<number> {

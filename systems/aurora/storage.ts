@@ -23,7 +23,7 @@ export class StorageNode {
   protected readonly log: WriteAheadLog<Change>;
   private readonly config: StorageConfig;
   /** Annulled records are kept, because a later epoch can replace an unfinished truncation. */
-  protected readonly records = new Map<number, RedoRecord>();
+  protected readonly records: Map<number, RedoRecord> = new Map();
   private truncation: Truncation = { epoch: 0, ranges: [] };
   private epoch = 0;
 

@@ -29,9 +29,7 @@ const onePrimary: GroveInvariant = {
       const first = primaries.get(event.epoch) ?? primary;
       primaries.set(event.epoch, first);
       if (first === primary) return undefined;
-      return (
-        `${primary} became the primary of epoch ${event.epoch}, ` + `which ${first} had already led`
-      );
+      return `${primary} became the primary of epoch ${event.epoch}, which ${first} had led`;
     };
   },
 };

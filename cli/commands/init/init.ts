@@ -24,7 +24,7 @@ export function initCommand(kind: string, folder: string, { json }: InitOptions)
   const file = join(folder, `${kind}.ts`);
   const next = isOfLab
     ? 'npx faultlab grade ' +
-      `${part === undefined ? quoted(file) : `--impl ${quoted(file)} --lab ${part}`}`
+      (part === undefined ? quoted(file) : `--impl ${quoted(file)} --lab ${part}`)
     : `npx faultlab sweep ${quoted(`${name}/chaos`)} --pack ${quoted(file)}`;
   if (json === true) printJson({ format: 1, kind, folder, files, next });
   else {

@@ -28,7 +28,7 @@ function raftWith(...changes: Change[]): Promise<Implementation> {
   const original = readFileSync(packageFile(FILE), 'utf8');
   let code = original;
   for (const [find, replace] of [...DESIGN, ...changes]) {
-    expect(code.split(find), find).toHaveLength(2);
+    expect(code.split(find)).toHaveLength(2);
     code = code.replace(find, replace);
   }
   const edit = { file: FILE, find: original, replace: code };
