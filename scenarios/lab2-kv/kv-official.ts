@@ -28,9 +28,10 @@ export const reliablePut: Scenario = defineScenario({
       const clerk = addRecordedClerk(t, env);
       const put = async (key: string, version: number, expected: string): Promise<void> => {
         const err = await clerk.put(key, '6.5840', version);
+        const request = `a put of "${key}" with version ${version}`;
         t.expect('put answers as the contract says', err === expected, () => ({
           kind: `put at version ${version} answered "${err}", not "${expected}"`,
-          message: `a put of "${key}" with version ${version} returned ${err}, not ${expected}`,
+          message: `${request} returned ${err}; expected ${expected}`,
         }));
       };
       await put('k', 0, 'OK');
