@@ -10,7 +10,7 @@ import type { Check, Probe } from '../judge/check.ts';
 import type { ParamFields, Workload } from '../workload/workload.ts';
 import type { EventInvariant, Report, SystemEvent } from './events.ts';
 
-/** What the code that starts a server or a client receives. */
+/** The context that is passed to the code that starts a server or a client. */
 export interface NodeContext<P, L, O, E> {
   readonly params: P;
   /** The implementation under test, evaluated afresh for this incarnation. */
@@ -68,7 +68,7 @@ export interface Cluster<O = unknown> {
 
 /** The client side of a system. */
 export interface ClientSide<P, L, O, E, W, C> {
-  /** What the clients do, such as {@link stringWorkload} or {@link bankWorkload}. */
+  /** The clients' workload, such as {@link stringWorkload} or {@link bankWorkload}. */
   readonly workload: Workload<W, C>;
   /** Creates the client that the workload calls. It is called once per incarnation. */
   client(env: Env, context: NodeContext<P, L, O, E>): NoInfer<C>;

@@ -9,7 +9,7 @@ import type { Check } from '../judge/check.ts';
 /** One schema per parameter. Each schema has a default and a description. */
 export type ParamFields<P> = { readonly [Name in keyof P]: z.ZodType<P[Name]> };
 
-/** What a scenario's fault schedule needs from the clients. */
+/** The requirements that a scenario's fault schedule places on the clients. */
 export interface ClientNeeds {
   /** Some clients must stay active for about this long, in ms. Default: no minimum. */
   readonly spanMs?: number | undefined;

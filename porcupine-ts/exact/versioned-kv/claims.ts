@@ -45,7 +45,7 @@ export const UNREACHABLE: number = -1;
 /** Marks a value that may belong to more than one version. */
 const AMBIGUOUS = -2;
 
-/** What each operation on a key implies about the key's version and value, as parallel arrays. */
+/** The version and value of a key that each of its operations implies, as parallel arrays. */
 export interface Claims {
   readonly flavour: Flavour;
   readonly claim: Uint8Array;

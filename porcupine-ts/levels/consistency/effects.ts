@@ -18,7 +18,7 @@ import { versionedKvModel } from '../../models/versioned-kv.ts';
 /** A written value, or a list element. Null is the initial value of every key. */
 export type Value = string | number | null;
 
-/** What an operation read and wrote. An operation with no field set can be ignored. */
+/** The reads and writes of an operation. An operation with no field set can be ignored. */
 export interface Effect {
   /** The value that the operation read, or all elements of the list that it read. */
   readonly reads?: readonly Value[];

@@ -41,7 +41,7 @@ type KvEvidence = OnlineEvidence<VersionedKvInput, VersionedKvOutput>;
 /** Maximum number of operations that the fallback explanation names. */
 const MAX_NAMED = 6;
 
-/** What the checker knows when it advances from one version of a key to the next. */
+/** The facts that the checker has when it advances from one version of a key to the next. */
 export interface Step {
   /** The version before the step. `record` holds what is known about it. */
   readonly version: number;

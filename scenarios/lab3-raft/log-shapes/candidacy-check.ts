@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster.ts';
 import { termOf, type ObservedMessage } from '../invariants/observed-message.ts';
 import { commandText } from '../service.ts';
 
-/** What a server had applied when it was last examined. */
+/** The last entry that a server had applied when it was examined. */
 interface Applied {
   readonly incarnation: number;
   readonly index: number;
