@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
 import { makeRaft, type MakeRaft } from '../raft/index.ts';
-import { makeShardCtrler, type MakeShardCtrler, type ShardConfig } from '../shardkv/index.ts';
+import {
+  makeShardClerk,
+  makeShardCtrler,
+  type MakeShardClerk,
+  type MakeShardCtrler,
+  type ShardConfig,
+} from '../shardkv/index.ts';
 import { Registry } from '../harness/define/registry.ts';
 import { runScenario } from '../testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
@@ -100,4 +106,19 @@ test('a bug that fails the course test also fails with rules=course', async () =
   const { result } = await runScenario(registry.scenario('raft/basic-agree'), 1, options);
 
   expect(result.check).toBe('agreement within 10 s');
+});
+
+// The course's test reads 22 keys per round, so it passes if 88 gets take less than 4 s.
+test.each([
+  [44, 'pass'],
+  [46, 'violation'],
+])('in TestProgressJoin5A, gets that take %i ms give the verdict %s', async (ms, verdict) => {
+  const slow: MakeShardClerk = (env, ...rest) => {
+    const clerk = makeShardClerk(env, ...rest);
+    return { ...clerk, get: (key) => env.sleep(ms).then(() => clerk.get(key)) };
+  };
+  const options = { layers: { makeShardClerk: slow }, params: { rules: 'course' } };
+  const { result } = await runScenario(registry.scenario('shardkv/progress-join'), 1, options);
+
+  expect(result.verdict).toBe(verdict);
 });

@@ -1,5 +1,6 @@
 import type { Tester } from '../harness/define/tester.ts';
 import { hasCourseRules } from '../harness/define/params.ts';
+import type { NetworkSettings } from '../sim/index.ts';
 
 /**
  * Names of the checks that Faultlab adds to the course's tests. They are ignored with
@@ -36,6 +37,14 @@ export const stricter: readonly string[] = [
   'both groups have taken snapshots',
   'what is acknowledged is kept',
 ];
+
+/**
+ * Returns the network settings for a test that measures speed. The course's network has no latency
+ * apart from the cost of a call, so with `rules=course` a round trip takes 0.2 ms, not 1.1 ms.
+ */
+export function speedTestNetwork(params: unknown): { readonly network?: NetworkSettings } {
+  return hasCourseRules(params) ? { network: { latencyUs: [50, 150] } } : {};
+}
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 

@@ -6,7 +6,7 @@ import { viewField, hasCourseRules, rulesField } from '../../harness/define/para
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { addKvServers, type KvReplicas, replicatedKvLayers } from './cluster.ts';
 import { ScriptedClient } from './scripted-client.ts';
-import { stricter } from '../stricter.ts';
+import { speedTestNetwork, stricter } from '../stricter.ts';
 
 type KvTester = Tester<unknown, ReplicatedKvLayers>;
 
@@ -26,6 +26,8 @@ export interface ScriptedTest {
   readonly description: string;
   readonly servers: number;
   readonly isUnreliable?: boolean;
+  /** True if the test has a limit on the mean latency of operations. Default: false. */
+  readonly measuresSpeed?: boolean;
   readonly maxRaftState: number;
   script(run: ScriptRun): Promise<void>;
 }
@@ -41,7 +43,10 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     params: z.object({ rules: rulesField, view: viewField }),
     layers: replicatedKvLayers,
     checks: [kvIsLinearizable],
-    plan: () => ({ profile: isUnreliable ? 'lab-unreliable' : 'lab-reliable' }),
+    plan: (_stream, params) => ({
+      profile: isUnreliable ? 'lab-unreliable' : 'lab-reliable',
+      ...(row.measuresSpeed === true ? speedTestNetwork(params) : {}),
+    }),
     setup: (t) => addKvServers(t, { ...row, view: t.params.view && !hasCourseRules(t.params) }),
     run(t, replicas) {
       const addClient = (id: string): ScriptedClient => new ScriptedClient(t, id, replicas.ids);

@@ -53,3 +53,28 @@ test.each(Object.keys(WRONG))('controllers %s do not pass the tests of 5C', asyn
     expect(result.verdict).not.toBe('pass');
   }
 });
+
+test('a controller may give up a change while another controller is recovering', async () => {
+  let isRecovering = false;
+  let abandoned = 0;
+  const make: MakeShardCtrler = (env, store, groups) => {
+    const own = makeShardCtrler(env, store, groups);
+    return {
+      initConfig: (config) => own.initConfig(config),
+      query: () => own.query(),
+      initController() {
+        isRecovering = true;
+        return own.initController();
+      },
+      async changeConfigTo(config) {
+        if (!isRecovering || abandoned === 2) return await own.changeConfigTo(config);
+        abandoned++;
+        return { err: 'ErrMaybe', isUntold: true };
+      },
+    };
+  };
+  const scenario = registry.scenario('shardkv/slow-ctrler');
+  const { result } = await runScenario(scenario, 1, { layers: { makeShardCtrler: make } });
+
+  expect([result.verdict, abandoned]).toEqual(['pass', 2]);
+});

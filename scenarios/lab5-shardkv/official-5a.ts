@@ -161,6 +161,7 @@ export const tests5A: readonly ScriptedTest[] = [
     name: 'shardkv/progress-join',
     test: 'TestProgressJoin5A',
     description: 'shards that are not moving are served while other shards move',
+    measuresSpeed: true,
     script: progressJoin,
   },
   concurrent('TestOneConcurrentClerkReliable5A', 'one-clerk', 1, false),
@@ -271,14 +272,25 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       await leaveInTurn(run, ctrler, gids);
     }
   })();
+  // The course's test reads the keys in rounds, and looks at the clock only between two rounds. The
+  // gets of the last round therefore count, if that round ends within twice the time.
+  const needsRestOfRound = (): boolean =>
+    stage.gets < JOIN_GETS && stage.gets % staying.length !== 0;
+  const nextKey = (): string =>
+    hasCourseRules(t.params)
+      ? staying[stage.gets % staying.length]!
+      : t.world.streams.stream('key').pick(staying);
   const getting = (async () => {
-    for (; t.world.now() < until; stage.gets++)
-      await client.check(t.world.streams.stream('key').pick(staying));
+    for (; t.world.now() < until || needsRestOfRound(); stage.gets++) await client.check(nextKey());
   })();
   await t.inTime(JOIN_MS, Promise.all([changing, getting]));
+  const inTime = stage.gets;
+  if (inTime < JOIN_GETS) await t.inTime(JOIN_MS, getting);
   t.expectInTime('shards that do not move are served', stage.gets >= JOIN_GETS, () => ({
     kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
-    message: `only ${stage.gets} gets finished in ${JOIN_MS} ms; ${JOIN_GETS} are required`,
+    message:
+      `only ${inTime} gets finished in ${JOIN_MS} ms, and ${stage.gets} with the rest of their ` +
+      `round of ${staying.length} keys; ${JOIN_GETS} are required`,
   }));
   await Promise.all([changing, getting]);
   t.expect('groups come and go meanwhile', stage.changes > 4, () => ({

@@ -24,7 +24,7 @@ import {
   shardLayers,
   STORES,
 } from './cluster.ts';
-import { stricter } from '../stricter.ts';
+import { speedTestNetwork, stricter } from '../stricter.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 
@@ -89,9 +89,30 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   }
 
   /** Like {@link tryTo}, but asserts that the change succeeds in time and takes effect. */
-  async change(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
+  change(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
+    return this.expectChange(this.tryTo(change));
+  }
+
+  /**
+   * Like {@link change}, for use while another controller is running its recovery. The course lets
+   * that controller supersede this one, whose `ChangeConfigTo` then returns without a result. In
+   * that case the same configuration is requested again.
+   */
+  changeDuringRecovery(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
+    const { t, cluster } = this.run;
+    const retryWhileSuperseded = async (first: Attempt): Promise<Attempt> => {
+      let attempt = first;
+      while (attempt.result.err === 'ErrMaybe' && attempt.result.isUntold === true) {
+        await t.sleep(BETWEEN_MS);
+        attempt = await this.ask((ctrler) => cluster.change(ctrler, first.config));
+      }
+      return attempt;
+    };
+    return this.expectChange(this.tryTo(change).then(retryWhileSuperseded));
+  }
+
+  private async expectChange(work: Promise<Attempt>): Promise<ShardConfig> {
     const { t } = this.run;
-    const work = this.tryTo(change);
     const ms = timeLimitMs(t, CHANGE_MS);
     await t.expectDone('a change comes to its end', ms, work, () => ({
       kind: `${this.id} has not changed the configuration within ${ms} ms`,
@@ -101,8 +122,8 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
     t.expect('a change that nobody else disturbs succeeds', result.err === 'OK', () => ({
       kind: `${this.id} was answered ${JSON.stringify(result)} to configuration ${config.num}`,
       message:
-        `${this.id}'s change to configuration ${config.num} returned ` +
-        `${JSON.stringify(result)}, although no other controller was active`,
+        `${this.id}'s change to configuration ${config.num} ${describeOutcome(result)}, although ` +
+        'no other controller requested a change',
     }));
     const now = await this.query();
     t.expect('the configuration is what was asked for', isSame(now, config), () => ({
@@ -203,6 +224,13 @@ export function timeLimitMs({ params }: Pick<Run, 'params'>, ms: number): number
   return hasCourseRules(params) ? TEST_MS : ms;
 }
 
+function describeOutcome(result: Attempt['result']): string {
+  // A controller in Go returns nothing, so its outcome is inferred from the next query.
+  return 'isUntold' in result && result.isUntold
+    ? 'had not taken effect when ChangeConfigTo returned'
+    : `returned ${JSON.stringify(result)}`;
+}
+
 function describe(config: ShardConfig): string {
   return `configuration ${config.num} of groups ${gidsOf(config).join(', ')}`;
 }
@@ -221,6 +249,8 @@ export interface ScriptedTest extends ClusterOptions {
   readonly test?: string;
   readonly description: string;
   readonly isUnreliable?: boolean;
+  /** True if the test has a limit on the mean latency of operations. Default: false. */
+  readonly measuresSpeed?: boolean;
   /** A network profile to use instead of the lab's reliable or unreliable one. */
   readonly profile?: string;
   /** See {@link Scenario.atLeast}. */
@@ -247,7 +277,10 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     layers: shardLayers,
     checks: [kvIsLinearizable],
     atLeast,
-    plan: () => ({ profile }),
+    plan: (_stream, params) => ({
+      profile,
+      ...(row.measuresSpeed === true ? speedTestNetwork(params) : {}),
+    }),
     setup(t) {
       const isCourse = hasCourseRules(t.params);
       const view = t.params.view && !isCourse;

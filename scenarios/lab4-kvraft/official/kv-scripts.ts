@@ -28,6 +28,7 @@ export const speed4B: ScriptedTest = {
   description: 'a thousand sequential puts, at least three per heartbeat interval',
   servers: 3,
   maxRaftState: -1,
+  measuresSpeed: true,
   script: speed,
 };
 
@@ -79,6 +80,7 @@ export const speed4C: ScriptedTest = {
   description: 'a thousand sequential puts with snapshots, at least three per heartbeat interval',
   servers: 3,
   maxRaftState: SMALL_STATE,
+  measuresSpeed: true,
   script: speed,
 };
 

@@ -24,7 +24,9 @@ export const slowCtrler: ScriptedTest = {
       while (!stage.isOver) t.count('recoveries', Number(await slow.recover()));
     })();
     // Move one shard per change, so that no group ever gets back a shard that it gave away.
-    for (const shard of first.shards.keys()) await ctrler.change((now) => moved(now, shard, gid));
+    for (const shard of first.shards.keys()) {
+      await ctrler.changeDuringRecovery((now) => moved(now, shard, gid));
+    }
     stage.isOver = true;
     await t.expectDone('a change comes to its end', END_MS, work, () => ({
       kind: `a slow controller is not done, ${END_MS} ms after the last change`,
