@@ -6,16 +6,12 @@ import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
-import type { Start } from './go-process.ts';
-import { buildModule } from './node-build.ts';
 import { readConfig, type GoConfig } from './node-config.ts';
 import { describeIdCounter, findIdCounters } from './node-counters.ts';
 import { coordinatorAddress, editionParam, outputPattern } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
-import { cachedInference } from './node-field-cache.ts';
-import { inferRaftFields, type Inference } from './node-infer-fields.ts';
-import { Instance, Template } from './node-instance.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from './node-module.ts';
+import { loadProgram, reusingLastProgram, type LoadedProgram } from './node-program.ts';
 import { hashSources } from './node-source-hash.ts';
 import { findToolchain } from './node-toolchain.ts';
 import type { WatchInvariants } from './node-trial.ts';
@@ -96,8 +92,8 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
 };
 
 /**
- * Probes for ErrMaybe, which solutions up to 2024 never hit, because their clerks retry until they
- * know the outcome of an operation.
+ * The coverage probes that need an ErrMaybe. Solutions up to 2024 never reach them, because their
+ * clerks retry until they know the outcome of an operation.
  */
 const MAYBE_PROBES = ['a put answered ErrMaybe'];
 
@@ -109,9 +105,9 @@ const CTRLER_PROBES = ['freezing', 'installing', 'deleting'].map(
   (step) => `a controller crashed while ${step}`,
 );
 
-/** The probes that the program of a lab can never hit. */
+/** For each lab, the coverage probes that a Go solution cannot reach, and that are not required. */
 const NEVER_HIT: Partial<Readonly<Record<Lab, readonly string[]>>> = {
-  // A rename replaces an existing output instead of being refused.
+  // Go workers rename their output over an existing file, so an output is never refused.
   lab1: ['an output was refused'],
   'lab2-2024': MAYBE_PROBES,
   'lab4-2024': MAYBE_PROBES,
@@ -132,7 +128,10 @@ const UNTESTED: Partial<Readonly<Record<Lab, string>>> = {
     "old configurations, balance or minimal transfers; the course's own tests do.",
 };
 
-/** Selects a program: the first entry whose layer the scenario uses and whose lab is started. */
+/**
+ * The Go programs in order of preference. A scenario runs the first one whose factory it uses and
+ * whose lab the student has started.
+ */
 const PROGRAMS: readonly (readonly [layer: string, lab: Lab])[] = [
   ['makeShardGroup', 'lab5'],
   ['makeShardGroup', 'lab5-2024'],
@@ -147,7 +146,9 @@ const PROGRAMS: readonly (readonly [layer: string, lab: Lab])[] = [
 /** Starts the message of a panic in Faultlab's own Go code. See shims/program/guard.go. */
 const INTERNAL_PANIC = 'panic: faultlab: ';
 
-/** Stands in for a program when only the names of its layers are needed. */
+/**
+ * A placeholder for a compiled program, used to list a solution's factories without building it.
+ */
 const NOT_BUILT: ServerProgram = {
   start: () => {
     throw new Error('this program was not built');
@@ -172,8 +173,14 @@ export async function loadGo(
   const module = findModule(path);
   const config = readConfig(module);
   const { version } = await findToolchain(module.root);
+  const hash = hashWithConfig(module, config);
+  const runtime = describeRuntime(module, version);
+  const load = (lab: Lab): Promise<LoadedProgram> =>
+    reusingLastProgram(JSON.stringify([lab, module, hash, runtime]), () =>
+      loadProgram(module, lab, config, watch),
+    );
   const { layers, ...details } =
-    wanted === undefined ? listLayers(module) : await buildLayers(module, config, watch, wanted);
+    wanted === undefined ? listLayers(module) : await buildLayers(module, wanted, load);
   if (wanted !== undefined && Object.keys(layers).length === 0) {
     throw new UserCodeError(
       `${path}: the lab that this scenario tests is not started. Found ${aboutOf(module)}`,
@@ -181,11 +188,11 @@ export async function loadGo(
   }
   return {
     name: path,
-    hash: hashWithConfig(module, config),
+    hash,
     ...details,
     needs: requiredStore(layers) ?? editionParam(module),
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
-    runtime: describeRuntime(module, version),
+    runtime,
     isSlow: true,
     evaluate: () => layers,
     load: () => layers,
@@ -244,16 +251,12 @@ function listLayers(module: LabModule): Loaded {
 
 async function buildLayers(
   module: LabModule,
-  config: GoConfig,
-  watch: WatchInvariants,
   wanted: readonly string[],
+  load: (lab: Lab) => Promise<LoadedProgram>,
 ): Promise<Loaded> {
   const lab = selectProgram(module, wanted);
   if (lab === undefined) return { layers: {} };
-  const start = await startOf(module, lab);
-  const { fields, note }: Inference = /^lab[12]/.test(lab)
-    ? {}
-    : await infer(module, config, watch);
+  const { start, fields, note } = await load(lab);
   const layers = startedLayers(module, lab, { start, fields });
   const origins = layerOrigins(wanted, Object.keys(layers));
   const counters = lab === 'lab1' || lab === 'lab3' ? [] : findIdCounters(module);
@@ -272,7 +275,8 @@ async function buildLayers(
 }
 
 function selectProgram({ labs }: LabModule, wanted: readonly string[]): Lab | undefined {
-  // Faultlab's shard groups can run on the user's Raft, but not inside the program of lab 4.
+  // If Faultlab's own shard groups run on the student's Raft, use the program of lab 3. The program
+  // of lab 4 does not expose its Raft to a TypeScript service.
   const usesReferenceGroups = wanted.includes('makeShardGroup') && !labs.includes('lab5');
   return PROGRAMS.filter(([, lab]) => !usesReferenceGroups || !lab.startsWith('lab4')).find(
     ([layer, lab]) => wanted.includes(layer) && labs.includes(lab),
@@ -281,27 +285,11 @@ function selectProgram({ labs }: LabModule, wanted: readonly string[]): Lab | un
 
 function startedLayers(module: LabModule, lab: Lab, program: ServerProgram): Layers {
   const layers = LAYERS[lab](program, module);
-  // The old shard controller fills the layers of lab 4, whether or not lab 4 is started.
+  // Up to 2024, the shard controller runs under the factory names of lab 4. Keep those factories
+  // even if lab 4 is not started.
   return lab === 'lab5-2024' ? layers : withoutMissing(module, layers);
 }
 
 function withoutMissing({ missing }: LabModule, layers: Layers): Layers {
   return Object.fromEntries(Object.entries(layers).filter(([name]) => !missing.includes(name)));
-}
-
-async function startOf(module: LabModule, lab: Lab): Promise<Start> {
-  const template = new Template(await buildModule(module, lab));
-  return (around) => new Instance(template, around);
-}
-
-/** Infers Raft's fields with the program of lab 3. Labs 4 and 5 use the same Raft. */
-async function infer(
-  module: LabModule,
-  config: GoConfig,
-  watch: WatchInvariants,
-): Promise<Inference> {
-  const { folder } = await buildModule(module, 'lab3');
-  return await cachedInference(folder, config, async () =>
-    inferRaftFields(await startOf(module, 'lab3'), config, watch, module.edition),
-  );
 }
