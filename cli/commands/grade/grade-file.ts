@@ -27,7 +27,9 @@ export async function grade(
   let plan: GradePlan | undefined;
   try {
     plan = withoutPassedTests(await planGrade(job, interrupted), job);
-    listener.begin?.(testsOf(plan), plan.code, plan.notes);
+    const tests = testsOf(plan);
+    scenarios.plan(tests);
+    listener.begin?.(tests, plan.code, plan.notes);
     for (const stage of plan.stages) {
       const stageRows =
         'suite' in stage

@@ -5,6 +5,8 @@ import { isGoCode } from '../../../go/node-loader.ts';
 import { seedCount } from '../../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
+import { inOrder } from '../../../harness/workers/in-order.ts';
+import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { FailureKinds } from '../../../report/grade/failure-kinds.ts';
 import { emptyRow, gradeRow, type GradeRow } from '../../../report/grade/grade-rows.ts';
 import { quoted } from '../../../report/shell-word.ts';
@@ -14,13 +16,14 @@ import type { TargetOptions } from '../../options/target-options.ts';
 import type { ScenarioStage } from './grade-plan.ts';
 import { isAboutSolution, type GradeJob, type GradeListener, type LastRun } from './job.ts';
 import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
+import { QuickBudget } from './quick-budget.ts';
 import { hintFor } from './shrink-failures.ts';
 import { TestRunner, type SeedResults, type TestResults, type TestSpec } from './test-runner.ts';
 
-/** A run that fails after this many events costs as much time as one that hangs. */
+/** A failed run with more events than this counts as costly, like a run that hangs. */
 const COSTLY_EVENTS = 5_000_000;
 
-/** After this many costly runs, no more runs are started. */
+/** After this many runs that hang or exceed {@link COSTLY_EVENTS}, a grade starts no more runs. */
 const MAX_COSTLY_RUNS = 2;
 
 /**
@@ -28,19 +31,28 @@ const MAX_COSTLY_RUNS = 2;
  */
 const RUNS_PER_SEED = 40;
 
-/** A quick grade divides this much real time, in ms, among the additional scenarios. */
-const QUICK_BUDGET_MS = 60_000;
-
-/** Each lab's scenarios get this much real time, in ms, even if earlier labs used up the budget. */
-const MIN_QUICK_LAB_MS = 20_000;
-
 /** The maximum number of seeds that a quick grade gives to one additional scenario. */
 const MAX_QUICK_SEEDS = 20;
+
+/** The default limit on the workers of a quick grade. Each has to compile the solution again. */
+const MAX_QUICK_WORKERS = 8;
 
 /** The seeds of one test, and the real time after which no further seed starts. */
 type Allowance = Pick<TestSpec, 'range' | 'untilMs'>;
 
-/** Runs the scenario stages of one grade in shared workers, and collects their failures. */
+/** The results of a test, or the fields of its row that say why it has none. */
+type Attempt =
+  | { readonly outcome: TestResults; readonly isTimed: boolean }
+  | Pick<Partial<GradeRow>, 'notRun' | 'unsupported' | 'compileErrors' | 'verdict'>;
+
+/** The fields of a failed test that decide which later tests a quick grade leaves out. */
+type FailedTest = Pick<GradeRow, 'lab' | 'part' | 'isOfficial'>;
+
+/**
+ * Runs the scenario stages of one grade, and collects their failures. A scored grade runs one test
+ * at a time and spreads its seeds over the cores. A quick grade has few seeds per test, so it runs
+ * one test per core.
+ */
 export class ScenarioRunner {
   readonly kinds: FailureKinds = new FailureKinds();
   last: LastRun | undefined;
@@ -48,103 +60,138 @@ export class ScenarioRunner {
   private readonly interrupted: AbortSignal;
   private readonly listener: GradeListener;
   private readonly explained = new Set<string>();
-  private readonly runner: TestRunner;
-  /** The real time at which each lab's additional scenarios started. */
-  private readonly labStartsMs = new Map<number | undefined, number>();
+  private readonly runners: readonly TestRunner[];
+  /** Repeats failed runs with a trace, while `runners` continue with the next tests. */
+  private readonly tracer: TestRunner;
   private costlyRuns = 0;
-  private deadlineMs: number | undefined;
+  private budget: QuickBudget | undefined;
 
   constructor(job: GradeJob, interrupted: AbortSignal, listener: GradeListener) {
+    const { quick, jobs = Math.min(availableCores(), MAX_QUICK_WORKERS) } = job;
     this.job = job;
     this.interrupted = interrupted;
     this.listener = listener;
-    this.runner = new TestRunner(interrupted);
+    const length = quick === undefined ? 1 : jobs;
+    this.runners = Array.from({ length }, () => new TestRunner(interrupted));
+    this.tracer = new TestRunner(interrupted);
+  }
+
+  /** Announces all tests of the grade, so that a quick grade can divide its time among them. */
+  plan(tests: readonly GradedTest[]): void {
+    if (this.job.quick === undefined) return;
+    const additional = tests.filter(({ isOfficial }) => !isOfficial);
+    this.budget = new QuickBudget(additional, this.runners.length);
   }
 
   /**
-   * Yields one row per test.
+   * Yields one row per test, in the order of the tests.
    * @param earlier the rows of the grade so far. The caller adds each yielded row to it
    */
   async *run(
-    stage: ScenarioStage,
+    { file, tests }: ScenarioStage,
     earlier: readonly GradeRow[],
   ): AsyncGenerator<GradeRow, void, void> {
-    const { file, tests } = stage;
-    for (const [index, test] of tests.entries()) {
-      const empty = emptyRow(this.job.name, test, seedCount(this.job.range));
-      const notRun = this.job.quick && this.whyNotRun(test, earlier);
-      const { compileErrors } =
-        earlier.find((row) => row.lab === test.lab && row.compileErrors !== undefined) ?? {};
-      if (compileErrors !== undefined && !test.isOfficial)
-        yield { ...empty, notRun: 'the lab does not compile' };
-      else if (notRun !== undefined) yield { ...empty, notRun };
-      else {
-        const allowance = this.allowanceFor(test, tests.length - index);
-        const row = await this.runTest(file, test, allowance).catch((error: unknown) => {
-          if (!isGoCode(file) || !isAboutSolution(error)) throw error;
-          // An additional scenario runs after the official tests have shown that the lab compiles.
-          return test.isOfficial && error.message.includes('does not compile')
-            ? { ...empty, verdict: 'crash' as const, compileErrors: error.message }
-            : { ...empty, unsupported: error.message };
-        });
-        // A test that was interrupted has no result, unless it has already failed.
-        if (this.interrupted.aborted && row.failed.length === 0) return;
-        yield row;
-      }
+    const before = [...earlier];
+    for (const test of tests) {
+      if (this.whyNotRun(test, before) !== undefined) this.budget?.skip(test);
+    }
+    const failed = new Set<GradedTest>();
+    const attempts = inOrder(this.runners, tests, async (runner, test) => {
+      const failedBefore = tests.slice(0, tests.indexOf(test)).filter((one) => failed.has(one));
+      const notRun = this.whyNotRun(test, before, failedBefore);
+      if (notRun !== undefined) this.budget?.skip(test);
+      const attempt = notRun === undefined ? await this.attempt(runner, file, test) : { notRun };
+      if ('outcome' in attempt && !attempt.outcome.results.every(isAsExpected)) failed.add(test);
+      return { test, attempt };
+    });
+    for await (const { test, attempt } of attempts) {
+      // Decide again with all earlier rows, so that the timing of parallel tests changes no row.
+      const notRun = this.whyNotRun(test, earlier);
+      const row = await this.toRow(file, test, notRun === undefined ? attempt : { notRun });
+      // A test that was interrupted has no result, unless it has already failed.
+      if (this.interrupted.aborted && row.failed.length === 0) return;
+      yield row;
     }
   }
 
   async close(): Promise<void> {
-    await this.runner.close();
+    await Promise.all([...this.runners, this.tracer].map((runner) => runner.close()));
   }
 
-  /** Returns why a quick grade leaves a test out, or undefined if it runs the test. */
-  private whyNotRun(test: GradedTest, earlier: readonly GradeRow[]): string | undefined {
-    const failed = earlier.filter((row) => row.lab === test.lab && row.failed.length > 0);
+  /**
+   * Returns why earlier results make a test pointless, or undefined if it should run.
+   * @param alsoFailed earlier tests that have failed and are not in `earlier` yet
+   */
+  private whyNotRun(
+    test: GradedTest,
+    earlier: readonly GradeRow[],
+    alsoFailed: readonly FailedTest[] = [],
+  ): string | undefined {
+    const rows = earlier.filter(({ lab }) => lab === test.lab);
+    if (!test.isOfficial && rows.some(({ compileErrors }) => compileErrors !== undefined))
+      return 'the lab does not compile';
+    if (this.job.quick === undefined) return undefined;
+    const failed = [
+      ...rows.filter((row) => row.failed.length > 0),
+      ...alsoFailed.filter(({ lab }) => lab === test.lab),
+    ];
     const comparable = failed.filter(
-      (row) => row.part === test.part && row.isOfficial === test.isOfficial,
+      ({ part, isOfficial }) => part === test.part && isOfficial === test.isOfficial,
     );
     if (comparable.length >= MAX_FAILURES) return TOO_MANY_FAILURES;
-    if (test.isOfficial) return undefined;
-    if (failed.some(({ isOfficial }) => isOfficial))
-      return 'an official test of the lab has failed';
-    const nowMs = performance.now();
-    if (!this.labStartsMs.has(test.lab)) this.labStartsMs.set(test.lab, nowMs);
-    const isLate =
-      nowMs > (this.deadlineMs ?? Infinity) + QUICK_BUDGET_MS &&
-      nowMs > this.labStartsMs.get(test.lab)! + MIN_QUICK_LAB_MS;
-    return isLate ? 'the time for a quick grade is over' : undefined;
+    return !test.isOfficial && failed.some(({ isOfficial }) => isOfficial)
+      ? 'an official test of the lab has failed'
+      : undefined;
   }
 
-  /** @param testsLeft the number of tests in the stage, from this one on */
-  private allowanceFor(test: GradedTest, testsLeft: number): Allowance {
+  /** Returns the seeds and the time for a test, or undefined if a quick grade has no time left. */
+  private allowanceFor(test: GradedTest): Allowance | undefined {
     const { range, quick } = this.job;
     if (quick === undefined || test.isOfficial) {
       const last = range.first + seedCount(range) * test.weight - 1;
       return { range: { ...range, last } };
     }
-    const nowMs = performance.now();
-    this.deadlineMs ??= nowMs + QUICK_BUDGET_MS;
+    const untilMs = this.budget!.start(test, performance.now());
     const repeated = quick.repeated.find(({ name }) => name === test.name);
+    // An earlier failure always runs again, because the user is waiting for its result.
+    if (untilMs === undefined && repeated === undefined) return undefined;
     const unused = quick.repeated.length > 0 ? MAX_QUICK_SEEDS + 1 : 1;
     const first = repeated === undefined ? unused : Number(repeated.seed);
     return {
       range: { prefix: '', first, last: first + MAX_QUICK_SEEDS - 1 },
-      untilMs: nowMs + (this.deadlineMs - nowMs) / testsLeft,
+      untilMs: untilMs ?? 0,
     };
   }
 
-  private async runTest(file: string, test: GradedTest, allowance: Allowance): Promise<GradeRow> {
+  private async attempt(runner: TestRunner, file: string, test: GradedTest): Promise<Attempt> {
+    if (this.interrupted.aborted) return { notRun: 'interrupted' };
+    const allowance = this.allowanceFor(test);
+    if (allowance === undefined) return { notRun: 'the time for a quick grade is over' };
     const spec = this.specOf(file, test, allowance);
-    const { costlyRuns } = this;
     this.listener.progress?.(test.name);
-    let outcome = await this.runner.run(spec);
-    if (wasKilled(outcome) && isMachineBusy()) {
-      // A busy machine can cause a run to be killed. Count the code as failed only if it is killed
-      // twice.
-      this.costlyRuns = costlyRuns;
-      outcome = await this.runner.run(spec);
+    try {
+      let outcome = await runner.run(spec);
+      if (wasKilled(outcome) && isMachineBusy()) {
+        // A busy machine can cause a run to be killed. Count the code as failed only if it is
+        // killed twice.
+        this.costlyRuns -= allResults(outcome).filter(isCostly).length;
+        outcome = await runner.run(spec);
+      }
+      return { outcome, isTimed: allowance.untilMs !== undefined };
+    } catch (error) {
+      if (!isGoCode(file) || !isAboutSolution(error)) throw error;
+      // An additional scenario runs after the official tests have shown that the lab compiles.
+      return test.isOfficial && error.message.includes('does not compile')
+        ? { verdict: 'crash', compileErrors: error.message }
+        : { unsupported: error.message };
     }
+  }
+
+  private async toRow(file: string, test: GradedTest, attempt: Attempt): Promise<GradeRow> {
+    if (!('outcome' in attempt)) {
+      return { ...emptyRow(this.job.name, test, seedCount(this.job.range)), ...attempt };
+    }
+    const { outcome, isTimed } = attempt;
     const { stricter } = outcome;
     const strictResults = stricter?.results ?? [];
     for (const result of strictResults) this.kinds.add(test, result, file);
@@ -152,7 +199,6 @@ export class ScenarioRunner {
       if (!strictResults.includes(result))
         this.kinds.add(withOptions(test, outcome.options), result, file);
     }
-    const isTimed = allowance.untilMs !== undefined;
     if (stricter === undefined) return await this.rowOf(test, outcome, isTimed);
     const strictRow = await this.rowOf(test, stricter, isTimed);
     return { ...(await this.rowOf(test, outcome, isTimed)), stricter: strictRow };
@@ -161,7 +207,7 @@ export class ScenarioRunner {
   private specOf(file: string, test: GradedTest, allowance: Allowance): TestSpec {
     const { quick, range, jobs, pack } = this.job;
     const { scenario, set, schedule, isOfficial } = test;
-    const seeds = quick === undefined ? seedCount(range) : MAX_QUICK_SEEDS;
+    const seeds = quick === undefined ? seedCount(range) : 1;
     return {
       scenario,
       options: { impl: file, set, schedule, pack },
@@ -202,11 +248,11 @@ export class ScenarioRunner {
     if (this.explained.has(signature) || isCostly(failure)) return undefined;
     this.explained.add(signature);
     if (this.interrupted.aborted) return undefined;
-    const runs = await this.runner.open(test.scenario, options);
+    const runs = await this.tracer.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
-    // Only a quick grade needs more here. A full grade prints the hint and saves a shrunk run at
-    // its end.
+    // A scored grade prints the hint and saves a shrunk run at its end. A quick grade does not, so
+    // it gets the hint and the saved trace here.
     if (this.job.quick === undefined) return diagnose(report);
     const hint = hintFor(failure);
     const folder = runFolder(runs.info.name, seed);
@@ -229,8 +275,13 @@ function isMachineBusy(): boolean {
 }
 
 /** Returns true if a run's worker was killed, which leaves the run without a digest. */
-function wasKilled({ results, stricter }: TestResults): boolean {
-  return [...results, ...(stricter?.results ?? [])].some(({ digest }) => digest === '');
+function wasKilled(outcome: TestResults): boolean {
+  return allResults(outcome).some(({ digest }) => digest === '');
+}
+
+/** Returns the distinct results of a test under both sets of rules. */
+function allResults({ results, stricter }: TestResults): RunResult[] {
+  return [...new Set([...results, ...(stricter?.results ?? [])])];
 }
 
 /** Returns true if a failed run hung, crashed its worker or produced events endlessly. */
