@@ -45,7 +45,10 @@ export class Borrower {
     this.testerFiles = testerFiles;
   }
 
-  /** Borrows the names that the compiler's errors report as missing. Returns true if any is new. */
+  /**
+   * Marks the names that the compiler reports as undefined for copying from the hidden test files.
+   * Returns true if it has marked a name for the first time.
+   */
   borrowMissing(errors: string): boolean {
     let hasNewName = false;
     for (const missing of missingNames(errors)) {
@@ -63,7 +66,8 @@ export class Borrower {
   files(): [file: string, source: string][] {
     return [...this.borrowed].map(([file, names]) => [
       file.replace(/\.go$/, '_borrowed.go'),
-      // The method may write to the fields without taking the lock, whose Unlock saves them.
+      // Make each borrowed method of Persister save the fields when it returns. Normally Unlock
+      // saves them, but the student's method may not take the lock.
       extractDeclarations(this.testerFiles.get(file)!, names).replace(
         PERSISTER_METHOD,
         '$& defer $1.faultlabSync();',

@@ -19,8 +19,8 @@ export const SINGLE_STORE_ONLY =
   'controllers in Go store their configurations on a single server. Use --set store=single';
 
 /**
- * The prefix of a put's outcome if the Put of a clerk from an edition up to 2024 is broken. See
- * shims/versions/clerk.go.
+ * Starts the result of a put if the Go program has found that the clerk's own Put does not replace
+ * the value. Only clerks of the editions up to 2024 are checked; see shims/versions/clerk.go.
  */
 const PUT_FAILED = 'failed: ';
 
@@ -147,8 +147,8 @@ class Client {
  */
 export function inferOutcome(requested: ShardConfig, current: ShardConfig): ChangeResult {
   if (configText(current) === configText(requested)) return { err: 'OK', isUntold: true };
-  // An older configuration proves nothing: the controller may have stored its change for another
-  // controller to finish.
+  // If the current configuration has another number, the outcome is unknown. For example, the
+  // controller may have stored its change for another controller to finish.
   if (current.num !== requested.num) return { err: 'ErrMaybe', isUntold: true };
   return { err: 'ErrTaken', reason: `a different configuration has number ${current.num}` };
 }
@@ -204,7 +204,10 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
 /** The delay of {@link silentClerk}. Without it, a retry loop would stop virtual time. */
 const SILENT_MS = 50;
 
-/** A group clerk that never gets a reply. Groups of older editions only know their own RPCs. */
+/**
+ * A stand-in for Faultlab's group clerk whose calls all time out. It is used for the editions up to
+ * 2024, whose groups do not implement the RPCs that Faultlab's clerk sends.
+ */
 export const silentClerk: MakeGroupClerk = (env) => {
   const ask = async (): Promise<Tried<never>> => {
     await env.sleep(SILENT_MS);

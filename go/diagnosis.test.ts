@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { HistoryLine } from '../harness/define/history.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { Trace } from '../sim/index.ts';
-import { diagnose, STARTS_FROM_SNAPSHOT } from './diagnosis.ts';
+import { diagnose, PROCESS_STARTED, STARTS_FROM_SNAPSHOT } from './diagnosis.ts';
 
 type Step = readonly [node: string, text: string, cause?: number];
 
@@ -63,4 +63,12 @@ test('shows the call that a stuck clerk repeats', () => {
     'c0 is stuck in its get: at client.go:5 it has called KVServer.Get on s0 12 times, ' +
       'without a reply',
   ]);
+});
+
+test('points to a save that dropped the snapshot only if that server restarted afterwards', () => {
+  const save: Step = ['s1', 'at raft.go:30: saved an empty snapshot'];
+  const result = { check: 'apply order', reason: 's1 applied index 12 after index 0' };
+  const advice = expect.stringMatching('raft.go:30: .* every Save must pass the current snapshot');
+  expect(diagnoseSteps([save, ['s1', PROCESS_STARTED]], result)).toEqual([advice]);
+  expect(diagnoseSteps([save, ['s2', PROCESS_STARTED]], result)).toEqual([]);
 });

@@ -7,6 +7,9 @@ import type { JobReport } from '../harness/run/job.ts';
 import { TESTER } from '../harness/run/scenario-tester.ts';
 import { Trace, type TraceRecord } from '../sim/index.ts';
 
+/** The first trace line of each incarnation of a node that runs Go code. */
+export const PROCESS_STARTED = 'Go process started';
+
 /** The trace line of a server that finds a snapshot in its persister when it starts. */
 export const STARTS_FROM_SNAPSHOT = 'starts from a persisted snapshot';
 
@@ -16,10 +19,10 @@ const MAX_SOURCE_LINES = 4;
 /** A call counts as repeated if one operation has made it at least this often. */
 const MIN_REPEATS = 10;
 
-/** A causal chain is not followed past the start of an operation or of a process. */
+/** The kinds of trace record at which the search for a failure's causes stops. */
 const ORIGINS: readonly string[] = ['invocation', 'start', 'restart'];
 
-/** A controller counts as stuck if it repeats a call in this last part of a run, in µs. */
+/** A controller counts as stuck if it repeats a call within this many µs before the run ends. */
 const RECENT_US = 10_000_000;
 
 /** Matches the names of servers, such as `s0` and `g1.s0`. */
@@ -95,7 +98,7 @@ function failingEvent({ result, history }: FailedRun): number {
 /** Returns the lines of an event and of its causes, oldest first. */
 function causalLines(trace: Trace, event: number): Line[] {
   const chain: TraceRecord[][] = [];
-  // The chain reaches back to the start of the run. Only its end is related to the failure.
+  // Follow at most 12 causes, because earlier events are rarely related to the failure.
   for (let number = event; number > 0 && chain.length < 12;) {
     const records = trace.of(number);
     const cause = records[0]?.cause ?? 0;
@@ -133,7 +136,7 @@ function sourceLines(
     .filter((node) => !chain.some((line) => line.node === node && isOnTopic(line)))
     .flatMap((node) => lines.findLast((line) => line.node === node && isOnTopic(line)) ?? [])
     .slice(0, RAFT_CHECK.test(check) ? 2 : 0);
-  // For a wrong result, the reply that the clerk got says more than Raft's bookkeeping before it.
+  // If a client got a wrong result, show its last RPC, which is more useful than Raft's state.
   const reply = RAFT_CHECK.test(check) ? undefined : chain.findLast(({ text }) => CALL.test(text));
   const extra = reply === undefined ? others : [reply];
   const changes = chain.filter(isChange).slice(extra.length - MAX_SOURCE_LINES);
@@ -166,7 +169,7 @@ function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[]
     const [place, count = 0] = [...counts].toSorted((a, b) => b[1] - a[1])[0] ?? [];
     if (count < MIN_REPEATS) continue;
     const own = calls.filter((call) => call[4] === place);
-    // Earlier calls of the same operation may have succeeded.
+    // Describe only the latest calls, because earlier calls of the operation may have succeeded.
     const recent = own.slice(-MIN_REPEATS);
     const targets = [...new Set(recent.map(([, target]) => target!))].toSorted();
     const reply = recent.findLast((call) => call[3] !== undefined)?.[3];
@@ -180,7 +183,11 @@ function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[]
   return [];
 }
 
-/** Returns the pending operations, and then the busy controllers, which have no history. */
+/**
+ * Returns the work that was unfinished when the run ended: the clients' pending operations, and
+ * then one entry for each controller that was still sending RPCs. Controllers are not in the
+ * history.
+ */
 function pendingWork(
   history: FailedRun['history'],
   lines: readonly Line[],
@@ -213,10 +220,13 @@ function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[])
 
 function isRestartedLater(save: Line | undefined): (line: Line) => boolean {
   return ({ node, event, text }) =>
-    node === save?.node && event > save.event && text.includes('program in Go');
+    node === save?.node && event > save.event && text === PROCESS_STARTED;
 }
 
-/** Points to Snapshot and Restore if a server that is involved has restarted from a snapshot. */
+/**
+ * Returns advice to check Snapshot and Restore, if a server that is involved in the failure has
+ * restarted from a snapshot.
+ */
 function snapshotRestart(
   { check = '', simMs, class: kind }: RunResult,
   lines: readonly Line[],
@@ -228,7 +238,7 @@ function snapshotRestart(
   const restart =
     restarts.findLast(({ node }) => involved.has(node)) ??
     restarts.findLast(({ node }) => groups.has(groupOf(node))) ??
-    // A clerk that is stuck has no causal chain, so any group may be the cause.
+    // After a timeout no server is known to be involved, so take the last restart of any server.
     (kind === 'liveness' ? restarts.at(-1) : undefined);
   if (restart === undefined) return [];
   const gid = /^g(\d+)/.exec(restart.node)?.[1];

@@ -13,7 +13,10 @@ import {
   type SnapshotFields,
 } from './raft-fields.ts';
 
-/** The fields of all servers at a moment when the cluster is idle, and what they should reflect. */
+/**
+ * The field values of all servers while the cluster is idle, together with the true leader, term
+ * and indexes at that moment.
+ */
 export interface Sample {
   readonly servers: readonly FieldValues[];
   readonly leader: number;
@@ -70,7 +73,9 @@ export class FieldMatcher {
   private readonly first: Sample;
   private readonly log: string;
   private readonly placeholders: number;
-  /** Number of entries that the leader has added by itself and hidden from the service. */
+  /**
+   * The number of log entries, such as a new leader's no-op, that Raft did not pass to the service.
+   */
   private readonly hidden: number;
 
   /** @throws NoMatchingField if the log is not found */
@@ -117,7 +122,7 @@ export class FieldMatcher {
           `${sample.snapshot} of ${sample.applied}`,
       );
     }
-    // The first element of a slice can only be read if it always exists.
+    // Accept a field such as `log[0].Index` only if the log always has a placeholder entry.
     const isReadable = (name: string): boolean =>
       !name.includes('[0]') || (name.startsWith(`${this.log}[`) && placeholders === 1);
     const terms = this.candidates('snapshotTerm').filter(
@@ -181,7 +186,10 @@ export class FieldMatcher {
     return fits && leader !== follower ? { name, leader, follower } : undefined;
   }
 
-  /** Matches a field that should point to the last entry, as an index or as a slice position. */
+  /**
+   * Returns how the field `name` encodes the index of the last applied entry, or undefined if its
+   * samples do not follow that index. The field may hold a log index or a position in the slice.
+   */
   private matchIndex(name: string, layout: SnapshotFields | undefined): IndexField | undefined {
     const { uncompacted, compacted } = this.observed;
     const samples = layout === undefined ? uncompacted : [...uncompacted, ...compacted];
@@ -239,7 +247,9 @@ export class FieldMatcher {
   }
 }
 
-/** Names that are worth showing to the user if no field holds the snapshot's index. */
+/**
+ * Matches field names that suggest a snapshot index. They are listed if no field holds that index.
+ */
 const SNAPSHOT = /(snap|includ|base|first|offset)(?!.*term)/i;
 
 function holds(

@@ -1,5 +1,6 @@
 import { perRun } from '../harness/define/per-run.ts';
 import type { Env, Peer, Timer } from '../sim/index.ts';
+import { PROCESS_STARTED } from './diagnosis.ts';
 import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-view.ts';
 import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
@@ -8,7 +9,10 @@ import { outputBeforeExit, GoExitError, BlockedCallError } from './panic.ts';
 import type { ProcessFiles } from './process-files.ts';
 import { decodeUtf8, utf8 } from './text.ts';
 
-/** The kinds of frames to and from a program. The numbers match shims/host/host.go. */
+/**
+ * The type codes of the messages (frames) to and from a Go program. They must match
+ * shims/host/host.go.
+ */
 const TO = { make: 1, request: 2, answer: 3, ask: 4, collect: 5, seed: 6, trace: 7, stacks: 8 };
 const FROM = { made: 1, call: 2, reply: 3, result: 4, save: 5, apply: 6 };
 
@@ -16,8 +20,8 @@ const FROM = { made: 1, call: 2, reply: 3, result: 4, save: 5, apply: 6 };
 const STUCK_MS = 10_000;
 
 /**
- * After this long the trace reports a blocked call, because the test may fail before {@link
- * STUCK_MS}.
+ * A call that is blocked for this many ms is noted in the trace, because the test may fail before
+ * {@link STUCK_MS} is reached.
  */
 const SLOW_MS = 1000;
 
@@ -40,7 +44,7 @@ export type Target = (
   done: (answer: Bytes) => void,
 ) => void;
 
-/** Handles the frames in which a program persists state and applies log entries. */
+/** Handles the messages with which a Go program saves its state or applies a log entry. */
 export interface Receiver {
   save(frame: Frame): void;
   /** Called only if the program is a Raft whose service is written in TypeScript. */
@@ -69,12 +73,9 @@ export class GoProcess implements LockWatcher {
   methods: readonly string[] = [];
   /** The memory layout of the program's Raft. Undefined if it has none yet. */
   shape: Shape | undefined = undefined;
-  /**
-   * Called at the end of each entry, which is a call into the program that lasts until all its
-   * goroutines are blocked.
-   */
+  /** Called each time the program has run and all its goroutines are blocked again. */
   afterEntry: (() => void) | undefined = undefined;
-  /** See {@link LockWatcher}. */
+  /** Called when the program takes a lock after the watched integer has changed. */
   changed: LockWatcher['changed'] = undefined;
   private readonly env: Env;
   private readonly program: Instance;
@@ -146,7 +147,7 @@ export class GoProcess implements LockWatcher {
     this.program.enter(TO.seed, env.random.uint32() | 0, env.random.uint32() | 0, []);
     env.log(() => {
       this.program.enter(TO.trace, 0, 0, []);
-      return 'Go process started';
+      return PROCESS_STARTED;
     });
     this.applyEffects();
   }
@@ -275,7 +276,10 @@ export class GoProcess implements LockWatcher {
     this.run(() => this.program.wake());
   }
 
-  /** Enables extra goroutine switches for this entry if a `buggify` fault asks for them. */
+  /**
+   * Turns on extra goroutine switches for the next call into the program, if a `buggify` fault asks
+   * for them.
+   */
   private drawSwitches(): void {
     const isSwitching = this.env.buggify('goroutine switches');
     if (isSwitching)
@@ -300,7 +304,8 @@ export class GoProcess implements LockWatcher {
       this.system.onExit(exit);
     }
     if (this.hasExited) return;
-    // Garbage is collected in a separate entry, so that it cannot change the order of goroutines.
+    // Collect garbage in a separate call into the program, while all goroutines are blocked, so
+    // that a collection cannot change their order.
     if (this.program.takeGcRequest()) this.program.enter(TO.collect, 0, 0, []);
     this.setTimer();
     this.afterEntry?.();
@@ -372,9 +377,7 @@ export class GoProcess implements LockWatcher {
   }
 }
 
-/**
- * The methods that also exist in the TypeScript contracts, where their names start in lower case.
- */
+/** The RPC methods that Faultlab's TypeScript servers also have, with a lower-case first letter. */
 const SHARED = ['Get', 'Put', 'FreezeShard', 'InstallShard', 'DeleteShard'];
 
 /**

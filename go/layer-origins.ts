@@ -1,12 +1,15 @@
 import type { LayerOrigin } from '../harness/user-code/node-user-code.ts';
 
-/** A part of a lab as students know it, and the layer of the scenarios that implements it. */
+/** A component's name in messages, and the name of the factory that creates it in scenarios. */
 type Part = readonly [name: string, layer: string];
 
 const RAFT: Part = ['Raft', 'makeRaft'];
 const RSM: Part = ['replicated state machine', 'makeRsm'];
 
-/** The parts that run in each kind of scenario, by the layer that identifies the kind. */
+/**
+ * The components that each kind of scenario runs. A scenario's kind is the first row whose `top`
+ * factory it uses.
+ */
 const STACKS: readonly (readonly [top: string, lab: number, parts: readonly Part[]])[] = [
   [
     'makeShardGroup',
@@ -70,13 +73,13 @@ export function layerOrigins(
     .map(([name, layer]) => ({ lab, name, layer, isUsers: provided.includes(layer) }));
 }
 
-/** Returns the layers that identify the scenarios of each lab, in the order of the labs. */
+/** Returns one list per lab, from lab 1 to lab 5, with the factories that its scenarios use. */
 export function layersByLab(): string[][] {
   const labs = STACKS.filter(([top]) => top !== 'makeRsm');
   return labs.map(([, , parts]) => parts.map(([, layer]) => layer)).toReversed();
 }
 
-/** Returns a sentence such as "your code runs as Raft; Faultlab's code runs as clerk". */
+/** Returns a line such as "your code: Raft; Faultlab's code: clerk". */
 export function describeOrigins(origins: readonly LayerOrigin[]): string {
   const names = (isUsers: boolean): string =>
     origins

@@ -98,7 +98,8 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
     return {
       handlers: socketHandlers(env, process),
       done() {
-        // As in the course, there is one call at a time. Some solutions block until the job ends.
+        // Do not call Done again while an earlier call is blocked. The course does not either, and
+        // some solutions block in Done until the job ends.
         if (isDone || isAsking) return isDone;
         isAsking = true;
         process.invokeNonBlocking('done', [], ({ n }) => {
@@ -116,7 +117,10 @@ function fail(error: unknown): never {
   throw error;
 }
 
-/** The worker's promise resolves when the function `Worker` returns or its process exits. */
+/**
+ * Creates the factory for workers. A worker's promise resolves when the solution's `Worker`
+ * function returns or its process exits.
+ */
 function workerLayer(lab: Lab1): MakeWorker {
   return async (env, host, app) => {
     if (host.holder === env.id) {

@@ -21,9 +21,12 @@ export interface Shape {
   /** The prefix of its RPC methods, usually `Raft`. */
   readonly service: string;
   readonly fields: readonly Field[];
-  /** The type word that an interface has when it holds each kind of command. */
+  /** For each type of command, the first word of a Go interface that holds a value of that type. */
   readonly types: Readonly<Record<'int' | 'string' | 'json', number>>;
-  /** The fields of the struct types that can occur in commands, by their type word. */
+  /**
+   * The fields of each struct type that can occur in a command. The key is the first word of a Go
+   * interface that holds such a struct.
+   */
   readonly structs: Readonly<Record<number, readonly Field[]>>;
 }
 
@@ -36,7 +39,8 @@ export interface Memory {
 }
 
 /**
- * Adds the integer fields of each list's first entry, where some logs store their starting index.
+ * Returns the fields together with those of each slice's first element, such as `log[0].Index`.
+ * Some solutions store the snapshot's index there.
  */
 export function withFirstEntries(fields: readonly Field[]): readonly Field[] {
   return fields.flatMap((field) => {

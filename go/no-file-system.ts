@@ -16,7 +16,7 @@ export const NO_FILES = 'Faultlab simulates files only in lab 1';
 /** Calls that programs make to set up and rotate their logs. They succeed and do nothing. */
 const IGNORED_CALLS = ['close', 'mkdir', 'fsync', 'unlink', 'rename', 'truncate', 'ftruncate'];
 
-/** Completes a file call at once. */
+/** Handles a file call outside lab 1. Opening a file for writing succeeds, and reading fails. */
 export function callWithoutFileSystem(
   { name, args, done }: FileCall,
   print: (line: string) => void,

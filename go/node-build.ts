@@ -145,7 +145,8 @@ async function compilesNatively(
   errors: string,
   workFolder: string,
 ): Promise<boolean> {
-  // The check is slow the first time, so it is skipped unless an error names part of a package.
+  // A native build is slow the first time, so try it only if an error mentions a qualified name
+  // such as `rpc.NewClient`, which one of Faultlab's replacement packages may lack.
   if (!/\w\.[A-Z]/.test(errors)) return false;
   const rejected = [...errors.matchAll(/^# (\S+)/gm)].map(([, name]) => name!);
   const isStudents = (name: string): boolean =>

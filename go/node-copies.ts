@@ -12,8 +12,8 @@ export interface LabCopy {
 
 /**
  * Chooses one module for each started lab. A copy for a later lab also contains the earlier labs,
- * so the copy that stops closest to the lab wins. Among copies for the parts of one lab, such as
- * `lab2a` and `lab2b`, the last wins.
+ * so each lab is taken from the copy whose last started lab is the lowest. If there are copies for
+ * the parts of one lab, such as `lab2a` and `lab2b`, the last one is used.
  * @throws UserCodeError if other copies tie, for example the solutions of two students
  */
 export function assignLabs(modules: readonly LabModule[]): LabCopy[] {

@@ -46,7 +46,8 @@ export function idCountersIn(source: string): Pick<IdCounter, 'name' | 'type'>[]
     if (name === undefined) return [];
     const use = String.raw`(?<![\w.])${name}\b`;
     const increment = String.raw`${use}(\+\+|\s*\+=|\s*=\s*${use}\s*\+|\.Add\()|Add\w+\(&${use}`;
-    // An index, a limit or a count of live objects has to start at its declared value.
+    // Leave a variable alone if it is also compared, decremented or used as an index. It is then
+    // not just an ID, and must start at its declared value.
     const otherUse = String.raw`\[${use}|${use}\s*(--|-=|[<>]|[=!]=)|[<>]=?\s*${use}`;
     const isId = new RegExp(increment).test(constructors) && !new RegExp(otherUse).test(source);
     return isId ? [{ name, type: declared ?? converted ?? 'int' }] : [];

@@ -37,7 +37,7 @@ const SNAPSHOT_EVERY = 9;
 /** At most this many candidates for the snapshot's index are validated. */
 const MAX_CANDIDATES = 3;
 
-/** The stages of the validation, in order. */
+/** The situations in which a trial run validates the inferred fields, in order. */
 type Stage = 'replication' | 'restart' | 'snapshot';
 
 interface Rejection {
@@ -91,7 +91,8 @@ export async function inferRaftFields(
       rejection = rejectionOf('snapshot', error);
     }
   }
-  // Each candidate may have failed because of its snapshot fields alone, even in an earlier stage.
+  // Validate the mapping without snapshot fields too. A wrong guess for those fields can make a
+  // trial run fail even before its first snapshot.
   const earlier = await validate(start, fields, watch);
   if (earlier !== undefined) return limited(fields, earlier);
   if (rejection !== undefined) return limited(fields, { ...rejection, stage: 'snapshot' });
@@ -107,7 +108,10 @@ function snapshotsSkipped(edition: Edition, names: FieldNames): string | undefin
   return edition > 2020 ? undefined : 'the 2020 edition has no common interface for snapshots';
 }
 
-/** Restricts a mapping to the stages before the one that has failed. */
+/**
+ * Returns the inference after a failed validation. The fields are used only in the situations that
+ * passed, and a note tells the user which checks are off.
+ */
 function limited(fields: RaftFields | undefined, { stage, error }: Rejection): Inference {
   const reason = `in a trial run ${error.message}`;
   const advice = error instanceof NoMatchingField ? HOW_TO_FIX : '';

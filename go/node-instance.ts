@@ -33,7 +33,10 @@ export interface InstanceHost {
   uint32(): number;
   /** Receives each line that the program prints. */
   print(line: string): void;
-  /** Called when the program takes a lock after the integer of {@link Instance.watch} changed. */
+  /**
+   * Called with a lock's address when the program takes that lock, if the integer that was passed
+   * to {@link Instance.watch} has changed.
+   */
   changed(lock: number): void;
   /** The address of each type that any process of the run has registered with gob, by name. */
   readonly gobTypes: Map<string, number>;
@@ -132,7 +135,10 @@ export class Template {
   }
 }
 
-/** A running program. It executes only during an entry, which ends when all goroutines block. */
+/**
+ * A running Go program. It executes only while the simulator calls into it, and each call returns
+ * when all goroutines are blocked.
+ */
 export class Instance {
   /** Undefined until the program exits. */
   exitCode: number | undefined = undefined;
@@ -184,7 +190,8 @@ export class Instance {
     let size = FRAME_HEADER_BYTES;
     for (const part of parts) size += 4 + part.length;
     if (size > this.memory().readUInt32LE(this.mailbox + MAILBOX.inCap)) {
-      // A length above the capacity makes the program grow its buffer and do nothing else.
+      // The input buffer is too small. Given only a length above its capacity, the program grows
+      // the buffer and returns.
       this.memory().writeUInt32LE(size, this.mailbox + MAILBOX.inLen);
       this.exports.resume();
     }
@@ -237,7 +244,10 @@ export class Instance {
     this.memory().writeUInt32LE(seed, this.mailbox + MAILBOX.switchSeed);
   }
 
-  /** Makes the program check an integer at each lock. See {@link InstanceHost.changed}. */
+  /**
+   * Makes the program call {@link InstanceHost.changed} whenever it takes a lock and the integer at
+   * `address` differs from its present value.
+   */
   watch(address: number): void {
     const memory = this.memory();
     memory.writeUInt32LE(address, this.mailbox + MAILBOX.watched);
@@ -254,7 +264,8 @@ export class Instance {
 
   /** Returns a view of the program's memory. The view becomes invalid when the memory grows. */
   memory(): RawBuffer {
-    // Growing detaches the old buffer. Checking for that is faster than fetching the current one.
+    // When the memory grows, the old view gets length 0. Testing for that is faster than fetching
+    // the current buffer every time.
     if (this.memoryView.length === 0) {
       const { buffer } = this.exports.mem;
       if (buffer.byteLength > MAX_MEMORY_BYTES) {

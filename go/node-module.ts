@@ -21,9 +21,11 @@ export interface LabModule {
   readonly raft: string;
   /** The folders of the packages that the student has started, relative to `root`. */
   readonly started: readonly string[];
-  /** The labs for which the student has started at least one layer. */
+  /** The labs in which the student has started a package that the simulator can run. */
   readonly labs: readonly Lab[];
-  /** The layers that are absent, or still as in the course's skeleton. */
+  /**
+   * The factories, such as `makeLock`, whose Go package is missing or still the course's skeleton.
+   */
   readonly missing: readonly string[];
 }
 

@@ -37,7 +37,10 @@ const LIBRARY_SHIMS: ReadonlyMap<string, string> = new Map([
   ['net/http', 'http'],
 ]);
 
-/** The one source of `Persister`, which is in package raft until 2024 and in tester1 since 2025. */
+/**
+ * The file in go/shims that defines `Persister`. The build copies it into package raft for the
+ * editions until 2024, and into tester1 for later ones.
+ */
 const PERSISTER_SHIM = 'raft/persister.go';
 
 function isTesterFile(file: string): boolean {

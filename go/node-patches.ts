@@ -9,8 +9,8 @@ import { compareVersions, type Toolchain } from './node-toolchain.ts';
 /** Patches that connect a program to the simulator. */
 const HOST_PATCHES: readonly Patch[] = [
   {
-    // The simulator enters the program without creating JavaScript values, which is ten times
-    // faster than a normal event.
+    // Add a hook through which the simulator calls into the program without creating JavaScript
+    // values. That is ten times faster than a normal event.
     file: 'syscall/js/func.go',
     edits: [
       [
@@ -50,7 +50,7 @@ func Heap() (used, marked uint64)
     ],
   },
   {
-    // Error messages read as on Linux. Some solutions compare them with a string.
+    // Use Linux's texts for system errors, because some solutions compare them with a string.
     file: 'syscall/syscall_js.go',
     edits: [
       [
@@ -80,7 +80,8 @@ func Heap() (used, marked uint64)
     ],
   },
   {
-    // The codec must also know the types that gob itself and third-party packages register.
+    // Expose gob's registry of types, because Faultlab's replacement for gob (shims/codec) must
+    // also know the types that gob itself and third-party packages register.
     file: 'encoding/gob/type.go',
     edits: [],
     appended: `

@@ -9,7 +9,7 @@ export type Lab =
 /** A function that the course's skeleton leaves for the student to write. */
 interface Stub {
   readonly name: string;
-  /** The body in the skeleton, in the form of {@link GoFunction.body}. Default: empty. */
+  /** The function's body in the skeleton, without comments and white space. Default: empty. */
   readonly body?: string;
 }
 

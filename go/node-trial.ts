@@ -38,8 +38,8 @@ const SERVERS = ['s0', 's1', 's2'];
 const FIRST_COMMAND = 1001;
 
 /**
- * The number of commands to give an isolated leader. It exceeds the number that the new leader
- * appends, even with retries.
+ * The number of commands that an isolated leader gets, and that are later overwritten. The new
+ * leader must append fewer than this, even with retries, so that the log becomes shorter.
  */
 const OVERWRITTEN_COMMANDS = 20;
 

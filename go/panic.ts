@@ -10,7 +10,7 @@ interface Goroutine {
   readonly isMaking: boolean;
 }
 
-/** The student's names for the functions that must not block for long. */
+/** Maps the simulator's requests to the names of the Go functions that they call, for messages. */
 const FUNCTION_NAMES: Readonly<Record<string, string>> = {
   start: 'Start',
   state: 'GetState',
@@ -21,7 +21,9 @@ const FUNCTION_NAMES: Readonly<Record<string, string>> = {
 /** The state shown for a goroutine in a busy loop. See shims/host/loop.go. */
 const BUSY = '[a loop that does not wait]';
 
-/** Matches the states of goroutines that wait for another goroutine, and not for a timer. */
+/**
+ * Matches the state of a goroutine that is in a busy loop, or is blocked on a lock or a channel.
+ */
 const BLOCKED = /\[(a loop|sync\.(RW)?Mutex\.R?Lock|semacquire|chan send|chan receive)/;
 
 /** Go's errors for features that the simulator lacks, each with a clearer replacement. */

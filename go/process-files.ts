@@ -3,7 +3,7 @@ import { FileError, OPEN_FLAGS } from './file-call.ts';
 import type { FileSystem, Inode } from './file-system.ts';
 import { basename, dirname, resolvePath } from './posix-path.ts';
 
-/** The parts of a process's files that the job provides or observes. */
+/** The input files that a process of lab 1 can read, and a callback that observes its renames. */
 export interface FileHooks {
   /** Functions that load the job's read-only input files, by path from the working directory. */
   readonly inputs: ReadonlyMap<string, () => Promise<string>>;
@@ -128,7 +128,10 @@ export class ProcessFiles {
     }
   }
 
-  /** Calls `use` with the content of an input file, or at once with undefined for other paths. */
+  /**
+   * Calls `use` with the inode of an input file once it is loaded. For any other path, calls `use`
+   * immediately with undefined.
+   */
   private withInput<T>(file: string, use: (input: Inode | undefined) => T): T | Promise<T> {
     const load = this.inputs.get(file);
     if (load === undefined) return use(undefined);

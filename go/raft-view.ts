@@ -14,7 +14,10 @@ import {
 } from './memory.ts';
 import { entryTermField, type IndexField, type RaftFields } from './raft-fields.ts';
 
-/** Watches one integer of a Go program during events, each time the program acquires a lock. */
+/**
+ * Reports changes of one integer in a Go program's memory. The program compares the integer with
+ * its previous value each time it acquires a lock.
+ */
 export interface LockWatcher {
   /** Called with the lock's address if the integer has changed since the call to {@link watch}. */
   changed: ((lock: number) => void) | undefined;
@@ -26,7 +29,10 @@ export interface RaftProgram {
   readonly memory: () => Memory;
   readonly shape: Shape;
   readonly lockWatcher: LockWatcher;
-  /** True if the service above Raft is one of Faultlab's, which counts snapshots by itself. */
+  /**
+   * True if Faultlab's own service runs above this Raft. That service reports its snapshots to the
+   * checks, so they need not be inferred from Raft's fields.
+   */
   readonly isServiceObserved: boolean;
 }
 

@@ -3,7 +3,9 @@ import type { Receiver } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
 import { storable, decodeUtf8, utf8 } from './text.ts';
 
-/** The kinds of save frames. shims/host/persister.go uses the same numbers. */
+/**
+ * The ways in which a Go program can save its state. shims/host/persister.go uses the same codes.
+ */
 const SAVE = { withoutSnapshot: 0, withSnapshot: 1, withLastSnapshot: 2, append: 3 };
 
 /** Marks a persisted snapshot that is not UTF-8. Each character after the mark is one byte. */

@@ -91,7 +91,10 @@ export function rsmOf(program: ServerProgram): MakeRsm {
 
 interface Replicated {
   readonly process: GoProcess;
-  /** Typed as `never` to fit every contract. The harness checks the handlers at run time. */
+  /**
+   * The server's RPC handlers. The type is `never` so that they can be assigned to the handler type
+   * of any lab. The harness checks them at run time.
+   */
   readonly handlers: never;
   getState(): ServerState;
 }
@@ -107,7 +110,8 @@ export const embeddedRaft: MakeRaft = Object.assign(
   ((env, peers) => {
     const expose = embeddedRafts.get(env);
     if (expose !== undefined) return expose(peers);
-    // The node is one of Faultlab's servers in a replicated configuration store.
+    // No Go server runs on this node, so it is a server of Faultlab's replicated configuration
+    // store.
     throw new Error(SINGLE_STORE_ONLY);
   }) satisfies MakeRaft,
   { isSynchronous: true },
@@ -167,7 +171,9 @@ function replicated(
   return { process, handlers: { ...handlers, ...raft.handlers } as never, getState };
 }
 
-/** Fills a method of a contract that is only ever called from within the Go program. */
+/**
+ * A placeholder for methods that the TypeScript interfaces require, but that only Go code calls.
+ */
 function rejectCall(): never {
   throw new Error('this method can only be called from within the Go program');
 }

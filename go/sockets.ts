@@ -20,13 +20,15 @@ const CLOSED = { answer: '' };
 /** A process that accepts connections. */
 interface Listener {
   readonly node: string;
-  /** Undefined means whichever incarnation is running. */
+  /**
+   * The incarnation of the node that opened the listener. If undefined, any incarnation accepts.
+   */
   readonly incarnation?: number;
   /** The path of the socket file. Once that file is removed, no client can connect. */
   readonly file?: string | undefined;
 }
 
-/** The arguments of the messages between processes. */
+/** A request to connect. `incarnation` is that of the process that is expected to listen. */
 interface Dial {
   readonly incarnation: number | undefined;
 }
@@ -73,7 +75,10 @@ export class SocketTable {
     return isRemoved ? undefined : listener;
   }
 
-  /** All processes run on one machine, so a TCP address is identified by its port. */
+  /**
+   * Returns the key of an address in the table: the absolute path of a Unix socket, or the port of
+   * a TCP address. The host is ignored, because all processes run on one machine.
+   */
   private keyOf(network: string, address: string): string {
     if (network.startsWith('unix')) return this.fileSystem.resolve(address);
     return address.slice(address.lastIndexOf(':'));

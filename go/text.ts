@@ -1,7 +1,8 @@
 import type { Bytes } from './node-instance.ts';
 
 /**
- * Encodes a command for a Go program. The first letter gives its type. See shims/host/command.go.
+ * Encodes a Raft command as a string whose first letter gives its type: `s` for a string, `i` for
+ * an integer and `j` for JSON. shims/host/command.go decodes it.
  */
 export function encodeCommand(command: unknown): string {
   if (typeof command === 'string') return `s${command}`;

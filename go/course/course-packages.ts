@@ -7,9 +7,9 @@ export interface TestPackage {
   readonly folder: string;
   /** The lab in the current numbering, in which Raft is lab 3. */
   readonly lab: number;
-  /** The package that the student must have started. Default: `folder`. */
+  /** The package whose code is tested, if it is not `folder`. Its tests run once it is started. */
   readonly solution?: string;
-  /** The letter of the part, for tests whose name does not end with one. Default: none. */
+  /** The part of the lab, such as `B`, for tests whose names do not end in one. Default: none. */
   readonly letter?: string;
 }
 
@@ -59,7 +59,7 @@ export function isTesterFile(file: string): boolean {
   return TESTER_FILES.some((pattern) => pattern.test(file));
 }
 
-/** Returns how a file is instrumented, or undefined if it is compiled as it is. */
+/** Returns the role that selects a file's scheduler hooks, or undefined if it gets no hooks. */
 export function roleOf(file: string): SourceRole | undefined {
   if (/^(vendor|porcupine|linearizability)\//.test(file)) return undefined;
   if (/^models1?\//.test(file)) return 'model';

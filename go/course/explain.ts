@@ -5,7 +5,7 @@ const MAX_FRAMES = 4;
 const MAX_BLOCKED_GROUPS = 5;
 const MAX_REASON_LENGTH = 300;
 
-/** Go's wait reasons in the words of a student. Other reasons are shown as they are. */
+/** Plain descriptions of the states that Go prints for blocked goroutines. */
 const WAITS: Readonly<Record<string, string>> = {
   'chan send': 'sending on a channel',
   'chan receive': 'receiving from a channel',

@@ -80,7 +80,7 @@ function endpointNames(code: string): Insertion[] {
  */
 function lockStatements(code: string, role: SourceRole): Insertion[] {
   const hook = role === 'solution' ? 'FaultlabMaybePreempt' : 'FaultlabTick';
-  // A lock operation can also be the first clause of a `for` or `if`, where no statement may go.
+  // Skip a lock call in the header of a `for`, `if` or `switch`, where no statement can be added.
   const isInHeader = (offset: number): boolean =>
     /\b(for|if|switch)\b[^{\n]*$/.test(code.slice(code.lastIndexOf('\n', offset), offset));
   return [...code.matchAll(LOCK_STATEMENT)]
@@ -105,7 +105,10 @@ function waitingLoops(code: string, role: SourceRole): Insertion[] {
   });
 }
 
-/** Matches a loop header that ends with a type. In a header, `[...]` is reduced to `[`. */
+/**
+ * Matches text that ends with a slice, map, struct or interface type, so that a following brace
+ * starts a literal. `loopHeader` shortens `[...]` to `[` before it applies this pattern.
+ */
 const COMPOSITE_TYPE = /((?:\bmap|[^\w[(])\[[\w.*[]+|\bstruct|\binterface)\s*$/;
 
 /** Returns the header of the loop that starts at `from`, without any text inside brackets. */

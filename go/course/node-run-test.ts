@@ -25,7 +25,7 @@ const SWITCH_NS = { normal: 50_000, memoryTest: 5000 } as const;
 /** A run is stopped once its output exceeds this size, so that it cannot fill the disk. */
 const MAX_OUTPUT_BYTES = 2 ** 30;
 
-/** The outcome is decided from this much of the end of the output. */
+/** Only this many bytes at the end of a test's output are parsed to find its outcome. */
 const PARSED_BYTES = 2 ** 25;
 
 /** Data files of the tested package are copied to the run's folder if they are at most this big. */

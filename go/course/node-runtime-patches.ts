@@ -50,7 +50,8 @@ const PATCHES: readonly Patch[] = [
   {
     file: 'runtime/rand.go',
     edits: [
-      // This generator provides the key of the maps' hash function, before the seed is known.
+      // Give the runtime's own generator a fixed seed. It provides the key of the maps' hash
+      // function, which is needed before the test's seed has been read.
       ['globalRand.state.Init(*seed)', 'globalRand.state.Init([32]byte{})'],
       atStartOf('rand', 'return faultlabMapRand()'),
     ],

@@ -24,7 +24,7 @@ export interface TestResult {
   readonly compileErrors?: string | undefined;
 }
 
-/** Selects the runs, and receives progress. */
+/** The tests and seeds to run, their settings, and callbacks for progress and results. */
 export interface TestSession {
   readonly suite: TestSuite;
   readonly tests: readonly CourseTest[];
@@ -34,8 +34,9 @@ export interface TestSession {
   readonly timeoutMs: number;
   readonly isStress: boolean;
   /**
-   * Decides from a test's earlier runs whether its next seed is wanted. It is asked before a run
-   * starts and again in the order of the results, so that the timing of runs changes no result.
+   * Returns false to skip the next seed of a test, given its earlier runs. It is called before a
+   * run starts, and again when results are reported in order, so that parallel runs change no
+   * result. Default: all seeds run.
    */
   isWanted?(test: CourseTest, earlier: readonly SeedOutcome[]): boolean;
   /** Called for each run, in order. The run's folder is deleted afterwards. */

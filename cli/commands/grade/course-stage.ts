@@ -14,7 +14,7 @@ import { asGradedTest, type CourseStage } from './grade-plan.ts';
 import { isAboutSolution, type GradeJob, type GradeListener } from './job.ts';
 import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
 
-/** Yields one row per test. */
+/** Runs the course's test files, and yields one row of the grade per test. */
 export async function* runCourseStage(
   job: GradeJob,
   stage: CourseStage,
@@ -46,7 +46,8 @@ export async function* runCourseStage(
       yield rowOf(result, job, stage);
     }
   } catch (error) {
-    // The machine cannot build or run the tests. The other stages may still work.
+    // If this machine cannot build or run the tests, mark the remaining ones as unsupported and
+    // continue, because the simulator may still work.
     if (!isAboutSolution(error)) throw error;
     for (const test of stage.tests.slice(done)) {
       const row = emptyRow(job.name, asGradedTest(test), seedCount(job.range));
@@ -55,7 +56,10 @@ export async function* runCourseStage(
   }
 }
 
-/** Give each solution its own folder, because several students may fail the same test. */
+/**
+ * Returns the folder for the output of a failed test. In a scored grade each solution has its own
+ * folder, because several students may fail the same test.
+ */
 function outputFolder({ name, quick }: GradeJob, test: CourseTest, seed: string): string {
   return savedRunFolder(test, seed, quick === undefined ? keptFolder(name) : undefined);
 }

@@ -28,7 +28,7 @@ const IN_MEMORY: Readonly<Record<string, string>> = {
   'lock/chaos': 'lock/in-memory',
 };
 
-/** The first edition to which a test or scenario applies, if it does not apply to all. */
+/** The first course year in which a test or scenario applies. All others apply since 2020. */
 const FIRST_EDITION: Readonly<Record<string, Edition>> = {
   TestJobCount: 2021,
   TestEarlyExit: 2021,
@@ -44,7 +44,7 @@ const FIRST_EDITION: Readonly<Record<string, Edition>> = {
   TestReliableNested: 2026,
 };
 
-/** The last edition to which a scenario applies, if it does not apply to the current one. */
+/** The last course year in which a scenario applies. All others still apply today. */
 const LAST_EDITION: Readonly<Record<string, Edition>> = {
   // Since 2025, a gid cannot be reused with other servers: the tester derives server names from the
   // gid, and the skeleton's clerk caches its group clerks by gid.

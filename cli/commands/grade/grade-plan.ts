@@ -63,7 +63,7 @@ export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promis
   );
 }
 
-/** Describes a test of the course in the same way as a scenario. */
+/** Converts a test from the course's Go files to the type that the report uses for all tests. */
 export function asGradedTest({ name, folder, lab, part }: CourseTest): GradedTest {
   const scenario = `go test ./${folder}`;
   return { name, scenario, lab, part, isOfficial: true, set: [], weight: 1 };
@@ -109,7 +109,7 @@ async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<Gra
   };
 }
 
-/** Plans the labs that are taken from one copy of the course's code. */
+/** Chooses the tests for one copy of the course's code. Some students keep one copy per lab. */
 function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   const { file } = job;
   const { module } = copy;
@@ -216,7 +216,7 @@ function leftOutNotes(leftOut: readonly CourseTest[]): string[] {
   ];
 }
 
-/** Explains `--lab`, which takes the current names even if the edition uses others. */
+/** Returns notes on lab numbers for older editions, because `--lab` takes the current numbers. */
 function numberingNote(
   labs: readonly string[],
   edition: Edition,
@@ -238,7 +238,7 @@ function numberingNote(
 }
 
 function renamedPackageNotes({ file }: GradeJob, modules: readonly LabModule[]): string[] {
-  // If the user has named a package inside a module, its folder has nothing else to grade.
+  // If the user has named one package of a module, do not report other packages as left out.
   if (modules.some(({ root }) => realpathSync(file).startsWith(root + sep))) return [];
   return findRenamedPackages(file).map(
     ({ folder, name }) =>

@@ -39,7 +39,7 @@ export interface GradeOptions extends JobsOption, PackOptions {
 /** The default number of seeds for an official test. */
 const DEFAULT_COUNT = '10';
 
-/** The graded code may print this many bytes. A grade has too many runs to show more. */
+/** The maximum number of bytes of the graded code's own output that are shown. */
 const MAX_PRINTED_BYTES = 100_000;
 
 /**

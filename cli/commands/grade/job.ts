@@ -19,7 +19,7 @@ export interface GradeJob {
   readonly labs: readonly string[];
   /** A clean copy of the course whose test files replace those of a Go solution. */
   readonly tests?: string | undefined;
-  /** The seeds of an official test. An additional scenario may use a multiple of them. */
+  /** The seeds for each official test. Some additional scenarios run several times as many. */
   readonly range: SeedRange;
   /** The number of runs at a time. Default: up to one per core. */
   readonly jobs: number | undefined;
@@ -57,8 +57,9 @@ export interface LastRun {
 }
 
 /**
- * Returns true if an error explains why a test cannot run with a solution. A failure to save a run
- * does not qualify: it would turn a failed test into an unsupported one.
+ * Returns true if an error means that a test cannot run with this solution, such as a compile
+ * error. Returns false for an error from saving a run, which must not turn a failed test into an
+ * unsupported one.
  */
 export function isAboutSolution(error: unknown): error is Error {
   return isUsage(error) && error.name !== 'FileError';

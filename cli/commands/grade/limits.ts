@@ -6,7 +6,7 @@
  */
 export const MAX_FAILURES = 3;
 
-/** The reason for which a quick grade does not run the remaining tests of a part. */
+/** The message for a test that a quick grade skips after too many failures in its part. */
 export const TOO_MANY_FAILURES = `${MAX_FAILURES} tests of the same part have failed`;
 
 /**

@@ -37,7 +37,7 @@ export class QuickReporter implements GradeReporter {
   private readonly status = new StatusLine();
   private readonly rows: GradeRow[] = [];
   private readonly printedProblems = new Set<string>();
-  /** The rows of the lab and stage in progress. */
+  /** The rows for the next summary line: one lab's official tests, or its scenarios. */
   private group: GradeRow[] = [];
   private groupSizes = new Map<string, number>();
 
@@ -74,7 +74,7 @@ export class QuickReporter implements GradeReporter {
       return;
     }
     const failures = this.rows.flatMap((row) => {
-      // An official test that has not run must not be mistaken for one that has passed.
+      // Store an official test that did not run as failed, so that `--only-failed` runs it.
       const [seed = row.isOfficial && row.ran === 0 ? '1' : undefined] = (row.stricter ?? row)
         .failed;
       return seed === undefined ? [] : [{ name: row.test, seed }];

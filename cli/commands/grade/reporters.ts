@@ -27,7 +27,7 @@ export class JsonReporter implements GradeReporter {
   }
 }
 
-/** Writes the complete table and score of one solution through a function. */
+/** Formats the table of results and the score of one solution, and passes the text to `write`. */
 export class TableReporter implements GradeReporter {
   private readonly write: (text: string) => void;
   private readonly width: number;

@@ -10,7 +10,7 @@ import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { Runs } from '../../runs.ts';
 import { shrinkRuns } from '../shrink/shrink-runs.ts';
 
-/** The budget of events for shrinking one failure. It amounts to a few seconds. */
+/** The total number of events that shrinking one failure may simulate. They take a few seconds. */
 const MAX_EVENTS = 4_000_000;
 
 /** The minimum and maximum number of runs for shrinking one failure. */
@@ -31,7 +31,7 @@ export async function shrinkFailures(
     hint: hintFor(kind.smallest),
   }));
   const wanted = kept.filter(({ smallest: { digest } }) => digest !== '').slice(0, job.maxShrunk);
-  // Shrink the most informative failure last, so that `latest` points to it.
+  // Shrink the most informative failure last, so that `.faultlab/latest` points to it.
   for (const kind of wanted.toReversed()) {
     listener.progress?.(`shrinking ${kind.signature}`);
     kept[kept.indexOf(kind)] = await shrinkFailure(kind, job, interrupted).catch(

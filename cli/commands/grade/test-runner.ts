@@ -43,7 +43,7 @@ export interface SeedResults {
   /** In the order of the seeds. Shorter than `range` if the test was stopped early. */
   readonly results: readonly RunResult[];
   readonly summary: SweepSummary;
-  /** The probes and the minimum activity that `summary` requires. */
+  /** The coverage probes and minimum counts that the runs must reach for the test to pass. */
   readonly demands: Pick<SweepHeader, 'probes' | 'atLeast'>;
 }
 
@@ -126,7 +126,10 @@ function plannedRange({ info }: Runs, { range }: TestSpec): SeedRange {
   return info.once ? { ...range, last: range.first } : range;
 }
 
-/** @param strict earlier results with all checks. Seeds that passed there do not run again */
+/**
+ * Runs the seeds of a test until its result is decided or its time is over.
+ * @param strict earlier results with all checks. Seeds that passed there do not run again
+ */
 async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promise<SeedResults> {
   const { options, info } = runs;
   const { untilMs } = test;
@@ -153,8 +156,8 @@ async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promi
   } finally {
     await fresh.return();
   }
-  // Require probes only without a time limit, because the test may otherwise run too few seeds to
-  // reach them.
+  // Require the coverage probes only if the test has no time limit. With a limit, it may run too
+  // few seeds to reach them.
   const probes = untilMs === undefined ? info.probes : [];
   const demands = strict?.demands ?? { probes, atLeast: {} };
   const summary = summarise(info.name, results, demands.probes, false, demands.atLeast);

@@ -30,21 +30,25 @@ type faultlabCache struct {
 	// memory that the elements point to.
 	values   reflect.Value
 	elements []faultlabElement
-	// The encodings and the regions of all elements.
+	// The encoded bytes of all elements, and the mutable memory that the elements point to.
 	bytes   []byte
 	regions []faultlabRegion
-	// The types that were found in interfaces. The index of a type is its bit in a mask.
+	// The dynamic types of the interfaces in the elements. types[i] has bit i in
+	// faultlabElement.types.
 	types []reflect.Type
 	// True while an encoder uses the cache. It may block in a custom GobEncode or in its writer.
 	isInUse bool
 }
 
 type faultlabElement struct {
-	// The element's part of the cache's bytes and regions. It is not cached if it has no bytes.
+	// The element's ranges in faultlabCache.bytes and faultlabCache.regions. If start equals end,
+	// the element is not cached.
 	start, end, firstRegion, endRegion int
-	// The mask of the types in the element's interfaces, which the encoder must have defined.
+	// A bit mask of the dynamic types in the element. The cached bytes are valid only for an
+	// encoder that has already sent the definitions of these types.
 	types uint64
-	// The number of bytes that were reported to the scheduler for the element.
+	// The encoded size that was passed to runtime.FaultlabEncoded for this element. It is passed
+	// again when the element is reused, so that the cache does not change the schedule.
 	work int
 }
 
@@ -57,7 +61,8 @@ type faultlabRegion struct {
 // The caches, with the most recently used one first.
 var faultlabCaches []*faultlabCache
 
-// faultlabWrote is called for each message. The content of an interface is a message of its own.
+// faultlabWrote adds the size of an encoded message to the scheduler's estimate of CPU time. Gob
+// also calls it for the content of each interface, which is a message of its own.
 func (enc *Encoder) faultlabWrote(bytes int) {
 	enc.faultlabWork += bytes
 	runtime.FaultlabEncoded(bytes)
@@ -79,7 +84,7 @@ func (enc *Encoder) faultlabEncodeCached(state *encoderState, slice reflect.Valu
 
 	size := slice.Type().Elem().Size()
 	present, previous := slice.UnsafePointer(), cache.values.UnsafePointer()
-	// The types that this encoder is known to have defined.
+	// A bit mask of the types whose definitions this encoder has already sent.
 	var defined uint64
 	reusedWork := 0
 	for i := range cache.elements[:slice.Len()] {
@@ -97,7 +102,8 @@ func (enc *Encoder) faultlabEncodeCached(state *encoderState, slice reflect.Valu
 			errorf("encodeArray: nil element")
 		}
 		op(nil, state, value)
-		// The first use of a type writes the type's definition in the middle of the element.
+		// Do not cache an element during which gob sent a type definition, because the definition
+		// is then part of the element's bytes.
 		if len(enc.sent) == definitions {
 			defined |= cache.store(slice, i, state.b.Bytes()[start:], enc.faultlabWork-work)
 		}

@@ -21,7 +21,7 @@ var faultlabIsStress bool
 var faultlabQueue struct {
 	slots        [1 << 18]guintptr
 	head, length uint64
-	// True if the newest goroutine was woken or started during the latest turn.
+	// True if the last goroutine in the queue was woken or started by the goroutine that ran last.
 	hasHandoff bool
 	handoffs   int
 }

@@ -6,7 +6,8 @@ package runtime
 const (
 	// A stopped run prints at most this many stacks.
 	faultlabMaxStacks = 5_000
-	// A failed test prints the goroutines that have waited for a lock or a send for this long.
+	// When a test fails, goroutines that have waited this long for a lock or a channel send are
+	// printed.
 	faultlabLongWaitNs = 2_000_000_000
 	// A failed test gets this much more virtual time to clean up, which may block as well.
 	faultlabCleanupNs = 10_000_000_000

@@ -14,8 +14,9 @@ const (
 	// so they reduce the virtual time of a switch by up to this factor.
 	faultlabCores = 4
 
-	// With more runnable goroutines than this, switches become cheaper still. This bounds the wait
-	// for a turn, so that a burst of RPCs does not cause timeouts.
+	// If more goroutines than this are runnable, the virtual time of a switch shrinks in
+	// proportion. This bounds the time in the run queue, so that a burst of RPCs does not cause
+	// timeouts.
 	faultlabFullQueue = 16
 
 	// The lower bound for the mean time of a switch, in ns. It is about the real cost.
@@ -27,16 +28,17 @@ const (
 // faultlabGoroutine is the scheduler's state for one goroutine. It is a field of g.
 type faultlabGoroutine struct {
 	isManaged bool
-	// True from the time the goroutine gives up the turn until it enters the run queue again.
+	// True from the time the goroutine blocks until it enters the run queue again.
 	isBlocked   bool
 	blockedAtNs int64
-	// Iterations of waiting loops since the goroutine last waited for anything but a lock.
+	// The number of calls to FaultlabSpin since the goroutine last blocked on anything but a lock.
 	spins int64
 }
 
 var faultlab struct {
 	isOn bool
-	// True while a managed goroutine has the turn.
+	// True while one of the program's goroutines is running, or is waiting for the garbage
+	// collector.
 	isTurnTaken bool
 	startNs     int64
 	deadlineNs  int64
@@ -45,10 +47,11 @@ var faultlab struct {
 	switchNs   uint64
 	switches   uint64
 	goroutines int
-	// The thread that ran the latest turn. The watchdog sends its signal there.
+	// The OS thread that last ran the program's code. The watchdog signals it to get a stack trace.
 	thread muintptr
 
-	// True for the wait reasons with which a goroutine gives up the turn, and for those of locks.
+	// Both tables are indexed by Go's waitReason. endsTurn is true if a goroutine that blocks for
+	// that reason lets the next one run. isLockWait is true if the reason is a mutex.
 	endsTurn, isLockWait [256]bool
 }
 

@@ -9,7 +9,8 @@ const (
 	// A goroutine is in an endless loop if it has used this much CPU time in one turn. Real time
 	// would be unfair, because a busy machine may not run the process at all for a while.
 	faultlabMaxTurnCPUMs = 20_000
-	// A turn that lasts this long without using the CPU is blocked in a system call.
+	// A goroutine that runs this long without a switch, and uses little CPU time, is stuck in a
+	// system call.
 	faultlabMaxTurnRealMs = 300_000
 	faultlabMaxHeapBytes  = 3 << 30
 	faultlabCheckEveryMs  = 250

@@ -7,7 +7,8 @@ const (
 	faultlabWorkPerSwitchNs = 6_000
 	faultlabWorkPerByteNs   = 6
 
-	// Paced clients make a run use about one unit of CPU time in this many units of virtual time.
+	// FaultlabPace pauses the tester's clients for this many ns of virtual time per ns of estimated
+	// CPU time.
 	faultlabPaceRatio = 16
 	// A client pauses at most this long, so that even a short test performs many operations.
 	faultlabMaxPaceNs = 80_000_000

@@ -10,7 +10,8 @@ import (
 	"6.5840/kvsrv1/rpc"
 )
 
-// Clerk registers the layer and the requests by which the simulator creates and calls clerks.
+// Clerk registers the handlers with which the simulator creates the solution's clerks and calls Get
+// and Put on them.
 func Clerk(layer string, makeClerk func(f host.Frame) interface{}) {
 	program.Layers[layer] = func(f host.Frame) { program.MakeObject(f, makeClerk(f)) }
 	program.Questions["get"] = func(f host.Frame) {
@@ -25,8 +26,9 @@ func Clerk(layer string, makeClerk func(f host.Frame) interface{}) {
 	}
 }
 
-// Lock registers the layer and the requests for locks. A lock uses a clerk in the simulator, so that
-// the scenario can observe its requests.
+// Lock registers the handlers with which the simulator creates, acquires and releases the
+// solution's locks. A lock uses a clerk in the simulator, so that the scenario can observe its
+// requests.
 func Lock(makeLock interface{}) {
 	program.Layers["lock"] = func(f host.Frame) {
 		program.MakeObject(f, program.Fill(makeLock, f, &simulatorClerk{"clerk " + strconv.Itoa(int(f.N))})[0])

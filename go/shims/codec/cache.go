@@ -17,7 +17,8 @@ func appendCached(b []byte, value interface{}) ([]byte, error) {
 var (
 	// isCaching is true while appendCached runs, except inside the elements of a cached slice.
 	isCaching bool
-	// sawMutable is set when an interface holds a value that is not flat. See coder.isFlat.
+	// sawMutable is set when the encoder meets an interface whose content can change in place, such
+	// as a pointer. The encoding of that slice element must not be cached.
 	sawMutable bool
 )
 

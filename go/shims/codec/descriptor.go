@@ -66,7 +66,8 @@ func describe(t reflect.Type, enclosing map[reflect.Type]bool) string {
 	return string(codeString)
 }
 
-// opaque holds a value of a type that has its own encoding, which the receiver may not know.
+// opaque holds the raw bytes of a value that encodes itself, such as a time.Time. It is used when a
+// message is converted and the value's real type is not known.
 type opaque string
 
 func (o opaque) GobEncode() ([]byte, error)   { return []byte(o), nil }

@@ -17,11 +17,13 @@ type registration struct {
 var (
 	byName = map[string]*registration{}
 	byWord = map[unsafe.Pointer]*registration{}
-	// byBaseType ignores pointers: registering T allows sending *T, and the reverse.
+	// byBaseType maps a type, with any pointers removed, to its registration. Registering T
+	// therefore allows sending *T, and the reverse.
 	byBaseType = map[reflect.Type]*registration{}
 )
 
-// Hooks for the types that were not registered through this package in this process.
+// Package host sets these hooks, so that the codec also accepts types that were registered with
+// encoding/gob or in another process.
 var (
 	// OnRegister is called for each type that the program registers.
 	OnRegister = func(name string, t reflect.Type) {}

@@ -13,7 +13,7 @@ type typeInfo struct {
 	isDirect bool
 	// elem is the type that a pointer type points to. It is nil for other types.
 	elem *typeInfo
-	// tag is a nonzero hash of the type's name that fits below the bit definesType.
+	// tag is a nonzero 15-bit hash of the type's name, for the message header. See stream.go.
 	tag              uint16
 	cachedDescriptor string
 	isEncodable      bool

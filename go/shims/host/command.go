@@ -38,6 +38,7 @@ func CommandText(command interface{}) []byte {
 	case Json:
 		return []byte("j" + string(c))
 	}
-	// The service never started such a command, and will report it as a violation.
+	// The simulator's service never submits a command of this type. Describe the command as a
+	// string, so that the service reports it as a violation.
 	return []byte("s" + fmt.Sprintf("%T %v", command, command))
 }

@@ -15,7 +15,8 @@ func init() {
 	runtime.MemProfileRate = 0
 }
 
-// Control handles the frames that are not addressed to a layer.
+// Control handles the simulator's requests to the process itself: seeding, tracing, garbage
+// collection and stack dumps.
 func Control(f Frame) {
 	switch f.Op {
 	case Collect:

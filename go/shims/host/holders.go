@@ -13,8 +13,8 @@ var holders = map[interface{}]*[4]uintptr{}
 
 var changed = js.Global().Get("changed")
 
-// Held records that a lock has been acquired. If the integer that the simulator watches has changed,
-// Held lets the simulator read the program's memory before the caller modifies it.
+// Held records that a lock has been acquired. If Raft's commit index, which the simulator watches,
+// has changed, Held also lets the simulator read Raft's state before the caller modifies it.
 func Held(lock interface{}) {
 	if Traced {
 		var callers [4]uintptr

@@ -1,6 +1,6 @@
-// Package host connects a Go program to the simulator. Both sides write frames into the program's
-// memory. The simulator writes one frame before each entry. The program writes any number, which
-// the simulator handles once all goroutines are blocked.
+// Package host connects a Go program to the simulator. They exchange messages, called frames,
+// through the program's memory. The simulator writes one frame and then calls into the program. The
+// program writes any number of frames, which the simulator handles once all goroutines are blocked.
 package host
 
 import (
@@ -74,7 +74,8 @@ var mailbox struct {
 	needsGC uint32
 	// switchSeed drives extra goroutine switches. If it is 0, goroutines switch only when they block.
 	switchSeed uint32
-	// watched is the address of an integer, and seen is the value that the simulator last read there.
+	// watched is the address of Raft's commit index, and seen is its value when the simulator last
+	// read it.
 	watched, seen uint32
 	// iterations counts the loop iterations since the simulator last called into the program.
 	iterations uint32
@@ -96,8 +97,8 @@ func init() {
 // collection.
 const maxGarbage = 16 << 20
 
-// Making is the number of constructors that are running. Goroutines are not paused meanwhile,
-// because a server must start at once.
+// Making is the number of the solution's constructors, such as Make, that are running. While it is
+// not 0, Pause pauses no goroutine, because a server must start without delay.
 var Making int
 
 // Pause returns how many ms a goroutine should sleep after it has released a lock. 0 means yield,

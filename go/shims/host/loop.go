@@ -26,7 +26,8 @@ func Loop() {
 }
 
 // Unlocked is called when the student's code releases a lock. If the program has recently been in a
-// busy loop, polling under a lock is preempted sooner.
+// busy loop, it counts the release as several loop iterations, so that a loop that polls under a
+// lock is paused sooner.
 func Unlocked() {
 	if limit <= 8*minIterations {
 		mailbox.iterations += iterationsPerLock

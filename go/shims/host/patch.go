@@ -6,7 +6,8 @@ import "encoding/binary"
 // blocks are sent to the simulated disk, as a record. A record holds the length of the new state,
 // then the length, offset and bytes of each changed range, then a 0.
 
-// The state is rewritten in full when its records exceed its size by more than 1/wasteDivisor.
+// Raft's state is saved in full, and not as another patch, once the stored patches exceed the size
+// of the state by more than 1/wasteDivisor of that size.
 const wasteDivisor = 16
 
 const block = 16

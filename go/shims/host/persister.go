@@ -5,13 +5,16 @@ import "bytes"
 // Persister stores Raft's state and snapshot on the simulated disk.
 type Persister struct {
 	state, snapshot []byte
-	// waste is the number of bytes by which the stored records exceed the state.
+	// waste is the number of bytes on the simulated disk, including old patches, minus the size of
+	// the state.
 	waste int
-	// The state and waste before the last save, and whether that save left the snapshot unchanged.
+	// The values of state and waste before the last save, and whether that save left the snapshot
+	// unchanged. Save needs them to replace the last save with a newer one.
 	stateBefore   []byte
 	wasteBefore   int
 	hadNoSnapshot bool
-	// The offset of the last save's frame in the output buffer, and the frame count after it.
+	// start is the offset of the last save's frame in the output buffer. sent is the total number
+	// of frames after that save, which shows whether another frame has followed.
 	start, sent uint32
 }
 

@@ -15,7 +15,8 @@ type Field struct {
 	Kind string `json:"kind"`
 	// The field's address. For a field of a slice element, or behind a pointer, it is an offset.
 	At uintptr `json:"at"`
-	// The pointers to follow: the address of the first one, then the offset of each next one.
+	// Via is set if the field is behind pointers. It holds the address of the first pointer, and
+	// then the offset of each further pointer in the struct that the previous one points to.
 	Via  []uintptr `json:"via,omitempty"`
 	Size uintptr   `json:"size"`
 	// For a slice: the fields and size of an element, and whether the elements are pointers.
@@ -110,8 +111,9 @@ func within(holder reflect.StructField, fields []Field) []Field {
 	return fields
 }
 
-// isOwn reports whether t points to a struct of the holder's package, such as a log type. It excludes
-// the persister, which was part of the Raft package until 2024.
+// isOwn reports whether t is a pointer to a struct from the same package as the struct type holder,
+// such as a Raft's own log type. It returns false for Persister, which was in the Raft package
+// until 2024.
 func isOwn(t, holder reflect.Type) bool {
 	if t.Kind() != reflect.Ptr || t.Elem().Kind() != reflect.Struct {
 		return false

@@ -14,8 +14,8 @@ var Traced bool
 // maxContent is the number of characters of a message that a trace shows.
 const maxContent = 200
 
-// Tell writes a line to the trace. It uses standard output instead of a frame, because the persister
-// merges saves between which no frame was sent, and a trace must not change that.
+// Tell writes a line to the trace. It uses standard output, because sending a frame would change
+// the run: Persister.Save merges two saves only if no frame was sent between them.
 func Tell(text string) { syscall.Write(1, []byte(text+"\n")) }
 
 // TellCall writes a finished RPC to the trace, with the line that has made the call.

@@ -24,7 +24,8 @@ func main() {
 func makeCoordinator(f host.Frame) {
 	var files []string
 	decode(f.Parts[program.State], &files)
-	// Done may be called while the constructor is still reading the input.
+	// made is nil until the coordinator's constructor returns. The simulator may ask for Done
+	// before that, while the constructor is still reading the input.
 	var made interface{ Done() bool }
 	program.Questions["done"] = func(f host.Frame) {
 		host.Send(host.Result, f.Id, program.Yes(made != nil && made.Done()))

@@ -50,8 +50,9 @@ type service struct {
 	applyCh reflect.Value
 	// True if the service must call CondInstallSnapshot before it installs a snapshot.
 	isConditional bool
-	// True while the simulator is applying a message. Its acknowledgement, and any snapshot that it
-	// takes in the meantime, then arrive through messages.
+	// True while the simulator's service is applying a message from applyCh. The service's
+	// acknowledgement, and any snapshot that it takes meanwhile, are then delivered on the channel
+	// `messages`.
 	isTaking    bool
 	messages    chan host.Frame
 	lastApplied int

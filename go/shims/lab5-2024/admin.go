@@ -9,7 +9,8 @@ import (
 	"6.5840/shardkv"
 )
 
-// shardPrefix returns a prefix that puts a key into the shard that it has in the current edition.
+// shardPrefix returns a one-letter prefix for key. The editions up to 2024 choose a key's shard by
+// its first byte, and the prefix selects the shard that the current edition's hash would choose.
 func shardPrefix(key string) string {
 	hash := fnv.New32a()
 	hash.Write([]byte(key))

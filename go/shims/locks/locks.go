@@ -76,8 +76,8 @@ func traceRelease(lock interface{}) {
 	}
 }
 
-// pause yields or sleeps at the points that the simulator has drawn. Yielding runs the goroutines that
-// are ready. Sleeping also lets messages arrive.
+// pause is called after a lock is released. It yields or sleeps if host.Pause says so. Yielding
+// runs the goroutines that are ready. Sleeping also lets messages arrive.
 func pause() {
 	host.Unlocked()
 	switch ms := host.Pause(); {

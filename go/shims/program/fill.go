@@ -16,9 +16,9 @@ const (
 	Store   // names of the servers that store configurations
 )
 
-// Fill calls the constructor of a layer and returns its results. Signatures differ between editions,
-// so each argument is chosen by the parameter's type: one of the given values if it converts to that
-// type, and otherwise a value from the frame.
+// Fill calls one of the solution's constructors, such as Make, and returns its results. Signatures
+// differ between editions, so each argument is chosen by the parameter's type: one of the given
+// values if it converts to that type, and otherwise a value from the frame.
 func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{} {
 	call := reflect.ValueOf(function)
 	t := call.Type()
@@ -40,8 +40,9 @@ func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{
 	return results
 }
 
-// param returns the argument for one parameter. It consumes numbers and lists in the order in which
-// the course's constructors take them.
+// param returns the argument for a constructor's parameter of type t. numbers and lists are queues
+// of the values for integer and slice parameters, in the order in which the course's constructors
+// take them.
 func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, lists *[]int) reflect.Value {
 	for _, value := range given {
 		if v := reflect.ValueOf(value); v.Type().ConvertibleTo(t) && t.Kind() != reflect.Int {

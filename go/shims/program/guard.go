@@ -12,13 +12,13 @@ func Go(work func()) {
 	go func() {
 		returned := false
 		defer func() {
-			// A deferred call runs on top of the stack that has panicked. A panic of the solution is
-			// not recovered, because that would change how Go prints it.
+			// This deferred call still sees the stack of the panic. If the solution is on that
+			// stack, do not recover, because that would change how Go prints the panic.
 			if returned || host.IsInSolution() {
 				return
 			}
 			if cause := recover(); cause != nil {
-				// A new goroutine prints this message alone, without the recovered one before it.
+				// Panic in a new goroutine, so that Go does not also print the recovered panic.
 				go func() { panic(fmt.Sprint("faultlab: ", cause)) }()
 			}
 		}()

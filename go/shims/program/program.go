@@ -5,9 +5,10 @@ package program
 import "6.5840/faultlab/host"
 
 var (
-	// Layers holds the functions that create a layer, by the layer's name.
+	// Layers maps a name such as "raft" or "clerk" to the function that creates that part of the
+	// solution.
 	Layers = map[string]func(f host.Frame){}
-	// Questions holds the functions that call a method of a layer, by the name of the request.
+	// Questions maps the name of a request from the simulator, such as "get", to its handler.
 	Questions = map[string]func(f host.Frame){}
 )
 

@@ -43,7 +43,7 @@ func (p *Persister) faultlabSync() {
 }
 
 func (p *Persister) faultlabSave(state, snapshot []byte) {
-	// Most calls pass the snapshot that is already stored.
+	// Copy the snapshot only if it has changed. Most calls pass the one that is already stored.
 	if string(snapshot) != string(p.snapshot) {
 		p.snapshot = host.Clone(snapshot)
 	}

@@ -59,7 +59,8 @@ func (s *Server) RegisterName(name string, receiver interface{}) error {
 	return nil
 }
 
-// Requests arrive through Handle, so there are no connections to accept or serve.
+// The methods that accept or serve connections have no work to do, because the simulator delivers
+// all requests through Handle.
 
 func HandleHTTP()                         {}
 func Accept(l net.Listener)               { select {} }

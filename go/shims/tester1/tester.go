@@ -17,7 +17,8 @@ const (
 	GRP1 = 1
 )
 
-// UseRaftStateMachine would select the course's own Raft. It is always false.
+// UseRaftStateMachine exists because the course's skeleton reads it. It is always false, so the
+// student's Raft is used.
 var UseRaftStateMachine = false
 
 // MaxRaftState is the size of Raft's state at which a snapshot is due. -1 disables snapshots.
@@ -52,7 +53,7 @@ func ServerName(group Tgid, server int) string {
 	return fmt.Sprintf("server-%d-%d", group, server)
 }
 
-// A solution's annotations are written to the trace.
+// The Annotate functions mark events in the course's visualization. Here they write to the trace.
 
 func Annotate(tag, text, details string)                             { println(tag + ": " + text) }
 func AnnotateInterval(tag string, start int64, text, details string) { println(tag + ": " + text) }

@@ -13,7 +13,7 @@ import (
 // to the key's current page, and reads the page back. The first record for a version wins, so a lost
 // or duplicated Append shows as a wrong version. When a page is full, the key continues on a new one.
 type clerk struct {
-	// The course's clerks handle one request at a time.
+	// mu serializes requests, because the course's clerks handle only one at a time.
 	mu    sync.Mutex
 	older interface{}
 	// The last page of each key that this clerk has seen.
@@ -81,8 +81,9 @@ func (ck *clerk) put(key, value string, version int) string {
 	return outcome
 }
 
-// checkPut tests the older clerk's Put, which the emulation does not need, on a private key in the
-// same shard as key. It returns a description of the failure, or "". See PUT_FAILED in clients.ts.
+// checkPut tests the Put method of the student's clerk, which the emulation of versioned puts never
+// calls. It writes and reads a private key in the same shard as key, and returns a description of
+// the failure, or "" if Put works.
 func (ck *clerk) checkPut(key string) string {
 	private := ShardPrefix(key) + key + "#" + ck.idPrefix
 	program.Call(ck.older, "Put", private, "first")

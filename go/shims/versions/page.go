@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// page is a key of the older service that stores the records of some versions of an emulated key.
-// Its version and value are those of the emulated key before the page's first record.
+// page is one key in the student's service. Its value is a list of records, one per emulated put of
+// a versioned key. version and value describe the versioned key before the first of those records.
 type page struct {
 	key             string
 	number, version int
@@ -34,7 +34,8 @@ func (p page) read(text string) state {
 	for text != "" {
 		parts := strings.SplitN(text, " ", 4)
 		if len(parts) < 4 || number(parts[2]) > len(parts[3]) {
-			// No clerk has written this text. Returning it as a new value makes the checks fail.
+			// The text is not a valid record, so the service has corrupted the value. Return the
+			// text as a new version, which makes the linearizability check fail.
 			s.version, s.value = s.version+1, text
 			break
 		}

@@ -9,7 +9,8 @@ import (
 	"6.5840/faultlab/program"
 )
 
-// Clerk registers the layer and the requests by which the simulator creates and calls clerks.
+// Clerk registers the handlers with which the simulator creates the solution's clerks and runs
+// versioned gets and puts on them.
 func Clerk(makeClerk func(f host.Frame) interface{}) {
 	program.Layers["clerk"] = func(f host.Frame) {
 		program.MakeObject(f, newClerk(makeClerk(f)))

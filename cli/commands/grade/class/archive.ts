@@ -18,7 +18,7 @@ export interface Entry {
   read(): Promise<Uint8Array>;
 }
 
-/** The first bytes of a file, which identify its format. */
+/** The first two bytes of a zip file and of a gzip file. */
 const ZIP = 'PK';
 const GZIP = '\u001F\u008B';
 

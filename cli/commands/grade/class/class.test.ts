@@ -129,12 +129,12 @@ describe('the solution in a folder', () => {
   });
 
   test.each<[Readonly<Record<string, string>>, string]>([
-    [{}, 'holds no module in Go, and no file that exports makeRaft, makeKvServer, makeLock'],
-    [{ 'other/main.go': 'package main' }, 'holds files in Go, and no go.mod above them'],
-    [{ 'a/go.mod': '', 'b/go.mod': '' }, 'holds 2 modules in Go, such as a and b'],
+    [{}, 'contains no Go module, and no file that exports one of makeRaft, makeKvServer, makeLock'],
+    [{ 'other/main.go': 'package main' }, 'contains Go files, but no package of the labs'],
+    [{ 'a/go.mod': '', 'b/go.mod': '' }, 'contains 2 Go modules, such as a and b'],
     [
       { 'a.ts': RAFT, 'b.ts': RAFT },
-      'holds 2 files that export layers of labs, such as a.ts and b.ts',
+      'contains 2 files that each export a solution, such as a.ts and b.ts',
     ],
   ])('is missed in %j', (files, why) => {
     expect(() => solutionIn(folderOf(files), LAYERS)).toThrow(why);

@@ -10,7 +10,7 @@ import { KeptGrades } from './kept.ts';
 /** The submissions of a class, and the settings for grading them. */
 export interface ClassJob {
   readonly names: readonly string[];
-  /** The names that identify a TypeScript solution by its exports. */
+  /** The export names, such as `makeRaft`, that mark a TypeScript file as a solution. */
   readonly layers: readonly string[];
   readonly job: Omit<GradeJob, 'file' | 'name'>;
   /** True to reuse the grades that an earlier command saved. */

@@ -11,8 +11,9 @@ const MAX_DEPTH = 8;
 const SOURCE = /^(?!.*\.(?:d|test|spec)\.)[^.].*\.(?:[cm]?[jt]s|go)$/i;
 
 /**
- * Finds the solution in a folder, at any depth: the labs in Go, or else the file that exports the
- * most layers. If there are several copies of the labs in Go, the folder itself is returned.
+ * Finds the solution in a folder, at any depth: the labs in Go, or else the TypeScript file that
+ * exports the most of the names in `layers`. If there are several copies of the labs in Go, the
+ * folder itself is returned.
  * @throws FileError if there is no solution, or several files fit equally well
  */
 export function solutionIn(folder: string, layers: readonly string[]): string {
@@ -21,7 +22,7 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
   for (let depth = 0; depth < MAX_DEPTH && level.length > 0; depth++) {
     const modules = level.filter(isGoModule);
     if (modules.length > 0)
-      return findRoots(folder).length > 1 ? folder : only(folder, modules, 'modules in Go');
+      return findRoots(folder).length > 1 ? folder : only(folder, modules, 'Go modules');
     const inside = level.flatMap((place) => entriesIn(place).map((entry) => ({ place, entry })));
     const named = (isMeant: (entry: Dirent) => boolean): string[] =>
       inside
@@ -32,27 +33,27 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
   }
   const exported = new RegExp(String.raw`^export\b[^=(;]*\b(${layers.join('|')})\b`, 'gm');
   const counted = sources.map((file) => {
-    // Some Windows editors write a byte order mark.
+    // Remove the byte order mark that some Windows editors write.
     const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
     return { file, count: [...text.matchAll(exported)].length };
   });
   const most = Math.max(1, ...counted.map(({ count }) => count));
   const best = counted.filter(({ count }) => count === most).map(({ file }) => file);
-  if (best.length > 0) return only(folder, best, 'files that export layers of labs');
+  if (best.length > 0) return only(folder, best, 'files that each export a solution');
   if (sources.some((file) => file.endsWith('.go'))) {
     if (findRoots(folder).length > 0) return folder;
-    throw new FileError(folder, 'holds files in Go, and no go.mod above them');
+    throw new FileError(folder, 'contains Go files, but no package of the labs');
   }
   throw new FileError(
     folder,
-    `holds no module in Go, and no file that exports ${layers.join(', ')}`,
+    `contains no Go module, and no file that exports one of ${layers.join(', ')}`,
   );
 }
 
 function only(folder: string, found: readonly string[], what: string): string {
   if (found.length === 1) return found[0]!;
   const names = found.slice(0, 3).map((path) => relative(folder, path));
-  throw new FileError(folder, `holds ${found.length} ${what}, such as ${names.join(' and ')}`);
+  throw new FileError(folder, `contains ${found.length} ${what}, such as ${names.join(' and ')}`);
 }
 
 function entriesIn(folder: string): Dirent[] {

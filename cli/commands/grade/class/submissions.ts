@@ -20,14 +20,15 @@ export function listSubmissions(patterns: readonly string[], table: string | und
   const meant = names.filter(
     (name) => patterns.includes(name) || !(isBeside(basename(name)) || isTable(name)),
   );
-  // Two paths may name the same file.
+  // Remove duplicates, because two different paths may name the same file.
   const byPath = new Map(meant.toReversed().map((name) => [resolve(name), name]));
   return [...byPath.values()].toReversed();
 }
 
 /**
- * Returns the solution in a submission, unpacking an archive: a file, or a folder with Go code.
- * @param layers the names that identify a TypeScript solution by its exports
+ * Returns the path of the TypeScript file or the Go folder in a submission. An archive is unpacked
+ * first.
+ * @param layers the export names, such as `makeRaft`, that mark a TypeScript file as a solution
  * @throws FileError if an archive is rejected, or the submission contains no solution
  */
 export async function findSolution(name: string, layers: readonly string[]): Promise<string> {
