@@ -84,7 +84,7 @@ describe('GitHub', () => {
     expect(lines).toHaveLength(2);
     for (const line of lines) expect(line).not.toContain('\n');
     expect(lines[0]).toMatch(
-      /^::error title=a\/b seed <i>7%3A <\/pre>.*%250A::<\/pre>.*%0A::error::no%0A1 of 2/,
+      /^::error title=a\/b seed <i>7%3A failed check.*%250A"::<\/pre>.*%0A::error::no%0A1 of 2/,
     );
     expect(lines[1]).toBe(
       '::warning title=a/b%3A too little activity to trust the result::"p<" never happened',

@@ -3,6 +3,7 @@ import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { runScenario, type CodeUnderTest } from './run-scenario.ts';
+import { failureLine } from '../report/failed-check.ts';
 
 /** Totals the activity of a property's runs, so that a test can assert that enough happened. */
 export class ActivityTotals {
@@ -54,7 +55,7 @@ export function passing(
 ): fc.IAsyncProperty<[Plan]> {
   return fc.asyncProperty(plans, async (plan) => {
     const { result } = await runScenario(scenario, plan, code);
-    if (result.verdict !== 'pass') throw new Error(`${result.check}: ${result.reason}`);
+    if (result.verdict !== 'pass') throw new Error(failureLine(result));
     seen?.add(plan, result);
   });
 }

@@ -206,7 +206,8 @@ describe('run', () => {
     const { code, out } = await faultlab('run kv/unreliable-net --bug KV1 --seed 4');
 
     expect(code).toBe(1);
-    expect(out).toMatch(/^VIOLATION {2}kv\/unreliable-net {2}seed 4 {2}a put happens once/);
+    expect(out).toMatch(/^VIOLATION {2}kv\/unreliable-net {2}seed 4\n/);
+    expect(out).toContain('failed check: "each put is applied exactly once"');
     expect(out).toMatch(/event \d+ of \d+/);
     expect(out).toContain('npx faultlab replay .faultlab/kv/unreliable-net/4');
     expect(out).toMatch(/npx faultlab run kv\/unreliable-net --seed 4 --bug KV1 {2}# faultlab/);
@@ -366,7 +367,7 @@ describe('the files of a saved run', () => {
     const { code, out } = await faultlab('replay .faultlab/lock/nested/1 --until 0', { cwd });
 
     expect(code).toBe(1);
-    expect(out).toMatch(/VIOLATION {2}lock\/nested {2}seed 1 {2}every client comes to its end/);
+    expect(out).toMatch(/VIOLATION {2}lock\/nested {2}seed 1\n[^]*"every client finishes"/);
   });
 });
 

@@ -148,8 +148,8 @@ test('grading one file prints a table, a score, the violation and a shrunk plan'
     /^ score \d\d?: \d of 8 tests count \(\d of 3 official, [0-2] of 5 beyond\)$/m,
   );
   expect(out).not.toContain('clean runs');
-  expect(out).toMatch(/broken +a server votes once per term/);
-  expect(out).toMatch(/said in +Raft §5\.2/);
+  expect(out).toMatch(/must hold +a server votes once per term/);
+  expect(out).toMatch(/source +Raft §5\.2/);
   const replay = /replay +npx faultlab replay (\S+)/.exec(out)![1]!;
   expect((await grade(['replay', replay])).out).toContain('VIOLATION');
 });

@@ -74,7 +74,7 @@ const faultlab = (line: string, env = {}): Promise<Outcome> => run(line, { cwd, 
 
 test.each([
   ['list --pack own.ts', 0, /^own\n +own\/quiet +counts its clients\n$/],
-  ['run own/quiet --impl one-rule.ts', 1, /^VIOLATION +own\/quiet +seed 1 +right$/m],
+  ['run own/quiet --impl one-rule.ts', 1, /^VIOLATION +own\/quiet +seed 1\n[^]*check: "right"$/m],
   ['run own/quiet', 0, /^pass +own\/quiet +seed 1$/m],
   ['sweep own/* --count 3', 0, /^pass +own\/quiet +3 seeds/m],
   ['run own/quiet --bug OWN1', 1, /own\/quiet --seed 1 --pack own\.ts --bug OWN1/],

@@ -51,7 +51,7 @@ describe('shrink', () => {
     expect(out).toMatch(/^ {2}operations +36 +[1-9]$/m);
     expect(out).toMatch(/^ {2}events +\d{3} +\d\d$/m);
     expect(out).toMatch(/\(limit: 1000\)$[^]*^ {2}network profile: \S*steady$/m);
-    expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1 {2}mutual exclusion$/m);
+    expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1\n.* acquired lock /m);
     expect(out).toContain('npx faultlab replay .faultlab/lock/chaos/1-shrunk\n');
     expect(readdirSync(shrunk).toSorted()).toEqual([
       'history.jsonl',
@@ -163,7 +163,7 @@ describe('a regression', () => {
 
     expect(code).toBe(0);
     expect(out).toMatch(/^pass {2}kv\/chaos/);
-    expect(out).toMatch(/The saved failure no longer occurs \(violation, linearizable/);
+    expect(out).toMatch(/The saved failure no longer occurs \(violation, signature: linearizable/);
   });
 
   test('refers to nearby code by a relative path', async () => {

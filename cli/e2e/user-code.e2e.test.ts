@@ -101,7 +101,7 @@ describe('user code', () => {
     expect(code).toBe(1);
     expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}3 of 3 seeds failed/);
     expect(out).toContain('TypeError: no such thing');
-    expect(out).toMatch(/server#1 at 0\.\d{6} s/);
+    expect(out).toMatch(/detected on server at 0\.\d{6} s/);
     expect(out).toMatch(/at put \(throws\.ts:4:\d+\)/);
     // The saved result also has Faultlab's own frames, mapped to their sources.
     const kept = readFileSync(join(folder, '.faultlab/kv/reliable-put/1/result.json'), 'utf8');

@@ -1,3 +1,4 @@
+import type { CheckTitles } from '../judge/check-titles.ts';
 import { checkPacks } from './check-packs.ts';
 import { strangerIn } from './needed.ts';
 import type { Pack } from './pack.ts';
@@ -25,26 +26,33 @@ export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
   readonly title?: string;
   /** Known bugs that `--bug` can enable. Default: none. */
   readonly bugs?: readonly Bug[];
+  /** The wording that reports use instead of some check names, in all scenarios. Default: none. */
+  readonly checkTitles?: CheckTitles;
 }
 
 /** The names of the fields that {@link definePack} accepts. */
 export const PACK_FIELDS: readonly (keyof PackDefinition)[] = [
   ...(['name', 'title', 'file', 'scenarios', 'bugs', 'views', 'figures', 'lessons'] as const),
   ...(['lab', 'courseFigures', 'beyond', 'contracts', 'hints', 'courseCatches'] as const),
+  'checkTitles',
 ];
 
 /**
  * Defines a system for the command line, with its scenarios, known bugs, views and figures.
  * @throws PackError that names the entry and the field if the definition is invalid
  */
-export function definePack({ bugs = [], ...definition }: PackDefinition): Pack {
+export function definePack({ bugs = [], checkTitles, ...definition }: PackDefinition): Pack {
   const throwIfProblem = (problem: string | undefined): void => {
     if (problem === undefined) return;
     throw new PackError(definition.file ?? `pack ${definition.name}`, problem);
   };
   throwIfProblem(strangerIn(Object.keys(definition), PACK_FIELDS, 'a pack'));
   const ofLab = definition.lab === undefined ? {} : { lab: definition.lab };
-  const scenarios = definition.scenarios?.map((scenario) => ({ ...scenario, ...ofLab }));
+  const scenarios = definition.scenarios?.map((scenario) => ({
+    checkTitles,
+    ...scenario,
+    ...ofLab,
+  }));
   const specimens = bugs.map((bug): Specimen => {
     const scenario = scenarios?.find(({ name }) => name === bug.scenarios?.[0]);
     const idle = scenario && layerProblem(bug, scenario);

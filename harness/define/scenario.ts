@@ -13,6 +13,7 @@ import type { ClientPlan, Decisions } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
 import { USUAL_LIMIT_MS } from './time-limit.ts';
 import type { Verdict } from '../judge/verdict.ts';
+import type { CheckTitles } from '../judge/check-titles.ts';
 
 /** The replaceable components of an implementation, by the names that a user's file exports. */
 export type Layers = object;
@@ -68,6 +69,8 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly once?: boolean | undefined;
   readonly expect: Verdict;
   readonly checks: readonly Check<C>[];
+  /** The wording that reports use instead of some check names. Default: the pack's. */
+  readonly checkTitles?: CheckTitles | undefined;
   readonly probes: readonly Probe<C>[];
   /** Names of the checks that the parameter `rules=course` turns off. Default: none. */
   readonly stricter?: readonly string[] | undefined;

@@ -42,6 +42,7 @@ const otherFields = z.object({
   expected: z.enum(verdicts).optional(),
   class: z.enum(['safety', 'liveness', 'performance']).optional(),
   check: z.string().optional(),
+  checkTitle: z.string().optional(),
   signature: z.string().optional(),
   reason: z.string().optional(),
   event: z.number().optional(),

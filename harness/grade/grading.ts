@@ -1,5 +1,6 @@
 import type { Hint, HintedRun, Pack } from '../define/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
+import { PREMISE } from '../judge/check-titles.ts';
 import { ofLab, suiteOf } from './suite.ts';
 import { worldHints } from './world-hints.ts';
 
@@ -97,9 +98,6 @@ export function layersOf(packs: readonly Pack[], labs: readonly string[]): reado
         ]);
   return [...new Set(chosen.flatMap(({ layers }) => Object.keys(layers)))];
 }
-
-/** Prefix for the name of a check that is only guaranteed without the run's extra faults. */
-export const PREMISE = 'premise: ';
 
 /**
  * Returns the hint for a check that failed in a test of `lab`, or undefined if there is none.

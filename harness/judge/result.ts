@@ -22,6 +22,8 @@ export interface RunResult {
   readonly class?: ViolationClass | undefined;
   /** Name of the check that failed. */
   readonly check?: string | undefined;
+  /** The wording that reports use for that check. Unset if they print its name. */
+  readonly checkTitle?: string | undefined;
   readonly signature?: string | undefined;
   readonly reason?: string | undefined;
   /** Number of the event at which the failure was detected. */

@@ -12,6 +12,7 @@ import {
   type RunMetrics,
   type TraceSink,
 } from '../../sim/index.ts';
+import { titleOfCheck } from '../judge/check-titles.ts';
 import type { CheckedHistory, Probe } from '../judge/check.ts';
 import type { HistoryLine } from '../define/history.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
@@ -232,7 +233,7 @@ function resultOf(
     seed: plan.seed,
     verdict: finding?.verdict ?? 'pass',
     expected: scenario.expect,
-    ...(finding === undefined ? {} : reported(finding)),
+    ...(finding === undefined ? {} : failureFields(finding, scenario)),
     digest: digest.hex(),
     events: world.events,
     simMs: world.now(),
@@ -300,10 +301,12 @@ function appliesTo(probe: Probe, plan: Plan): boolean {
   }
 }
 
-function reported(finding: Finding): Partial<RunResult> {
+function failureFields(finding: Finding, { checkTitles }: Scenario): Partial<RunResult> {
+  const checkTitle = titleOfCheck(finding.check, checkTitles);
   return {
     class: finding.class,
     check: finding.check,
+    ...(checkTitle !== undefined && { checkTitle }),
     signature: signatureOf(finding),
     reason: finding.message,
     event: finding.event,

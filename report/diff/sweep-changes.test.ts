@@ -27,7 +27,7 @@ test('changed outcomes are reported separately from changed executions', () => {
   expect(sweepChangesText(changes, 80)).toMatchInlineSnapshot(`
     "a/b  4 seeds compared, 1 identical
       1 with a different outcome: 4
-        seed 4: pass -> violation "c"
+        seed 4: pass -> violation (failed check: "c")
       2 with the same outcome but a different execution: 3, 5
       1 seeds are only in the first sweep
       1 seeds are only in the second sweep

@@ -1,5 +1,6 @@
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { wrap } from '../text/run.ts';
+import { failureTitle } from '../failed-check.ts';
 
 /** A seed whose result differs between two sweeps. */
 export interface ChangedSeed {
@@ -84,7 +85,9 @@ function listed(what: string, changed: readonly ChangedSeed[], width: number): s
 
 function ending(result: RunResult): string {
   const { verdict, check } = result;
-  return isAsExpected(result) || check === undefined ? verdict : `${verdict} "${check}"`;
+  return isAsExpected(result) || check === undefined
+    ? verdict
+    : `${verdict} (${failureTitle(result)})`;
 }
 
 /** Formats seeds with consecutive ones as ranges, such as `3, 5..9`. */

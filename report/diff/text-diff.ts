@@ -1,6 +1,7 @@
 import pc from 'picocolors';
 import { groupBy } from '../lists.ts';
 import { compact } from '../../harness/define/compact.ts';
+import { failureLine } from '../failed-check.ts';
 import { Messages } from '../trace/messages.ts';
 import { fold } from '../text/fold.ts';
 import { LineForm } from '../text/lines.ts';
@@ -52,10 +53,10 @@ export function comparisonLines(comparison: Comparison, width: number): string[]
 }
 
 function head(side: string, { name, result }: ComparedRun, width: number): string[] {
-  const { scenario, seed, verdict, check = '', reason = '', digest } = result;
+  const { scenario, seed, verdict, check, digest } = result;
   const what = `${scenario} seed ${seed}${name === '' ? '' : `, ${name}`}`;
   const [first = '', ...more] = fold(what, width - side.length - 2);
-  const found = [check, reason].filter((text) => text !== '').join(': ');
+  const found = check === undefined ? '' : failureLine(result);
   return [
     `${pc.bold(side)}  ${first}`,
     ...more,

@@ -1,4 +1,5 @@
 import type { RunResult } from '../../harness/judge/result.ts';
+import { failureTitle } from '../failed-check.ts';
 import { seconds, spelled } from '../text/run.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 
@@ -54,8 +55,8 @@ export class ShownAnnotations {
   }
 }
 
-function title({ scenario, seed, check, verdict }: RunResult): string {
-  return `${scenario} seed ${seed}: ${check ?? verdict}`;
+function title(result: RunResult): string {
+  return `${result.scenario} seed ${result.seed}: ${failureTitle(result)}`;
 }
 
 /** Formats a workflow command, escaping the characters that delimit its parts. */

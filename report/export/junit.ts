@@ -1,4 +1,5 @@
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import { checkLabel } from '../failed-check.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 import { attributes, escaped } from './xml.ts';
 
@@ -30,7 +31,7 @@ export function junitCase(result: RunResult): JunitCase {
       type: check ?? verdict,
       message,
       // Repeat the message in the text, because GitLab shows only the text.
-      text: [message, ...wanted, ...lines, repro].join('\n'),
+      text: [message, ...wanted, ...lines, checkLabel(result) ?? [], repro].flat().join('\n'),
     },
   };
 }

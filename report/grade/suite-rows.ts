@@ -10,7 +10,7 @@ import { median, mixHex, worstVerdict, type SweepSummary } from '../sweep/summar
 /** A run that did not end as expected. */
 export type SuiteFailure = Pick<
   RunResult,
-  'seed' | 'verdict' | 'class' | 'check' | 'reason' | 'signature' | 'event' | 'repro'
+  'seed' | 'verdict' | 'class' | 'check' | 'checkTitle' | 'reason' | 'signature' | 'event' | 'repro'
 >;
 
 /** The measurements of a simulated run. */
@@ -108,8 +108,8 @@ export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow
 }
 
 export function failureOf(result: RunResult): SuiteFailure {
-  const { seed, verdict, class: kind, check, reason, signature, event, repro } = result;
-  return { seed, verdict, class: kind, check, reason, signature, event, repro };
+  const { seed, verdict, class: kind, check, checkTitle, reason, signature, event, repro } = result;
+  return { seed, verdict, class: kind, check, checkTitle, reason, signature, event, repro };
 }
 
 function remarksOn({ failures, tooLow, probes, drift }: SweepSummary): string[] {

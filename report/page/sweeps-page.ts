@@ -9,6 +9,7 @@ import {
 import { seconds, shortMs, spelled } from '../text/run.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
 import { histogram } from './histogram.ts';
+import { failureTitle } from '../failed-check.ts';
 
 /** One of the slowest runs of a sweep. */
 export interface SlowRun {
@@ -99,19 +100,19 @@ function remarks(summary: SweepSummary): Markup[] {
 }
 
 function failure({ count, smallest }: FailureGroup, { summary, folders }: SweepOnPage): Markup {
-  const { seed, verdict, check, reason = '', event, events, repro } = smallest;
+  const { seed, verdict, reason = '', event, events, repro } = smallest;
   const folder = folders.get(seed);
   const at = event === undefined ? `${events} events` : `event ${event} of ${events}`;
   const ofFolder = ['replay', 'view'].map((verb) => `npx faultlab ${verb} ${folder}`);
   const commands = [repro, ...(folder === undefined ? [] : ofFolder)];
   return html`<div class="card bad-edge">
     <h3>
-      ${verdictMark(verdict)} ${check ?? ''}
+      ${verdictMark(verdict)} ${reason}
       <span class="dim"
         >seed ${seed}, ${at}; ${count} of ${summary.seeds} seeds failed in this way</span
       >
     </h3>
-    <p>${reason}</p>
+    <p>${failureTitle(smallest)}</p>
     ${storyTable(smallest)}
     <pre>${commands.filter((line) => line !== '').join('\n')}</pre>
   </div> `;

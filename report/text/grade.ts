@@ -2,6 +2,7 @@ import pc from 'picocolors';
 import { seedCount, type SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../harness/grade/grading.ts';
 import { ExitCode } from '../exit-code.ts';
+import { failureLine, failureTitle } from '../failed-check.ts';
 import { cleanRunsText } from '../grade/clean-runs.ts';
 import {
   isOpen,
@@ -15,12 +16,12 @@ import { clean, padded } from './fold.ts';
 import { counted, inItsColour, seconds, spelled, wrap } from './run.ts';
 
 /** Maximum number of failure kinds that are printed in detail. */
-const MOST_KINDS = 5;
+const MAX_KINDS = 5;
 /**
- * Maximum number of tests listed per failure kind. `MOST_SEEDS` limits the seeds listed per test.
+ * Maximum number of tests listed per failure kind. `MAX_SEEDS` limits the seeds listed per test.
  */
-const MOST_TESTS = 4;
-const MOST_SEEDS = 6;
+const MAX_TESTS = 4;
+const MAX_SEEDS = 6;
 
 /** The explanation that is printed below the score. */
 const FORMULA = 'The score is the percentage of tests that pass with every seed, rounded down.';
@@ -100,10 +101,9 @@ export class GradeTable {
     const lines = [`${name}  ${result}${beside}`];
     const [first = stricter?.failures[0]] = failures;
     if (first !== undefined) {
-      const { seed, check, verdict, reason, where } = first;
+      const { seed, check, where } = first;
       const place = where === undefined ? '' : ` (${where})`;
-      const what = (first.verdict === 'crash' ? reason : (check ?? reason)) ?? verdict;
-      lines.push(...wrap(`seed ${seed}: ${oneLine(what)}${place}`, '   ', width));
+      lines.push(...wrap(`seed ${seed}: ${failureLine(first)}${place}`, '   ', width));
       const repeat =
         check === undefined && first.details !== undefined ? [`Repeat: ${first.repro}`] : [];
       lines.push(...[...(first.details ?? []), ...repeat].map((line) => `   ${clean(line)}`));
@@ -135,8 +135,8 @@ function resultText(row: Omit<GradeRow, 'stricter'>): string {
   const { verdict, ran, seeds, failed } = row;
   if (ran === 0) return pc.yellow(statusOf(row));
   if (failed.length > 0) {
-    const shown = failed.slice(0, MOST_SEEDS).join(', ');
-    const more = failed.length > MOST_SEEDS ? ', ...' : '';
+    const shown = failed.slice(0, MAX_SEEDS).join(', ');
+    const more = failed.length > MAX_SEEDS ? ', ...' : '';
     const word = verdict === 'unknown' ? pc.yellow('inconclusive') : pc.red('FAIL');
     return `${word} ${failed.length}/${ran} seeds: ${shown}${more}`;
   }
@@ -164,9 +164,9 @@ function gradeLines(grade: Grade, width: number): string[] {
     ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
     ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
     ...(grade.isInterrupted ? [pc.yellow(' interrupted; these results are incomplete')] : []),
-    ...kinds.slice(0, MOST_KINDS).flatMap((kind, i) => ['', ...kindLines(kind, i + 1, width)]),
-    ...(kinds.length > MOST_KINDS ? ['', ` ${kinds.length - MOST_KINDS} other kinds:`] : []),
-    ...kinds.slice(MOST_KINDS).flatMap((kind) => wrap(oneLine(kind.signature), '   ', width)),
+    ...kinds.slice(0, MAX_KINDS).flatMap((kind, i) => ['', ...kindLines(kind, i + 1, width)]),
+    ...(kinds.length > MAX_KINDS ? ['', ` ${kinds.length - MAX_KINDS} other kinds:`] : []),
+    ...kinds.slice(MAX_KINDS).flatMap((kind) => wrap(failureLine(kind.smallest), '   ', width)),
   ];
 }
 
@@ -174,21 +174,23 @@ function gradeLines(grade: Grade, width: number): string[] {
  * Formats a failure kind: the symptom, the violated guarantee, and the commands to reproduce it.
  */
 function kindLines(kind: FailureKind, number: number, width: number): string[] {
-  const { check, count, tests, smallest, test, where, hint, folder, faults } = kind;
-  const named = tests.slice(0, MOST_TESTS).join(', ') + (tests.length > MOST_TESTS ? ', ...' : '');
+  const { count, tests, smallest, test, where, hint, folder, faults } = kind;
+  const named = tests.slice(0, MAX_TESTS).join(', ') + (tests.length > MAX_TESTS ? ', ...' : '');
   const runs = `${count} ${count === 1 ? 'run' : 'runs'} of ${named}`;
   const what = oneLine(smallest.reason ?? smallest.verdict);
+  const [first = '', ...rest] = wrap(what, '    ', width);
   const lines = [
-    ` ${pc.bold(`${number}  ${pc.red(clean(check))}`)}`,
-    ...field('seen', `${what} (${test.name}, seed ${smallest.seed}); ${runs}`, width),
+    ...[` ${number}  ${first.trimStart()}`, ...rest].map((line) => pc.bold(pc.red(line))),
+    ...wrap(failureTitle(smallest), '    ', width),
+    ...field('seen in', `${runs}; shown for ${test.name}, seed ${smallest.seed}`, width),
   ];
   if (where !== undefined) lines.push(...field('at', where, width));
   if (hint !== undefined) {
     lines.push(
-      ...field('broken', hint.guarantee, width),
-      ...field('said in', hint.source, width),
+      ...field('must hold', hint.guarantee, width),
+      ...field('source', hint.source, width),
       ...(hint.tests.length > 0 ? field('tested by', hint.tests.join(', '), width) : []),
-      ...hint.questions.flatMap((text, i) => field(i === 0 ? 'ask' : '', text, width)),
+      ...hint.questions.flatMap((text, i) => field(i === 0 ? 'consider' : '', text, width)),
     );
   }
   const shrunk =
@@ -198,7 +200,7 @@ function kindLines(kind: FailureKind, number: number, width: number): string[] {
   if (folder !== undefined) {
     lines.push(`    replay     npx faultlab replay ${quoted(folder)}${shrunk}`);
   }
-  lines.push(`    again      ${smallest.repro}`);
+  lines.push(`    rerun      ${smallest.repro}`);
   return lines;
 }
 
@@ -218,9 +220,9 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
   const name = ` ${padded(clean(file), nameWidth)}`;
   if (error !== undefined) {
     const [first = '', ...rest] = error.split('\n').filter((line) => line.trim() !== '');
-    const told = first.startsWith('cannot load') ? first : `cannot be graded: ${first}`;
+    const problem = first.startsWith('cannot load') ? first : `cannot be graded: ${first}`;
     const lines = [
-      ...wrap(told, '   ', width).map(pc.red),
+      ...wrap(problem, '   ', width).map(pc.red),
       ...rest.map((line) => `   ${clean(line)}`),
     ];
     return [`${name}      -`, ...lines].join('\n');
@@ -232,19 +234,18 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
     ].join('\n');
   }
   const shares = [official, beyond].map((s) => `${s.counted}/${s.tests}`.padStart(9)).join('');
-  const told = kinds.slice(0, 2).map(({ check, smallest, where, test }) => {
+  const failures = kinds.slice(0, 2).map(({ smallest, where, test }) => {
     const place = where === undefined ? '' : ` (${where})`;
-    const text = smallest.verdict === 'crash' ? oneLine(smallest.reason ?? check) : check;
-    return `${text}${place}: ${test.name}, seed ${smallest.seed}`;
+    return `${test.name}, seed ${smallest.seed}: ${failureLine(smallest)}${place}`;
   });
-  if (kinds.length > 2) told.push(`and ${kinds.length - 2} other kinds of failures`);
+  if (kinds.length > 2) failures.push(`and ${kinds.length - 2} other kinds of failures`);
   const { courseFailures = [] } = grade;
   const others =
     courseFailures.length > 2 ? [`and ${courseFailures.length - 2} other official tests`] : [];
-  told.unshift(...courseFailures.slice(0, 2), ...others);
+  failures.unshift(...courseFailures.slice(0, 2), ...others);
   return [
     `${name}  ${String(score).padStart(5)} ${shares}`,
-    ...[...told, ...remarks].flatMap((text) => wrap(text, '   ', width)),
+    ...[...failures, ...remarks].flatMap((text) => wrap(text, '   ', width)),
     ...(grade.isInterrupted ? [pc.yellow('   interrupted; these results are incomplete')] : []),
   ].join('\n');
 }

@@ -28,11 +28,12 @@ function textOf(result: RunResult, maxFaultLines?: number): string {
 }
 
 test('a failure lists the faults and drops that preceded it, but no later ones', () => {
-  expect(textOf(FAILURE).split('\n').slice(2, 7)).toEqual([
+  expect(textOf(FAILURE).split('\n').slice(2, 8)).toEqual([
     '       0.001 s  fault   crash s0 (f1)',
     '       0.002 s  c1      put #0 to server was dropped',
     '       0.003 s  c2      2 put messages to server were dropped, starting with #0',
     '       0.005 s  c2      acquire  <- here',
+    '   failed check: "mutual exclusion"',
     expect.stringContaining('event 5 of 9'),
   ]);
 });
@@ -47,7 +48,8 @@ test('a failure with too many faults to list counts them', () => {
 test('an expected violation says that it was expected, and why it is a violation', () => {
   const text = textOf({ ...FAILURE, expected: 'violation' });
 
-  expect(text).toMatch(/^VIOLATION \(expected\) .* mutual exclusion\n {3}two holders\n/);
+  expect(text).toMatch(/^VIOLATION \(expected\) .*\n {3}two holders\n/);
+  expect(text).toContain('failed check: "mutual exclusion"');
 });
 
 test.each(['pass', 'violation'] as const)('a %s names the bug that is enabled', (verdict) => {

@@ -2,9 +2,11 @@ import pc from 'picocolors';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
+import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 import { clean, padded, visible, widthOf } from './fold.ts';
+import { alignColumns } from './table.ts';
 
 /** The default line width, in columns. */
 const WIDTH = 100;
@@ -17,7 +19,7 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
     verdict === 'pass'
       ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}`]
       : [
-          `${verdictText(verdict)} (expected)  ${scenario}  seed ${seed}  ${checkName(result)}`,
+          `${verdictText(verdict)} (expected)  ${scenario}  seed ${seed}${nameSuffix(result)}`,
           ...reasonLines(result, width),
           '   This scenario demonstrates the failure on purpose, so the run counts as a success.',
         ];
@@ -34,8 +36,9 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
   ].join('\n');
 }
 
-function checkName({ check = '' }: RunResult): string {
-  return pc.bold(clean(check));
+function nameSuffix(result: RunResult): string {
+  const name = failureName(result);
+  return name === undefined ? '' : `  ${pc.bold(name)}`;
 }
 
 function uncheckedLines(invariants: readonly string[] = []): string[] {
@@ -47,12 +50,12 @@ function bugLines(bug: string | undefined, indent: string): string[] {
   return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
 }
 
-/** Formats the reason for a failure, its location and stack, and the operations involved. */
+/** Formats a failure: its reason, location and stack, the operations involved, and the check. */
 function reasonLines(result: RunResult, width: number): string[] {
   const { reason, where, stack, story = [], note } = result;
-  const lines = reason === undefined ? [] : wrap(reason, '   ', width);
+  const lines = reason === undefined ? [] : wrap(reason, '   ', width).map(pc.bold);
   if (where !== undefined && reason?.includes(where) !== true)
-    lines.push(...wrap(where, '   ', width));
+    lines.push(...wrap(locationText(where), '   ', width));
   if (stack !== undefined) lines.push(...stackLines(visible(stack)));
   for (const { timeUs, who, text, isCulprit } of story) {
     const when = seconds(timeUs / 1000).padStart(11);
@@ -62,7 +65,17 @@ function reasonLines(result: RunResult, width: number): string[] {
   for (const line of note?.split('\n') ?? []) {
     lines.push(...wrap(line.trimStart(), line.startsWith(' ') ? '     ' : '   ', width));
   }
-  return lines;
+  const label = checkLabel(result);
+  return label === undefined ? lines : [...lines, ...wrap(label, '   ', width)];
+}
+
+/** Spells out a location such as `s4#2 at 1.5 s`, in which `#2` is the node's incarnation. */
+function locationText(where: string): string {
+  const [, node, incarnation, time] = /^(.+)#(\d+) (at .*)$/s.exec(where) ?? [];
+  if (node === undefined) return `detected ${where}`;
+  const restarts = Number(incarnation) - 1;
+  const after = restarts > 0 ? `, after ${counted(restarts, 'restart')} of that node` : '';
+  return `detected on ${node} ${time}${after}`;
 }
 
 /** Formats a scenario's result table, with each column as wide as its widest cell. */
@@ -70,14 +83,12 @@ function tableLines(table: readonly TableRow[]): string[] {
   if (table.length === 0) return [];
   const columns = Object.keys(table[0]!);
   const rows = [columns, ...table.map((row) => columns.map((column) => clean(row[column] ?? '')))];
-  const widths = columns.map((_, i) => Math.max(...rows.map((cells) => widthOf(cells[i]!))));
-  const lines = rows.map((cells) => cells.map((cell, i) => padded(cell, widths[i]!)).join('  '));
-  const [heading = '', ...others] = lines.map((line) => `  ${line.trimEnd()}`);
+  const [heading = '', ...others] = alignColumns(rows).map((line) => `  ${line}`);
   return ['', pc.dim(heading), ...others];
 }
 
 /**
- * Formats a run that did not end as expected: the failed check, the reason, and the commands to
+ * Formats a run that did not end as expected: the reason, the failed check, and the commands to
  * investigate it.
  * @param folder the folder of the saved run; undefined if the run was not saved
  * @param note a sentence to print below the reason
@@ -93,7 +104,7 @@ export function failureBlock(
   const title =
     verdict === 'pass'
       ? `${verdictText(verdict)}${wanted}  ${scenario}  seed ${seed}`
-      : `${verdictText(verdict)}  ${scenario}  seed ${seed}  ${checkName(result)}${wanted}`;
+      : `${verdictText(verdict)}  ${scenario}  seed ${seed}${nameSuffix(result)}${wanted}`;
   const at = event === undefined ? '' : `event ${event} of ${result.events}`;
   const lines = [
     title,

@@ -209,7 +209,9 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     const shown = screen([rowOf(testOf('TestX3A', '3A'), [resultOf(broken)])]);
 
     expect(shown).toMatch(/^ TestX3A +VIOLATION +VIOLATION +1\.5 /m);
-    expect(shown).toContain('   seed 1: one leader a term: term 3 has 2 leaders: s0, s1\n');
+    expect(shown).toContain(
+      '   seed 1: term 3 has 2 leaders: s0, s1 (failed check: "one leader a term")\n',
+    );
     expect(shown).toContain('   npx faultlab run TestX3A --seed 1  # faultlab\n');
     expect(shown).toContain(' 3A: 0 of 1 pass');
   });
@@ -221,7 +223,9 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
 
     expect(row).toMatchObject({ verdict: 'pass', exitCode: 1, stricter: { passed: 0 } });
     expect(shown).toMatch(/^ TestX3A +pass +VIOLATION +1\.5 /m);
-    expect(shown).toContain('   seed 1: one leader a term: term 3 has 2 leaders: s0, s1\n');
+    expect(shown).toContain(
+      '   seed 1: term 3 has 2 leaders: s0, s1 (failed check: "one leader a term")\n',
+    );
     expect(shown).toContain(' 3A: 1 of 1 pass');
     expect(shown).toMatch(/^1 of 1 tests pass \(0 with stricter checks\): /m);
   });

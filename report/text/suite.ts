@@ -1,6 +1,7 @@
 import pc from 'picocolors';
 import type { CourseFigure } from '../../harness/define/pack.ts';
 import type { SeedRange } from '../../harness/define/seed-range.ts';
+import { failureLine } from '../failed-check.ts';
 import {
   suiteTotal,
   type SuiteFigures,
@@ -140,10 +141,9 @@ export class SuiteTable {
     const figures = verdict === 'nondeterministic' ? '' : this.cells(row);
     const lines = [`${this.named(test)}  ${shown}${figures}`.trimEnd()];
     if (failure !== undefined) {
-      const { seed, check, reason } = failure;
-      const what = [`seed ${seed}`, check ?? `${failure.verdict}, unexpected`, reason];
-      const told = what.filter((text) => text !== undefined).join(': ');
-      lines.push(...wrap(told, '   ', this.width), `   ${failure.repro}`);
+      const { seed, reason, repro } = failure;
+      const what = reason === undefined ? `unexpected ${failure.verdict}` : failureLine(failure);
+      lines.push(...wrap(`seed ${seed}: ${what}`, '   ', this.width), `   ${repro}`);
     }
     const remarked = remarks.flatMap((text) => wrap(text, '   ', this.width));
     return [...lines, ...remarked.map((line) => pc.yellow(line))];

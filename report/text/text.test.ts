@@ -118,7 +118,7 @@ describe('the printed result of a run', () => {
 
     expect(text).toContain('CRASH  kv/chaos  seed 7  uncaught error');
     expect(text).toContain('TypeError: no k');
-    expect(text).toContain('server#1 at 0.000405 s');
+    expect(text).toContain('detected on server at 0.000405 s\n');
     expect(text).toContain('at put (mine.ts:5:38)');
     expect(text).not.toMatch(/kernel\.js|node:internal/);
     expect(text).toMatch(/event 41 of 500 +digest 0123456789abcdef/);

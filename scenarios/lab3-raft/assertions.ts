@@ -1,6 +1,6 @@
 import type { Command } from '../../raft/index.ts';
 import type { Random, Problem } from '../../sim/index.ts';
-import { PREMISE } from '../../harness/grade/grading.ts';
+import { PREMISE } from '../../harness/judge/check-titles.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
 

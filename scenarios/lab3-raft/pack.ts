@@ -45,6 +45,7 @@ import { votesAreKept } from './lessons/votes-are-kept.ts';
 import { hints } from './hints.ts';
 import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
+import { checkTitles } from './check-titles.ts';
 
 const official = [...tests3A, ...tests3B, ...tests3C, ...tests3D].map(officialScenario);
 
@@ -99,7 +100,7 @@ export const lab3: Pack = {
     staleDisk,
     hour,
     leaderless,
-  ],
+  ].map((scenario) => ({ ...scenario, checkTitles })),
   specimens: lab3Specimens,
   figures: [figure16],
   lessons: [splitVote, votesAreKept, figure8],

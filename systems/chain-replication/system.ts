@@ -91,6 +91,13 @@ export const chainReplication: Pack = defineSystem({
   scenarios,
   measurements: [throughput],
   bugs,
+  checkTitles: {
+    'updates go on with one server': 'updates continue while only one server is left',
+    'Update Propagation Invariant':
+      "a server's updates are a prefix of its predecessor's (Update Propagation)",
+    'Inprocess Requests Invariant':
+      'a server keeps every update that its successor lacks (Inprocess Requests)',
+  },
   hints: [
     {
       checks: ['all servers are members again'],

@@ -111,6 +111,10 @@ export const chardonnay: Pack = defineSystem({
   scenarios,
   measurements: [hotKey],
   bugs,
+  checkTitles: {
+    'nobody waits in a circle': 'transactions do not deadlock',
+    'locks are free again': 'all locks are eventually released',
+  },
   hints,
   figures: [runTwice],
   lessons: [wholeEpochs],

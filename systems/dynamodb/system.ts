@@ -113,6 +113,14 @@ export const dynamodb: Pack = defineSystem({
   scenarios,
   measurements: [steps, hotPartition],
   bugs,
+  checkTitles: {
+    'the ledger decides': 'every outcome matches the outcome in the ledger',
+    'time stamps only grow': "a partition's timestamps never decrease",
+    'the table keeps to its capacity': 'the table does not exceed its capacity',
+    'nothing is refused without need': 'no request is rejected without a conflict',
+    'nothing stays pending': 'no item is pending after the last transaction',
+    'nothing stays open': 'every transaction in the ledger is eventually completed',
+  },
   hints: [
     {
       checks: [serialOrder.name, 'linearizable accounts', timestampsGrow.name],

@@ -111,6 +111,10 @@ export const farm: Pack = defineSystem({
   scenarios,
   measurements: [commit],
   bugs,
+  checkTitles: {
+    'all or nothing': 'all nodes agree on the outcome of a transaction',
+    'transactions go on': 'transactions complete after the faults have ended',
+  },
   hints,
   figures: [messages, reads],
   lessons: [oneSided],

@@ -59,6 +59,10 @@ export const paxos: Pack = defineSystem({
   scenarios,
   measurements: [agreement],
   bugs,
+  checkTitles: {
+    'only what all are done with is forgotten':
+      'an instance is forgotten only after all peers are done with it',
+  },
   hints: [
     {
       checks: choiceInvariants.map(({ name }) => name),

@@ -68,6 +68,11 @@ export const twoPhaseCommit: Pack = defineSystem({
   scenarios,
   measurements: [costs],
   bugs,
+  checkTitles: {
+    'all or nothing': 'all nodes agree on the outcome of a transaction',
+    'nobody waits in a circle': 'transactions do not deadlock',
+    'everybody gets a turn': 'no transaction starves',
+  },
   hints,
   figures: [messages, blocking],
   lessons: [preparedMustWait],

@@ -62,6 +62,12 @@ export const vmFt: Pack = defineSystem({
   scenarios,
   measurements: [logging],
   bugs,
+  checkTitles: {
+    'one host goes live in a generation': 'at most one host goes live per generation',
+    'no output leaves before the backup can follow':
+      'the primary sends output only after the backup has its log entry',
+    'there is a backup again': 'a new backup is started after a failure',
+  },
   hints: [
     {
       checks: invariants.map(({ name }) => name),

@@ -26,7 +26,7 @@ export function Header<A extends App>({ app, bindings, search, views }: HeaderPr
       <p class="reason" title={violation?.reason ?? undecided ?? ''}>
         {violation !== undefined && (
           <button type="button" class="link" onClick={() => app.toViolation(0)}>
-            <b>{violation.kind}</b> {violation.reason}
+            {violation.reason} (<b>{violation.kind}</b>)
           </button>
         )}
         {undecided !== undefined && <span class="odd">{undecided}. This is not a pass.</span>}

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { failureTitle } from '../../report/failed-check.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import { clockText } from './drawing.ts';
 import { isAtFailure } from './emphasis.ts';
@@ -26,15 +27,16 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
 
 function FailureBox({ player }: { readonly player: Player }): VNode {
   const { data, failure } = player.scene.model;
-  const { verdict, check, reason = '' } = data.about.result;
+  const { result } = data.about;
+  const { verdict, reason = '' } = result;
   const heading = verdict === 'violation' ? 'Violation' : `Result: ${verdict}`;
   const { causes = [], omittedFaults = 0 } = failure ?? {};
   return (
     <section class="narration failure" tabIndex={0} aria-label="Failure">
-      <h2>
-        ✗ {heading}: {check}
-      </h2>
-      <p role="status">{player.named(reason)}</p>
+      <h2>✗ {heading}</h2>
+      <p role="status">
+        {player.named(reason)} <span class="dim">({failureTitle(result)})</span>
+      </p>
       <ol>
         {causes.map(({ kind, timeUs, text }, i) => (
           <li key={i}>

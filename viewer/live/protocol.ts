@@ -24,7 +24,9 @@ export interface RunReply {
   readonly digest: string;
 }
 
-export interface VerdictReply extends Pick<RunResult, 'seed' | 'verdict' | 'check' | 'digest'> {
+export interface VerdictReply extends Pick<RunResult, 'seed' | 'verdict' | 'digest'> {
+  /** The failure in a few words. Undefined if the run passed. */
+  readonly failure?: string | undefined;
   readonly kind: 'verdict';
 }
 

@@ -49,8 +49,8 @@ export function Seeds({ session }: { readonly session: Session }): VNode {
             {failed} of {seeds.length} seeds fail
           </p>
           <div class="dots" role="group" aria-label="Runs by seed">
-            {seeds.map(({ seed, verdict, check }) => {
-              const text = `seed ${seed}: ${verdict}${check === undefined ? '' : `, ${check}`}`;
+            {seeds.map(({ seed, verdict, failure }) => {
+              const text = `seed ${seed}: ${verdict}${failure ? `, ${failure}` : ''}`;
               const kind = isFailure(verdict) ? 'bad' : verdict === 'pass' ? 'good' : 'odd';
               return (
                 <button

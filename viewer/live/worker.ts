@@ -1,4 +1,5 @@
 /** The web worker that runs simulations. The build pairs it with the code of one system. */
+import { failureTitle } from '../../report/failed-check.ts';
 import './no-eval.ts';
 import type { Pack } from '../../harness/define/pack.ts';
 import { Registry } from '../../harness/define/registry.ts';
@@ -32,8 +33,9 @@ async function handle(registry: Registry, request: WorkerRequest): Promise<Worke
   const spec = parseRunSpec(request.spec);
   const wanted = request.kind === 'run' ? 'picture' : 'verdict';
   const { report, drawn, remarks: warnings } = await executeSpec(registry, spec, wanted, platform);
-  const { seed, verdict, check, digest } = report.result;
-  if (request.kind === 'verdict') return { kind: 'verdict', seed, verdict, check, digest };
+  const { seed, verdict, digest } = report.result;
+  const failure = verdict === 'pass' ? undefined : failureTitle(report.result);
+  if (request.kind === 'verdict') return { kind: 'verdict', seed, verdict, failure, digest };
   const page = runPage(report, registry.viewsOf(report.result.scenario), warnings);
   return { kind: 'run', spec, page, faults: drawn.faults, warnings, digest };
 }

@@ -1,3 +1,4 @@
+import { failureLine } from '../../report/failed-check.ts';
 import type { View } from '../../harness/define/view.ts';
 import { hasNoTarget } from '../../report/trace/fault-spans.ts';
 import { wordsOf } from '../../report/trace/words.ts';
@@ -159,20 +160,20 @@ function firstToReach(
 function violations(data: RunData, operations: Operations): StoryItem[] {
   const { result } = data.about;
   const items: StoryItem[] = [];
-  const { event, reason = '', check = '' } = result;
+  const { event, reason = '' } = result;
   if (event !== undefined && reason !== '') {
     const record = Math.min(data.firstOf(event), Math.max(0, data.length - 1));
     const timeUs = data.timeUs[record] ?? data.endUs;
-    items.push({ kind: 'violation', timeUs, record, who: '', text: `${check}: ${reason}` });
+    items.push({ kind: 'violation', timeUs, record, who: '', text: failureLine(result) });
   }
   // Several checks may examine one history. Each violation is placed at its own operation.
   if (event === undefined) {
-    for (const { culprit, reason: why, check: name } of operations.blames) {
+    for (const { culprit, reason: why, check } of operations.blames) {
       const operation = operations.get(culprit);
       if (operation === undefined) continue;
       const timeUs = operation.untilUs;
       const record = Math.max(0, data.firstAt(timeUs + 1) - 1);
-      const text = `${name}: ${why}`;
+      const text = failureLine({ verdict: 'violation', check, reason: why });
       items.push({ kind: 'violation', timeUs, record, who: operation.client, text });
     }
   }

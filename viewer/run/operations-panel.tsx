@@ -89,8 +89,7 @@ function Blames({ app }: { readonly app: RunApp }): VNode {
       {operations.blames.map((blame) => (
         <div key={`${blame.check} ${blame.key}`} class="card violation">
           <h2>
-            {blame.check}
-            {blame.key !== '' && ` of key ${blame.key}`}
+            Failed check: "{blame.check}"{blame.key !== '' && ` on key ${blame.key}`}
           </h2>
           <p>{blame.reason}</p>
           <OperationList

@@ -1,3 +1,4 @@
+import { failureTitle } from '../../report/failed-check.ts';
 import type { Head } from '../app/app.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { Axis } from '../time/axis.ts';
@@ -18,7 +19,8 @@ export interface RunSummary {
 export function summarizeRun(model: RunModel): RunSummary {
   const { data, faults, story, shortTime } = model;
   const { endUs, timeUs } = data;
-  const { scenario, seed, verdict, check, reason } = data.about.result;
+  const { result } = data.about;
+  const { scenario, seed, verdict, reason } = result;
   const axisOf = (bounds: TimeWindow): Axis => ({
     events: timeUs,
     bounds,
@@ -31,7 +33,7 @@ export function summarizeRun(model: RunModel): RunSummary {
       verdict,
       name: scenario,
       note: `seed ${seed}`,
-      violation: reason === undefined ? undefined : { kind: check ?? '', reason },
+      violation: reason === undefined ? undefined : { kind: failureTitle(result), reason },
     },
     axes: { even: axisOf(wholeOf(endUs)), short: axisOf(wholeOf(endUs, shortTime)) },
     shades: faults.map(({ fromUs, untilUs }) => {

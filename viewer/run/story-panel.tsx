@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { failureTitle } from '../../report/failed-check.ts';
 import { useMemo } from 'preact/hooks';
 import { useStore } from '../app/hooks.ts';
 import type { Step } from '../model/explanation.ts';
@@ -129,7 +130,7 @@ function StoryRow({ app, item, isCurrent }: RowProps): VNode {
 /** The violation, with the operations, faults and events that led to it. */
 function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
   const { data, operations, violation, explanation, failure } = app.model;
-  const { check, reason, event, verdict } = data.about.result;
+  const { reason, event, verdict } = data.about.result;
   if (reason === undefined) return null;
   const [blame] = operations.blames;
   const culprit = blame === undefined ? undefined : operations.get(blame.culprit);
@@ -144,10 +145,10 @@ function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
   );
   return (
     <div class="card violation" id="violation">
-      <h2>
-        {verdict}: {check}
-      </h2>
-      <p>{reason}</p>
+      <h2>{verdict}</h2>
+      <p>
+        {reason} <span class="dim">({failureTitle(data.about.result)})</span>
+      </p>
       {steps.length > 0 && (
         <ol class="led-to" aria-label="Causes of the violation">
           {steps.map(({ record, timeUs, who, text }, i) => (

@@ -88,7 +88,7 @@ function comparison(stored: ExpectedFailure, result: RunResult): string {
   // The failure may be the same even if its signature differs, because another version of Faultlab
   // may have worded it differently.
   if (verdict === result.verdict && signature.startsWith(`${result.check}: `)) {
-    return `   The same check fails as when the regression was saved (${signature}).`;
+    return `   The same check fails as when the regression was saved (signature: ${signature}).`;
   }
-  return pc.yellow(`   The saved failure no longer occurs (${verdict}, ${signature}).`);
+  return pc.yellow(`   The saved failure no longer occurs (${verdict}, signature: ${signature}).`);
 }
