@@ -53,6 +53,18 @@ class AnySerialServer extends Chunkserver {
   }
 }
 
+class LateCopyServer extends Chunkserver {
+  protected override needsCopy(own: number, copied: number): boolean {
+    return own <= copied;
+  }
+}
+
+class NeverStaleServer extends Chunkserver {
+  protected override isStale(): boolean {
+    return false;
+  }
+}
+
 class FanOutClient extends GfsClient {
   protected override push(
     dataId: string,
@@ -126,5 +138,25 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     class: 'performance',
     scenarios: ['gfs/pipeline'],
     layers: { makeGfsClient: (...args) => new FanOutClient(...args) },
+  },
+  {
+    id: 'GF8',
+    title: 'A late copy overwrites a replica of the same version',
+    guarantee: ON_ALL_REPLICAS,
+    lesson:
+      'The master repeats its request, so several copies can be in flight. Mutations start as ' +
+      'soon as the first has arrived, and a later one does not contain them.',
+    scenarios: ['gfs/slow-copy'],
+    layers: { makeGfsChunkserver: (...args) => new LateCopyServer(...args) },
+  },
+  {
+    id: 'GF9',
+    title: 'A stale replica accepts a new version',
+    guarantee: ON_ALL_REPLICAS,
+    lesson:
+      'The master knows the replicas only from heartbeats, which can be outdated. A chunkserver ' +
+      'that has lost a replica would turn an empty chunk into a current one.',
+    scenarios: ['gfs/lost-disk'],
+    layers: { makeGfsChunkserver: (...args) => new NeverStaleServer(...args) },
   },
 ];

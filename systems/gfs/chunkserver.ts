@@ -67,9 +67,14 @@ export class Chunkserver {
   /** Records a new version, unless this replica is stale (§4.5). A new chunk has version 0. */
   private onVersion({ chunk, version, current }: ChunkVersion & { current: number }): GfsReply {
     const { version: own = 0, blocks = [] } = this.store.load(chunk) ?? {};
-    if (own < current || own > version) return FAILED;
+    if (this.isStale(own, current) || own > version) return FAILED;
     if (own < version) this.save(chunk, { version, blocks, serial: 0, attempts: {} });
     return { ok: true };
+  }
+
+  /** Returns true if a replica has missed a version. The master's information may be outdated. */
+  protected isStale(own: number, current: number): boolean {
+    return own < current;
   }
 
   /** Copies a chunk from another chunkserver (§4.3). */
@@ -81,10 +86,15 @@ export class Chunkserver {
     const request = { chunk, version, offset: 0, size: this.config.chunkBlocks };
     const { blocks } = await this.rpc(source, 'read', request);
     if (blocks === undefined) return FAILED;
-    if ((this.store.load(chunk)?.version ?? 0) < version) {
+    if (this.needsCopy(this.store.load(chunk)?.version ?? 0, version)) {
       this.save(chunk, { version, blocks, serial: 0, attempts: {} });
     }
     return { ok: true };
+  }
+
+  /** Returns false if an earlier copy has arrived, because mutations may have followed it. */
+  protected needsCopy(own: number, copied: number): boolean {
+    return own < copied;
   }
 
   private onRead(

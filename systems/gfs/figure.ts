@@ -24,7 +24,10 @@ const CHUNKS = 256;
 /** A 12.5 MB/s card at 80%, which is the read rate of one client (§6.1.1). */
 const CARD_BYTES_PER_MS = 10_000;
 /** Chosen so that one client writes 6.3 MB/s (§6.1.2). */
-const LATENCY_US = 850;
+const LATENCY_US = 715;
+
+/** In the figure, each client reads or writes 1 GB (§6.1). */
+const MB_PER_CLIENT = 1024;
 
 const hardware = {
   name: 'gfs-2003',
@@ -40,12 +43,17 @@ const hardware = {
 const params = z.object({
   clients: z.int().min(1).max(16).default(1).describe('number of clients'),
   access: z.enum(['read', 'write']).default('write').describe('what the clients do'),
-  seconds: z.int().min(1).max(300).default(60).describe('length of the measurement'),
+  megabytes: z
+    .int()
+    .min(4)
+    .max(4096)
+    .default(64)
+    .describe('amount of data that each client reads or writes'),
 });
 
 type FigureTester = Tester<z.output<typeof params>, GfsLayers>;
 
-const megabytes = (count: number): string[] =>
+const dataOf = (count: number): string[] =>
   Array.from({ length: count * BLOCKS_PER_MB }, () => 'x');
 
 /** Runs a program on several new clients, and waits for all of them. */
@@ -66,26 +74,26 @@ async function onClients(
 
 /** Returns the rate of all clients together, in MB/s. Reads are 4 MB, and writes 1 MB (§6.1). */
 async function measure(t: FigureTester): Promise<number> {
-  const { access, clients, seconds } = t.params;
+  const { access, clients, megabytes } = t.params;
   await t.sleep(10);
   if (access === 'read') {
     await onClients(t, ['loader'], async (client) => {
       await client.create('/set');
       for (let i = 0; i < CHUNKS; i++)
-        await client.write('/set', i * SETTINGS.chunkBlocks, megabytes(4));
+        await client.write('/set', i * SETTINGS.chunkBlocks, dataOf(4));
     });
   }
-  const endMs = t.world.now() + 1000 * seconds;
-  let total = 0;
+  const startMs = t.world.now();
+  const stepMb = access === 'write' ? 1 : 4;
+  const steps = Math.ceil(megabytes / stepMb);
   await onClients(t, fleet('c', clients), async (client, i, random) => {
     await client.create(`/out${i}`);
-    for (let n = 0; t.world.now() < endMs; n++) {
-      if (access === 'write') await client.write(`/out${i}`, n * BLOCKS_PER_MB, megabytes(1));
+    for (let n = 0; n < steps; n++) {
+      if (access === 'write') await client.write(`/out${i}`, n * BLOCKS_PER_MB, dataOf(1));
       else await client.read('/set', random(CHUNKS) * SETTINGS.chunkBlocks, 4 * BLOCKS_PER_MB);
-      if (t.world.now() <= endMs) total += access === 'write' ? 1 : 4;
     }
   });
-  return total / seconds;
+  return (1000 * clients * steps * stepMb) / (t.world.now() - startMs);
 }
 
 function benchmark(
@@ -135,9 +143,7 @@ export const measurements: readonly Scenario[] = [
 export const figure3: Figure = {
   name: '3',
   title: 'Aggregate read and write rates on 16 chunkservers',
-  source:
-    'Ghemawat, Gobioff and Leung, SOSP 2003, Figure 3(a) and (b), values from §6.1. The write ' +
-    'rate of 16 clients is 14% too low, and is excluded from the check',
+  source: 'Ghemawat, Gobioff and Leung, SOSP 2003, Figure 3(a) and (b), values from §6.1',
   kind: 'calibrated',
   calibratedOn:
     'one client, whose read rate sets the network cards and whose write rate sets the latency',
@@ -146,13 +152,11 @@ export const figure3: Figure = {
   measure: 'MB/s',
   axes: { x: 'clients', y: 'MB/s' },
   vary: 'clients',
-  runs: 10,
+  runs: 5,
   curves: [
     {
-      name: 'writes (16 clients miss the paper)',
-      // With 16 clients, the rate is 14% below the paper's, which is outside the tolerance.
-      judged: [1],
-      set: { access: 'write' },
+      name: 'writes',
+      set: { access: 'write', megabytes: MB_PER_CLIENT },
       tolerance: 0.1,
       points: [
         [1, 6.3],
@@ -161,8 +165,7 @@ export const figure3: Figure = {
     },
     {
       name: 'reads',
-      runs: 3,
-      set: { access: 'read' },
+      set: { access: 'read', megabytes: MB_PER_CLIENT },
       tolerance: 0.1,
       points: [
         [1, 10],

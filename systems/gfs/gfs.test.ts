@@ -1,12 +1,19 @@
 import { expect, test } from 'vitest';
 import { defineScenario } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
-import { testSystem } from '../testing/system-tests.ts';
+import { testFiguresBreak, testSystem } from '../testing/system-tests.ts';
+import { figure3 } from './figure.ts';
+import { Placement } from './placement.ts';
 import { gfsLayers, settingsOf } from './reference.ts';
 import { classifyRegions } from './regions.ts';
 import { gfs } from './system.ts';
 
-testSystem(gfs, { seeds: 1 });
+testSystem(gfs, { seeds: 1, slow: [figure3.name] });
+
+// The figure transfers 1 GB per client, so this tests a single run with one chunk per client.
+const curves = figure3.curves.map((curve) => ({ ...curve, set: { ...curve.set, megabytes: 64 } }));
+testFiguresBreak({ ...gfs, figures: [{ ...figure3, runs: 1, curves }] });
 
 test('regions are classified as in Table 1', () => {
   const replicas = [
@@ -21,6 +28,21 @@ test('regions are classified as in Table 1', () => {
     'inconsistent',
     'inconsistent',
   ]);
+});
+
+test('new replicas avoid full disks first, and then chunkservers with recent creations', () => {
+  let now = 0;
+  const env = { monotonic: () => now, random: { shuffle: (all: string[]) => all } };
+  const placement = new Placement(env as unknown as Env, 100);
+  const choose = (): string[] =>
+    placement.choose(['full', 'a', 'b', 'c'], 2, (server) => (server === 'full' ? 9 : 1));
+
+  expect([choose(), choose()]).toEqual([
+    ['a', 'b'],
+    ['c', 'a'],
+  ]);
+  now = 100;
+  expect(choose()).toEqual(['a', 'b']);
 });
 
 test('invalid paths, offsets and sizes return an error and change nothing', async () => {
@@ -39,6 +61,7 @@ test('invalid paths, offsets and sizes return an error and change nothing', asyn
         for (const offset of [-1, 0.5, 1e9])
           results.push((await client.write('/f', offset, ['x'])).error);
         results.push((await client.append('/f', ['x', 'y', 'z'])).error);
+        results.push((await client.append('/f', [])).error, (await client.read('/f', 0, -1)).error);
         results.push((await client.append('/g', ['x'])).error, (await client.readAll('/f')).blocks);
       });
     },
@@ -49,7 +72,7 @@ test('invalid paths, offsets and sizes return an error and change nothing', asyn
   expect(results).toEqual([
     ...Array<string>(3).fill('invalid-path'),
     'exists',
-    ...Array<string>(4).fill('invalid-range'),
+    ...Array<string>(6).fill('invalid-range'),
     'not-found',
     [],
   ]);

@@ -3,6 +3,7 @@ import { oneAtATime } from '../parts/call.ts';
 import { isOver } from '../parts/lease.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
 import type { ChunkVersion, GfsReply, GfsSettings } from './contract.ts';
+import { Placement } from './placement.ts';
 import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
 
 /** The number of replicas per chunk (§2.3). */
@@ -57,6 +58,7 @@ export class Master {
   protected readonly settings: GfsSettings;
   protected readonly log: WriteAheadLog<LogRecord>;
   private readonly rpc: Rpc;
+  private readonly placement: Placement;
   /** The number of each file, by path. Chunk handles contain it, so a rename keeps them. */
   private readonly files = new Map<string, number>();
   private readonly chunkCounts = new Map<number, number>();
@@ -70,6 +72,7 @@ export class Master {
     this.env = env;
     this.settings = settings;
     this.rpc = rpcOf(env, settings);
+    this.placement = new Placement(env, settings.leaseMs);
     this.log = new WriteAheadLog(env);
     for (const record of this.log.found) this.apply(record);
     this.restartedAt = this.chunks.size > 0 ? env.monotonic() : -Infinity;
@@ -187,9 +190,13 @@ export class Master {
    */
   private async agreeOnVersion(chunk: Chunk): Promise<void> {
     const { handle, version: current } = chunk;
-    const spares = this.env.random.shuffle(this.spareServers(chunk));
-    let replicas = current === 0 ? spares.splice(0, REPLICAS) : this.currentReplicas(chunk);
-    let added = spares.slice(0, Math.max(0, REPLICAS - replicas.length));
+    const existing = this.currentReplicas(chunk);
+    const missing = Math.max(0, REPLICAS - existing.length);
+    const chosen = this.placement.choose(this.spareServers(chunk), missing, (id) =>
+      this.usageOf(id),
+    );
+    // A new chunk is created empty on its chunkservers, so there is nothing to copy.
+    let [replicas, added] = current === 0 ? [chosen, []] : [existing, chosen];
     while (replicas.length > 0) {
       const next = { chunk: handle, version: this.nextVersion(chunk) };
       await this.commit({ type: 'tried', ...next });
@@ -251,6 +258,11 @@ export class Master {
   private spareServers(chunk: Chunk): string[] {
     const current = this.currentReplicas(chunk);
     return this.liveServers().filter((id) => !current.includes(id));
+  }
+
+  /** Returns the number of replicas on a chunkserver, which stands for its disk usage. */
+  private usageOf(server: string): number {
+    return [...this.chunks.values()].filter(({ holders }) => (holders.get(server) ?? 0) > 0).length;
   }
 
   private liveServers(): string[] {

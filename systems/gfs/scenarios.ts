@@ -11,6 +11,7 @@ import {
   type SystemParams,
   type SystemScenario,
 } from '../../harness/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
 import type { GfsEvent } from './contract.ts';
 import type { GfsObserver } from './invariants.ts';
 import { type GfsLayers, hdfsLayers, settingsOf } from './reference.ts';
@@ -114,6 +115,57 @@ export const scenarios: readonly GfsScenario[] = [
     }),
     run: (t, cluster) =>
       cluster.healAndFinish(t.params.chunkservers * (4 * t.params.leaseMs + 1000)),
+  },
+  {
+    name: 'gfs/slow-copy',
+    description: 'a request to copy a chunk arrives twice, and mutations overtake the second copy',
+    ...onThreeServers,
+    defaults: { chunkservers: 3, clients: 4, operations: 15, thinkMs: 0 },
+    atLeast: { crashes: 4, 'chunk versions': 10 },
+    plan(_, { chunkservers }) {
+      const wipes = [100, 500, 900, 1300].map((atMs): FaultAction => {
+        return {
+          id: `wipe${atMs}`,
+          kind: 'crash',
+          wipe: true,
+          node: 's2',
+          atMs,
+          untilMs: atMs + 5,
+        };
+      });
+      const toNewReplica = { to: 's2', atMs: 0, ppm: 1_000_000 };
+      const from = fleet('s', chunkservers);
+      return {
+        profile: 'steady',
+        faults: [
+          ...wipes,
+          { id: 'twice', kind: 'duplicate', ...toNewReplica, types: ['copy'], laterMs: [30, 120] },
+          { id: 'slow', kind: 'delay', ...toNewReplica, from, extraMs: [50, 55], ppm: 400_000 },
+        ],
+      };
+    },
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'gfs/lost-disk',
+    description: 'a chunkserver loses its disk, while late heartbeats still list its replicas',
+    ...onThreeServers,
+    atLeast: { crashes: 1, 'chunk versions': 4 },
+    plan: () => ({
+      profile: 'steady',
+      faults: [
+        { id: 'wipe', kind: 'crash', wipe: true, node: 's2', atMs: 130, untilMs: 135 },
+        {
+          id: 'late',
+          kind: 'delay',
+          from: 's2',
+          types: ['heartbeat'],
+          extraMs: [200, 200],
+          atMs: 100,
+        },
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
   },
   {
     name: 'gfs/bit-rot',
