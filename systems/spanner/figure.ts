@@ -6,6 +6,11 @@ import { spannerLayers } from './reference.ts';
 
 /** The time that a group gets to elect its first leader. */
 const ELECTION_MS = 1500;
+/**
+ * The interval at which the replicas check their leases, and at which the result is sampled. A
+ * leader renews three intervals before its lease expires, which shifts the whole curve by that
+ * time. The even spread of §5.2 assumes that this margin is negligible.
+ */
 const POLL_MS = 20;
 
 /**
@@ -31,7 +36,7 @@ export const leaderHard: Scenario = defineScenario({
   }),
   plan: () => ({ profile: 'steady' }),
   setup(t) {
-    const observer = new SpannerObserver(t, universeOf(t.params));
+    const observer = new SpannerObserver(t, { ...universeOf(t.params), repeatMs: POLL_MS });
     for (const [i, nodes] of Object.values(observer.universe.groups).entries()) {
       const startMs = Math.floor((i * t.params.leaseMs) / t.params.groups);
       t.addNodes(nodes, (env) => {
@@ -71,9 +76,6 @@ export const figure5: Figure = {
       name: 'leader-hard',
       set: {},
       tolerance: [0.14, 0.1],
-      // Only these points are compared with the paper. The other two are interpolated, and the
-      // README explains why they lie 0.4 s too high.
-      judged: [0, 50],
       points: [
         [0, 10],
         [25, 7.5],
