@@ -41,6 +41,13 @@ class BlindReplayServer extends FileServer {
   }
 }
 
+class HastyReplayServer extends FileServer {
+  protected override replay(name: string, block: Block): Promise<void> {
+    void super.replay(name, block);
+    return Promise.resolve();
+  }
+}
+
 class NoRecheckServer extends FileServer {
   protected override areUnchanged(): Promise<boolean> {
     return Promise.resolve(true);
@@ -112,5 +119,15 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     lesson: 'A shared lock is revoked because another server is about to change the blocks.',
     scenarios: ['frangipani/contention'],
     layers: withCache(StaleCache),
+  },
+  {
+    id: 'FR7',
+    title: 'Recovery does not wait for its writes',
+    guarantee: 'an acknowledged metadata operation survives the crash of its server',
+    lesson:
+      'When recovery returns, the log is emptied and the locks are freed. The next holder then ' +
+      'reads a block that Petal has not written yet.',
+    scenarios: ['frangipani/slow-recovery'],
+    layers: { makeFrangipaniServer: (env, mount) => new HastyReplayServer(env, mount) },
   },
 ];

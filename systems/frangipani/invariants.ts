@@ -76,6 +76,39 @@ export const oneUncompletedChange: EventInvariant<FrangipaniEvent, FrangipaniObs
   },
 };
 
+export const logsKeepUncompletedChanges: EventInvariant<FrangipaniEvent, FrangipaniObserver> = {
+  name: 'a log record is kept until its blocks are written',
+  needs: [],
+  start(observer) {
+    /** The highest version of each block that has reached Petal, even if it was overwritten. */
+    const written = new Map<string, number>();
+    return (event) => {
+      const { blocks, logs } = observer.petal!;
+      if (event.type === 'written' && event.name !== undefined) {
+        const { name } = event;
+        written.set(name, Math.max(written.get(name) ?? 0, blocks.get(name)?.version ?? 0));
+      }
+      if (event.type !== 'discarded') return undefined;
+      const remaining = [...logs.values()].flat();
+      const discarded = event.records.flatMap(({ changes }) => Object.entries(changes));
+      for (const [name, { version }] of discarded) {
+        const stored = written.get(name) ?? 0;
+        // Only inodes need versions. A later record that is still in a log replaces this one.
+        if (!name.startsWith('i') || stored >= version) continue;
+        if (remaining.some(({ changes }) => (changes[name]?.version ?? 0) >= version)) continue;
+        const { server } = observer.locks!.leases[event.lease]!;
+        return {
+          kind: 'an uncompleted change was discarded',
+          message:
+            `version ${version} of block ${name} was removed from the log of ${server}, but ` +
+            `Petal has received only version ${stored}`,
+        };
+      }
+      return undefined;
+    };
+  },
+};
+
 export const fsckIsClean: Check<Cluster<FrangipaniObserver>> = {
   name: 'fsck',
   description: 'after replaying all logs, every allocated inode has exactly one name',

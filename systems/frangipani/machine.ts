@@ -21,6 +21,9 @@ export interface Timing {
   readonly retryMs: number;
 }
 
+/** The interval at which requests are retransmitted, in ms. */
+export const RETRY_MS = 50;
+
 /** A mounted file system. It ends permanently when its lease expires. */
 class LeasedMount implements Mount {
   readonly lease: number;

@@ -17,7 +17,11 @@ export interface PetalRequest {
 /** The steps of Petal and the lock service that the checks and the view observe. */
 export type FrangipaniEvent =
   | { readonly type: 'logged'; readonly lease: number; readonly record: LogRecord }
-  | { readonly type: 'written' | 'locks' | 'expired' | 'recovered' };
+  /** Records were removed from a log, by its own server or after its recovery. */
+  | { readonly type: 'discarded'; readonly lease: number; readonly records: readonly LogRecord[] }
+  /** Petal has changed. `name` is the block that was written, or undefined if it was a log. */
+  | { readonly type: 'written'; readonly name: string | undefined }
+  | { readonly type: 'locks' | 'expired' | 'recovered' };
 
 export interface PetalConfig {
   readonly report: (event: FrangipaniEvent) => void;
@@ -48,9 +52,15 @@ export class Petal {
         const key = `${request.lease} ${request.id}`;
         if (!this.executed.has(key)) work(request);
         this.executed.add(key);
-        report({ type: 'written' });
+        report({ type: 'written', name: request.name });
         return {};
       });
+    const discard = (lease: number, upTo: number): void => {
+      const all = logs.get(lease) ?? [];
+      const kept = all.filter(({ sequence }) => sequence > upTo);
+      logs.set(lease, kept);
+      report({ type: 'discarded', lease, records: all.filter((one) => !kept.includes(one)) });
+    };
     env.serve({
       read: access(({ name }) => blocks.get(name) ?? { version: 0 }),
       'read-log': access(({ log }) => logs.get(log) ?? []),
@@ -62,18 +72,13 @@ export class Petal {
           [...(logs.get(lease) ?? []), record].toSorted((a, b) => a.sequence - b.sequence),
         );
       }),
-      trim: change(({ lease, sequence }) =>
-        logs.set(
-          lease,
-          (logs.get(lease) ?? []).filter((one) => one.sequence > sequence),
-        ),
-      ),
+      trim: change(({ lease, sequence }) => discard(lease, sequence)),
       fence: ({ lease }: PetalRequest) => {
         this.fenced.add(lease);
         return {};
       },
       'free-log': ({ lease }: PetalRequest) => {
-        logs.delete(lease);
+        discard(lease, Infinity);
         return {};
       },
     });

@@ -3,13 +3,16 @@ import {
   chaosProbes,
   type ClientLoad,
   type ClientPlan,
+  expectClientsDone,
   expectPrompt,
   seen,
   type SystemParams,
   type SystemScenario,
 } from '../../harness/index.ts';
-import type { FrangipaniObserver } from './invariants.ts';
+import { makeInvalidCalls } from './invalid-calls.ts';
+import { type FrangipaniObserver, fsckIsClean } from './invariants.ts';
 import { LOCKS } from './lock-service.ts';
+import { makeClient, RETRY_MS } from './machine.ts';
 import { type FrangipaniEvent, PETAL, Petal } from './petal.ts';
 import type { FrangipaniLayers } from './reference.ts';
 
@@ -83,6 +86,37 @@ export const scenarios: readonly FrangipaniScenario[] = [
       await t.clientsDone();
       expectPrompt(t, "a dead server's locks are freed", 2 * t.params.leaseMs + 200);
       await cluster.healAndFinish();
+    },
+  },
+  {
+    name: 'frangipani/slow-recovery',
+    description: "Petal is slow to write the blocks that a server replays from another's log",
+    atLeast: { recoveries: 1 },
+    plan: () => ({
+      profile: 'steady',
+      clients: script([0, 'mkdir', '/d'], [0, 'create', '/d/f0'], [1, 'list', '/d']),
+      faults: [
+        { id: 'crash', kind: 'crash', node: 's0', atMs: 170, untilMs: 1800 },
+        { id: 'slow', kind: 'delay', to: PETAL, types: ['write'], extraMs: [40, 40], atMs: 170 },
+      ],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'frangipani/invalid-calls',
+    description: 'a client makes calls with invalid paths, which must fail and change nothing',
+    atLeast: { 'invalid calls': 26 },
+    checks: [fsckIsClean],
+    plan: () => ({ profile: 'steady', clients: [] }),
+    async run(t) {
+      const { leaseMs, servers, convergeMs } = t.params;
+      t.addClient('c0', (env) => {
+        const client = makeClient(env, { leaseMs, retryMs: RETRY_MS });
+        return makeInvalidCalls(t, (call, i) =>
+          t.record(env, call, () => client(`s${i % servers}`, call)),
+        );
+      });
+      expectClientsDone(t, await t.inTime(convergeMs, t.clientsDone()));
     },
   },
   {

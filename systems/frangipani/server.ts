@@ -80,11 +80,16 @@ export class FileServer implements FrangipaniServer {
     for (const { changes } of await this.mount.readLog(lease)) {
       for (const [name, block] of Object.entries(changes)) {
         if (this.needsReplay(await this.mount.readBlock(name), block))
-          await this.mount.writeBlock(name, block);
+          await this.replay(name, block);
       }
       this.env.point('recovery:between-records');
     }
     this.env.show({ recovering: null });
+  }
+
+  /** Resolves when the block is in Petal. The log is emptied as soon as recovery has returned. */
+  protected replay(name: string, block: Block): Promise<void> {
+    return this.mount.writeBlock(name, block);
   }
 
   /** A change that has reached Petal is skipped, because later changes may have followed it. */

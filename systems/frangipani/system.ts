@@ -10,16 +10,22 @@ import {
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { sharingFigure, writeSharing } from './figure.ts';
-import { FrangipaniObserver, fsckIsClean, oneUncompletedChange } from './invariants.ts';
+import {
+  FrangipaniObserver,
+  fsckIsClean,
+  logsKeepUncompletedChanges,
+  oneUncompletedChange,
+} from './invariants.ts';
+import { INVALID_CALLS_CHECK } from './invalid-calls.ts';
 import { cachesAndLogs } from './lesson.ts';
 import { LOCKS } from './lock-service.ts';
-import { makeClient, serveMachine } from './machine.ts';
+import { makeClient, RETRY_MS, serveMachine } from './machine.ts';
 import { PETAL } from './petal.ts';
 import { frangipaniLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 
-const retryMs = 50;
+const retryMs = RETRY_MS;
 
 export const frangipani: Pack = defineSystem({
   name: 'frangipani',
@@ -38,7 +44,7 @@ export const frangipani: Pack = defineSystem({
     refuseLong(t, 'leaseMs');
     return new FrangipaniObserver(t);
   },
-  invariants: [oneUncompletedChange],
+  invariants: [oneUncompletedChange, logsKeepUncompletedChanges],
   checks: [fsckIsClean],
   roles: {
     petal: {
@@ -76,7 +82,7 @@ export const frangipani: Pack = defineSystem({
   },
   hints: [
     {
-      checks: [oneUncompletedChange.name, fsckIsClean.name],
+      checks: [oneUncompletedChange.name, logsKeepUncompletedChanges.name, fsckIsClean.name],
       guarantee: 'the blocks in Petal and the logs together always form a valid directory tree',
       source: 'Frangipani §4, §5',
       tests: [],
@@ -84,7 +90,15 @@ export const frangipani: Pack = defineSystem({
         'Is each operation a single log record, which reaches Petal before any of its blocks?',
         'Are all dirty blocks of a lock written before it is ' +
           'released, and before the log is trimmed?',
+        'Does recover() wait for all of its writes? The log is emptied as soon as it returns.',
       ],
+    },
+    {
+      checks: [INVALID_CALLS_CHECK],
+      guarantee: 'an invalid call returns the error that the handout defines, and changes nothing',
+      source: "the system's handout",
+      tests: [],
+      questions: ['Are the errors checked in the order of the handout, and before any change?'],
     },
     {
       checks: ["a dead server's locks are freed"],
