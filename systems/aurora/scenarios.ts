@@ -74,7 +74,6 @@ export const scenarios: readonly AuroraScenario[] = [
     name: 'aurora/replica-reads',
     basedOn: 'aurora/chaos',
     description: 'random faults, with reads at the replica, which must see some committed state',
-    isGraded: false,
     clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
     checks: [readsMayLag],
   },
@@ -202,7 +201,6 @@ export const scenarios: readonly AuroraScenario[] = [
   {
     name: 'aurora/replica-restart',
     description: 'the read replica restarts, and gets reads before it can reach the writer',
-    isGraded: false,
     clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
     checks: [readsMayLag],
     invariants: [vdlNeverFalls, replicaFollowsVdl, replicaNeverGoesBack],
