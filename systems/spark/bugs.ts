@@ -48,6 +48,17 @@ class ForgetfulWorker extends Worker {
   protected override persist(): void {}
 }
 
+class RefetchingDriver extends Driver {
+  protected override onFetchFailed(): void {}
+}
+
+class EmptyShuffleWorker extends Worker {
+  protected override evaluate(rdd: Rdd, execution: Execution): Outcome {
+    if (rdd.isWide && !execution.fetched.has(rdd.id)) execution.fetched.set(rdd.id, []);
+    return super.evaluate(rdd, execution);
+  }
+}
+
 export const bugs: readonly Bug<SparkLayers>[] = [
   {
     id: 'SK1',
@@ -113,5 +124,26 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     scenarios: ['spark/one-lost'],
     seam: 'contract',
     layers: { makeSparkWorker: (...args) => new ForgetfulWorker(...args) },
+  },
+  {
+    id: 'SK8',
+    class: 'liveness',
+    title: 'A failed fetch does not invalidate the map output',
+    guarantee: 'a map output that cannot be fetched is computed again',
+    lesson: 'Heartbeats show that a worker reaches the driver, not that other workers reach it.',
+    scenarios: ['spark/unreachable-output'],
+    seam: 'contract',
+    layers: { makeSparkDriver: (...args) => new RefetchingDriver(...args) },
+  },
+  {
+    id: 'SK9',
+    title: 'An evicted partition of a wide RDD is computed from no input',
+    guarantee: 'a partition that is computed again equals the evicted one',
+    lesson:
+      'The driver lists no map outputs for a partition that it believes to be in memory. If the ' +
+      'partition is evicted before the task starts, the task must go back to the driver.',
+    scenarios: ['spark/evicted-shuffle'],
+    seam: 'contract',
+    layers: { makeSparkWorker: (...args) => new EmptyShuffleWorker(...args) },
   },
 ];

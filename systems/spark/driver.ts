@@ -88,6 +88,11 @@ export class Driver implements SparkDriver {
     }
   }
 
+  /** Treats map outputs that a task could not fetch as lost, even if their worker is alive. */
+  protected onFetchFailed(shuffle: string, source: Location): void {
+    this.forgetOutputs(this.shuffles.get(shuffle)!, source);
+  }
+
   protected makeTask({ stage, partition, parents }: ReadyTask, location: Location): Task {
     const { rdd, consumer } = stage;
     const shuffle = consumer && { id: consumer.id, partitions: consumer.partitions };
@@ -146,9 +151,7 @@ export class Driver implements SparkDriver {
     this.updateCache(worker, cached);
     const { stage, task } = attempt;
     if (outcome.status === 'failed') stage.error = outcome.error;
-    if (outcome.status === 'unfetched') {
-      this.forgetOutputs(this.shuffles.get(outcome.shuffle)!, outcome.source);
-    }
+    if (outcome.status === 'unfetched') this.onFetchFailed(outcome.shuffle, outcome.source);
     if (outcome.status === 'done') {
       if (stage.consumer === undefined) this.recordResult(stage, task.partition, outcome.records);
       else if (stage.missing.delete(task.partition)) stage.outputs[task.partition] = task.location;

@@ -69,6 +69,18 @@ const functions: Readonly<Record<string, (call: Call) => Pair[]>> = {
     });
   },
   rank: ({ inputs }) => sumByKey(inputs[0]!).map(([page, [sum]]) => [page, [0.15 + 0.85 * sum!]]),
+  readEdges(call) {
+    const pages = RECORDS_PER_PARTITION * call.partitions;
+    return readInput(call, (draw) => [draw(pages)]).map(([from, [to]]) => [to!, [from]]);
+  },
+  groupByKey({ inputs }) {
+    const groups = new Map<number, readonly number[]>();
+    for (const [key, value] of inputs[0]!) groups.set(key, [...(groups.get(key) ?? []), ...value]);
+    return [...groups];
+  },
+  count: ({ inputs }) => [[0, [inputs[0]!.length]]],
+  longerThan: ({ inputs, captured: [length] }) =>
+    inputs[0]!.filter(([, value]) => value.length > length!),
   randomPoints: (call) => readInput(call, () => [call.random() / 2 ** 32, 0, 1]),
   throwing({ partition }) {
     if (partition === 0) throw new RangeError('the input has a malformed record');
@@ -97,10 +109,20 @@ function makeRdd(job: Job, label: string, name: string, parents: Rdd[], captured
     partitions: job.width,
     parents,
     isWide: false,
-    // These programs persist exactly the RDDs that they read from the store.
+    // By default, the programs persist the RDDs that they read from the store.
     isPersisted: parents.length === 0,
     closure: { name, captured: [...captured] },
   };
+}
+
+/** The action `reduce` (§3.2), with addition. The driver sums the records of all partitions. */
+function* sum(rdd: Rdd): Generator<Rdd, readonly number[], readonly Pair[]> {
+  return sumByKey(yield rdd)[0]?.[1] ?? [];
+}
+
+/** The action `count` (§3.2). Each partition sends only its number of records to the driver. */
+function* count(job: Job, label: string, rdd: Rdd): Generator<Rdd, number, readonly Pair[]> {
+  return (yield* sum(makeRdd(job, label, 'count', [rdd], [])))[0] ?? 0;
 }
 
 /** Logistic regression by gradient descent (§3.2.1). Each iteration is one action. */
@@ -108,8 +130,8 @@ export function* regression(job: Job, iterations = 3, source = 'readPoints'): Pr
   const points = makeRdd(job, 'points', source, [], [job.seed]);
   let weights = [0, 0];
   for (let i = 1; i <= iterations; i++) {
-    const [total] = sumByKey(yield makeRdd(job, `grad${i}`, 'gradient', [points], weights));
-    weights = weights.map((weight, j) => weight - (total?.[1][j] ?? 0) / job.width);
+    const total = yield* sum(makeRdd(job, `grad${i}`, 'gradient', [points], weights));
+    weights = weights.map((weight, j) => weight - (total[j] ?? 0) / job.width);
   }
   return weights;
 }
@@ -125,9 +147,23 @@ function* pageRank(job: Job): Program {
   return yield ranks[0]!;
 }
 
+/** Groups links by their target, persists the groups, and queries them several times. */
+function* inDegrees(job: Job): Program {
+  const edges = { ...makeRdd(job, 'edges', 'readEdges', [], [job.seed]), isPersisted: false };
+  const grouped = makeRdd(job, 'groups', 'groupByKey', [edges], []);
+  const groups = { ...grouped, isWide: true, isPersisted: true };
+  const counts = [];
+  for (let degree = 0; degree < 3; degree++) {
+    const pages = makeRdd(job, `above${degree}`, 'longerThan', [groups], [degree]);
+    counts.push(yield* count(job, `count${degree}`, pages));
+  }
+  return counts;
+}
+
 const programs: Readonly<Record<string, (job: Job) => Program>> = {
   regression,
   pagerank: pageRank,
+  'in-degrees': inDegrees,
   nondeterministic: (job) => regression(job, 10, 'randomPoints'),
   throwing: (job) => regression(job, 1, 'throwing'),
   unserializable: (job) => regression(job, 1, 'unserializable'),

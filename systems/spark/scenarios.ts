@@ -17,8 +17,14 @@ export type SparkParams = SystemParams<
 /** The defaults of a scenario that runs a single job, which starts at once. */
 const oneJob = { clients: 1, operations: 1, thinkMs: 0 };
 
+/** The time that an implementation gets to give up on a fetch, in units of `timeoutMs`. */
+const FETCH_TIMEOUTS = 10;
+
 export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMonitor>[] = [
-  { name: 'spark/chaos', atLeast: { 'under faults': 5, 'repeated tasks': 2 } },
+  {
+    name: 'spark/chaos',
+    atLeast: { 'under faults': 5, 'repeated tasks': 2, 'rebuilt objects': 1 },
+  },
   {
     name: 'spark/quiet',
     description: 'clients run logistic regression and PageRank without any faults',
@@ -29,6 +35,7 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
     name: 'spark/one-lost',
     description: 'a worker crashes permanently, and only its partitions may be computed again',
     defaults: { ...oneJob, program: 'regression' },
+    atLeast: { 'repeated tasks': 1, 'rebuilt objects': 1 },
     plan: () => ({
       profile: 'steady',
       faults: [{ id: 'crash', kind: 'crash', node: 'w1', atMs: 100 }],
@@ -60,6 +67,32 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
     run: (_, cluster) => cluster.healAndFinish(),
   },
   {
+    name: 'spark/unreachable-output',
+    description: 'a worker reaches the driver, but the others cannot fetch its map outputs',
+    defaults: { ...oneJob, program: 'pagerank' },
+    atLeast: { 'repeated tasks': 1 },
+    plan: (_, { workers }) => ({
+      profile: 'steady',
+      faults: [{ id: 'cut', kind: 'cut', between: ['w0', fleet('w', workers).slice(1)], atMs: 0 }],
+    }),
+    async run(t, cluster) {
+      // The job need not end during the cut, because a new map output may be unreachable too.
+      const limitMs = FETCH_TIMEOUTS * t.params.timeoutMs;
+      const isDone = await t.inTime(limitMs, t.clientsDone());
+      const repeats = [...cluster.observer.nodesByTask].filter(
+        ([name, nodes]) => name.includes('/map') && nodes.length > 1,
+      );
+      const holds = isDone || repeats.length > 0;
+      t.expectInTime('an unreachable map output is computed again', holds, () => ({
+        kind: 'a failed fetch has no effect',
+        message:
+          `w0 has been cut off from the other workers for ${limitMs} ms, but the job has not ` +
+          'ended and no map output has been computed again',
+      }));
+      await cluster.healAndFinish(limitMs);
+    },
+  },
+  {
     name: 'spark/stragglers',
     description: 'some messages are slow, so that tasks get a second attempt',
     defaults: { stragglerMs: 30, clients: 1, cores: 4 },
@@ -73,7 +106,26 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
     basedOn: 'spark/chaos',
     description: 'random faults, with memory for only half of the persisted partitions',
     defaults: { capacity: 1, width: 6, clients: 2, operations: 3 },
-    atLeast: { 'repeated tasks': 10 },
+    atLeast: { 'repeated tasks': 10, 'rebuilt objects': 10 },
+  },
+  {
+    name: 'spark/evicted-shuffle',
+    description: 'the persisted result of a shuffle is evicted while a task for it is in flight',
+    defaults: { program: 'in-degrees', capacity: 1, clients: 4, operations: 2, thinkMs: 50 },
+    atLeast: { 'repeated tasks': 5, 'rebuilt objects': 5 },
+    plan: () => ({ faults: [{ id: 'slow', kind: 'delay', atMs: 0, extraMs: [0, 20] }] }),
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
+  {
+    name: 'spark/limping-worker',
+    description: "one worker's CPU is 50 times as slow, while its heartbeats still arrive",
+    defaults: { clients: 2, operations: 2 },
+    atLeast: { 'repeated tasks': 1 },
+    plan: () => ({
+      hardware: 'server',
+      faults: [{ id: 'limp', kind: 'limp', node: 'w0', factor: 50, of: ['cpu'], atMs: 0 }],
+    }),
+    run: (_, cluster) => cluster.healAndFinish(),
   },
   {
     name: 'spark/throwing',

@@ -8,6 +8,7 @@ import {
   serveJobs,
   settableMs,
   TaskMonitor,
+  type Tester,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
@@ -38,13 +39,18 @@ function parentsOf({ parents, isWide }: Rdd, partition: number): string[] {
   );
 }
 
-function workerConfigOf(env: Env, params: SparkParams, monitor: TaskMonitor): SparkWorkerConfig {
+function workerConfigOf(
+  env: Env,
+  t: Tester<SparkParams, unknown>,
+  monitor: TaskMonitor,
+): SparkWorkerConfig {
   return {
-    ...configOf(params),
+    ...configOf(t.params),
     costMs: ({ parents }) => (parents.length === 0 ? READ_MS : COMPUTE_MS),
     compute(rdd, partition, inputs) {
       const records = computePartition(rdd, partition, inputs, () => env.random.uint32());
       const name = partitionName(rdd.id, partition);
+      if (rdd.isPersisted && monitor.nodesByTask.has(name)) t.count('rebuilt objects');
       monitor.record({ name, node: env.id, parents: parentsOf(rdd, partition) }, inputs, records);
       return records;
     },
@@ -79,8 +85,8 @@ export const spark: Pack = defineSystem({
     },
     worker: {
       nodes: ({ workers }) => fleet('w', workers),
-      start(env, { layers, params, observer }) {
-        layers.makeSparkWorker(env, workerConfigOf(env, params, observer));
+      start(env, { layers, observer, t }) {
+        layers.makeSparkWorker(env, workerConfigOf(env, t, observer));
       },
       crashPoints,
       isSynchronous: true,
@@ -100,6 +106,16 @@ export const spark: Pack = defineSystem({
       questions: [
         'Does a worker keep the partitions of an RDD whose isPersisted is true?',
         'Does the driver send a task to the worker that has its input in memory?',
+      ],
+    },
+    {
+      checks: ['an unreachable map output is computed again'],
+      guarantee: 'a map output that cannot be fetched counts as lost',
+      source: 'Spark §5.1',
+      tests: [],
+      questions: [
+        'Does a fetch time out, and does the task tell the driver which map output it missed?',
+        "Does the driver forget that output, even if its worker's heartbeats still arrive?",
       ],
     },
   ],
