@@ -1,7 +1,7 @@
 import type { Bug } from '../../harness/index.ts';
 import { CentralTableWorker } from './central.ts';
 import type { Future } from './contract.ts';
-import type { Place, References, Result } from './messages.ts';
+import { type Place, References, type Result } from './messages.ts';
 import { type Entry, Owner } from './owner.ts';
 import type { RayLayers } from './reference.ts';
 import { nodeOf } from './session.ts';
@@ -56,6 +56,25 @@ class ForgetfulOwner extends Owner {
   protected override finish(entry: Entry, result: Result | undefined): void {
     entry.spec = { ...entry.spec, args: [] };
     super.finish(entry, result);
+  }
+}
+
+class LeakingReferences extends References {
+  private hasEnded = false;
+
+  override add(future: Future): void {
+    if (!this.hasEnded) super.add(future);
+  }
+
+  override release(): void {
+    super.release();
+    this.hasEnded = true;
+  }
+}
+
+class LeakingWorker extends Worker {
+  protected override makeReferences(): References {
+    return new LeakingReferences(this.session);
   }
 }
 
@@ -130,5 +149,17 @@ export const bugs: readonly Bug<RayLayers>[] = [
     scenarios: ['ray/fan-out'],
     seam: 'contract',
     layers: { makeRayWorker: (...args) => new CentralTableWorker(...args) },
+  },
+  {
+    id: 'RY8',
+    class: 'liveness',
+    title: 'A registration that completes after its task has ended is never released',
+    guarantee: 'every value is removed once nothing refers to it',
+    lesson:
+      'A task is abandoned when its caller dies. The owner of a future that the task was about ' +
+      'to borrow still counts that reference, so the task must release it when the reply arrives.',
+    scenarios: ['ray/dead-caller'],
+    seam: 'contract',
+    layers: { makeRayWorker: (...args) => new LeakingWorker(...args) },
   },
 ];

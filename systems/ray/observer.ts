@@ -1,5 +1,12 @@
 import { TaskMonitor, type Tester } from '../../harness/index.ts';
-import type { MakeRayWorker, RayConfig, RayWorker, Session, TaskContext } from './contract.ts';
+import type {
+  MakeRayWorker,
+  RayConfig,
+  RayWorker,
+  Session,
+  TaskContext,
+  Value,
+} from './contract.ts';
 import type { Directory } from './directory.ts';
 import { type Machine, runTask } from './programs.ts';
 
@@ -44,7 +51,7 @@ export class RayObserver extends TaskMonitor {
           random: () => env.random.uint32(),
         };
         runTask(spec, args, observed, (value) => {
-          this.expectNecessary(spec.name);
+          this.expectNecessary(spec.name, value);
           this.record({ name: spec.name, node: env.id, parents }, inputs, value.data);
           done(value);
         });
@@ -54,9 +61,9 @@ export class RayObserver extends TaskMonitor {
   }
 
   /** Without a failure, a task runs again only if its value was removed while it was in use. */
-  private expectNecessary(name: string): void {
+  private expectNecessary(name: string, { isLarge }: Value): void {
     const isRepeated = this.nodesByTask.has(name);
-    if (isRepeated) this.tester.count('rebuilt objects');
+    if (isRepeated && isLarge) this.tester.count('rebuilt objects');
     const holds = !isRepeated || this.directory!.deaths > 0;
     this.tester.expect('no value is removed while it is in use', holds, () => ({
       kind: 'a task ran twice without a failure',

@@ -47,12 +47,17 @@ function* getAll(futures: readonly Future[]): Steps {
   return small(combine(values));
 }
 
+/** Passes the result of one task to another, which borrows the future inside that result. */
+function produceAndConsume({ params: [seed], call }: Call): Steps {
+  return getAll([call('consume', 'consume', [], [call('produce', 'produce', [seed!])])]);
+}
+
 /** The main functions. They run on the driver, which has no caller and therefore never borrows. */
 const mains: Readonly<Record<string, (call: Call) => Steps>> = {
   reuse: (call) => sumTwice(call, 'load'),
   tree: ({ params: [seed], call }) => getAll([call('node1', 'node', [seed!, 1])]),
-  borrow: ({ params: [seed], call }) =>
-    getAll([call('consume', 'consume', [], [call('produce', 'produce', [seed!])])]),
+  borrow: produceAndConsume,
+  'nested-borrow': ({ params, call }) => getAll([call('outer', 'outer', [...params])]),
   'fan-out': ({ params: [, width], call }) =>
     getAll(range(width!).map((i) => call(`parent${i}`, 'parent', [i]))),
   nondeterministic: (call) => sumTwice(call, 'loadRandom'),
@@ -78,6 +83,7 @@ const tasks: Readonly<Record<string, (call: Call) => Steps | Value>> = {
     yield 100;
     return small((yield call('map', 'map', [], [...(produced?.futures ?? [])])).data);
   },
+  outer: produceAndConsume,
   parent: ({ params: [n], call }) =>
     getAll(range(CALLS_PER_WORKER).map((i) => call(`child${n}.${i}`, 'sum', []))),
   loadRandom: ({ random }) => large(random()),
@@ -129,7 +135,7 @@ export function outcomeOf({ data, error }: Value): JobOutcome {
 
 export const rayPrograms: JobPrograms = {
   names: Object.keys(mains),
-  mix: ['reuse', 'tree', 'borrow'],
+  mix: ['reuse', 'tree', 'borrow', 'nested-borrow'],
   runSequentially(job) {
     const values = new Map<string, Value>();
     const context: TaskContext & Machine = {

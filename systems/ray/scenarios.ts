@@ -21,7 +21,7 @@ const restartAll: SystemScenario<RayParams, RayLayers, RayObserver>['plan'] = (_
 });
 
 export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserver>[] = [
-  { name: 'ray/chaos', atLeast: { 'under faults': 5, 'rebuilt objects': 1 } },
+  { name: 'ray/chaos', atLeast: { 'under faults': 5, 'repeated tasks': 1, 'rebuilt objects': 1 } },
   {
     name: 'ray/quiet',
     description: 'clients run jobs without any faults',
@@ -33,7 +33,7 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     basedOn: 'ray/quiet',
     description: 'all workers restart quickly, and lose values together with their arguments',
     defaults: { ...oneJob, program: 'reuse' },
-    atLeast: { 'rebuilt objects': 2 },
+    atLeast: { 'repeated tasks': 2, 'rebuilt objects': 2 },
     plan: restartAll,
   },
   {
@@ -46,6 +46,26 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
       profile: 'steady',
       faults: [{ id: 'crash', kind: 'crash', node: 'w0', atMs: 80, untilMs: 1000 }],
     }),
+  },
+  {
+    name: 'ray/dead-caller',
+    description: "a task's caller crashes while the task is registering as a borrower elsewhere",
+    defaults: { program: 'nested-borrow', workers: 6, clients: 40, operations: 1, thinkMs: 200 },
+    atLeast: { crashes: 1, 'repeated tasks': 2, 'rebuilt objects': 1 },
+    plan(stream, { workers }) {
+      const nodes = fleet('w', workers);
+      // There is only one crash, because a second could erase a value that the first has leaked.
+      const atMs = stream('restart').between(800, 950);
+      return {
+        profile: 'steady',
+        faults: [
+          // The driver's links stay fast, so the news of the crash overtakes the workers' replies.
+          { id: 'slow', kind: 'delay', atMs: 0, from: nodes, to: nodes, extraMs: [70, 80] },
+          { id: 'restart', kind: 'crash', node: 'w0', atMs, untilMs: atMs + 5 },
+        ],
+      };
+    },
+    run: (_, cluster) => cluster.healAndFinish(1500),
   },
   {
     name: 'ray/fan-out',

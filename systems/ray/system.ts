@@ -83,6 +83,7 @@ export const ray: Pack = defineSystem({
       questions: [
         'Who holds a future while the result that contains it is in flight?',
         'Can a release overtake the request that registers the same reference?',
+        'What if a task is abandoned while the registration of a reference is in flight?',
         'Who removes the references and the values of a dead worker?',
       ],
     },

@@ -82,12 +82,17 @@ export class Worker implements RayWorker {
     return value.futures.length > 0;
   }
 
+  /** Returns the references of a new execution. They are released when the execution ends. */
+  protected makeReferences(): References {
+    return new References(this.session);
+  }
+
   private onExecute(
     { key, spec, args }: Execute,
     reply: Execution['reply'],
     caller: Address,
   ): void {
-    const references = new References(this.session);
+    const references = this.makeReferences();
     const execution: Execution = { key, caller, references, reply, cancel: () => {} };
     this.executions.set(key, execution);
     const context: TaskContext = {
