@@ -54,6 +54,12 @@ class TimestampingPublisher extends Publisher {
   }
 }
 
+class UnsaltedPublisher extends Publisher {
+  protected override keyOf(chunk: string): string {
+    return this.config.crypto.hash(chunk);
+  }
+}
+
 export const bugs: readonly Bug<LambdaLayers>[] = [
   {
     id: 'LB1',
@@ -111,5 +117,16 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     scenarios: ['lambda/shared-base'],
     seam: 'contract',
     layers: { makeLambdaPublisher: (...args) => new TimestampingPublisher(...args) },
+  },
+  {
+    id: 'LB7',
+    title: "A chunk's key does not depend on the salt",
+    guarantee: 'images with different salts share no chunk',
+    lesson:
+      'Deduplication makes many images depend on one chunk. The salt limits how many of them a ' +
+      'lost or damaged chunk can break.',
+    scenarios: ['lambda/two-salts'],
+    seam: 'contract',
+    layers: { makeLambdaPublisher: (...args) => new UnsaltedPublisher(...args) },
   },
 ];

@@ -17,6 +17,11 @@ export class IdealCrypto implements Crypto {
     return sealed;
   }
 
+  /** Returns true if `text` contains a ciphertext that `key` opens. Only the checks call this. */
+  hasCiphertext(key: string, text: string): boolean {
+    return [...this.plaintexts].some(([sealed, one]) => one.key === key && text.includes(sealed));
+  }
+
   open(key: string, sealed: string): string {
     const plaintext = this.plaintexts.get(sealed);
     return plaintext?.key === key ? plaintext.text : 'garbage';

@@ -53,7 +53,7 @@ export const tailLatency: Scenario = defineScenario({
   setup(t) {
     const config = { caches: fleet('z', 5), cacheTimeoutMs: 50 };
     const reader: { zone?: Zone } = {};
-    t.addNodes(config.caches, serveStripes, { isSynchronous: true });
+    t.addNodes(config.caches, (env) => serveStripes(env), { isSynchronous: true });
     t.addNode(
       'w0',
       (env) => {

@@ -1,5 +1,6 @@
 /** Invariants on the origin's events. Faultlab provides the origin, so they always apply. */
-import type { EventInvariant, Tester } from '../../harness/index.ts';
+import { type EventInvariant, TaskMonitor, type Tester } from '../../harness/index.ts';
+import type { Manifest } from './contract.ts';
 import { IdealCrypto } from './crypto.ts';
 import type { OriginEvent } from './origin.ts';
 
@@ -12,18 +13,31 @@ const COUNTERS: Readonly<Record<OriginEvent['type'], string>> = {
 };
 
 /** The state that the nodes of one run share. It also counts the origin's events. */
-export class LambdaObserver {
+export class LambdaObserver extends TaskMonitor {
   readonly crypto: IdealCrypto = new IdealCrypto();
   uploads = 0;
   reads = 0;
-  private readonly t: Tester<unknown, unknown>;
+  /** The latest manifest of each image. */
+  readonly manifests: Map<string, Manifest> = new Map();
+  /** The stripes that any incarnation of a cache server has stored, as `SERVER KEY`. */
+  private readonly stripes = new Set<string>();
+  private readonly tester: Tester<unknown, unknown>;
 
   constructor(t: Tester<unknown, unknown>) {
-    this.t = t;
+    super(t);
+    this.tester = t;
   }
 
-  onEvent({ type }: OriginEvent): void {
-    this.t.count(COUNTERS[type]);
+  /** Counts a stripe as rebuilt if the cache server had it before a crash. */
+  onStripeAdded(server: string, key: string): void {
+    if (this.stripes.has(`${server} ${key}`)) this.tester.count('rebuilt objects');
+    this.stripes.add(`${server} ${key}`);
+  }
+
+  onEvent(event: OriginEvent): void {
+    const { type } = event;
+    this.tester.count(COUNTERS[type]);
+    if (event.type === 'published') this.manifests.set(event.image, event.manifest);
     if (type === 'uploaded') this.uploads++;
     if (type === 'read') this.reads++;
   }

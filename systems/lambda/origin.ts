@@ -21,6 +21,7 @@ export type OriginEvent =
       readonly type: 'published';
       readonly root: number;
       readonly image: string;
+      readonly manifest: Manifest;
       readonly missing: number;
     };
 
@@ -93,7 +94,7 @@ export class Origin {
     this.active.manifests[image] = manifest;
     this.save();
     const missing = this.missingIn(root, manifest.names).length;
-    this.config.report({ type: 'published', root, image, missing });
+    this.config.report({ type: 'published', root, image, manifest, missing });
     return true;
   }
 

@@ -1,5 +1,6 @@
+import { fleet } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import type { LambdaConfig, LambdaWorker, MakeLambdaPublisher } from './contract.ts';
+import type { Crypto, LambdaConfig, LambdaWorker, MakeLambdaPublisher } from './contract.ts';
 import { Origin, type OriginConfig } from './origin.ts';
 import { Publisher } from './publisher.ts';
 import { Worker } from './worker.ts';
@@ -23,3 +24,17 @@ export const lambdaLayers: LambdaLayers = {
   makeZone: (env, config, code) => new Zone(env, config, code),
   makeOrigin: (env, config) => new Origin(env, config),
 };
+
+export const CACHE_TIMEOUT_MS = 50;
+
+/** Returns the settings of the publisher and the workers. */
+export function configOf({ caches }: { readonly caches: number }, crypto: Crypto): LambdaConfig {
+  return {
+    origin: 'origin',
+    caches: fleet('z', caches),
+    cacheTimeoutMs: CACHE_TIMEOUT_MS,
+    salt: 'zone 1',
+    crypto,
+    ownerKey: (image) => `key of ${image}`,
+  };
+}

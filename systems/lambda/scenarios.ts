@@ -9,10 +9,10 @@ import {
 import type { FaultAction } from '../../sim/index.ts';
 import type { LambdaObserver } from './invariants.ts';
 import type { OriginEvent } from './origin.ts';
-import type { LambdaLayers } from './reference.ts';
-import { type ImageLoad, publish, start } from './workload.ts';
+import { configOf, type LambdaLayers } from './reference.ts';
+import { type ImageLoad, imageOf, publish, start } from './workload.ts';
 
-export type LambdaParams = SystemParams<
+type LambdaParams = SystemParams<
   Readonly<Record<'caches' | 'rotateMs' | 'maxReads' | 'readPauseMs', number>>,
   ImageLoad
 >;
@@ -44,7 +44,17 @@ function withSlowCaches(...from: string[]): NonNullable<LambdaScenario['plan']> 
 export const scenarios: readonly LambdaScenario[] = [
   {
     name: 'lambda/chaos',
-    atLeast: { 'under faults': 5, 'functions started': 3, 'origin reads': 3 },
+    // The caches fill during the warm-up, and cold starts continue throughout the fault phase.
+    // On a lossy network, a publication often needs more than the default time between two roots.
+    defaults: { images: 12, thinkMs: 300, rotateMs: 1000, warmUpMs: 1000, chaosMs: 3000 },
+    atLeast: {
+      'under faults': 5,
+      'functions started': 3,
+      'origin reads': 3,
+      'deleted roots': 1,
+      'repeated tasks': 1,
+      'rebuilt objects': 1,
+    },
   },
   {
     name: 'lambda/quiet',
@@ -65,6 +75,63 @@ export const scenarios: readonly LambdaScenario[] = [
         message: `${uploads} chunks were uploaded, but the images have only 7 distinct chunks`,
       }));
     },
+  },
+  {
+    name: 'lambda/two-salts',
+    description: 'two images share a base, but have different salts, and must not share any chunk',
+    defaults: NO_ROTATION,
+    atLeast: { 'saved manifests': 2 },
+    plan: script([publish(0), start(0, 0)]),
+    async run(t, cluster) {
+      const { crypto, manifests } = cluster.observer;
+      const config = { ...configOf(t.params, crypto), salt: 'zone 2' };
+      t.addClient('publisher2', (env) =>
+        t.layers(env).makeLambdaPublisher(env, config).publish(imageOf(1)),
+      );
+      await cluster.audit();
+      const [first = [], second = []] = [...manifests.values()].map(({ names }) => names);
+      const shared = first.filter((name) => second.includes(name));
+      t.expect('different salts give different chunks', shared.length === 0, () => ({
+        kind: 'a chunk ignores the salt',
+        message: `two images with different salts share these chunks: ${shared.join(', ')}`,
+      }));
+      for (const [image, { keys }] of manifests) {
+        const isSealed = crypto.hasCiphertext(config.ownerKey(image), JSON.stringify({ keys }));
+        t.expect("a manifest's keys are sealed", isSealed, () => ({
+          kind: "the keys are not sealed with the owner's key",
+          message: `the keys in the manifest of ${image} are not sealed with its owner's key`,
+        }));
+      }
+    },
+  },
+  {
+    name: 'lambda/retry',
+    description: "a function's reply is lost with its worker and the caches, so it runs again",
+    defaults: NO_ROTATION,
+    atLeast: { 'repeated tasks': 1, 'rebuilt objects': 25 },
+    plan(stream, params) {
+      const node = ['w0', ...fleet('z', params.caches)];
+      return script(
+        [publish(0), start(0, 0)],
+        { id: 'no reply', kind: 'cut', from: 'w0', to: 'c0', atMs: 0, untilMs: 300 },
+        { id: 'lost', kind: 'crash', wipe: true, node, atMs: 300, untilMs: 310 },
+      )(stream, params);
+    },
+  },
+  {
+    name: 'lambda/throwing',
+    description: "a function's handler throws, and its job must fail with the task's name",
+    defaults: { handler: 'throwing' },
+    atLeast: { 'failed jobs': 1 },
+    plan: script([publish(0), start(0, 0)]),
+  },
+  {
+    name: 'lambda/nondeterministic',
+    basedOn: 'lambda/retry',
+    description: 'a handler draws random numbers, so a retry returns a different result',
+    expect: 'violation',
+    defaults: { handler: 'nondeterministic' },
+    atLeast: {},
   },
   {
     name: 'lambda/burst',

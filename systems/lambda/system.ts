@@ -1,28 +1,22 @@
 import { z } from 'zod';
-import { defineSystem, fleet, type Pack, serveJobs, settableMs } from '../../harness/index.ts';
+import {
+  defineSystem,
+  drawCrashes,
+  fleet,
+  type Pack,
+  serveJobs,
+  settableMs,
+} from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
-import { crashPoints, type LambdaConfig } from './contract.ts';
+import { crashPoints } from './contract.ts';
 import { fifthStripe, tailLatency } from './figure.ts';
 import { alarmsStopDeletion, completeImages, LambdaObserver } from './invariants.ts';
 import { coldStart } from './lesson.ts';
-import { lambdaLayers } from './reference.ts';
-import { type LambdaParams, scenarios } from './scenarios.ts';
+import { CACHE_TIMEOUT_MS, configOf, lambdaLayers } from './reference.ts';
+import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
-import { imageOf, imageWorkload, READS_CHECK, runFunction } from './workload.ts';
+import { BEFORE_REPLY, imageOf, imageWorkload, READS_CHECK, runFunction } from './workload.ts';
 import { serveStripes } from './zone.ts';
-
-const CACHE_TIMEOUT_MS = 50;
-
-function configOf({ caches }: LambdaParams, { crypto }: LambdaObserver): LambdaConfig {
-  return {
-    origin: 'origin',
-    caches: fleet('z', caches),
-    cacheTimeoutMs: CACHE_TIMEOUT_MS,
-    salt: 'zone 1',
-    crypto,
-    ownerKey: (image) => `key of ${image}`,
-  };
-}
 
 export const lambda: Pack = defineSystem({
   name: 'lambda',
@@ -48,11 +42,15 @@ export const lambda: Pack = defineSystem({
       },
       isSynchronous: true,
     },
-    cache: { nodes: ({ caches }) => fleet('z', caches), start: serveStripes, isSynchronous: true },
+    cache: {
+      nodes: ({ caches }) => fleet('z', caches),
+      start: (env, { observer }) => serveStripes(env, (key) => observer.onStripeAdded(env.id, key)),
+      isSynchronous: true,
+    },
     publisher: {
       nodes: () => ['publisher'],
       start(env, { layers, params, observer }) {
-        const publisher = layers.makeLambdaPublisher(env, configOf(params, observer));
+        const publisher = layers.makeLambdaPublisher(env, configOf(params, observer.crypto));
         serveJobs(env, ({ seed }, done) =>
           env.spawn('publish', async () => {
             await publisher.publish(imageOf(seed));
@@ -65,17 +63,40 @@ export const lambda: Pack = defineSystem({
     worker: {
       nodes: ({ workers }) => fleet('w', workers),
       start(env, { layers, params, observer }) {
-        const worker = layers.makeLambdaWorker(env, configOf(params, observer), layers.makeZone);
-        serveJobs(env, ({ seed }, done) =>
+        const worker = layers.makeLambdaWorker(
+          env,
+          configOf(params, observer.crypto),
+          layers.makeZone,
+        );
+        serveJobs(env, (job, done) =>
           env.spawn('function', async () => {
-            done(await runFunction(env, worker, seed, params.readPauseMs));
+            done(await runFunction(env, worker, job, params.readPauseMs, observer));
           }),
         );
       },
+      crashPoints: [BEFORE_REPLY],
     },
   },
   client: () => undefined,
   timeouts: ({ rotateMs }) => ({ cache: CACHE_TIMEOUT_MS, rotation: rotateMs }),
+  // Faults at random nodes would rarely repeat a function, or lose more than one stripe of a chunk.
+  chaos(stream, params) {
+    const workers = fleet('w', params.workers);
+    const repeat = {
+      id: 'repeat',
+      kind: 'crash-point',
+      node: workers,
+      point: BEFORE_REPLY,
+    } as const;
+    const points = [...crashPoints, BEFORE_REPLY];
+    return {
+      aimed: [{ name: 'zone', node: fleet('z', params.caches), counts: [1, 2, 3] }],
+      faults: [
+        ...drawCrashes(stream, params, ['publisher', ...workers], points, 6),
+        { ...repeat, atMs: 0, downMs: 50 },
+      ],
+    };
+  },
   scenarios,
   measurements: [tailLatency],
   bugs,
@@ -97,6 +118,16 @@ export const lambda: Pack = defineSystem({
       source: "the system's handout",
       tests: [],
       questions: ["Does a chunk's key depend on anything but the salt and its content?"],
+    },
+    {
+      checks: ['different salts give different chunks', "a manifest's keys are sealed"],
+      guarantee: 'a bad chunk affects only one salt, and only its owner can decrypt an image',
+      source: "the system's handout",
+      tests: [],
+      questions: [
+        "Does a chunk's key depend on config.salt?",
+        'Are the keys in the manifest sealed with config.ownerKey(image)?',
+      ],
     },
     {
       checks: ['the zone absorbs a burst', 'a slow cache server delays no read'],

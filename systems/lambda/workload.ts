@@ -1,6 +1,7 @@
 /** Clients publish images and start functions. Each function reads its whole image. */
 import { z } from 'zod';
 import {
+  callTask,
   type Check,
   drawClients,
   type Intent,
@@ -8,6 +9,7 @@ import {
   jobClient,
   type JobOutcome,
   loadOfClient,
+  type TaskMonitor,
   type Workload,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
@@ -20,9 +22,35 @@ export interface ImageLoad {
   readonly thinkMs: number;
   readonly images: number;
   readonly workers: number;
+  readonly handler: HandlerName;
+}
+
+const HANDLER_NAMES = ['echo', 'throwing', 'unserializable', 'nondeterministic'] as const;
+type HandlerName = (typeof HANDLER_NAMES)[number];
+
+/** A request to publish or start the image number `seed`. The default handler is `echo`. */
+type ImageJob = Job & { readonly handler?: HandlerName };
+
+/** The users' code, which a function runs once it has read its image. */
+const handlers: Readonly<Record<HandlerName, (chunks: string[], random: () => number) => unknown>> =
+  {
+    echo: (chunks) => chunks,
+    throwing() {
+      throw new RangeError('the input has a malformed record');
+    },
+    unserializable: () => () => 0,
+    nondeterministic: (_, random) => random(),
+  };
+
+const taskOf = ({ id }: Job): string => `${id}/handler`;
+
+function callHandler(job: ImageJob, chunks: string[], random: () => number): JobOutcome {
+  return callTask(taskOf(job), () => handlers[job.handler ?? 'echo'](chunks, random));
 }
 
 export const READS_CHECK = 'functions read the published bytes';
+/** A crash point. The function has run, and the client's retry will run it again. */
+export const BEFORE_REPLY = 'function:before-reply';
 const NOT_PUBLISHED = 'the image is not published';
 
 /** Returns an image with two chunks of its own, and three of a base that all images share. */
@@ -42,14 +70,15 @@ export function start(image: number, worker: number, thinkMs = 0): Intent {
   return { op: 'start', image, worker, thinkMs };
 }
 
-/** Runs a function, which reads every chunk of its image and pauses after each read. */
+/** Runs a function. It reads its image, with a pause after each chunk, and calls its handler. */
 export async function runFunction(
   env: Env,
   worker: LambdaWorker,
-  image: number,
+  job: ImageJob,
   pauseMs: number,
+  monitor: TaskMonitor,
 ): Promise<JobOutcome> {
-  const device = await worker.open(imageOf(image).name);
+  const device = await worker.open(imageOf(job.seed).name);
   if (device === undefined) return { error: NOT_PUBLISHED };
   const chunks = [];
   for (let position = 0; position < device.length; position++) {
@@ -58,7 +87,14 @@ export async function runFunction(
     chunks.push(chunk);
     if (pauseMs > 0) await env.sleep(pauseMs);
   }
-  return { value: chunks };
+  const outcome = callHandler(job, chunks, () => env.random.uint32());
+  monitor.record({ name: taskOf(job), node: env.id, parents: [] }, chunks, outcome);
+  env.point(BEFORE_REPLY);
+  return outcome;
+}
+
+function describeOutcome(outcome: JobOutcome): string {
+  return JSON.stringify('error' in outcome ? outcome.error : outcome.value);
 }
 
 const publishedBytes: Check = {
@@ -68,15 +104,16 @@ const publishedBytes: Check = {
     const finished = history.filter(({ status }) => status === 'ok');
     const publications = finished.filter(({ input }) => (input as Job).program === 'publish');
     for (const { client, input, output, invoked } of finished) {
-      const { program, seed: image } = input as Job;
-      if (program !== 'start') continue;
+      const job = input as ImageJob;
+      const { program, seed: image } = job;
+      if (program !== 'start' || job.handler === 'nondeterministic') continue;
       const outcome = output as JobOutcome;
       const wasPublished = publications.some(
         (line) => (line.input as Job).seed === image && line.completed! < invoked,
       );
       if ('error' in outcome && outcome.error === NOT_PUBLISHED && !wasPublished) continue;
-      const expected = JSON.stringify(flatten(imageOf(image)));
-      const actual = 'error' in outcome ? `"${outcome.error}"` : JSON.stringify(outcome.value);
+      const expected = describeOutcome(callHandler(job, flatten(imageOf(image)), () => 0));
+      const actual = describeOutcome(outcome);
       if (actual === expected) continue;
       const message = `${client} started image${image} and got ${actual} instead of ${expected}`;
       const kind = 'error' in outcome ? 'unreadable image' : 'wrong bytes';
@@ -101,6 +138,7 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
     thinkMs: z.int().min(0).default(120).describe('longest pause before an operation, in ms'),
     images: z.int().min(1).max(100).default(6).describe('number of images'),
     workers: z.int().min(1).max(1000).default(3).describe('number of workers'),
+    handler: z.enum(HANDLER_NAMES).default('echo').describe('code that each function runs'),
   },
   checks: [publishedBytes],
   drawClients: (stream, params, needs) =>
@@ -119,9 +157,12 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
         await env.sleep(thinkMs);
         // Shrinking reduces the number of workers, so the planned worker may not exist.
         const node = op === 'publish' ? 'publisher' : `w${worker % t.params.workers}`;
-        const job = { id: `${client.id}.${i}`, program: op, seed: image, width: 1 };
+        const { handler } = t.params;
+        const request = { id: `${client.id}.${i}`, program: op, seed: image, width: 1 };
+        const job = handler === 'echo' ? request : { ...request, handler };
         const outcome = await t.record(env, job, () => jobClient(env, node)(job));
         if (op === 'start' && 'value' in outcome) t.count('functions started');
+        if ('error' in outcome && outcome.error !== NOT_PUBLISHED) t.count('failed jobs');
       }
     });
   },

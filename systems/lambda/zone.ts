@@ -12,11 +12,15 @@ export type ZoneConfig = Pick<LambdaConfig, 'caches' | 'cacheTimeoutMs'>;
 
 export const FOUR_OF_FIVE: Code = { data: 4, parity: 1 };
 
-/** Runs a cache server. It keeps stripes in memory, and loses them when it crashes. */
-export function serveStripes(env: Env): void {
+/**
+ * Runs a cache server. It keeps stripes in memory, and loses them when it crashes.
+ * @param onAdded called with the key of each stripe that this incarnation did not have yet
+ */
+export function serveStripes(env: Env, onAdded?: (key: string) => void): void {
   const stripes = new Map<string, Stripe>();
   env.receive({
     putStripe({ key, stripe }: { key: string; stripe: Stripe }) {
+      if (!stripes.has(key)) onAdded?.(key);
       stripes.set(key, stripe);
       env.show({ stripes: stripes.size });
     },
