@@ -21,6 +21,16 @@ class OverconfidentServer extends RangeServer {
   }
 }
 
+class PermanentLeaderServer extends RangeServer {
+  protected override holdsLease(): boolean {
+    return this.isLeader || super.holdsLease();
+  }
+
+  protected override append(record: RangeRecord, done: (isAccepted: boolean) => void): void {
+    super.append({ ...record, holder: this.loggedLease().holder }, done);
+  }
+}
+
 export const bugs: readonly Bug<ChardonnayLayers>[] = [
   {
     id: 'CD1',
@@ -103,5 +113,16 @@ export const bugs: readonly Bug<ChardonnayLayers>[] = [
     scenarios: ['chardonnay/old-vote'],
     seam: 'contract',
     layers: { makeRangeServer: (...args) => new OverconfidentServer(...args) },
+  },
+  {
+    id: 'CD9',
+    title: "A former lease holder never steps down, and logs under the current holder's name",
+    guarantee: 'a read sees every transaction that finished before it started',
+    lesson:
+      'A former holder can lead Raft again while its successor still has the lease. The ' +
+      'successor serves reads without consensus, so no other replica may commit until then.',
+    scenarios: ['chardonnay/former-holder'],
+    seam: 'contract',
+    layers: { makeRangeServer: (...args) => new PermanentLeaderServer(...args) },
   },
 ];

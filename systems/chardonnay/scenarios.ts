@@ -1,23 +1,20 @@
 /** The scenarios that Chardonnay has in addition to the standard ones. */
 import {
-  addTransactionClient,
   type ClientLoad,
   type ClientPlan,
-  type Cluster,
   drawBankClients,
   seen,
-  type Step,
   type SystemParams,
   type SystemScenario,
-  type Tester,
   transactionsText,
   transfer,
 } from '../../harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
-import { type ClusterParams, connect, layoutOf, REPEAT_MS, replicasOf } from './cluster.ts';
+import { type ClusterParams, layoutOf, replicasOf } from './cluster.ts';
 import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './contract.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import type { ChardonnayObserver } from './observer.ts';
+import { prepareAtOldHolder, transactAtFormerHolder } from './old-holder.ts';
 
 type Params = SystemParams<
   ClusterParams & { readonly readsSnapshots: boolean; readonly hasObserver: boolean },
@@ -34,61 +31,6 @@ const waitFor = (thinkMs: number) => ({ op: 'read', steps: [{ key: 'k2' }], thin
 const POINTS = [...rangeCrashPoints, ...clientCrashPoints];
 /** The time between two crashes in `chardonnay/crash-points`. */
 const CRASH_PERIOD_MS = 2000;
-
-/** The longest time that `chardonnay/old-holder` waits for one of its steps. */
-const STEP_TIMEOUT_MS = 5000;
-
-/**
- * Deposes a leader that holds a client's locks, and makes it the Raft leader again before it has
- * applied its successor's lease. The client then prepares there, while the successor serves reads.
- * @param prepares `clog` delivers all earlier copies of the prepare at once. `cut` drops them, and
- *   lets a later copy through, for whose reply the client is still waiting
- */
-async function bringBackOldHolder(
-  t: Tester<Params, ChardonnayLayers>,
-  cluster: Cluster<ChardonnayObserver>,
-  prepares: 'clog' | 'cut',
-): Promise<void> {
-  const [{ world }, { observer }, replicas] = [t, cluster, replicasOf(t.params)];
-  const waitUntil = async (condition: () => boolean): Promise<void> => {
-    for (let ms = 0; ms < STEP_TIMEOUT_MS && !condition(); ms++) await t.sleep(1);
-  };
-  const addClientAt = (node: string, id: string, steps: readonly Step[], times: number): void => {
-    const intent = { op: id, steps: steps as { key: string }[], thinkMs: 5 };
-    const plan = { id, settings: {}, intents: Array.from({ length: times }, () => intent) };
-    addTransactionClient(t, plan, (env) => connect(env, { layers: t.layers(env), observer }));
-    world.begin({ id, kind: 'cut', between: [id, replicas.filter((other) => other !== node)] });
-  };
-  await waitUntil(() => observer.leaderOf('r0') !== undefined);
-  const old = observer.leaderOf('r0') ?? replicas[0]!;
-  const others = replicas.filter((node) => node !== old);
-  const hasLocks = (): boolean => observer.replicas.get(old)!.lockedKeys().length === 2;
-  world.begin({ id: 'prepare', kind: prepares, types: ['prepare'], to: old });
-  addClientAt(old, 'transfer', TRANSFER.steps, 1);
-  await waitUntil(hasLocks);
-  world.begin({ id: 'mute', kind: 'cut', from: old, to: others });
-  await waitUntil(() => observer.leaderOf('r0') !== old);
-  const next = observer.leaderOf('r0') ?? others[0]!;
-  const voter = others.find((node) => node !== next)!;
-  world.begin({ id: 'next', kind: 'cut', between: [next, [old, voter]] });
-  // The clock drifts make the old holder's election timer expire first.
-  world.begin({ id: 'ahead', kind: 'clock', node: old, driftPpm: 500_000 });
-  world.begin({ id: 'behind', kind: 'clock', node: voter, driftPpm: -500_000 });
-  world.lift('mute');
-  await waitUntil(() => observer.replicas.get(old)!.isRaftLeader());
-  if (hasLocks()) t.count('leads again in time');
-  world.lift('prepare');
-  if (prepares === 'cut') {
-    // Without a majority, the old holder cannot apply the new lease before the prepare arrives.
-    world.begin({ id: 'hold', kind: 'clog', from: old, to: voter });
-    await t.sleep(3 * REPEAT_MS + 10);
-    world.lift('hold');
-  }
-  addClientAt(next, 'audit', [{ key: 'k0' }, { key: 'k1' }], 20);
-  await t.sleep(300);
-  world.heal();
-  await cluster.audit();
-}
 
 export const scenarios: readonly Scenario[] = [
   {
@@ -195,17 +137,25 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'chardonnay/old-holder',
     description: 'a former lease holder leads Raft again before it learns of the new lease',
+    // Not graded, because the script holds back the reference implementation's prepare messages.
     isGraded: false,
     defaults: { ranges: 1, leaseEpochs: 200, giveUpMs: 10_000, keys: 2 },
     atLeast: { 'leads again in time': 1 },
     plan: () => ({ profile: 'steady', clients: [] }),
-    run: (t, cluster) => bringBackOldHolder(t, cluster, 'clog'),
+    run: (t, cluster) => prepareAtOldHolder(t, cluster, 'clog'),
   },
   {
     name: 'chardonnay/old-vote',
     basedOn: 'chardonnay/old-holder',
     description: 'a former lease holder logs a prepare, and its vote reaches the client',
-    run: (t, cluster) => bringBackOldHolder(t, cluster, 'cut'),
+    run: (t, cluster) => prepareAtOldHolder(t, cluster, 'cut'),
+  },
+  {
+    name: 'chardonnay/former-holder',
+    basedOn: 'chardonnay/old-holder',
+    description: "a former lease holder leads Raft again, and must wait out its successor's lease",
+    isGraded: true,
+    run: transactAtFormerHolder,
   },
   {
     name: 'chardonnay/crash-points',

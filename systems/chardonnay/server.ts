@@ -19,7 +19,7 @@ export class RangeServer implements RangeReplica {
   private readonly range: Range;
   private readonly service: ServiceReplica;
   private readonly lease: LeaderLease;
-  private isLeader = false;
+  protected isLeader = false;
   private locks = new LockTable();
   /**
    * The transactions that have requested locks here. Each maps to its epoch, or to undefined until
@@ -91,9 +91,14 @@ export class RangeServer implements RangeReplica {
     });
   }
 
+  /** Returns false as soon as this replica has applied the lease of a successor. */
+  protected holdsLease(): boolean {
+    return this.lease.isHeld();
+  }
+
   /** Called when the replicated state has changed, or when this replica has resigned. */
   private onChange(): void {
-    const holdsLease = this.lease.isHeld();
+    const holdsLease = this.holdsLease();
     if (holdsLease && !this.isLeader) this.takeOver();
     this.isLeader = holdsLease;
     this.wakeSnapshots();
