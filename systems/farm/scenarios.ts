@@ -159,8 +159,13 @@ function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
 export const scenarios: readonly FarmScenario[] = [
   // An application gives up the transaction that is in progress when its machine fails.
   { name: 'farm/chaos', atLeast: { operations: 80, commits: 80, aborts: 10, recoveries: 1 } },
+  // The applications plan 120 transactions, so that 100 finish although some are given up.
   ...['crash-at-point', 'isolate-role', 'late-duplicates', 'near-timeouts', 'delay-then-cut'].map(
-    (kind) => ({ name: `farm/${kind}`, atLeast: { operations: 80 } }),
+    (kind) => ({
+      name: `farm/${kind}`,
+      defaults: { operations: 30 },
+      atLeast: { operations: 100 },
+    }),
   ),
   {
     name: 'farm/quiet',

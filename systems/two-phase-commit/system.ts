@@ -6,6 +6,7 @@ import {
   expectLocksReleased,
   fleet,
   type Pack,
+  runsReference,
 } from '../../harness/index.ts';
 import { bugs } from './bugs.ts';
 import { connect, coordinatorGroups, startCoordinator, startWorker, TIMEOUTS } from './cluster.ts';
@@ -17,6 +18,9 @@ import { preparedMustWait } from './lesson.ts';
 import { commitLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+
+/** The time that the last outcomes get to reach the workers: ten retransmissions. */
+const SETTLE_MS = 10 * TIMEOUTS.repeatMs;
 
 export const twoPhaseCommit: Pack = defineSystem({
   name: 'two-phase-commit',
@@ -58,9 +62,17 @@ export const twoPhaseCommit: Pack = defineSystem({
     'those who lead': (_, { observer }) => observer.coordinatorNodes(true),
     'those who do not lead': (_, { observer }) => observer.coordinatorNodes(false),
   },
-  // A worker may keep the locks of an abandoned attempt until its own timeout.
-  afterHealing: (t, { observer }) =>
-    expectLocksReleased(t, () => observer.state(), 1000, TIMEOUTS.giveUpMs + 1000),
+  afterHealing(t, { observer }) {
+    // A late copy of a step can lock a key after its transaction has ended. The reference worker
+    // polls the coordinator, and frees such a lock at once. The contract also allows a worker to
+    // wait until the attempt times out, so other implementations get `giveUpMs` in addition.
+    const isReference = runsReference(t, commitLayers, [
+      'makeCommitWorker',
+      'makeCommitCoordinator',
+    ]);
+    const limitMs = SETTLE_MS + (isReference ? 0 : TIMEOUTS.giveUpMs);
+    return expectLocksReleased(t, () => observer.state(), SETTLE_MS, limitMs);
+  },
   count(t, { observer }) {
     countOutcomes(t, observer.state());
     t.count('blocked', observer.countBlocked());
